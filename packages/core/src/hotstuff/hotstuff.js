@@ -10,6 +10,7 @@ export default {
   clientsAsk: "all",
   phases: ["block", "vote"],
   words: { seq: "height" },
+  skipsLateVotes: true,
   certificates: {
     qc: { of: "vote", same: ["view", "height", "digest", "id", "failures"] },
     tc: { of: "timeout", same: ["view"] },
@@ -82,7 +83,7 @@ export default {
     }
 
     /** Whether requests wait here, or in a block that is not final yet. */
-    const isBusy = () => replica.waiting > 0 || (chain() ?? []).some(({ batch }) => batch !== null);
+    const isBusy = () => replica.isBusy || (chain() ?? []).some(({ batch }) => batch !== null);
 
     /** Commit: a block is final, with all before it, once its child from the very next view has a certificate. */
     function commit() {

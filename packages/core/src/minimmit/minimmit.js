@@ -11,6 +11,7 @@ export default {
   replicas: (faults) => 5 * faults + 1,
   phases: ["block", "vote"],
   words: { seq: "height" },
+  skipsLateVotes: true,
   certificates: {
     notarization: { of: "vote", same: ["view", "height", "digest", "id"], votes: ({ faults }) => 2 * faults + 1 },
     nullification: { of: "nullify", same: ["view"], votes: ({ faults }) => 2 * faults + 1 },
@@ -85,7 +86,7 @@ export default {
       return blocks;
     }
 
-    const isBusy = () => replica.waiting > 0;
+    const isBusy = () => replica.isBusy;
 
     /** Finalize: n-f votes make a block final, with all before it. */
     function finalize() {

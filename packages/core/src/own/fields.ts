@@ -8,6 +8,7 @@ const FIELDS: Readonly<Record<keyof Protocol, true>> = {
   clientsAsk: true,
   certificates: true,
   window: true,
+  skipsLateVotes: true,
   phases: true,
   words: true,
   start: true,

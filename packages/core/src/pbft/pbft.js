@@ -184,7 +184,7 @@ export default {
       const hasQuorum = () => wanted().filter((other) => other >= view).length >= quorum;
       const patience = replica.timeout * 2 ** failedViews;
       const isLate = isActive
-        ? replica.waited("request", replica.waiting > 0 ? patience : Infinity, `${view} ${oldest}`)
+        ? replica.waited("request", replica.isBusy ? patience : Infinity, `${view} ${oldest}`)
         : hasQuorum() && replica.waited("new-view", patience, view);
       if (isLate) startViewChange(view + 1);
     }

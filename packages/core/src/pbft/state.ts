@@ -4,7 +4,7 @@ import { primaryOf } from "../quorum.js";
 import { CheckpointingReplica, type StateRules } from "../recovery/replica.js";
 import { type Batch, makeBatch } from "../replication/batch.js";
 import type { ReplicaConfig } from "../replication/config.js";
-import { rememberSignatures } from "../replication/known-signatures.js";
+import { KnownSignatures } from "../replication/known-signatures.js";
 import type { Service } from "../service.js";
 import { quorumsOf } from "./certificates.js";
 import type { DropReason } from "./drop-reasons.js";
@@ -52,7 +52,7 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   constructor(config: ReplicaConfig, ports: Ports, service: Service, rules: StateRules) {
     super(config, quorumsOf(config), ports, service, pbftCodec, recordCodec, rules);
     this.log = new Log(this.window);
-    const verify = rememberSignatures(ports.verify, this.window * config.replicas);
+    const verify = new KnownSignatures(this.window * config.replicas).before(ports.verify);
     this.voteVerifier = { config, system: this.system, ports: { ...ports, verify } };
     this.nullBatch = makeBatch([], ports);
   }

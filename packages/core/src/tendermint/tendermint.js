@@ -11,6 +11,7 @@ export default {
   clientsAsk: "all",
   phases: ["proposal", "prevote", "precommit"],
   words: { seq: "height", view: "round", leader: "proposer" },
+  skipsLateVotes: true,
   certificates: {
     polka: { of: "prevote", same: ["height", "round", "digest"] },
     commit: { of: "precommit", same: ["height", "round", "digest"] },
@@ -79,7 +80,8 @@ export default {
         for (const decision of replica.heard({ kind: "decision", height }).values()) return decide(decision);
 
         // L49: a quorum has precommitted a value, perhaps in an earlier round.
-        for (const precommit of replica.heard({ kind: "precommit", height }).values()) {
+        const precommits = replica.heard({ kind: "precommit", height });
+        for (const precommit of precommits.size < quorum ? [] : precommits.values()) {
           const { digest } = precommit;
           const commit = digest && replica.certificate("commit", precommit);
           const [proposal] = commit ? replica.heard({ kind: "proposal", height, digest }).values() : [];
@@ -100,7 +102,7 @@ export default {
             const isAllowed = my.lockedRound <= (proposal.polka?.round ?? -1) || my.lockedDigest === proposal.digest;
             return vote("prevote", isAllowed ? proposal.digest : null);
           }
-          const isBusy = replica.waiting > 0 || replica.heard({ height }).size > faults;
+          const isBusy = replica.isBusy || replica.heard({ height }).size > faults;
           // L14 to L19. Unlike in the paper, nobody proposes or waits if there are no requests. Once others wait, even an empty batch ends that.
           const batch = self === proposer ? (my.valid ?? replica.take({ orEmpty: isBusy })) : null;
           if (batch !== null) replica.tell({ kind: "proposal", height, round, digest: batch.digest, batch, polka: my.polka });

@@ -1,7 +1,7 @@
 import type { Principal, Signed } from "@bft/core";
 import type { PbftMessage, ViewChange } from "@bft/core/pbft";
 import { expect } from "chai";
-import { rememberSignatures } from "../../src/replication/known-signatures.js";
+import { KnownSignatures } from "../../src/replication/known-signatures.js";
 import { type Envelope, TestCluster } from "../support/cluster.js";
 import { byReplica, viewChangeOf } from "../support/forge.js";
 import { Lone } from "../support/lone.js";
@@ -76,10 +76,10 @@ describe("a large new-view", () => {
 describe("known signatures", () => {
   it("are checked once for each signer and message", () => {
     const checked: string[] = [];
-    const verify = rememberSignatures((signer, payload, signature) => {
+    const verify = new KnownSignatures(2).before((signer, payload, signature) => {
       checked.push(`${signer.id} ${payload} ${signature}`);
       return payload[0] === signature[0];
-    }, 2);
+    });
     const ask = (id: number, payload: number, signature: number) =>
       verify({ role: "replica", id } as Principal, Uint8Array.of(payload), Uint8Array.of(signature));
     expect([ask(0, 1, 1), ask(0, 1, 1), ask(0, 2, 1), ask(0, 2, 1), ask(1, 1, 1)]).to.deep.equal([

@@ -8,9 +8,8 @@ import { portsOf } from "./keys.js";
 import { LoneReplica, messagesIn } from "./lone-replica.js";
 
 /** A message as replica `from` sends it, or as it would send it if it lied. */
-export function saying(from: number, { kind, ...fields }: Message, epoch = 0): Signed<Own> {
-  const { body, batches, certificates } = pack(fields, kind, null);
-  return signedBy<Own>(from, { kind: "own", epoch, name: kind, body, batches: batches.map(({ bytes }) => bytes), certificates });
+export function saying(from: number, message: Message, epoch = 0): Signed<Own> {
+  return signedBy<Own>(from, pack(message, epoch, null));
 }
 
 export function signedBy<M extends HostMessage>(from: number, message: M): Signed<M> {
@@ -23,7 +22,7 @@ export function signedBy<M extends HostMessage>(from: number, message: M): Signe
 export function certified(name: string, vote: Message, voters: readonly number[] = [0, 1, 2]): Certified {
   const { kind: _, ...common } = vote;
   const votes = voters.map((from) => ({ ...saying(from, vote), from, message: vote }));
-  return new Certified(name, common, votes);
+  return new Certified(name, Object.keys(common), common, votes);
 }
 
 /** One real replica among four, and what its protocol says. */

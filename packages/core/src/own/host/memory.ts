@@ -2,34 +2,35 @@ import { frozen } from "./values.js";
 
 type Values = Record<string, unknown>;
 
-/** The fields of one sequence number, or with null, all others. */
-interface Place {
-  readonly seq: number | null;
-  readonly values: Values;
+/** Fields with their names on disk. */
+export type Entries = readonly (readonly [string, unknown])[];
+
+/** One field of one object. `saved` is its value on disk, or `UNSAVED`. */
+interface Cell {
+  readonly name: string;
+  value: unknown;
+  saved: unknown;
 }
 
-/** Leads from an object of the protocol's code to its place. */
-const PLACE = Symbol("place");
-type Remembered = Readonly<{ [PLACE]: Place }>;
+const UNSAVED = Symbol("unsaved");
 
-type Change = Readonly<{ place: Place; field: string; before: unknown }>;
-
-/** On disk, the names of fields that belong to a sequence number begin with it. */
-function nameOf({ seq }: Place, field: string): string {
-  return seq === null ? field : `${seq} ${field}`;
-}
+/** Leads from an object of the protocol's code to its cells. */
+const CELLS = Symbol("cells");
+type Remembered = Readonly<{ [CELLS]: readonly Cell[] }>;
 
 /** What the protocol's code remembers, in general and for each sequence number. Notes each change, so that it can be saved or undone. */
 export class Memory {
-  readonly #saved: Values;
-  readonly #places = new Map<number | null, Place>();
-  /** All objects share these, because functions of their own would make each access slow. */
-  readonly #accessors = new Map<string, PropertyDescriptor>();
-  #changes: Change[] = [];
+  /** What was on disk at the start, until the protocol's code asks for it. */
+  readonly #earlier: Map<string, unknown>;
+  /** The cells of each sequence number, and with null, all others. */
+  readonly #cells = new Map<number | null, readonly Cell[]>();
+  /** For the first field of each object, the second, and so on. All objects share these, because functions of their own would be slow. */
+  readonly #accessors: PropertyDescriptor[] = [];
+  #changes: { readonly cell: Cell; readonly before: unknown }[] = [];
   #forgotten = 0;
 
-  constructor(saved: Values) {
-    this.#saved = saved;
+  constructor(saved: Readonly<Values>) {
+    this.#earlier = new Map(Object.entries(saved));
   }
 
   /** The number of changes since the event began. */
@@ -37,35 +38,48 @@ export class Memory {
     return this.#changes.length;
   }
 
+  /** Everything that is on disk. */
+  get saved(): Entries {
+    const cells = [...this.#cells.values()].flat().filter(({ saved }) => saved !== UNSAVED);
+    return [...this.#earlier, ...cells.map(({ name, saved }) => [name, saved] as const)];
+  }
+
   remember<T extends object>(initial: T, seq: number | null = null): T {
-    const place = this.#places.get(seq) ?? { seq, values: {} };
-    this.#places.set(seq, place);
-    const remembered = Object.defineProperty({}, PLACE, { value: place }) as T;
-    for (const [field, first] of Object.entries(initial)) {
-      const name = nameOf(place, field);
-      if (!Object.hasOwn(place.values, field)) place.values[field] = Object.hasOwn(this.#saved, name) ? this.#saved[name] : first;
-      Object.defineProperty(remembered, field, this.#accessorOf(field));
+    const others = this.#cells.get(seq);
+    const cells: Cell[] = [];
+    const remembered = Object.defineProperty({}, CELLS, { value: cells }) as T;
+    for (const field of Object.keys(initial)) {
+      // On disk, the names of fields that belong to a sequence number begin with it.
+      const name = seq === null ? field : `${seq} ${field}`;
+      Object.defineProperty(remembered, field, this.#accessorOf(cells.length));
+      cells.push(others?.find((cell) => cell.name === name) ?? this.#newCell(name, initial[field as keyof T]));
     }
+    this.#cells.set(seq, others === undefined ? cells : [...new Set([...others, ...cells])]);
     return Object.seal(remembered);
   }
 
-  #accessorOf(field: string): PropertyDescriptor {
-    const note = (change: Change) => this.#changes.push(change);
-    const accessor = this.#accessors.get(field) ?? {
+  #newCell(name: string, first: unknown): Cell {
+    if (this.#earlier.size === 0 || !this.#earlier.has(name)) return { name, value: first, saved: UNSAVED };
+    const saved = this.#earlier.get(name);
+    this.#earlier.delete(name);
+    return { name, value: saved, saved };
+  }
+
+  #accessorOf(position: number): PropertyDescriptor {
+    const note = (cell: Cell) => this.#changes.push({ cell, before: cell.value });
+    this.#accessors[position] ??= {
       enumerable: true,
       get(this: Remembered) {
-        return this[PLACE].values[field];
+        return (this[CELLS][position] as Cell).value;
       },
       set(this: Remembered, value: unknown) {
-        const place = this[PLACE];
-        const before = place.values[field];
-        if (value === before) return;
-        place.values[field] = frozen(value);
-        note({ place, field, before });
+        const cell = this[CELLS][position] as Cell;
+        if (value === cell.value) return;
+        note(cell);
+        cell.value = frozen(value);
       },
     };
-    this.#accessors.set(field, accessor);
-    return accessor;
+    return this.#accessors[position];
   }
 
   rememberEach<T extends object>(initial: T): (seq: number) => T {
@@ -82,32 +96,32 @@ export class Memory {
     };
   }
 
-  /** Ends an event. Returns the latest values of what it has changed, by their names on disk. */
-  save(): Readonly<Values> {
-    // The names are new each time, so V8 would otherwise create a new shape for each of these objects.
-    const changed: Values = Object.create(null);
-    for (const { place, field } of this.#changes) {
-      const name = nameOf(place, field);
-      changed[name] = this.#saved[name] = place.values[field];
+  /** Ends an event. Returns the latest values of what it has changed. */
+  save(): Entries {
+    const changed: [string, unknown][] = [];
+    if (this.#changes.length === 0) return changed;
+    for (const { cell } of this.#changes) {
+      if (cell.saved !== cell.value) changed.push([cell.name, cell.value]);
+      cell.saved = cell.value;
     }
     this.#changes = [];
     return changed;
   }
 
   undo(): void {
-    for (const { place, field, before } of this.#changes.reverse()) place.values[field] = before;
+    for (const { cell, before } of this.#changes.reverse()) cell.value = before;
     this.#changes = [];
   }
 
   /** Forgets everything about the numbers up to this one. */
   forget(upTo: number): void {
-    for (const name of Object.keys(this.#saved)) if (Number.parseInt(name, 10) <= upTo) delete this.#saved[name];
-    for (const seq of this.#places.keys()) if (seq !== null && seq <= upTo) this.#places.delete(seq);
+    for (const name of this.#earlier.keys()) if (Number.parseInt(name, 10) <= upTo) this.#earlier.delete(name);
+    for (const seq of this.#cells.keys()) if (seq !== null && seq <= upTo) this.#cells.delete(seq);
     this.#forgotten = upTo;
   }
 
   /** The fields that an event has changed, for people who must find out why it never ends. */
   changedNames(): readonly string[] {
-    return this.#changes.map(({ place, field }) => nameOf(place, field));
+    return this.#changes.map(({ cell }) => cell.name);
   }
 }

@@ -1,22 +1,23 @@
 import { bytesEqual } from "../../bytes.js";
 import { Batch } from "../../replication/batch.js";
 import type { Certificate, Message, Proof } from "../interface.js";
-import type { PackedCertificate } from "./messages.js";
+import type { Own, PackedCertificate } from "./messages.js";
 
-/** A vote with its signature, from which a certificate can be made. */
+/** A message with its signature. From such votes, a certificate can be made. */
 export interface SignedVote extends Proof {
   readonly payload: Uint8Array;
   readonly signature: Uint8Array;
 }
 
-/** Only `reader.ts` and `instance.ts` create certificates, and only from the valid votes of a quorum. */
+/** Only `reader.ts` and `heard.ts` create certificates, and only from the valid votes of a quorum. */
 export class Certified implements Certificate {
   readonly [field: string]: unknown;
   readonly votes: readonly Proof[];
   readonly #packed: PackedCertificate;
 
-  constructor(name: string, fields: Readonly<Record<string, unknown>>, votes: readonly SignedVote[]) {
-    Object.assign(this, fields);
+  /** @param same the names of those `fields` that the votes have in common */
+  constructor(name: string, same: readonly string[], fields: Readonly<Record<string, unknown>>, votes: readonly SignedVote[]) {
+    for (const field of same) (this as Record<string, unknown>)[field] = fields[field];
     this.votes = Object.freeze(votes.map(({ from, message }) => Object.freeze({ from, message })));
     const payloads: Uint8Array[] = [];
     const compact = votes.map(({ from: signer, payload, signature }) => {
@@ -37,6 +38,7 @@ export const CERTIFICATE = "(certificate)";
 
 /** The name of the only field that can contain this value, or null if any field can. */
 function placeOf(value: unknown): string | null {
+  if (typeof value !== "object") return null;
   if (value instanceof Batch) return "batch";
   return value instanceof Certified ? Certified.packed(value).name : null;
 }
@@ -49,46 +51,94 @@ function isMisplaced(places: Places, field: string, value: unknown): boolean {
   return place === null ? places.has(field) && value !== null && value !== undefined : place !== field;
 }
 
-export interface Packed {
-  readonly body: string;
-  readonly batches: readonly Batch[];
-  readonly certificates: readonly PackedCertificate[];
+/** Converts values to JSON, and collects their batches and certificates. */
+export class Writer {
+  readonly batches: Batch[] = [];
+  readonly certificates: PackedCertificate[] = [];
+  readonly #what: string;
+  readonly #places: Places | null;
+
+  /** @param places null if batches and certificates can be anywhere */
+  constructor(what: string, places: Places | null) {
+    this.#what = what;
+    this.#places = places;
+  }
+
+  /** Writes all fields but `omitted`. @throws RangeError if they contain anything that JSON would lose */
+  object(fields: object, omitted: string | null = null): string {
+    let text = "";
+    for (const field of Object.keys(fields))
+      if (field !== omitted) text = this.#append(text, field, (fields as Record<string, unknown>)[field]);
+    return `{${text}}`;
+  }
+
+  /** The same for a list of names and values. An object with new names each time would be slow. */
+  entries(entries: readonly (readonly [string, unknown])[]): string {
+    let text = "";
+    for (const [field, value] of entries) text = this.#append(text, field, value);
+    return `{${text}}`;
+  }
+
+  #append(text: string, field: string, value: unknown): string {
+    const written = this.value(field, value);
+    return written === undefined ? text : `${text === "" ? "" : `${text},`}${quoted(field)}:${written}`;
+  }
+
+  /** Returns what `JSON.stringify` would. That is faster than a copy without batches and certificates. */
+  value(field: string, value: unknown): string | undefined {
+    const places = this.#places;
+    if (places !== null && isMisplaced(places, field, value)) {
+      const place = placeOf(value);
+      const kind = field === "batch" ? "a batch" : `a certificate "${field}"`;
+      const why = place === null ? `can contain only ${kind} or null` : `must have the name "${place}", because of its value`;
+      this.#refuse(field, why);
+    }
+    if (typeof value === "number") {
+      if (places === null ? Number.isFinite(value) : Number.isSafeInteger(value)) return `${value}`;
+      this.#refuse(field, `contains ${value}, but only whole numbers up to 2^53 are possible`);
+    }
+    if (value === null) return "null";
+    if (typeof value === "string") return quoted(value);
+    if (typeof value !== "object") return JSON.stringify(value);
+    if (Array.isArray(value)) return this.#list(value);
+    if (Object.getPrototypeOf(value) === Object.prototype) return this.object(value);
+    if (value instanceof Batch) {
+      if (!this.batches.some(({ digest }) => digest === value.digest)) this.batches.push(value);
+      return `{"${BATCH}":"${value.digest}"}`;
+    }
+    if (value instanceof Certified) {
+      const packed = Certified.packed(value);
+      const known = this.certificates.indexOf(packed);
+      return `{"${CERTIFICATE}":${known < 0 ? this.certificates.push(packed) - 1 : known}}`;
+    }
+    if (value instanceof Map || value instanceof Set) this.#refuse(field, "contains a Map or Set; use a list instead");
+    if (value instanceof Uint8Array) this.#refuse(field, "contains bytes; for proofs, use certificates");
+    return "toJSON" in value && typeof value.toJSON === "function" ? JSON.stringify(value) : this.object(value);
+  }
+
+  #list(items: readonly unknown[]): string {
+    let text = "";
+    for (let i = 0; i < items.length; i++) text += `${i === 0 ? "" : ","}${this.value(`${i}`, items[i]) ?? "null"}`;
+    return `[${text}]`;
+  }
+
+  #refuse(field: string, why: string): never {
+    throw new RangeError(`the field "${field}" of ${this.#what} ${why}`);
+  }
 }
 
-/**
- * Converts a value to JSON, and lists its batches and certificates. If `places` is null, they can be anywhere.
- * @throws RangeError if the value contains anything that JSON would lose
- */
-export function pack(value: object, what: string, places: Places | null): Packed {
-  const batches = new Map<string, Batch>();
-  const certificates: PackedCertificate[] = [];
-  const refuse = (field: string, why: string): never => {
-    throw new RangeError(`the field "${field}" of ${what} ${why}`);
-  };
-  const plain = (field: string, part: unknown): unknown => {
-    if (places !== null && isMisplaced(places, field, part)) {
-      const place = placeOf(part);
-      const kind = field === "batch" ? "a batch" : `a certificate "${field}"`;
-      refuse(field, place === null ? `can contain only ${kind} or null` : `must have the name "${place}", because of its value`);
-    }
-    if (typeof part === "number" && !(places === null ? Number.isFinite(part) : Number.isSafeInteger(part)))
-      refuse(field, `contains ${part}, but only whole numbers up to 2^53 are possible`);
-    if (typeof part !== "object" || part === null) return part;
-    if (part instanceof Batch) {
-      batches.set(part.digest, part);
-      return { [BATCH]: part.digest };
-    }
-    if (part instanceof Certified) {
-      const packed = Certified.packed(part);
-      const known = certificates.indexOf(packed);
-      return { [CERTIFICATE]: known < 0 ? certificates.push(packed) - 1 : known };
-    }
-    if (part instanceof Map || part instanceof Set) refuse(field, "contains a Map or Set; use a list instead");
-    if (part instanceof Uint8Array) refuse(field, "contains bytes; for proofs, use certificates");
-    return withParts(part, plain);
-  };
-  const body = JSON.stringify(plain("", value));
-  return { body, batches: [...batches.values()], certificates };
+const NEEDS_ESCAPES = /[^\w -]/;
+
+function quoted(text: string): string {
+  return NEEDS_ESCAPES.test(text) ? JSON.stringify(text) : `"${text}"`;
+}
+
+/** Returns a message as it travels. @throws RangeError as `Writer` */
+export function pack(message: Message, epoch: number, places: Places | null): Own {
+  const writer = new Writer(message.kind, places);
+  const body = writer.object(message, "kind");
+  const { batches, certificates } = writer;
+  return { kind: "own", epoch, name: message.kind, body, batches: batches.map(({ bytes }) => bytes), certificates };
 }
 
 /** Changes the parts of a list or object. Copies it only if a part changes, because most have neither batches nor certificates. */
@@ -113,6 +163,20 @@ export function parsed(body: string): unknown {
   }
 }
 
+let latest: { readonly own: Own; readonly fields: Message | null } | null = null;
+
+/**
+ * Decodes an untrusted message, but neither its batches nor its certificates. Null if its body is not an object. The result is shared, because
+ * it is needed up to four times in a row: before and after the signature is checked, for the trace, and for the protocol's code.
+ */
+export function fieldsOf(own: Own): Message | null {
+  if (latest?.own === own) return latest.fields;
+  const body = parsed(own.body);
+  if (isObject(body)) (body as Record<string, unknown>)["kind"] = own.name;
+  latest = { own, fields: isObject(body) ? (body as Message) : null };
+  return latest.fields;
+}
+
 /** Converts decoded JSON back. Returns null if it is not an object, or if a batch or certificate is missing or in the wrong field. */
 export function unpack(
   body: unknown,
@@ -130,7 +194,7 @@ export function unpack(
     const isValid =
       places === null || (!isMisplaced(places, field, part) && (typeof part !== "number" || Number.isSafeInteger(part)));
     if (part === undefined || !isValid) throw new RangeError("this part is not valid");
-    return Object.freeze(part);
+    return typeof part === "object" ? Object.freeze(part) : part;
   };
   try {
     const fields = read("", body);
@@ -159,6 +223,6 @@ export function canonical(value: unknown): string {
 export function frozen<T>(value: T): T {
   if (typeof value !== "object" || value === null || value instanceof Batch || Object.isFrozen(value)) return value;
   Object.freeze(value);
-  for (const part of Object.values(value)) frozen(part);
+  for (const field in value) frozen(value[field]);
   return value;
 }

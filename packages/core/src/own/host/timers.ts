@@ -1,0 +1,63 @@
+import type { HostState } from "./state.js";
+
+export const STATUS_TIMER = "status";
+
+/** A timer that runs while the leader is about to stop takes this long. */
+const HURRIED_MS = 1;
+
+type Round = number | string | undefined;
+type Timer = { readonly round: Round; readonly isHurried: boolean; fired: boolean };
+type Asked = Readonly<{ name: string; ms: number; round: Round; isHurried: boolean }>;
+
+/** The timers of a protocol's code. A timer runs for as long as `advance` keeps asking for it. */
+export class Timers {
+  readonly running = new Map<string, Timer>();
+  readonly #r: HostState;
+  #asked: Asked[] = [];
+
+  constructor(r: HostState) {
+    this.#r = r;
+  }
+
+  /** Call this before `advance` runs. */
+  forgetQuestions(): void {
+    if (this.#asked.length > 0) this.#asked = [];
+  }
+
+  /** As `Replica.waited`. `isHurried` says that the leader is about to stop. */
+  waited(name: string, ms: number, round: Round, isHurried: boolean): boolean {
+    if (name === STATUS_TIMER) throw new RangeError(`a timer cannot have the name "${name}"; choose another one`);
+    if (!(ms >= 0)) throw new RangeError(`waited("${name}") needs a number of milliseconds, not ${ms}`);
+    if (ms === Number.POSITIVE_INFINITY && !isHurried) return false;
+    const earlier = this.#asked.findIndex((each) => each.name === name);
+    this.#asked[earlier < 0 ? this.#asked.length : earlier] = { name, ms, round, isHurried };
+    const timer = this.running.get(name);
+    return timer !== undefined && timer.round === round && timer.fired;
+  }
+
+  /** Starts the timers for which `advance` has asked last, and cancels all others. */
+  set(): void {
+    for (const name of this.running.keys()) {
+      if (this.#asked.some((each) => each.name === name)) continue;
+      this.running.delete(name);
+      this.#r.emit({ kind: "cancel-timer", timer: name });
+    }
+    for (const { name, ms, round, isHurried } of this.#asked) {
+      const timer = this.running.get(name);
+      if (timer?.round === round && (timer?.fired || timer?.isHurried === isHurried)) continue;
+      this.running.set(name, { round, isHurried, fired: false });
+      const delayMs = Math.max(1, Math.round(isHurried ? Math.min(ms, HURRIED_MS) : ms));
+      this.#r.emit({ kind: "start-timer", timer: name, delayMs });
+    }
+  }
+
+  fire(name: string): void {
+    const timer = this.running.get(name);
+    if (timer !== undefined) timer.fired = true;
+  }
+
+  cancelAll(): void {
+    this.forgetQuestions();
+    this.set();
+  }
+}
