@@ -1,10 +1,11 @@
-import { spawnSync } from "node:child_process";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { Lab } from "../../test/support/lab.js";
 import { inProject } from "../../test/support/project.js";
-import { type BenchResult, load, medianMs, throughput } from "../bench-command.js";
-import { median, type Row, row, type Section } from "../report.js";
+import { type BenchResult, bench, load, medianMs, throughput } from "../bench-command.js";
+import { median, type Row, type Section } from "../report.js";
 
-const ROUNDS = 2;
+const ROUNDS = 5;
 
 /** The goal is the most processor time that a protocol should need, as a ratio to PBFT. */
 const PROTOCOLS: readonly { readonly title: string; readonly name: string; readonly goal?: number }[] = [
@@ -18,54 +19,75 @@ const PROTOCOLS: readonly { readonly title: string; readonly name: string; reado
 
 const LOADS = { "1 client": load(1, 1), "200 clients": load(200, 1), "16 × 100 operations": load(16, 100) };
 
-/** Returns nothing if this clone lacks the protocol. */
-function measure(clone: string, protocol: string, flags: readonly string[]): readonly BenchResult[] {
-  // With a shorter warm-up, much of the time would be that of the compiler.
-  const times = ["--warm-up", "7s", "--duration", "3s"];
-  const args = [
-    join("packages", "cli", "bin", "bft.js"),
-    "bench",
-    "--json",
-    "--fresh",
-    "--protocol",
-    protocol,
-    ...flags,
-    ...times,
-  ];
-  const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: clone, encoding: "utf8" });
-  if (status !== 0 && clone === inProject()) throw new Error(`bft bench failed with exit code ${status}: ${stdout}${stderr}`);
-  return status === 0 ? [JSON.parse(stdout) as BenchResult] : [];
+/** Returns null if this clone lacks the protocol. */
+async function warmCluster(clone: string, name: string, labs: Lab[]): Promise<Lab | null> {
+  const protocol = name.startsWith("./") ? resolve(clone, name) : name;
+  if (protocol !== name && !existsSync(protocol)) return null;
+  const lab = await Lab.open(resolve(clone, join("packages", "cli")));
+  labs.push(lab);
+  lab.reusesProcesses = false;
+  await lab.ok("up", "--detach", "--protocol", protocol, "--clients", "210");
+  // During the first thousands of batches, much of the time is that of the compiler.
+  await bench(lab, ...load(1, 1), "--duration", "15s");
+  return lab;
 }
 
-const cpuUs = (runs: readonly BenchResult[]) => 1000 * Math.min(...runs.map(({ perOperation }) => perOperation.cpuMs));
+const cpuUs = ({ perOperation }: BenchResult) => 1000 * perOperation.cpuMs;
+
+/** The speed of a machine varies from minute to minute. So each run is compared with PBFT's of the same round. */
+function ratiosOf(runs: readonly BenchResult[], pbft: readonly BenchResult[]): readonly number[] {
+  return runs.map((run, round) => cpuUs(run) / cpuUs(pbft[round] ?? run));
+}
 
 function speedOf(runs: readonly BenchResult[]): string {
   const perSecond = Math.round(median(runs.map(throughput))).toLocaleString("en-US");
-  return `${perSecond} op/s, ${Math.min(...runs.map(medianMs)).toFixed(1)} ms`;
+  return `${perSecond} op/s, ${median(runs.map(medianMs)).toFixed(1)} ms`;
+}
+
+type Clusters = (typeof PROTOCOLS)[number] & { readonly labs: readonly (Lab | null)[] };
+
+async function rowsFor(what: string, flags: readonly string[], clusters: readonly Clusters[]): Promise<readonly Row[]> {
+  const all = clusters.map((each) => ({ ...each, runs: each.labs.map((): BenchResult[] => []) }));
+  // The first round is the warm-up for this load.
+  for (let round = 0; round <= ROUNDS; round++)
+    for (const { labs, runs } of all)
+      for (const [i, lab] of labs.entries()) {
+        const result = lab && (await bench(lab, ...flags, "--warm-up", "500ms", "--duration", "2s"));
+        if (result !== null && round > 0) runs[i]?.push(result);
+      }
+  const pbft = all[0]?.runs[0] ?? [];
+  return all.map(({ title, goal, runs: [now = [], earlier = []] }): Row => {
+    const ratios = ratiosOf(now, pbft);
+    const ratio = median(ratios);
+    const notes = [
+      speedOf(now),
+      ...(now === pbft ? [] : [`× ${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`]),
+      ...(goal === undefined ? [] : [`${ratio <= goal ? "met" : "MISSED"}; goal: at most ${goal}`]),
+      ...(earlier.length === 0 ? [] : [`before: × ${median(ratiosOf(earlier, pbft)).toFixed(2)}, ${speedOf(earlier)}`]),
+    ];
+    return { what: `${what}: ${title}`, value: median(now.map(cpuUs)), unit: "µs", ratio, note: notes.join("; ") };
+  });
 }
 
 /** @param before the folder of a built clone with an earlier version, which is measured in turns with this one */
-export function protocols(before: string | undefined): Section {
-  const rows = Object.entries(LOADS).flatMap(([what, flags]) => {
-    const all = PROTOCOLS.map((protocol) => ({ ...protocol, now: [] as BenchResult[], earlier: [] as BenchResult[] }));
-    for (let round = 0; round < ROUNDS; round++)
-      for (const { name, now, earlier } of all) {
-        now.push(...measure(inProject(), name, flags));
-        if (before !== undefined) earlier.push(...measure(before, name, flags));
-      }
-    const pbftUs = cpuUs(all[0]?.now ?? []);
-    return all.map(({ title, goal, now, earlier }): Row => {
-      const notes = [
-        speedOf(now),
-        ...(goal === undefined ? [] : [`${cpuUs(now) <= goal * pbftUs ? "met" : "MISSED"}; goal: at most ${goal}`]),
-        ...(earlier.length === 0 ? [] : [`before: ${cpuUs(earlier).toFixed(1)} µs, ${speedOf(earlier)}`]),
-      ];
-      return row(`${what}: ${title}`, cpuUs(now), "µs", pbftUs, notes.join("; "));
-    });
-  });
-  return {
-    title: `All protocols, f = 1: processor time of one replica per operation (best of ${ROUNDS} rounds, ratio to PBFT)`,
-    about: "What does it cost to write a protocol as one file? The last column also has the throughput and the median latency.",
-    rows,
-  };
+export async function protocols(before: string | undefined): Promise<Section> {
+  const opened: Lab[] = [];
+  try {
+    const clusters: Clusters[] = [];
+    for (const protocol of PROTOCOLS) {
+      const now = await warmCluster(inProject(), protocol.name, opened);
+      clusters.push({ ...protocol, labs: [now, before === undefined ? null : await warmCluster(before, protocol.name, opened)] });
+    }
+    const rows: Row[] = [];
+    for (const [what, flags] of Object.entries(LOADS)) rows.push(...(await rowsFor(what, flags, clusters)));
+    return {
+      title: `All protocols, f = 1: processor time of one replica per operation (median of ${ROUNDS} rounds, ratio to PBFT)`,
+      about:
+        "What does it cost to write a protocol as one file? Each protocol has a warm cluster, and they take turns of 2 s. The last column has the " +
+        "throughput, the median latency, and the range of the ratios.",
+      rows,
+    };
+  } finally {
+    for (const lab of opened) await lab.close();
+  }
 }

@@ -76,7 +76,7 @@ function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
   const { committed } = slot;
   // If a batch has committed in this slot, show that batch. A lying primary might have proposed a different one to this replica.
   const digest = committed?.batch.digest ?? slot.prePrepare?.message.digest ?? null;
-  const commands = (digest === null ? undefined : batchOf(slot, digest))?.commands ?? [];
+  const summary = (digest === null ? undefined : batchOf(slot, digest))?.summary;
   // Show the votes from the view in which the batch committed. Later views can contain new votes for it (§4.4).
   const isEarlier = committed !== null && committed.view !== r.view;
   const proposal = isEarlier || slot.prePrepare?.message.digest !== digest ? null : slot.prePrepare;
@@ -90,7 +90,7 @@ function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
   return slotOf(
     slot.seq,
     committed?.view ?? r.view,
-    { digest, commands },
+    { digest, summary },
     {
       prePrepared: certificate !== null || proposal !== null,
       prepares:

@@ -15,14 +15,23 @@ export interface Value {
   /** The encoding on the network and on disk. The digest covers exactly these bytes. */
   readonly bytes: Uint8Array;
   readonly commands: readonly Command[];
-  /** Keeps only the encoded bytes, because the decoded commands take up several times as much memory. */
+  readonly summary: Summary;
+  /** Keeps only the encoded bytes and the summary, because the decoded commands take up several times as much memory. */
   pack(): void;
+}
+
+/** What `bft status` shows of a batch. */
+type Summary = Pick<SlotStatus, "requests" | "operations" | "contains">;
+
+function summaryOf(commands: readonly Command[]): Summary {
+  return { requests: commands.length, operations: operationsIn({ commands }), contains: namesOf(commands) };
 }
 
 class PlainValue implements Value {
   readonly digest: Digest;
   readonly bytes: Uint8Array;
   #commands: readonly Command[] | null;
+  #summary: Summary | null = null;
 
   constructor(commands: readonly Command[], bytes: Uint8Array, digest: Digest) {
     this.#commands = commands;
@@ -34,7 +43,12 @@ class PlainValue implements Value {
     return this.#commands ?? readList(commandList, this.bytes) ?? [];
   }
 
+  get summary(): Summary {
+    return this.#summary ?? summaryOf(this.commands);
+  }
+
   pack(): void {
+    this.#summary = this.summary;
     this.#commands = null;
   }
 }
@@ -45,6 +59,7 @@ export class Batch implements Value {
   readonly bytes: Uint8Array;
   #requests: readonly Claimed<Request>[] | null;
   #commands: readonly Request[] | null = null;
+  #summary: Summary | null = null;
 
   constructor(requests: readonly Claimed<Request>[], bytes: Uint8Array, digest: Digest) {
     this.digest = digest;
@@ -62,7 +77,12 @@ export class Batch implements Value {
     return this.#commands;
   }
 
+  get summary(): Summary {
+    return this.#summary ?? summaryOf(this.commands);
+  }
+
   pack(): void {
+    this.#summary = this.summary;
     this.#requests = null;
     this.#commands = null;
   }
@@ -124,17 +144,14 @@ export function operationsIn({ commands }: Pick<Value, "commands">): number {
 export function slotOf(
   seq: number,
   view: number,
-  value: (Pick<SlotStatus, "digest"> & Pick<Value, "commands">) | null,
+  value: (Pick<SlotStatus, "digest"> & { readonly summary: Summary | undefined }) | null,
   progress: Pick<SlotStatus, "commits" | "committed" | "executed"> & Partial<SlotStatus>,
 ): SlotStatus {
-  const { digest, commands } = value ?? { digest: null, commands: [] };
   return {
     seq,
     view,
-    digest,
-    requests: commands.length,
-    operations: operationsIn({ commands }),
-    contains: namesOf(commands),
+    digest: value?.digest ?? null,
+    ...(value?.summary ?? summaryOf([])),
     prePrepared: true,
     prepares: [],
     prepared: false,

@@ -3,6 +3,7 @@ import { claimOf, makeBatch } from "@bft/core/pbft";
 import { addProtocol, type OwnProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
 import type { Status } from "../../src/own/host/messages.js";
+import { Certified, Writer } from "../../src/own/host/values.js";
 import type { Message, Replica, Rules } from "../../src/own/interface.js";
 import { EMPTY_DIGEST } from "../../src/replication/batch.js";
 import { joinRequest } from "../../src/replication/joining.js";
@@ -236,6 +237,87 @@ describe("the host of a protocol with certificates", () => {
     hosted.hear([0, { kind: "go", batch: batchNamed("a") }]);
     expect(hosted.executed).to.equal(1);
     expect(hosted.machine.restarted().status.lastExecuted).to.equal(1);
+  });
+
+  it("keeps the latest messages of each kind from a replica that sends too many, and all those of others", () => {
+    const { hosted, replicas } = replicaWith(() => ({ advance() {} }));
+    const has = (kind: string, view: number) => [...(replicas[0] as Replica).heard({ kind, view }).keys()];
+    hosted.hear([0, { kind: "wish", view: 1 }], [1, vote]);
+    for (let view = 1; view <= 100; view++) hosted.hear([0, { ...vote, view }]);
+    expect([has("wish", 1), has("vote", 1), has("vote", 69)]).to.deep.equal([[0], [1], [0]]);
+    for (let i = 0; i < 300; i++) hosted.hear([0, { kind: `kind ${i}` }]);
+    expect(hosted.machine.status.retained.votes).to.equal(256 + 1);
+  });
+
+  it("writes the JSON of earlier releases", () => {
+    const value = { 'a "b"': ["ü\n\\", -0, -7, true, null, undefined, [{}]], gone: undefined, at: new Date(0), "": "\ud800" };
+    expect(new Writer("a test", null).object(value)).to.equal(JSON.stringify(value));
+  });
+
+  describe("saves work", () => {
+    for (const skipsLateVotes of [true, false])
+      it(`${skipsLateVotes ? "drops" : "delivers"} a vote for a certificate that exists, with skipsLateVotes: ${skipsLateVotes}`, () => {
+        const { hosted } = replicaWith((replica) => ({ advance: () => void replica.certificate("qc", vote) }), {
+          skipsLateVotes,
+        });
+        hosted.hear([0, vote], [1, vote], [2, vote], [0, { ...vote, view: 2 }], [0, vote]);
+        expect(reasonsIn(hosted.machine.effects)).to.deep.equal(skipsLateVotes ? ["already-proven"] : []);
+      });
+
+    it("runs the rules for a further request only if they can notice it", () => {
+      const runsFor = (look: (replica: Replica) => unknown) => {
+        let runs = 0;
+        const { hosted } = replicaWith((replica) => ({ advance: () => void [look(replica), runs++] }));
+        runs = 0;
+        for (const timestamp of [1, 2, 3]) hosted.ask("a", timestamp);
+        return runs;
+      };
+      expect([runsFor(({ isBusy }) => isBusy), runsFor(({ waiting }) => waiting)]).to.deep.equal([1, 3]);
+    });
+
+    it("checks a known vote in a certificate only if it has another signature", () => {
+      const { hosted, replicas } = replicaWith(() => ({ advance() {} }));
+      hosted.hear([0, vote], [1, vote]);
+      const votes = [0, 1, 2].map((from) => ({ ...saying(from, vote), from, message: vote }));
+      const stolen = votes.map((each) => (each.from === 1 ? { ...each, signature: saying(0, vote).signature } : each));
+      hosted.hear([2, { kind: "proof", qc: new Certified("qc", ["view"], vote, stolen) }]);
+      expect(reasonsIn(hosted.machine.effects)).to.deep.equal(["malformed"]);
+      hosted.hear([2, { kind: "proof", qc: certified("qc", vote) }]);
+      expect(replicas[0]?.heard({ kind: "proof" }).size).to.equal(1);
+    });
+
+    it("answers without waiting for the disk only if the decision has a proof that no liar can forge", () => {
+      const syncs = (tolerates: "lies" | "crashes", isProven: boolean) => {
+        const { hosted } = replicaWith(
+          (replica) => ({ onMessage: (message) => replica.execute(message["batch"], isProven ? message : undefined) }),
+          { tolerates },
+        );
+        hosted.hear([0, { kind: "decided", batch: batchNamed("a") }]);
+        return effectsIn(hosted.machine.effects, "persist").map(({ sync }) => sync);
+      };
+      expect([syncs("lies", true), syncs("lies", false), syncs("crashes", true)]).to.deep.equal([[false], [true], [true]]);
+    });
+
+    it("asks for the votes again if a power failure has undone such a decision", () => {
+      const { hosted } = replicaWith(
+        (replica) => ({
+          onMessage({ kind, batch }) {
+            if (kind === "propose") replica.tell({ kind: "vote", view: 0, seq: 1, digest: batch.digest });
+            if (kind === "decided") replica.execute(batch, { kind, batch });
+          },
+        }),
+        { phases: ["propose", "vote"] },
+      );
+      hosted.hear([0, { kind: "propose", batch: batchNamed("a") }]);
+      const synced = hosted.machine.records;
+      hosted.hear([0, { kind: "decided", batch: batchNamed("a") }]);
+      const getsStuck = (records: readonly Uint8Array[]) => {
+        const restarted = hosted.machine.restarted(records);
+        for (let i = 0; i < 8; i++) restarted.fire("status");
+        return restarted.said("status").some((status) => (status as Status).isStuck);
+      };
+      expect([getsStuck(synced), getsStuck(hosted.machine.records)]).to.deep.equal([true, false]);
+    });
   });
 
   describe("with a window", () => {

@@ -93,4 +93,11 @@ describe("known signatures", () => {
     expect([ask(1, 3, 3), ask(0, 1, 1)], "there is room for two").to.deep.equal([true, true]);
     expect(checked.slice(4)).to.deep.equal(["1 3 3", "0 1 1"]);
   });
+
+  it("are not kept for long messages, with which a liar could fill the memory", () => {
+    let checks = 0;
+    const verify = new KnownSignatures(2).before(() => ++checks > 0);
+    for (const _ of [1, 2]) verify({ role: "replica", id: 0 } as Principal, new Uint8Array(2000), Uint8Array.of(1));
+    expect(checks).to.equal(2);
+  });
 });

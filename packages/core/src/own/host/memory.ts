@@ -38,10 +38,13 @@ export class Memory {
     return this.#changes.length;
   }
 
-  /** Everything that is on disk. */
-  get saved(): Entries {
-    const cells = [...this.#cells.values()].flat().filter(({ saved }) => saved !== UNSAVED);
-    return [...this.#earlier, ...cells.map(({ name, saved }) => [name, saved] as const)];
+  /** What is on disk. It can leave out what belongs to the numbers up to `after`. */
+  saved(after = Number.NEGATIVE_INFINITY): Entries {
+    const entries = [...this.#earlier];
+    for (const [seq, cells] of this.#cells)
+      if (seq === null || !(seq <= after))
+        for (const { name, saved } of cells) if (saved !== UNSAVED) entries.push([name, saved]);
+    return entries;
   }
 
   remember<T extends object>(initial: T, seq: number | null = null): T {

@@ -50,9 +50,10 @@ function* provenBy(own: Phases, certificate: unknown): Iterable<Said> {
   if (topic !== null) yield { kind, topic, by: votes.map(({ from }) => from), batch: null };
 }
 
-/** Finds messages and certificates, and lists of messages, among the fields of the protocol's memory or of a proof. */
-export function* saidAmong(own: Phases, fields: Readonly<Record<string, unknown>>, by: number): Iterable<Said> {
-  for (const value of Object.values(fields)) {
+/** Finds messages and certificates, and lists of messages, among the values in the protocol's memory or in a proof. */
+export function* saidAmong(own: Phases, values: readonly unknown[], by: number): Iterable<Said> {
+  for (const value of values) {
+    if (typeof value !== "object") continue;
     yield* provenBy(own, value);
     for (const each of [value].flat())
       if (isObject(each) && !(each instanceof Batch || each instanceof Certified)) yield* saidIn(own, each, by);
@@ -100,10 +101,10 @@ export function undecided(
     const { topic } = (said.find(({ kind }) => kind === own.phases?.[0]) ?? said[0]) as Said;
     const { seq, view, digest } = topic;
     const batch = said.find((each) => each.batch instanceof Batch && isAbout(each, topic))?.batch;
-    const commands = batch instanceof Batch ? batch.commands : [];
+    const summary = batch instanceof Batch ? batch.summary : undefined;
     const contrary = idsOf(said.filter((each) => !isAbout(each, topic)));
     const progress = { ...votesFor(own, said, topic, quorum), committed: false, executed: false, contrary };
-    return slotOf(seq, view, { digest: digest as Batch["digest"], commands }, progress);
+    return slotOf(seq, view, { digest: digest as Batch["digest"], summary }, progress);
   });
   return slots.sort((a, b) => a.seq - b.seq);
 }
@@ -112,11 +113,11 @@ export function undecided(
 export function decided(
   own: Phases,
   { seq, view, batch, because }: { seq: number; view: number; batch: Batch; because: Message | null },
-  heard: Iterable<Said>,
+  heard: readonly Said[],
   quorum: number,
 ): SlotStatus {
-  const proof = [...saidAmong(own, because ?? {}, -1)];
+  const proof = [...saidAmong(own, Object.values(because ?? {}), -1)];
   const topic = proof.find((each) => isAbout(each, { seq, digest: batch.digest }))?.topic ?? { seq, view, digest: batch.digest };
-  const votes = votesFor(own, [...proof, ...heard], topic, quorum);
+  const votes = votesFor(own, [...proof, ...heard.filter((each) => each.topic.seq === seq)], topic, quorum);
   return slotOf(seq, topic.view, batch, { ...votes, prePrepared: true, committed: true, executed: true });
 }
