@@ -59,24 +59,15 @@ const usedMs = () => process.cpuUsage().user / 1000;
 const caughtBy = (seed: number, { checker, what, at }: Violation) => ({ seed, checker, what, atMs: at });
 
 /** Tries everything within the bound, as `bft sim explore` does. */
-function explored(
-  { choicesOfLiars, explore, planFor, simulate }: typeof import("@bft/sim"),
-  { pins, everything }: Omit<Order, "mutant">,
-): Report {
-  const { views, ms } = everything as NonNullable<typeof everything>;
-  const given = { f: 1, ...pins };
-  const choices = choicesOfLiars(planFor(given, []), views, 1);
-  const beganMs = usedMs();
-  for (const [i, liars] of choices.entries()) {
-    const endMs = usedMs() + (beganMs + ms - usedMs()) / (choices.length - i);
-    report({ kind: "running", seed: i });
-    const search = explore(planFor(given, liars), views);
-    let step = search.next();
-    while (step.done !== true && usedMs() < endMs) step = search.next();
-    const violation = step.done === true && step.value !== null ? simulate(step.value).violation : null;
-    if (violation !== null) return { kind: "caught", by: caughtBy(i, violation) };
-  }
-  return { kind: "survived" };
+function explored({ explore, simulate }: typeof import("@bft/sim"), { pins, everything }: Omit<Order, "mutant">): Report {
+  const { ms, ...bound } = everything as NonNullable<typeof everything>;
+  const endMs = usedMs() + ms;
+  const search = explore({ f: 1, ...pins }, { ...bound, liars: 1 });
+  let step = search.next();
+  while (step.done !== true && usedMs() < endMs) step = search.next();
+  if (step.done !== true) process.stdout.write(`the time was enough only for ${step.value.views} of ${bound.views} views\n`);
+  const violation = step.done === true && step.value !== null ? simulate(step.value).violation : null;
+  return violation === null ? { kind: "survived" } : { kind: "caught", by: caughtBy(0, violation) };
 }
 
 const END = "end";

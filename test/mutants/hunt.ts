@@ -43,7 +43,7 @@ export interface Order {
   /** Each run ends when the replicas have sent this many messages to each other. */
   readonly messagesMax: number;
   /** If not null, everything within so many views is tried instead, for so long. */
-  readonly everything: { readonly views: number; readonly ms: number } | null;
+  readonly everything: { readonly views: number; readonly timeouts: number; readonly ms: number } | null;
 }
 
 /** A message from a child process. */

@@ -17,6 +17,7 @@ const { values, positionals } = parseArgs({
     try: { type: "boolean" },
     explore: { type: "string" },
     views: { type: "string", default: "2" },
+    timeouts: { type: "string" },
   },
 });
 
@@ -44,7 +45,8 @@ if (values.list === true) {
   process.exit();
 }
 if (values.explore !== undefined) {
-  const everything = { views: Number(values.views), ms: Number(values.explore) * 1_000 };
+  const { views, timeouts = views } = values;
+  const everything = { views: Number(views), timeouts: Number(timeouts), ms: Number(values.explore) * 1_000 };
   for (const mutant of wanted) {
     const found = await hunt(mutant, [], groundOf(mutant), undefined, undefined, everything);
     process.stdout.write(`${mutant.name}: ${found === null ? "not found" : `${found.checker}: ${found.what}`}\n`);

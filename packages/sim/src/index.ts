@@ -1,7 +1,7 @@
 export type { Checker, ClusterFacts, Violation } from "./checkers/checker.js";
 export { Checks } from "./checkers/checks.js";
-export { choicesOfLiars, explore, type Progress } from "./explore/explore.js";
-export { planFor } from "./explore/script.js";
+export { explore, type Progress } from "./explore/explore.js";
+export { planFor } from "./explore/plan.js";
 export { Walks } from "./explore/walk.js";
 export { type CheckOptions, checkHistory, type LinearizabilityVerdict, STEPS_MAX } from "./linearizability/check.js";
 export { formatHistory, type HistoryFile, type ParsedHistory, parseHistory } from "./linearizability/file.js";

@@ -1,18 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { shellWord } from "@bft/replica";
-import {
-  choicesOfLiars,
-  explore,
-  type Plan,
-  type Progress,
-  planFor,
-  simulate,
-  tracedRun,
-  type Violation,
-  Walks,
-  writeTranscript,
-} from "@bft/sim";
+import { explore, type Plan, type Progress, simulate, tracedRun, type Violation, Walks, writeTranscript } from "@bft/sim";
 import { faultsOf } from "@bft/sim/perf";
 import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";
@@ -25,6 +14,7 @@ import { explaining, type PinFlags, pinsOf, pinTextsOf } from "./subject.js";
 type Flags = {
   readonly views: number;
   readonly liars: number;
+  readonly timeouts: number | undefined;
   readonly budget: number;
   readonly out: string;
   readonly replicas: number | undefined;
@@ -32,70 +22,54 @@ type Flags = {
 
 /** What the search does not distinguish. Its arguments are in docs/explore.md. */
 const MERGED =
-  "merged: messages that nobody can tell apart, orders of votes that make no difference, and replicas with the same role";
+  "merged: messages that nobody can tell apart, orders of votes that make no difference, and states that can do no more than earlier ones";
 
 /** If the time is not enough for everything, the rest goes to random runs, which can be much longer. */
 const FOR_EVERYTHING = 0.7;
 
 /** Runs `bft sim explore`. Returns the exit code. @throws CliError */
 export async function exploreAll(flags: Flags, output: Output): Promise<number> {
-  const { protocol, f, replicas, liars: count, budget, out, views } = flags;
+  const { protocol, f, replicas, liars, budget, out, views, timeouts = views } = flags;
   const given = { f: 1, ...(await pinsOf(pinTextsOf({ protocol, f }))) };
   // The replicas trust their configuration, so they expect fewer liars than there are if the cluster is too small.
   const pins = replicas === undefined ? given : { ...given, replicas, f: faultsOf(given.protocol ?? DEFAULT_PROTOCOL, replicas) };
-  const choices = explaining("the plan", () => choicesOfLiars(planFor(pins, []), views, count));
   const signals = catchSignals();
   const line = new ProgressLine();
   const began = performance.now();
   const elapsed = () => performance.now() - began;
-  /** `depth` is the number of steps up to which everything was tried. */
-  const all = { states: 0, depth: Number.POSITIVE_INFINITY, unconfirmed: 0, randomRuns: 0 };
-  let longest = 0;
-  let [found, isComplete]: [Plan | null, boolean] = [null, true];
+  /** The latest progress, or if the time is not enough, the one with the most views that are complete. */
+  let reached: Progress = { views: 0, states: 0, replicaStates: 0, depth: 0, unconfirmed: 0, liars: [] };
+  let [found, randomRuns]: [Plan | null, number] = [null, 0];
   try {
-    for (const [i, liars] of choices.entries()) {
-      // Each search gets an equal part of the time that is left.
-      const until = elapsed() + (FOR_EVERYTHING * budget - elapsed()) / (choices.length - i);
-      const search = explore(planFor(pins, liars), views);
-      let latest: Progress | null = null;
-      let step = explaining("the search", () => search.next());
-      while (step.done !== true && elapsed() < until && !signals.stopped()) {
-        latest = step.value;
-        const { states, depth, waiting } = latest;
-        line.update(
-          () =>
-            `replica ${liars.join(", ") || "none"} lies · ${compact(states)} states · ${depth} steps · ${compact(waiting)} waiting`,
-        );
-        await setImmediate();
-        step = explaining("the search", () => search.next());
+    const search = explore(pins, { views, liars, timeouts });
+    let latest = reached;
+    while (elapsed() < FOR_EVERYTHING * budget && !signals.stopped()) {
+      const step = explaining("the search", () => search.next());
+      if (step.done === true) {
+        [found, reached] = [step.value, latest];
+        break;
       }
-      all.states += latest?.states ?? 0;
-      all.unconfirmed += latest?.unconfirmed ?? 0;
-      longest = Math.max(longest, latest?.depth ?? 0);
-      if (step.done !== true) all.depth = Math.min(all.depth, (latest?.depth ?? 1) - 1);
-      isComplete &&= step.done === true;
-      found = step.done === true ? step.value : null;
-      if (found !== null || signals.stopped()) break;
+      latest = step.value;
+      reached = latest.views > reached.views ? { ...latest } : { ...reached, unconfirmed: latest.unconfirmed };
+      line.update(() => progressText(latest));
+      await setImmediate();
     }
-    const walks = isComplete ? null : new Walks(pins, count);
+    const walks = found === null && reached.views < views ? new Walks(pins, liars) : null;
     while (walks !== null && found === null && elapsed() < budget && !signals.stopped()) {
-      found = walks.walk(++all.randomRuns);
-      line.update(() => `${compact(all.randomRuns)} random runs`);
+      found = walks.walk(++randomRuns);
+      line.update(() => `${compact(randomRuns)} random runs`);
       await setImmediate();
     }
   } finally {
     line.clear();
     signals.dispose();
   }
-  all.depth = Math.min(all.depth, longest);
-  const interrupted = found === null && signals.stopped();
-  const isShortest = all.randomRuns === 0;
+  const isComplete = reached.views === views;
+  const interrupted = found === null && !isComplete && signals.stopped();
+  const isShortest = randomRuns === 0;
   const saved = found && save(found, out, isShortest ? "shortest.txt" : "random.txt");
-  const summary = { complete: isComplete && found === null && !interrupted, interrupted, ...all, liars: choices };
+  const summary = { complete: isComplete, interrupted, ...reached, randomRuns };
   output.object({ ...summary, violation: saved?.violation ?? null, transcript: saved?.file ?? null });
-  const size = `${counted(all.states, "state")} in ${timeSpan(elapsed())}`;
-  const added = all.randomRuns === 0 ? "" : `, nor in ${counted(all.randomRuns, "random run")}`;
-  const length = `runs of at most ${counted(all.depth, "step")}${added}`;
   if (saved !== null) {
     const file = shellWord(saved.file);
     output.lines([
@@ -105,16 +79,19 @@ export async function exploreAll(flags: Flags, output: Output): Promise<number> 
     ]);
     return 1;
   }
-  const verdict: Line =
-    isComplete && !interrupted
-      ? [span("everything within the bound", "good"), span(`: no rule is broken; ${size}`)]
-      : [
-          span(interrupted ? "interrupted" : "the time was not enough", "warn"),
-          span(`: no rule is broken in ${length}; ${size}`),
-        ];
-  const doubts = `${counted(all.unconfirmed, "run")} looked wrong, but the simulator could not repeat them`;
-  output.lines([verdict, ...(all.unconfirmed > 0 ? [[span(doubts, "warn")]] : []), [span(MERGED, "dim")]]);
+  const size = `${counted(reached.states, "state")} in ${timeSpan(elapsed())}`;
+  const random = counted(randomRuns, "random run");
+  const tried = reached.views === 0 ? `in ${random}` : `within ${counted(reached.views, "view")}, nor in ${random}`;
+  const verdict: Line = isComplete
+    ? [span("everything within the bound", "good"), span(`: no rule is broken; ${size}`)]
+    : [span(interrupted ? "interrupted" : "the time was not enough", "warn"), span(`: no rule is broken ${tried}; ${size}`)];
+  const doubts = `${counted(reached.unconfirmed, "run")} looked wrong, but the simulator could not repeat them`;
+  output.lines([verdict, ...(reached.unconfirmed > 0 ? [[span(doubts, "warn")]] : []), [span(MERGED, "dim")]]);
   return interrupted ? 130 : isComplete ? 0 : 2;
+}
+
+function progressText({ views, replicaStates, states }: Progress): string {
+  return `${counted(views + 1, "view")} · ${compact(replicaStates)} states of single replicas · ${compact(states)} of the cluster`;
 }
 
 function save(plan: Plan, out: string, name: string) {

@@ -1,4 +1,4 @@
-import { type Protocol, type Signed, toHex } from "@bft/core";
+import { type MessageBase, type Protocol, type Signed, toHex } from "@bft/core";
 
 /** PBFT's lists of signed votes. For correct code, it makes no difference which replicas of a quorum have signed them. */
 const PROOFS: ReadonlySet<string> = new Set(["prepares", "commits", "checkpoints", "viewChanges"]);
@@ -40,7 +40,7 @@ export function contentsOf({ plain, codec }: Protocol, merges = true): (value: u
   /** With what the votes in its certificates say, because votes with the same topic can contain different proofs. */
   function messageIn({ message }: Signed): string {
     const { certificates = [] } = message as { readonly certificates?: readonly { readonly payloads: readonly Uint8Array[] }[] };
-    const votes = certificates.map(({ payloads }) => payloads.map(voteIn).sort());
+    const votes = certificates.map(({ payloads }) => textOf(new Set(payloads.map(voteIn))));
     return `${fields(plain?.read(message) ?? message)}${votes.length === 0 ? "" : ` with ${votes.join(" and ")}`}`;
   }
 
@@ -61,4 +61,58 @@ export function contentsOf({ plain, codec }: Protocol, merges = true): (value: u
 function signerOf(value: object): unknown {
   const { signer, signerId = signer?.id, from = signerId } = value as Partial<Signed> & { signerId?: number; from?: number };
   return from;
+}
+
+/** A signed message inside another one. */
+export type Vote = Pick<Signed, "message" | "payload" | "signature"> & { readonly signerId: number };
+
+/** The votes of a quorum, or with `isQuorum` false, a message that only its signer can sign, such as a pre-prepare. */
+export type Proof = { readonly votes: readonly Vote[]; readonly isQuorum: boolean };
+
+/** A certificate of a protocol that declares them. */
+interface Packed {
+  readonly payloads: readonly Uint8Array[];
+  readonly votes: readonly { readonly signer: number; readonly payload: number; readonly signature: Uint8Array }[];
+}
+
+/** Returns a copy of a message in which `change` has replaced the votes of each proof. It does not look into these votes. */
+export function withProofs({ codec }: Protocol, message: MessageBase, change: (proof: Proof) => readonly Vote[]): MessageBase {
+  function copy(value: unknown, name = ""): unknown {
+    if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
+    if (Array.isArray(value))
+      return PROOFS.has(name) ? change({ votes: value, isQuorum: true }) : value.map((each) => copy(each));
+    if ("signerId" in value) return change({ votes: [value as Vote], isQuorum: false })[0];
+    if ("payloads" in value) return { ...value, ...packed(change({ votes: unpacked(value as Packed), isQuorum: true })) };
+    return Object.fromEntries(Object.entries(value).map(([field, part]) => [field, copy(part, field)]));
+  }
+
+  function unpacked({ payloads, votes }: Packed): readonly Vote[] {
+    return votes.flatMap(({ signer: signerId, payload: index, signature }) => {
+      const payload = payloads[index] as Uint8Array;
+      const decoded = codec.decode(payload);
+      return decoded.ok ? { signerId, payload, signature, message: decoded.message } : [];
+    });
+  }
+
+  return copy(message) as MessageBase;
+}
+
+function packed(votes: readonly Vote[]): Packed {
+  return {
+    payloads: votes.map(({ payload }) => payload),
+    votes: votes.map(({ signerId: signer, signature }, payload) => ({ signer, payload, signature })),
+  };
+}
+
+export function proofsIn(protocol: Protocol, message: MessageBase): readonly Proof[] {
+  const proofs: Proof[] = [];
+  withProofs(protocol, message, (proof) => {
+    proofs.push(proof);
+    return proof.votes;
+  });
+  return proofs;
+}
+
+export function voteOf({ signer, message, payload, signature }: Signed): Vote {
+  return { signerId: signer.id, message, payload, signature };
 }

@@ -46,8 +46,8 @@ const BACKGROUND: ReadonlySet<string> = new Set(["status", "request", "checkpoin
 
 /** Runs single replicas without a network or a clock. */
 export class Processes {
-  protected readonly plan: Plan;
-  protected readonly protocol;
+  readonly plan: Plan;
+  readonly protocol;
   readonly #timers = new Map<string, Cause>();
 
   constructor(plan: Plan) {
@@ -91,8 +91,7 @@ export class Processes {
   saidIn(replica: number, effect: Effects[number]): Pick<Words, "signed" | "receivers"> | null {
     if (effect.kind !== "send" && effect.kind !== "broadcast") return null;
     const { signed } = effect;
-    const isOwn = signed.signer.role === "replica" && signed.signer.id === replica;
-    if (!isOwn || BACKGROUND.has(signed.kind)) return null;
+    if (!isFrom(replica, signed) || BACKGROUND.has(signed.kind)) return null;
     return { signed, receivers: effect.kind === "send" ? 1 << effect.to : ~(1 << replica) };
   }
 
@@ -109,7 +108,7 @@ export class Processes {
   }
 
   /** The fields of a message, with the names `view` and `seq` for what the protocol calls differently. `view` can be the next one. */
-  protected fieldsOf({ message }: Signed): Readonly<Record<string, unknown>> {
+  fieldsOf({ message }: Signed): Readonly<Record<string, unknown>> {
     const { plain, words } = this.protocol;
     const fields = (plain?.read(message) ?? message) as unknown as Readonly<Record<string, unknown>>;
     const view = fields[words.view] ?? fields["view"] ?? 0;
@@ -122,12 +121,29 @@ export class Processes {
     const events = effects.flatMap((effect): readonly Happening[] | Happening =>
       effect.kind === "broke" ? { ...effect, replica } : (telling.ofEffect(effect, self, this.plan.replicas, input) ?? []),
     );
-    if (name === START.name)
-      return [{ kind: "started", replica, view: 0, lastExecuted: 0, lowWaterMark: 0, abstaining: false }, ...events];
-    if (input.kind !== "message") return events;
-    const { signer } = input.signed;
-    const isLie = signer.role === "replica" && this.plan.liars.some((liar) => liar.replica === signer.id);
-    const lie = isLie ? telling.ofEffect({ kind: "send", to: self, signed: input.signed }, signer.id, this.plan.replicas) : null;
-    return lie === null ? events : [lie, ...events];
+    if (name !== START.name) return events;
+    return [{ kind: "started", replica, view: 0, lastExecuted: 0, lowWaterMark: 0, abstaining: false }, ...events];
   }
+
+  /** The event in which a liar of this plan sends this message. No event if the cause is anything else. */
+  lieIn({ liars, replicas }: Plan, receiver: number, { input }: Cause): readonly Happening[] {
+    if (input.kind !== "message" || !liars.some(({ replica }) => isFrom(replica, input.signed))) return [];
+    const { signed } = input;
+    const to = receiver as ReplicaId;
+    const event = this.protocol.telling.ofEffect({ kind: "send", to, signed }, signed.signer.id as ReplicaId, replicas);
+    return event === null ? [] : [event];
+  }
+}
+
+export function isFrom(replica: number, { signer }: Signed): boolean {
+  return signer.role === "replica" && signer.id === replica;
+}
+
+export function signedBy(liar: number, signed: Omit<Signed, "signer" | "signature">): Signed {
+  const signer = replicaPrincipal(liar as ReplicaId);
+  return { ...signed, signer, signature: simPorts(signer).sign(signed.payload) };
+}
+
+export function arrivalOf(signed: Signed): Omit<Words, "receivers"> {
+  return { name: signed.kind, input: { kind: "message", signed, via: signed.signer } as Cause["input"], signed };
 }

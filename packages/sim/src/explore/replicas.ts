@@ -1,243 +1,193 @@
-import type { Happening, Principal, Signed } from "@bft/core";
+import type { Happening } from "@bft/core";
+import { sha256 } from "#sha256";
 import { getOrCreate } from "../collections.js";
 import type { Plan } from "../plan/plan.js";
-import { contentsOf } from "./contents.js";
-import { type Cause, type Effects, type Live, Processes, RESTART, START, type Words } from "./processes.js";
+import { type Message, Messages, type Said } from "./messages.js";
+import { requestsIn } from "./plan.js";
+import { arrivalOf, type Cause, type Effects, type Live, Processes, RESTART, START, type Words } from "./processes.js";
 
-/** All messages with the same content from the same signer count as one. */
-export interface Message extends Words {
-  readonly id: number;
-  readonly isProposal: boolean;
-  /** A proposal and votes with the same topic can cause something together. */
-  readonly topic: string;
-  /** The same text for votes that differ only in their signers. A leader's vote differs from all others. */
-  readonly says: string;
+export interface Bound {
+  readonly views: number;
+  readonly liars: number;
+  /** Timers fire only in so many views, from the first one on. */
+  readonly timeouts: number;
 }
 
-export interface Fields {
+/** What is on the disk of a replica. */
+export interface State {
+  readonly id: number;
+  readonly replica: number;
   readonly view: number;
   readonly executed: string;
   readonly broke: string | null;
-  /** Everything that the replica has said so far, as bits. */
-  readonly said: bigint;
-}
-
-/** What others can see of a replica, and what is on its disk. */
-export interface State extends Fields {
-  readonly replica: number;
-  /** Counts the states of this replica. */
-  readonly id: number;
-  /** Stands for `said`. */
-  readonly saidId: number;
   readonly records: readonly Uint8Array[];
-  /** What it hears after each start. */
-  readonly requests: readonly Message[];
-  /** The shortest way to it. */
-  readonly from: Step | null;
+  readonly steps: Map<string, Step>;
 }
 
-/** Of these causes, the first ones have no visible effect. In the end, the replica starts again. */
+/** A replica starts, gets the requests in this order, and then some causes. It restarts until that changes nothing any more. */
 export interface Step {
   readonly before: State;
-  readonly causes: readonly Cause[];
-  readonly events: readonly Happening[];
   readonly after: State;
+  readonly requests: readonly Cause[];
+  /** Each of these sequences leads to this step. Only its last cause has a visible effect. */
+  readonly causes: (readonly Cause[])[];
+  readonly restarts: number;
+  readonly said: readonly Said[];
+  readonly events: readonly Happening[];
 }
 
-/** `step` is null if the causes have no visible effect, or lead beyond the bound. Then `timers` are those that can matter now. */
-interface Outcome {
-  readonly step: Step | null;
-  readonly timers: readonly Cause[];
-}
+/** `timers` are those that the inputs have started. It is null if the inputs have a visible effect, or if the replica drops one. */
+export type Outcome = { readonly steps: readonly Step[]; readonly timers: readonly string[] | null };
+
+/** Causes and their effects, in order. */
+type History = (readonly [Cause, Effects])[];
 
 const RESTARTS_MAX = 20;
 const TWINS_MAX = 300;
 
-/** The states of single replicas. A replica can restart after each step, so only what is on its disk distinguishes them. */
+/** The states of single replicas, and the steps between them. A replica can restart after each step, so only its disk counts. */
 export class Replicas extends Processes {
-  readonly messages: Message[] = [];
-  readonly contentOf: (value: unknown) => string;
-  readonly lastView: number;
-  readonly #states = new Map<string, State>();
-  /** How many states each replica has. */
-  readonly #counts = new Map<number, number>();
-  readonly #byContent = new Map<string, Message>();
-  readonly #saidIds = new Map<bigint, number>();
-  readonly #useful = new WeakMap<State, Map<Message, boolean>>();
-  readonly #outcomes = new WeakMap<State, Map<string, Outcome>>();
+  readonly bound: Bound;
+  readonly messages = new Messages(this);
+  readonly states: State[] = [];
+  /** For each replica, its state before the first start. */
+  readonly unborn: readonly State[];
+  readonly requests: readonly Omit<Words, "receivers">[];
+  readonly firstView: number;
+  readonly #byMemory = new Map<string, State>();
+  readonly #byEffects = new Map<string, Step | null>();
+  readonly #refused = new Map<string, boolean>();
   #twins = 0;
+  /** True if the protocol needs later numbers to decide the first one, as HotStuff does. Then each view can have its own. */
+  #isChained = false;
 
-  /**
-   * @param merges false if certificates with the same content but different signers are different
-   * @throws RangeError if states of the protocol cannot be compared
-   */
-  constructor(plan: Plan, views: number, merges = true) {
+  /** @throws RangeError if states of the protocol cannot be compared */
+  constructor(plan: Plan, bound: Bound) {
     super(plan);
-    this.contentOf = contentsOf(this.protocol, merges);
+    this.bound = bound;
     const { machine } = this.start(0);
     machine.step({ kind: "start" });
-    this.lastView = machine.inspect().view + views - 1;
+    this.firstView = machine.inspect().view;
     if (machine.memory?.() === undefined)
       throw new RangeError(
         `the states of ${plan.protocol} cannot be compared; only pbft and protocols with certificates support this`,
       );
+    this.requests = requestsIn(plan).map(arrivalOf);
+    const empty = { view: this.firstView, executed: "", broke: null, records: [] };
+    this.unborn = Array.from({ length: plan.replicas }, (_, replica) => this.#state(`${replica}`, { ...empty, replica }));
+    for (const state of this.unborn)
+      for (const requests of [this.requests, this.requests.toReversed()]) {
+        const live = this.start(state.replica);
+        this.#stepAfter(state, requests, live, this.#history(live, [START, ...requests]))?.causes.push([]);
+      }
   }
 
-  get count(): number {
-    return this.#states.size;
-  }
-
-  message(signed: Signed, receivers: number, via: Principal = signed.signer): Message {
-    const content = `${this.contentOf(signed)} to ${receivers}`;
-    return getOrCreate(this.#byContent, content, () => {
-      const { signer } = signed;
-      const { oldView, view } = this.fieldsOf(signed);
-      const isLeader = [oldView, view].some((each) =>
-        [null, Number(signer.id)].includes(this.protocol.leaderOf(Number(each), this.plan.replicas)),
-      );
-      const added: Message = {
-        id: this.messages.length,
-        name: content,
-        input: { kind: "message", signed, via } as Cause["input"],
-        signed,
-        receivers,
-        ...this.topicOf(signed),
-        says: isLeader || signer.role === "client" ? content : this.contentOf({ ...signed, signer: null }),
-      };
-      this.messages.push(added);
-      return added;
+  #state(memory: string, fields: Omit<State, "id" | "steps">): State {
+    return getOrCreate(this.#byMemory, memory, () => {
+      const state = { ...fields, id: this.states.length, steps: new Map() };
+      this.states.push(state);
+      return state;
     });
   }
 
-  /**
-   * Whether a message can help a liar to say something new. The last votes only lead to an execution, and answers to those who lack something
-   * repeat what others have said.
-   */
-  isUsefulToLiars({ signed }: Message): boolean {
-    const { kind } = this.protocol.telling.statementOf(signed.message, { to: 0, replicas: this.plan.replicas });
-    return kind !== "commit" && (kind !== "other" || this.protocol.isHosted === true);
+  #history(live: Live, causes: readonly Cause[]): History {
+    return causes.map((cause) => [cause, this.run(live, cause)]);
   }
 
-  #isWithinBound(signed: Signed): boolean {
-    const { view, seq } = this.fieldsOf(signed);
-    return Number(view) <= this.lastView && Number(seq ?? 0) <= 1;
-  }
-
-  /** The first state of a replica that gets these requests. */
-  first(replica: number, requests: readonly Message[]): State {
-    const fields = { view: 0, executed: "", broke: null, said: 0n };
-    const unborn = { ...fields, replica, id: -1, saidId: -1, records: [], requests, from: null };
-    return this.#restarted(unborn, [], this.start(replica), fields, []).after;
-  }
-
-  #awake({ replica, records, requests }: State): Live {
+  awake({ replica, records }: State, requests: readonly Cause[] = this.requests): Live {
     const live = this.start(replica, records);
-    for (const cause of [RESTART, ...requests]) this.run(live, cause);
+    this.#history(live, [RESTART, ...requests]);
     return live;
   }
 
-  /** Returns a function that says whether a replica in this state reads a message at all. */
-  readerIn(state: State): (message: Message) => boolean {
-    const known = getOrCreate(this.#useful, state, () => new Map());
-    let live: Live | null = null;
-    return (message) =>
-      getOrCreate(known, message, () => {
-        live ??= this.#awake(state);
-        return live.machine.reasonToDrop(message.signed.signer, message.signed.message) === null;
-      });
+  isVisible(replica: number, effects: Effects): boolean {
+    const lasts = ({ kind }: Effects[number]) => kind === "persist" || kind === "executed" || kind === "broke";
+    return effects.some((effect) => lasts(effect) || this.saidIn(replica, effect) !== null);
   }
 
-  /** What happens if a replica starts in this state, and then gets these inputs. */
-  outcome(before: State, causes: readonly Cause[]): Outcome {
-    const key = causes.map((cause) => ("id" in cause ? cause.id : cause.name)).join();
-    return getOrCreate(
-      getOrCreate(this.#outcomes, before, () => new Map()),
-      key,
-      () => this.#compute(before, causes),
+  /** Whether the protocol's `accepts` refuses this lie. That does not depend on the state. */
+  isRefused(state: State, lie: Message): boolean {
+    return getOrCreate(this.#refused, `${state.replica} ${lie.id}`, () =>
+      this.run(this.awake(state), lie).some((effect) => effect.kind === "dropped" && effect.reason === "refused"),
     );
   }
 
-  #compute(before: State, causes: readonly Cause[]): Outcome {
-    const live = this.#awake(before);
-    const { length } = live.records;
-    // Further causes matter only together with those timers that they start.
-    if (causes.length > 0) live.timers.clear();
-    let fields: Fields = before;
-    const events: Happening[] = [];
-    for (const cause of causes) {
-      const effects = this.run(live, cause);
-      fields = this.after(fields, before.replica, live, effects);
-      events.push(...this.eventsOf(before.replica, cause, effects));
-    }
-    if (this.#twins++ < TWINS_MAX) this.#compareTwin(before, causes, fields);
-    const { said, executed, broke, view } = fields;
-    if (live.records.length === length && said === before.said && executed === before.executed && broke === null)
-      return { step: null, timers: [...live.timers].map((timer) => this.timer(timer)) };
-    const step = view > this.lastView ? null : this.#restarted(before, causes, live, fields, events);
-    return { step: step?.after === before ? null : step, timers: [] };
+  /** Gives a replica these inputs. If they have a visible effect, that becomes a step, unless it leads beyond the bound. */
+  attempt(before: State, causes: readonly Cause[], requests: readonly Cause[] = this.requests): Outcome {
+    const live = this.awake(before, requests);
+    live.timers.clear();
+    const history = this.#history(live, causes);
+    const effects = effectsIn(history);
+    if (this.#twins++ < TWINS_MAX) this.#compareTwin(before, [...requests, ...causes], effects);
+    if (!this.isVisible(before.replica, effects))
+      return { steps: [], timers: effects.some(({ kind }) => kind === "dropped") ? null : [...live.timers] };
+    // Many inputs have the same effects, and then the restart need not be repeated.
+    const name = `${before.id} ${requests === this.requests} ${effects.flatMap(nameOf)}`;
+    const step = getOrCreate(this.#byEffects, name, () => this.#stepAfter(before, requests, live, history));
+    // The order of the requests matters only for what a leader proposes.
+    const proposes = requests === this.requests && step?.said.some(({ message }) => message.isProposal) === true;
+    const others = proposes ? this.attempt(before, causes, requests.toReversed()).steps : [];
+    return { steps: step === null ? [] : [...new Set([step, ...others])], timers: null };
   }
 
   /** @throws RangeError if a replica acts differently when messages arrive twice, because then it remembers more than the search can see */
-  #compareTwin(before: State, causes: readonly Cause[], { said, executed }: Fields): void {
-    const twin = this.start(before.replica, before.records);
-    let fields: Fields = before;
-    for (const cause of [RESTART, ...[...before.requests, ...causes].flatMap((each) => ("id" in each ? [each, each] : each))])
-      fields = this.after(fields, before.replica, twin, this.run(twin, cause));
-    if (fields.said !== said || fields.executed !== executed)
+  #compareTwin({ replica, records }: State, causes: readonly Cause[], effects: Effects): void {
+    const twice = causes.flatMap((each) => ("signed" in each ? [each, each] : each));
+    const twin = effectsIn(this.#history(this.start(replica, records), [RESTART, ...twice]));
+    const lasting = (all: Effects) => all.filter(({ kind }) => kind === "persist" || kind === "executed").length;
+    if (lasting(twin) !== lasting(effects))
       throw new RangeError(
         `the states of ${this.plan.protocol} cannot be compared: replicas act differently when messages arrive twice, so they keep something outside of remember()`,
       );
   }
 
-  /** Restarts a replica until that changes nothing any more. */
-  #restarted(before: State, causes: readonly Cause[], ended: Live, reached: Fields, happened: readonly Happening[]): Step {
-    const { replica, requests } = before;
-    const [done, events] = [[...causes], [...happened]];
-    let [live, fields, content, { records }] = [ended, reached, "", ended];
-    for (let restarts = 0; ; restarts++) {
-      if (restarts > RESTARTS_MAX) throw new RangeError(`${this.plan.protocol} does something new after each restart`);
-      live = this.start(replica, records);
-      for (const cause of fields.broke === null ? [before.id < 0 && restarts === 0 ? START : RESTART, ...requests] : []) {
-        const effects = this.run(live, cause);
-        fields = this.after(fields, replica, live, effects);
-        done.push(cause);
-        events.push(...this.eventsOf(replica, cause, effects));
-      }
-      const known = content;
-      const { said, executed, broke } = fields;
-      content = [replica, said, executed, broke, this.contentOf(live.machine.memory?.()), requests.map(({ id }) => id)].join(" ");
-      if (broke !== null || content === known || live.records.length === records.length) break;
-      ({ records } = live);
-    }
-    const step = { before, causes: done, events };
-    const after = getOrCreate(this.#states, content, () => {
-      const id = this.#counts.get(replica) ?? 0;
-      this.#counts.set(replica, id + 1);
-      const saidId = getOrCreate(this.#saidIds, fields.said, () => this.#saidIds.size);
-      const state: State & { from: Step | null } = { ...fields, replica, id, saidId, records, requests, from: null };
-      state.from = { ...step, after: state };
-      return state;
+  /** What a replica says within the bound. Null if it says only other things. */
+  #saidBy({ replica, executed }: Pick<State, "replica" | "executed">, effects: Effects): readonly Said[] | null {
+    const words = effects.flatMap((effect) => this.saidIn(replica, effect) ?? []);
+    const said = words.flatMap((each) => {
+      const { view, seq = 0 } = this.fieldsOf(each.signed);
+      this.#isChained ||= Number(seq) > 1 && executed === "";
+      const isWithin =
+        Number(view) < this.firstView + this.bound.views && Number(seq) <= (this.#isChained ? this.bound.views : 1);
+      return isWithin ? this.messages.say(each) : [];
     });
-    return { ...step, after };
+    return words.length > 0 && said.length === 0 ? null : said;
   }
 
-  /** What is known of a replica after these effects. */
-  after(before: Fields, replica: number, { machine }: Live, effects: Effects): Fields {
-    let { said, executed, broke } = before;
-    for (const effect of effects)
-      if (effect.kind === "executed") executed += `${effect.seq} ${effect.digest} `;
-      else if (effect.kind === "broke") broke = effect.error;
-      else {
-        const words = this.saidIn(replica, effect);
-        if (words !== null && this.#isWithinBound(words.signed))
-          said |= 1n << BigInt(this.message(words.signed, words.receivers).id);
-      }
-    return { said, executed, broke, view: machine.inspect().view };
+  /** Restarts a replica until that changes nothing any more. Returns null if it has left the bound, and executed nothing. */
+  #stepAfter(before: State, requests: readonly Cause[], ended: Live, history: History): Step | null {
+    const { replica } = before;
+    const brokeIn = (effects: Effects) => effects.find((each) => each.kind === "broke")?.error ?? null;
+    let [live, restarts, memory] = [ended, 0, ""];
+    while (brokeIn(effectsIn(history)) === null) {
+      if (++restarts > RESTARTS_MAX) throw new RangeError(`${this.plan.protocol} does something new after each restart`);
+      const [{ records }, known] = [live, memory];
+      live = this.start(replica, records);
+      history.push(...this.#history(live, [RESTART, ...requests]));
+      memory = this.messages.contentOf(live.machine.memory?.());
+      if (memory === known || live.records.length === records.length) break;
+    }
+    const effects = effectsIn(history);
+    const executed = before.executed + effects.map((each) => (each.kind === "executed" ? `${each.digest} ` : "")).join("");
+    const fields = { replica, executed, broke: brokeIn(effects), view: live.machine.inspect().view, records: live.records };
+    const said = this.#saidBy(fields, effects);
+    const isBeyond = said === null || fields.view >= this.firstView + this.bound.views;
+    if (isBeyond && executed === before.executed && fields.broke === null) return null;
+    const after = this.#state([replica, executed, fields.broke, memory].join(" "), fields);
+    const name = [after.id, ...(said ?? []).map(({ message, receivers }) => `${message.id} ${receivers}`)].join();
+    return getOrCreate(before.steps, name, () => {
+      const events = history.flatMap(([cause, each]) => this.eventsOf(replica, cause, each));
+      return { before, after, requests, causes: [], restarts, said: said ?? [], events };
+    });
   }
+}
 
-  /** What others can see of a replica. */
-  visible({ replica, said, executed }: Pick<State, "replica" | "said" | "executed">): string {
-    const messages = this.messages.filter(({ id }) => (said >> BigInt(id)) & 1n).map(({ name }) => name);
-    return `${replica} has executed ${executed}, and said ${messages.sort().join()}`;
-  }
+function effectsIn(history: History): Effects {
+  return history.flatMap(([, effects]) => effects);
+}
+
+function nameOf(effect: Effects[number]): string | readonly [] {
+  if (effect.kind === "persist") return sha256(effect.record);
+  if (effect.kind === "broke") return effect.error;
+  return "signed" in effect ? `${sha256(effect.signed.payload)} ${"to" in effect && effect.to}` : [];
 }

@@ -1,20 +1,19 @@
-import { type MessageBase, messageIdOf, type ReplicaId, replicaPrincipal, type Signed, toHex } from "@bft/core";
+import { messageIdOf, type ReplicaId, replicaPrincipal, type Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Behaviour } from "../byzantine/lie.js";
 import { Checks } from "../checkers/checks.js";
 import { getOrCreate } from "../collections.js";
 import { factsOf } from "../plan/facts.js";
 import type { Pins } from "../plan/option-list.js";
-import type { Action, Deed, Plan } from "../plan/plan.js";
+import type { Action, Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";
 import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import { simulate } from "../run/simulate.js";
 import { asReceived, simPorts } from "../world/keys.js";
 import { settingsOf } from "../world/sim-replica.js";
-import { signedBy } from "./liar.js";
-import { type Cause, type Live, Processes, RESTART, START, type Words } from "./processes.js";
-import { planFor, requestsIn, STEP_MS } from "./script.js";
+import { extend, planFor, requestsIn, withScript } from "./plan.js";
+import { arrivalOf, type Cause, type Live, Processes, RESTART, START, signedBy, type Words } from "./processes.js";
 
 /** After this share of the runs, the ordinary simulator continues without faults, and the cluster must answer its clients. */
 const CONTINUED = 0.1;
@@ -189,7 +188,8 @@ class Walk {
     const before = live.records.length;
     const effects = this.#processes.run(live, cause);
     if (lie === null) {
-      this.#note(id, cause);
+      extend(this.actions, this.#plan, id, cause);
+      for (const event of this.#processes.lieIn(this.#plan, id, cause)) this.#observe(event);
       for (const event of this.#processes.eventsOf(id, cause, effects)) this.#observe(event);
     }
     let isVisible = live.records.length > before;
@@ -224,29 +224,15 @@ class Walk {
   }
 
   #sentAs(signed: Signed, receivers: number): Sent {
-    return getOrCreate(this.#known, `${messageIdOf(signed)} ${receivers}`, () => {
-      const input = { kind: "message", signed, via: signed.signer } as Cause["input"];
-      return { ...this.#processes.topicOf(signed), name: "", input, signed, receivers };
-    });
+    return getOrCreate(this.#known, `${messageIdOf(signed)} ${receivers}`, () => ({
+      ...this.#processes.topicOf(signed),
+      ...arrivalOf(signed),
+      receivers,
+    }));
   }
 
   #observe(event: object): void {
     this.isSuspicious ||= this.#checks.observe({ at: 0, ...event } as never) !== null;
-  }
-
-  #note(replica: number, { input, name }: Cause): void {
-    const act = (deed: Deed) => this.actions.push({ at: (this.actions.length + 1) * STEP_MS, ...deed });
-    if (input.kind === "timer-fired") act({ kind: "fire", replica, timer: input.timer });
-    else if (name === RESTART.name) {
-      act({ kind: "crash", replica, effects: 0, torn: 0 });
-      act({ kind: "restart", replica });
-    } else if (input.kind === "message") {
-      const { signer, payload, attachment, signature }: Signed<MessageBase> = input.signed;
-      if (signer.role === "replica" && this.#plan.liars.some((liar) => liar.replica === signer.id)) {
-        const lie = { payload: toHex(payload), attachment: toHex(attachment ?? new Uint8Array()) };
-        act({ kind: "tell", replica: signer.id, receiver: replica, ...lie });
-      } else act({ kind: "deliver", message: messageIdOf({ signature }), receiver: replica });
-    }
   }
 }
 
@@ -276,8 +262,7 @@ export class Walks {
     const walk = new Walk(plan, processes, random);
     walk.run(requests);
     if (!walk.isSuspicious && !random.chance(CONTINUED)) return null;
-    const { actions } = walk;
-    const script = { ...plan, actions, heal: { ...plan.heal, at: (actions.length + 1) * STEP_MS } };
+    const script = withScript(plan, walk.actions);
     return simulate(script).violation === null ? null : script;
   }
 }

@@ -1,61 +1,89 @@
 import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
-import { explore, parseTranscript, planFor, simulate, writeTranscript } from "@bft/sim";
+import { explore, type Plan, parseTranscript, planFor, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import type { Batch, Replica } from "../../../core/src/own/interface.js";
-import { searchPlainly } from "./plain.js";
+import { Graph } from "../../src/explore/graph.js";
+import { Replicas } from "../../src/explore/replicas.js";
+import { scripted } from "../../src/explore/script.js";
+import { type Cluster, clustersOf, runTo } from "../../src/explore/search.js";
+import { findSteps } from "../../src/explore/steps.js";
+import { combinePlainly, rolesOf, searchPlainly } from "./plain.js";
 
 const PBFT = { protocol: "pbft", f: 1 };
 const PAGE: string = "./packages/core/src/pbft/pbft.js";
 addProtocol(PAGE, ((await import(inProject(PAGE))) as { readonly default: OwnProtocol }).default);
 
-/** Searches everything, and returns what others can see of each state: what the replicas have said and executed. */
-function searched(liars: readonly number[], views = 1, pins: Parameters<typeof planFor>[0] = PBFT) {
-  const visible = new Set<string>();
-  const search = explore(planFor(pins, liars), views, (cluster) => visible.add(cluster.join("\n")));
-  let step = search.next();
-  let [states, unconfirmed] = [0, 0];
-  while (step.done !== true) {
-    ({ states, unconfirmed } = step.value);
-    step = search.next();
-  }
-  return { found: step.value, states, unconfirmed, visible };
+type Pins = Parameters<typeof planFor>[0];
+
+function searched(pins: Pins, liars: number) {
+  const search = explore(pins, { views: 1, timeouts: 1, liars });
+  let [step, progress] = [search.next(), { views: 0, states: 0, unconfirmed: 0 }];
+  for (; step.done !== true; step = search.next()) progress = step.value;
+  return { found: step.value, ...progress };
 }
 
-describe("a search through everything within a bound", () => {
-  it("finds no broken rule in the first view of PBFT while its primary lies", () => {
-    const { found, states, unconfirmed } = searched([0]);
-    expect({ found, unconfirmed }).to.deep.equal({ found: null, unconfirmed: 0 });
-    expect(states).to.be.greaterThan(100);
-  }).timeout(60_000);
+/** The steps of three replicas, of which these lie. */
+function small(protocol: string, views: number, liars: readonly number[]) {
+  const plan = planFor({ protocol, f: 0, replicas: 3 }, liars);
+  const replicas = new Replicas(plan, { views, timeouts: views, liars: liars.length });
+  Array.from(findSteps(replicas));
+  return { plan, replicas, graph: new Graph(replicas, plan.heal.core) };
+}
 
-  for (const protocol of ["pbft", PAGE])
-    it(`reaches the same visible states as a search without reductions, with three replicas and ${protocol}`, () => {
-      const pins = { protocol, f: 0, replicas: 3 };
-      const plain = searchPlainly(planFor(pins, []), 1);
-      const { visible, states } = searched([], 1, pins);
+describe("a search through everything within a bound", function () {
+  this.timeout(60_000);
+
+  it("finds no broken rule in the first view of PBFT, whichever replica lies", () => {
+    const { found, views, states, unconfirmed } = searched(PBFT, 1);
+    expect({ found, views, unconfirmed }).to.deep.equal({ found: null, views: 1, unconfirmed: 0 });
+    expect(states).to.be.greaterThan(100);
+  });
+
+  for (const [protocol, liars] of [
+    ["pbft", [0]],
+    [PAGE, []],
+  ] as const)
+    it(`reaches the same visible states as a search with single messages: ${protocol} with ${liars.length} of 3 replicas lying`, () => {
+      const { plan, replicas, graph } = small(protocol, 1, liars);
+      const plain = searchPlainly(plan, replicas);
+      const { visible, states } = combinePlainly(graph);
       expect(plain.states).to.be.greaterThan(10 * states);
       expect([...visible].sort()).to.deep.equal([...plain.visible].sort());
-    }).timeout(60_000);
-
-  it("finds that a protocol with one replica too few breaks if its leader lies", () => {
-    const { found } = searched([0], 1, { protocol: "pbft", f: 0, replicas: 3 });
-    expect(found && simulate(found).violation?.checker).to.equal("certificates");
-  }).timeout(60_000);
-
-  it("finds the shortest run in which two liars break a rule, and the simulator repeats it from its transcript", () => {
-    const { found } = searched([0, 3]);
-    const text = writeTranscript({
-      purpose: "two liars",
-      plan: found as NonNullable<typeof found>,
-      violated: "certificates",
-      trace: null,
     });
-    const parsed = parseTranscript(text);
-    expect(parsed.ok && simulate(parsed.transcript.plan).violation?.checker).to.equal("certificates");
-    // Each of the two correct replicas gets a proposal and a prepare, so different batches prepare.
-    expect(found?.actions.filter(({ kind }) => kind === "tell")).to.have.length(4);
-  }).timeout(60_000);
+
+  describe("with two views, of which a liar leads the second", () => {
+    let two: ReturnType<typeof small>;
+    before(() => {
+      two = small("pbft", 2, [1]);
+    });
+
+    it("leaves out states, but reaches the same roles as a search that keeps all", () => {
+      const kept = [...clustersOf(two.graph)].filter(({ isNew }) => isNew);
+      const { roles, states } = combinePlainly(two.graph);
+      expect(states).to.be.greaterThan(2 * kept.length);
+      expect([...new Set(kept.map(({ cluster }) => rolesOf(two.graph, cluster.states)))].sort()).to.deep.equal([...roles].sort());
+    });
+
+    it("lets the liar make its new-view from votes that the others have really signed", () => {
+      const { plan, replicas, graph } = two;
+      const repeats = ({ cluster: { from } }: { readonly cluster: Cluster }) =>
+        from?.step.causes[0]?.[0]?.name === "new-view" && from.step.said.some(({ message }) => message.name === "prepare");
+      const { cluster } = [...clustersOf(graph)].find(repeats) as { readonly cluster: Cluster };
+      const script = scripted(plan, replicas, runTo(graph, cluster), false) as Plan;
+      const entered: number[] = [];
+      simulate(script, (event) => void (event.kind === "view-entered" && event.at < script.heal.at && entered.push(event.view)));
+      expect(entered).to.deep.equal([1]);
+    });
+  });
+
+  it("finds the shortest run in which one replica too few lets two execute different requests, and its transcript repeats it", () => {
+    const plan = searched({ protocol: "pbft", f: 0, replicas: 3 }, 1).found as Plan;
+    const parsed = parseTranscript(writeTranscript({ purpose: "too few replicas", plan, violated: "agreement", trace: null }));
+    expect(parsed.ok && simulate(parsed.transcript.plan).violation?.checker).to.equal("agreement");
+    // Each of the two correct replicas gets a proposal and a commit.
+    expect(plan.actions.filter(({ kind }) => kind === "tell")).to.have.length(4);
+  });
 
   /** Replica 0 proposes one batch after the other, and a quorum of votes decides each. */
   const toy = (mayVoteIn: (replica: Replica) => () => boolean): OwnProtocol => ({
@@ -96,11 +124,11 @@ describe("a search through everything within a bound", () => {
   it("notices a protocol that keeps something outside of remember()", () => {
     const forgetful = toy(() => {
       let calls = 0;
-      return () => ++calls > 6;
+      return () => ++calls > 3;
     });
     addProtocol("./forgetful.js", forgetful);
-    expect(() => searched([3], 1, { protocol: "./forgetful.js", f: 1 })).to.throw(RangeError, "outside of remember()");
-  }).timeout(60_000);
+    expect(() => searched({ protocol: "./forgetful.js", f: 1 }, 1)).to.throw(RangeError, "outside of remember()");
+  });
 
   it("finds a state from which the cluster cannot answer its clients any more", () => {
     const withPatience = (ms: number) =>
@@ -113,12 +141,12 @@ describe("a search through everything within a bound", () => {
       });
     addProtocol("./patient.js", withPatience(Number.POSITIVE_INFINITY));
     addProtocol("./hasty.js", withPatience(1_000));
-    const [patient, hasty] = ["./patient.js", "./hasty.js"].map((protocol) => searched([], 1, { protocol, f: 1 }).found);
+    const [patient, hasty] = ["./patient.js", "./hasty.js"].map((protocol) => searched({ protocol, f: 1 }, 0).found);
     expect(patient).to.equal(null);
     expect(hasty && simulate(hasty).violation?.checker).to.equal("liveness");
-  }).timeout(60_000);
+  });
 
   it("refuses protocols whose states it cannot compare", () => {
-    expect(() => searched([], 1, { protocol: "raft", f: 1 })).to.throw(RangeError, "cannot be compared");
+    expect(() => searched({ protocol: "raft", f: 1 }, 0)).to.throw(RangeError, "cannot be compared");
   });
 });

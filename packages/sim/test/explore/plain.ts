@@ -1,64 +1,121 @@
 import type { Plan } from "@bft/sim";
+import { getOrCreate } from "../../src/collections.js";
+import { contentsOf } from "../../src/explore/contents.js";
+import { type Graph, holds } from "../../src/explore/graph.js";
+import type { Message, Said } from "../../src/explore/messages.js";
 import { type Cause, RESTART, START } from "../../src/explore/processes.js";
-import { type Fields, Replicas } from "../../src/explore/replicas.js";
-import { requestsIn } from "../../src/explore/script.js";
+import type { Replicas, State } from "../../src/explore/replicas.js";
 
-interface State extends Fields {
-  readonly replica: number;
+/** What others can see of a replica. */
+interface Visible {
+  readonly executed: string;
+  readonly said: readonly Said[];
+}
+
+interface Process extends Visible {
   readonly id: number;
+  readonly replica: number;
   readonly causes: readonly Cause[];
   readonly timers: readonly string[];
+  readonly view: number;
+  readonly next: Map<Cause, Process>;
+}
+
+/** What a replica has executed, and what it has sent to all. */
+function visibleOf({ executed, said }: Visible): string {
+  const shown = said.filter(({ receivers }) => receivers < 0).map(({ message }) => message.id);
+  return `executed ${executed}, said ${[...new Set(shown)].sort()}`;
+}
+
+/** Visits everything that `next` leads to, once for each key. */
+function reachable<T>(first: readonly T[], keyOf: (each: T) => string, next: (each: T) => readonly T[]): readonly T[] {
+  const all = new Map(first.map((each) => [keyOf(each), each]));
+  for (const each of all.values()) for (const later of next(each)) getOrCreate(all, keyOf(later), () => later);
+  return [...all.values()];
 }
 
 /**
- * The same search without any reduction: each message and each timer is a step, a replica restarts only if that is the next step, and everything
- * that it keeps in memory distinguishes its states. Returns what others can see of all reachable states, and how many there are.
+ * A search of the first view without any reduction: each message and each timer is a step, a replica restarts only if that is the next step, and
+ * everything that it keeps in memory distinguishes its states. Liars say everything that `replicas` knows.
  */
-export function searchPlainly(plan: Plan, views: number) {
-  const replicas = new Replicas(plan, views, false);
-  const requests = requestsIn(plan).map((signed) => replicas.message(signed, 0));
-  const states = new Map<string, State>();
-  const after = (replica: number, causes: readonly Cause[]): State => {
-    let live = replicas.start(replica);
-    let fields: Fields = { view: 0, executed: "", broke: null, said: 0n };
+export function searchPlainly({ heal: { core } }: Plan, replicas: Replicas) {
+  const contentOf = contentsOf(replicas.protocol, false);
+  const known = new Map<string, Process>();
+  const after = (replica: number, causes: readonly Cause[]): Process => {
+    let [live, executed] = [replicas.start(replica), ""];
+    const said: Said[] = [];
     for (const cause of causes) {
       if (cause === RESTART) live = replicas.start(replica, live.records);
-      fields = replicas.after(fields, replica, live, replicas.run(live, cause));
-    }
-    const timers = [...live.timers].sort();
-    const memory = replicas.contentOf(live.machine.memory?.());
-    const content = [replica, fields.said, fields.executed, fields.broke, memory, timers].join(" ");
-    const known = states.get(content) ?? { ...fields, replica, id: states.size, causes, timers };
-    states.set(content, known);
-    return known;
-  };
-  const known = new Map<State, Map<Cause, State>>();
-  const next = (state: State, cause: Cause): State => {
-    const steps = known.get(state) ?? new Map<Cause, State>();
-    known.set(state, steps);
-    const found = steps.get(cause) ?? after(state.replica, [...state.causes, cause, ...(cause === RESTART ? requests : [])]);
-    steps.set(cause, found);
-    return found;
-  };
-
-  const clusters = [plan.heal.core.map((replica) => after(replica, [START, ...requests]))];
-  const ids = new Set<string>();
-  const visible = new Set<string>();
-  for (const cluster of clusters) {
-    visible.add(cluster.map((state) => replicas.visible(state)).join("\n"));
-    for (const [place, state] of cluster.entries()) {
-      const heard = cluster.reduce((sum, { said }, i) => (i === place ? sum : sum | said), 0n);
-      const messages = replicas.messages.filter(
-        ({ id, receivers }) => (heard >> BigInt(id)) & 1n && (receivers >> state.replica) & 1,
-      );
-      for (const cause of [...messages, ...state.timers.map((timer) => replicas.timer(timer)), RESTART]) {
-        const changed = cluster.with(place, next(state, cause));
-        const key = changed.map(({ id }) => id).join();
-        if (ids.has(key) || (changed[place] as State).view > replicas.lastView) continue;
-        ids.add(key);
-        clusters.push(changed);
+      for (const effect of [cause, ...(cause.input.kind === "start" ? replicas.requests : [])].flatMap((each) =>
+        replicas.run(live, each),
+      )) {
+        if (effect.kind === "executed") executed += `${effect.digest} `;
+        const words = replicas.saidIn(replica, effect);
+        if (words !== null && replicas.topicOf(words.signed).topic.startsWith("0 1")) said.push(...replicas.messages.say(words));
       }
     }
-  }
-  return { visible, states: clusters.length };
+    const [timers, { view }] = [[...live.timers].sort(), live.machine.inspect()];
+    const content = [replica, visibleOf({ executed, said }), contentOf(live.machine.memory?.()), timers].join(" ");
+    return getOrCreate(known, content, () => ({
+      id: known.size,
+      replica,
+      executed,
+      said,
+      causes,
+      timers,
+      view,
+      next: new Map(),
+    }));
+  };
+  const lies = replicas.messages.all.filter(({ signer, content }) => content.isSent && !core.includes(signer));
+  const next = (cluster: readonly Process[]) =>
+    cluster.flatMap(({ replica, causes, timers, next: tried }, place) => {
+      const said = cluster.flatMap((other) => (other.replica === replica ? [] : other.said));
+      const messages: Message[] = said.flatMap(({ message, receivers }) => ((receivers >> replica) & 1 ? message : []));
+      return [...messages, ...lies, ...timers.map((timer) => replicas.timer(timer)), RESTART]
+        .map((cause) => getOrCreate(tried, cause, () => after(replica, [...causes, cause])))
+        .flatMap((later) => (later.view === 0 ? [cluster.with(place, later)] : []));
+    });
+  const clusters = reachable(
+    [core.map((replica) => after(replica, [START]))],
+    (cluster) => cluster.map(({ id }) => id).join(),
+    next,
+  );
+  return { visible: new Set(clusters.map((cluster) => cluster.map(visibleOf).join("\n"))), states: clusters.length };
+}
+
+export function rolesOf(graph: Graph, states: readonly State[]): string {
+  return states.map((state) => graph.roles.get(state)?.id).join();
+}
+
+/** Combines the steps of the graph in all ways, and keeps all states apart that differ in a disk or in anything that was said. */
+export function combinePlainly(graph: Graph) {
+  type Past = Visible & { readonly state: State; readonly bits: bigint };
+  const next = (cluster: readonly Past[]) => {
+    const said = cluster.reduce((sum, { bits }) => sum | bits, 0n);
+    return cluster.flatMap((past, place) =>
+      (graph.moves.get(past.state) ?? [])
+        .filter(({ needs }) => holds(needs, said))
+        .map(({ step: { after: state, said: more }, says }) =>
+          cluster.with(place, { state, executed: state.executed, said: [...past.said, ...more], bits: past.bits | says }),
+        ),
+    );
+  };
+  const first = graph.unborn.map((state): Past => ({ state, executed: "", said: [], bits: 0n }));
+  const keyOf = (cluster: readonly Past[]) => cluster.map((past) => `${past.state.id} ${past.bits} ${visibleOf(past)}`).join();
+  const clusters = reachable([first], keyOf, next).filter((cluster) =>
+    cluster.every(({ state }) => !graph.unborn.includes(state)),
+  );
+  return {
+    visible: new Set(clusters.map((cluster) => cluster.map(visibleOf).join("\n"))),
+    roles: new Set(
+      clusters.map((cluster) =>
+        rolesOf(
+          graph,
+          cluster.map(({ state }) => state),
+        ),
+      ),
+    ),
+    states: clusters.length,
+  };
 }

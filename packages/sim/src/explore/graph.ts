@@ -1,0 +1,192 @@
+import { getOrCreate } from "../collections.js";
+import { Lies } from "./liar.js";
+import { isPublic, type Message, type Said } from "./messages.js";
+import type { Cause } from "./processes.js";
+import type { Replicas, State, Step } from "./replicas.js";
+
+/** What must have been said, as alternatives. Each needs some messages of correct replicas, as bits, and other conditions. */
+interface Condition {
+  readonly id: number;
+  readonly ways: readonly { readonly bits: bigint; readonly parts: readonly Condition[] }[];
+  /** All bits on which it depends. */
+  readonly bits: bigint;
+}
+
+export interface Move {
+  readonly step: Step;
+  readonly needs: Condition;
+  readonly says: bigint;
+}
+
+/** States of one replica that have executed the same, and can say the same under the same conditions from now on. */
+export interface Role {
+  readonly id: number;
+  /** The conditions of all later steps. */
+  readonly future: readonly Condition[];
+  readonly bits: bigint;
+}
+
+/** The steps of the correct replicas for one choice of liars, with what each of them needs from other correct replicas. */
+export class Graph {
+  readonly unborn: readonly State[];
+  readonly moves = new Map<State, readonly Move[]>();
+  readonly roles = new Map<State, Role>();
+  readonly #correct: readonly number[];
+  readonly #lies: Lies;
+  /** To whom correct replicas can send each message with these liars. */
+  readonly #sent = new Map<Message, number>();
+  #bits = new Map<string, bigint>();
+  #conditions = new Map<string, Condition>();
+  #ofLies = new Map<Message, Condition>();
+  readonly #missing = new Map<string, bigint>();
+
+  constructor(replicas: Replicas, correct: readonly number[]) {
+    this.#correct = correct;
+    this.#lies = new Lies(replicas);
+    this.unborn = replicas.unborn.filter(({ replica }) => correct.includes(replica));
+    const possible = this.#possibleSteps();
+    for (const [state, steps] of possible)
+      this.moves.set(
+        state,
+        steps.map(([step, needs]) => ({ step, needs, says: this.#bitsOf(step.said) })),
+      );
+    this.#findRoles();
+  }
+
+  /** Leaves out what needs a message that no correct replica can send with these liars. */
+  #possibleSteps(): ReadonlyMap<State, readonly (readonly [Step, Condition])[]> {
+    for (;;) {
+      [this.#bits, this.#conditions, this.#ofLies] = [new Map(), new Map(), new Map()];
+      const possible = new Map(this.unborn.map((state) => [state, [] as [Step, Condition][]]));
+      let isGrowing = false;
+      for (const [state, steps] of possible)
+        for (const step of state.steps.values()) {
+          const needs = this.#anyOf(step.causes.map((causes) => this.#needsOf(causes, state.replica)));
+          if (needs.ways.length === 0) continue;
+          steps.push([step, needs]);
+          getOrCreate(possible, step.after, () => []);
+          for (const { message, receivers } of step.said) {
+            const known = this.#sent.get(message);
+            this.#sent.set(message, (known ?? 0) | receivers);
+            isGrowing ||= known !== this.#sent.get(message);
+          }
+        }
+      if (!isGrowing) return possible;
+    }
+  }
+
+  #needsOf(causes: readonly Cause[], receiver: number): readonly Condition[] {
+    return causes.flatMap((cause) => ("content" in cause ? this.#conditionOf(cause as Message, receiver) : []));
+  }
+
+  /** @param receiver null for a liar, which hears everything */
+  #conditionOf(message: Message, receiver: number | null): Condition {
+    if (!this.#correct.includes(message.signer))
+      return getOrCreate(this.#ofLies, message, () => {
+        const ofProof = (choices: readonly (readonly Message[])[]) =>
+          this.#anyOf(choices.map((votes) => votes.map((vote) => this.#conditionOf(vote, null))));
+        return this.#anyOf(this.#lies.partsOf(message).map((proofs) => proofs.map(ofProof)));
+      });
+    const sent = this.#sent.get(message);
+    if (sent === undefined || (receiver !== null && ((sent >> receiver) & 1) === 0)) return this.#anyOf([]);
+    const name = nameOf(message, receiver);
+    return getOrCreate(this.#conditions, name, () => {
+      const bits = 1n << BigInt(this.#bits.size);
+      this.#bits.set(name, bits);
+      return { id: this.#conditions.size, ways: [{ bits, parts: [] }], bits };
+    });
+  }
+
+  /** The condition that all parts of one alternative hold. Equal conditions are the same object. */
+  #anyOf(alternatives: readonly (readonly Condition[])[]): Condition {
+    let ways: Condition["ways"] = [];
+    for (const all of alternatives.filter((each) => each.every((part) => part.ways.length > 0))) {
+      const simple = all.flatMap((part) => (part.ways.length === 1 ? part.ways : { bits: 0n, parts: [part] }));
+      const parts = [...new Set(simple.flatMap((way) => way.parts))].sort((a, b) => a.id - b.id);
+      const way = { bits: union(simple), parts };
+      if (!ways.some((other) => needsLess(other, way))) ways = [...ways.filter((other) => !needsLess(way, other)), way];
+    }
+    const name = ways.map(({ bits, parts }) => `${bits.toString(32)}+${parts.map(({ id }) => id)}`).sort();
+    return getOrCreate(this.#conditions, name.join("|"), () => {
+      return { id: this.#conditions.size, ways, bits: union([...ways, ...ways.flatMap(({ parts }) => parts)]) };
+    });
+  }
+
+  #bitsOf(said: readonly Said[]): bigint {
+    const names = said.flatMap(({ message, receivers }) =>
+      [null, ...this.#correct.filter((id) => (receivers >> id) & 1)].map((id) => nameOf(message, id)),
+    );
+    return names.reduce((sum, name) => sum | (this.#bits.get(name) ?? 0n), 0n);
+  }
+
+  /** Begins with few roles, and splits them until all states of a role have the same moves to the same roles (bisimulation). */
+  #findRoles(): void {
+    let ids = new Map<State, number>();
+    for (let count = -1; ; ) {
+      const known = new Map<string, number>();
+      const next = new Map<State, number>();
+      for (const [state, moves] of this.moves) {
+        const all = new Set(moves.map(({ step, needs, says }) => `${needs.id} ${says.toString(32)} ${ids.get(step.after)}`));
+        const text = [state.replica, state.executed, state.broke, ...[...all].sort()].join();
+        next.set(
+          state,
+          getOrCreate(known, text, () => known.size),
+        );
+      }
+      ids = next;
+      if (known.size === count) break;
+      count = known.size;
+    }
+    const roles = new Map<number, Role>();
+    for (const [state, id] of ids)
+      this.roles.set(
+        state,
+        getOrCreate(roles, id, () => this.#roleOf(state, id)),
+      );
+  }
+
+  #roleOf(state: State, id: number): Role {
+    const [later, future] = [new Set([state]), new Set<Condition>()];
+    for (const each of later)
+      for (const { step, needs } of this.moves.get(each) ?? []) {
+        later.add(step.after);
+        future.add(needs);
+      }
+    return { id, future: [...future], bits: union([...future]) };
+  }
+
+  /** The messages that have not been said, but could still let a replica in this role do more. */
+  missing({ id, future, bits }: Role, said: bigint): bigint {
+    return getOrCreate(this.#missing, `${id} ${(said & bits).toString(32)}`, () => {
+      let wanted = 0n;
+      const unmet = new Set(future);
+      for (const condition of unmet)
+        for (const way of holds(condition, said) ? [] : condition.ways) {
+          wanted |= way.bits;
+          for (const part of way.parts) unmet.add(part);
+        }
+      return wanted & ~said;
+    });
+  }
+
+  /** Causes that lead to this step after these messages. */
+  causesOf({ before, causes }: Step, said: bigint): readonly Cause[] {
+    return causes.find((each) => this.#needsOf(each, before.replica).every((part) => holds(part, said))) as readonly Cause[];
+  }
+}
+
+export function holds({ ways }: Condition, said: bigint): boolean {
+  return ways.some(({ bits, parts }) => (bits & said) === bits && parts.every((part) => holds(part, said)));
+}
+
+function needsLess(a: Condition["ways"][number], b: Condition["ways"][number]): boolean {
+  return (a.bits & b.bits) === a.bits && a.parts.every((part) => b.parts.includes(part));
+}
+
+function union(all: readonly { readonly bits: bigint }[]): bigint {
+  return all.reduce((sum, { bits }) => sum | bits, 0n);
+}
+
+function nameOf({ id, content }: Message, receiver: number | null): string {
+  return `message ${id} to ${isPublic(content) ? null : receiver}`;
+}
