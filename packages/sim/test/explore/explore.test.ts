@@ -96,7 +96,7 @@ describe("a search through everything within a bound", () => {
   it("notices a protocol that keeps something outside of remember()", () => {
     const forgetful = toy(() => {
       let calls = 0;
-      return () => ++calls > 6;
+      return () => ++calls > 5;
     });
     addProtocol("./forgetful.js", forgetful);
     expect(() => searched([3], 1, { protocol: "./forgetful.js", f: 1 })).to.throw(RangeError, "outside of remember()");
