@@ -1,8 +1,8 @@
 import { parentPort } from "node:worker_threads";
 import { measure } from "@bft/sim/perf";
+import { workloadOf } from "./bench/workload.js";
 import { allowOwnModules, allowService } from "./command-line/own-code.js";
 import type { Measured, Task } from "./experiment/pool.js";
-import { workloadOf } from "./experiment/workload.js";
 
 /** A worker thread of `bft experiment`. It does each run that it receives, and sends back the figures. */
 allowOwnModules();

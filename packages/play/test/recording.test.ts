@@ -53,7 +53,7 @@ describe("a recorded run", () => {
       "Replica 0 sends: hello number 1.",
       "Replica 1 sends: thanks.",
     ]);
-    expect(run.faultyAt(0)).to.deep.equal([]);
+    expect(run.replicas.map((id) => run.stateAt(id, 0)).filter(({ up, lie }) => !up || lie !== null)).to.deep.equal([]);
   });
 
   it("names the operations in the sentence about a violation", () => {

@@ -1,11 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { jsonOf } from "@bft/replica";
 import { CliError, misuse } from "../command-line/errors.js";
 import { median } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
-import { type Line, span } from "../terminal/line.js";
-import { counted } from "../terminal/text.js";
+import { span } from "../terminal/line.js";
+import { counted, exact } from "../terminal/text.js";
 
 /** Runs `bft bench --compare`: measures two commands in turn, so that other programs disturb both equally. @throws CliError */
 export async function compareCommands(commands: readonly string[], rounds: number, output: Output): Promise<void> {
@@ -22,48 +23,31 @@ export async function compareCommands(commands: readonly string[], rounds: numbe
     const [a = 0, b = 0] = round % 2 === 0 ? speeds : speeds.reverse();
     measured.push({ first: a, second: b, ratio: b / a });
   }
-  const [one, other, ratio] = (["first", "second", "ratio"] as const).map((field) =>
-    spreadOf(measured.map((each) => each[field])),
-  );
+  const spreadOf = (field: "first" | "second" | "ratio") => {
+    const values = measured.map((each) => each[field]);
+    return { median: median(values) ?? Number.NaN, min: Math.min(...values), max: Math.max(...values) };
+  };
+  const [one, other, ratio] = [spreadOf("first"), spreadOf("second"), spreadOf("ratio")];
   output.object({ commands, rounds: measured, first: one, second: other, ratio });
   output.lines([
-    speedLine(first, one),
-    speedLine(second, other),
+    [span("op/s   "), span(rangeText(one, 0)), span(`  ${first}`, "dim")],
+    [span("op/s   "), span(rangeText(other, 0)), span(`  ${second}`, "dim")],
     [span("ratio  "), span(rangeText(ratio, 2), "strong"), span(`  (second to first, in ${counted(rounds, "round")})`, "dim")],
   ]);
 }
 
-type Spread = { readonly median: number; readonly min: number; readonly max: number };
-
-function spreadOf(values: readonly number[]): Spread {
-  return { median: median(values) ?? Number.NaN, min: Math.min(...values), max: Math.max(...values) };
-}
-
-function speedLine(command: string, speed: Spread | undefined): Line {
-  return [span("op/s   "), span(rangeText(speed, 0)), span(`  ${command}`, "dim")];
-}
-
 /** Returns text such as `1,230 (1,190 to 1,260)`. */
-function rangeText(spread: Spread | undefined, decimals: number): string {
-  const digits = { minimumFractionDigits: decimals, maximumFractionDigits: decimals };
-  const [middle, low, high] = [spread?.median, spread?.min, spread?.max].map((value) => value?.toLocaleString("en-US", digits));
-  return `${middle} (${low} to ${high})`;
+function rangeText({ median, min, max }: Readonly<Record<"median" | "min" | "max", number>>, decimals: number): string {
+  return `${exact(median, decimals)} (${exact(min, decimals)} to ${exact(max, decimals)})`;
 }
 
 /** Returns the operations per second that a `bft bench` command of any version reports. */
 async function speedOf(command: string): Promise<number> {
   const child = spawn(`${command} --json`, { shell: true, stdio: ["ignore", "pipe", "pipe"] });
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
-  const speed = reportedSpeed(stdout);
+  const last = stdout.trim().split("\n").at(-1) ?? "";
+  const speed = Number(Object(jsonOf(last)).clients?.operationsPerSecond);
   if (speed > 0) return speed;
-  const why = stdout.trim().split("\n").at(-1) || stderr.trim().split("\n").at(-1) || "it printed nothing";
+  const why = last || stderr.trim().split("\n").at(-1) || "it printed nothing";
   throw new CliError("no-figure", `${command} reported no throughput: ${why.slice(0, 300)}`);
-}
-
-function reportedSpeed(stdout: string): number {
-  try {
-    return Number(JSON.parse(stdout.trim().split("\n").at(-1) ?? "").clients.operationsPerSecond);
-  } catch {
-    return 0;
-  }
 }

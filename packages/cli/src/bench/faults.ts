@@ -40,40 +40,30 @@ export interface FaultOutcome {
   readonly fault?: Fault;
 }
 
-const REPAIRS = { down: "restart", paused: "resume" } as const;
-
 export type FaultInjector = ReturnType<typeof faultInjector>;
 
 export function faultInjector(cluster: Cluster) {
-  const stopped = new Map<number, keyof typeof REPAIRS>();
-  const lying = new Set<number>();
+  const [down, paused, lying] = [new Set<number>(), new Set<number>(), new Set<number>()];
   let linksAreFaulty = false;
   let underWay: Promise<unknown> = Promise.resolve();
   let isOver = false;
 
   async function carryOut(fault: Fault): Promise<void> {
     if (fault.kind === "partition" || fault.kind === "link") linksAreFaulty = true;
-    if (!("replicas" in fault) || fault.kind === "byzantine") {
-      await makeFault(cluster, fault);
-      if (fault.kind === "heal") linksAreFaulty = false;
-      if (fault.kind === "byzantine")
-        for (const id of fault.replicas)
-          if (fault.behaviour === null) lying.delete(id);
-          else lying.add(id);
-      return;
+    // Each replica gets its own fault, because that of another one can fail.
+    if ("replicas" in fault && fault.kind !== "byzantine" && fault.replicas.length > 1)
+      return void (await Promise.all(fault.replicas.map((id) => carryOut({ ...fault, replicas: [id] }))));
+    await makeFault(cluster, fault);
+    if (fault.kind === "heal") linksAreFaulty = false;
+    for (const id of "replicas" in fault ? fault.replicas : []) {
+      if (fault.kind !== "byzantine") for (const stopped of [down, paused]) stopped.delete(id);
+      // A replica also stops lying when its process ends.
+      if (fault.kind !== "pause" && fault.kind !== "resume") lying.delete(id);
+      if (fault.kind === "byzantine" && fault.behaviour !== null) lying.add(id);
+      // Another machine restarts its replica itself.
+      if (fault.kind === "kill" && isHere(cluster, id)) down.add(id);
+      if (fault.kind === "pause") paused.add(id);
     }
-    const { kind, replicas } = fault;
-    await Promise.all(
-      replicas.map(async (id) => {
-        await makeFault(cluster, { kind, replicas: [id] });
-        stopped.delete(id);
-        // A replica stops lying when its process ends.
-        if (kind === "kill" || kind === "restart") lying.delete(id);
-        // Another machine restarts its replica itself.
-        if (kind === "kill" && isHere(cluster, id)) stopped.set(id, "down");
-        if (kind === "pause") stopped.set(id, "paused");
-      }),
-    );
   }
 
   return {
@@ -96,9 +86,9 @@ export function faultInjector(cluster: Cluster) {
     /** The faults still in effect, such as `replica 0 is paused`, and the commands that undo them. */
     get left() {
       const flag = dirFlag(cluster.dir);
-      const inOrder = [...stopped].sort(([, a], [, b]) => a.localeCompare(b));
       return [
-        ...inOrder.map(([id, state]) => ({ what: `replica ${id} is ${state}`, undo: `bft ${REPAIRS[state]} ${id}${flag}` })),
+        ...Array.from(down, (id) => ({ what: `replica ${id} is down`, undo: `bft restart ${id}${flag}` })),
+        ...Array.from(paused, (id) => ({ what: `replica ${id} is paused`, undo: `bft resume ${id}${flag}` })),
         ...Array.from(lying, (id) => ({ what: `replica ${id} is lying`, undo: `bft byzantine ${id} --off${flag}` })),
         ...(linksAreFaulty ? [{ what: "links are faulty", undo: `bft heal${flag}` }] : []),
       ];
@@ -108,7 +98,7 @@ export function faultInjector(cluster: Cluster) {
       isOver = true;
       await underWay;
       const repair = (faults: readonly Fault[]) => Promise.allSettled(faults.map(carryOut));
-      await repair(Array.from(stopped, ([id, state]) => ({ kind: REPAIRS[state], replicas: [id] })));
+      await repair([...down, ...paused].map((id) => ({ kind: down.has(id) ? "restart" : "resume", replicas: [id] })));
       await repair(Array.from(lying, (id) => ({ kind: "byzantine", replicas: [id], behaviour: null })));
       if (linksAreFaulty) await repair([{ kind: "heal" }]);
     },

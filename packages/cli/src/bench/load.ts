@@ -1,4 +1,5 @@
-import type { SubmitOutcome } from "@bft/replica";
+import { setTimeout } from "node:timers/promises";
+import { ClusterClient, type SubmitOutcome } from "@bft/replica";
 import type { BenchRequest } from "./workload.js";
 
 export type Submit = (request: BenchRequest) => Promise<Pick<SubmitOutcome, "results">>;
@@ -71,4 +72,36 @@ async function send({ next, onAnswered, now }: LoadOptions, submit: Submit, inte
     () => null,
   );
   onAnswered({ request, intendedAt, at: now(), refused });
+}
+
+/** Number of operations in each request that prepares the service. */
+const PREPARED_AT_ONCE = 100;
+const PAUSE_MS = 50;
+
+/** Opens clients, submits the operations that prepare the service, and closes the clients after `use`. */
+export async function withClients<Result>(
+  dir: string,
+  count: number,
+  preparation: readonly string[],
+  use: (clients: readonly ClusterClient[]) => Promise<Result>,
+): Promise<Result> {
+  const opened = await Promise.allSettled(Array.from({ length: count }, () => ClusterClient.open(dir)));
+  const clients = opened.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  try {
+    for (const each of opened) if (each.status === "rejected") throw each.reason;
+    for (let first = 0; first < preparation.length; first += PREPARED_AT_ONCE)
+      await clients[0]?.submit(preparation.slice(first, first + PREPARED_AT_ONCE), { linger: false });
+    return await use(clients);
+  } finally {
+    await Promise.all(clients.map((client) => client.close()));
+  }
+}
+
+export function submitTo(client: ClusterClient, timeoutMs: () => number): Submit {
+  return ({ operations, readOnly }) =>
+    client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }).catch(async (error) => {
+      // Prevent a busy loop.
+      await setTimeout(PAUSE_MS);
+      throw error;
+    });
 }

@@ -1,19 +1,15 @@
-import { createHistogram, type RecordableHistogram } from "node:perf_hooks";
 import type { ReplicaStatus } from "@bft/replica";
-import { median, quantile } from "../command-line/median.js";
+import { median, quantile, sum } from "../command-line/median.js";
 import type { Answered } from "./load.js";
 
 const SLICES = 60;
 const SLICE_MS_MIN = 100;
-/** Latencies in microseconds, with three significant digits, up to one hour. */
-const HISTOGRAM = { lowest: 1, highest: 3_600_000_000, figures: 3 } as const;
 
 /** Collects the answers that arrive during the measurement, and ignores all others. */
 export function measureBetween(from: number, to: number) {
   const sliceMs = Math.max(SLICE_MS_MIN, (to - from) / SLICES);
   const slicesUntil = (end: number) => Math.max(1, Math.ceil((end - from) / sliceMs - 1e-9));
   const slices = Array.from({ length: slicesUntil(to) }, () => ({ operations: 0, latencies: [] as number[] }));
-  const histogram = createHistogram(HISTOGRAM);
   const total = { operations: 0, requests: 0, refused: 0, unanswered: 0 };
   return {
     total,
@@ -27,27 +23,21 @@ export function measureBetween(from: number, to: number) {
       total.requests += 1;
       total.operations += count;
       total.refused += refused;
-      const latencyMs = Math.max(0, at - intendedAt);
-      histogram.record(Math.max(HISTOGRAM.lowest, Math.min(Math.round(latencyMs * 1000), HISTOGRAM.highest)));
       const slice = slices[Math.floor((at - from) / sliceMs)];
       if (slice === undefined) return;
       slice.operations += count;
-      slice.latencies.push(latencyMs);
+      slice.latencies.push(Math.max(0, at - intendedAt));
     },
     /** Latencies are per request, in milliseconds. @param until the time at which the measurement ended, if it ended early */
     figures(until = to) {
       const end = Math.max(from + 1, Math.min(until, to));
       const seconds = (end - from) / 1000;
       const measured = slices.slice(0, slicesUntil(end));
-      const { operations, requests, refused, unanswered } = total;
       return {
         seconds,
-        operations,
-        requests,
-        operationsPerSecond: operations / seconds,
-        latencyMs: requests === 0 ? null : latenciesIn(histogram),
-        refused,
-        unanswered,
+        ...total,
+        operationsPerSecond: total.operations / seconds,
+        latencyMs: figuresOf(slices.flatMap(({ latencies }) => latencies)),
         timeline: {
           sliceMs,
           operationsPerSecond: measured.map((slice) => (slice.operations * 1000) / sliceMs),
@@ -59,10 +49,12 @@ export function measureBetween(from: number, to: number) {
   };
 }
 
-function latenciesIn(histogram: RecordableHistogram) {
-  const { min, mean, max } = histogram;
-  const at = (percent: number) => histogram.percentile(percent) / 1000;
-  return { min: min / 1000, mean: mean / 1000, p50: at(50), p90: at(90), p99: at(99), p999: at(99.9), max: max / 1000 };
+function figuresOf(latencies: readonly number[]) {
+  if (latencies.length === 0) return null;
+  const sorted = latencies.toSorted((a, b) => a - b);
+  const at = (share: number) => Number(quantile(sorted, share)?.toFixed(3));
+  const mean = sum(sorted, (ms) => ms) / sorted.length;
+  return { min: at(0), mean, p50: at(0.5), p90: at(0.9), p99: at(0.99), p999: at(0.999), max: at(1) };
 }
 
 /** Compares two reports of the replicas. Omits replicas that have restarted, because a restart resets their counters. */
@@ -76,7 +68,7 @@ export function clusterFigures(
     const last = after.find(({ id, pid }) => id === first.id && pid === first.pid);
     return last === undefined ? [] : growth(first, last);
   });
-  const sum = (of: (figures: (typeof replicas)[number]) => number) => replicas.reduce((total, each) => total + of(each), 0);
+  const each = (field: keyof (typeof replicas)[number]) => sum(replicas, (replica) => replica[field]) / operations;
   const [busiest] = replicas.filter(({ batches }) => batches > 0).sort((a, b) => b.batches - a.batches);
   return {
     replicas,
@@ -85,11 +77,11 @@ export function clusterFigures(
       operations === 0 || replicas.length === 0
         ? null
         : {
-            messages: sum(({ messagesOut }) => messagesOut) / operations,
-            bytes: sum(({ bytesOut }) => bytesOut) / operations,
-            signed: sum(({ signed }) => signed) / operations,
-            verified: sum(({ verified }) => verified) / operations,
-            cpuMs: sum(({ cpuMs }) => cpuMs) / replicas.length / operations,
+            messages: each("messagesOut"),
+            bytes: each("bytesOut"),
+            signed: each("signed"),
+            verified: each("verified"),
+            cpuMs: each("cpuMs") / replicas.length,
             clientCpuMs: clientCpuMs / operations,
           },
     operationsPerBatch: busiest === undefined ? null : busiest.operations / busiest.batches,

@@ -1,7 +1,7 @@
 import { titleOf } from "@bft/core/protocols";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { type Line, span } from "../terminal/line.js";
-import { blocks, compact, counted, fit, printable, replicasNamed, shorten, timeSpan, wrapped } from "../terminal/text.js";
+import { blocks, compact, counted, exact, fit, printable, replicasNamed, shorten, timeSpan, wrapped } from "../terminal/text.js";
 import type { FaultOutcome } from "./faults.js";
 import type { BenchReport } from "./run.js";
 
@@ -85,10 +85,6 @@ function costs({ perOperation, replicas, operationsPerBatch }: BenchReport): Lin
 
 function row(label: string, text: string, tone: "plain" | "strong" | "warn" = "plain"): Line {
   return [span(fit(label, LABEL), "dim"), span(text, tone)];
-}
-
-function exact(value: number): string {
-  return Math.round(value).toLocaleString("en-US");
 }
 
 /** Rounds to three significant digits, but never rounds the digits before the decimal point. */

@@ -1,18 +1,19 @@
 import { cpus } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ClusterClient, dirFlag, type ReplicaStatus, serviceInUse } from "@bft/replica";
+import { type ClusterClient, dirFlag, type ReplicaStatus, serviceInUse } from "@bft/replica";
 import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
 import { type FollowedCluster, followedCluster } from "../cluster/followed-cluster.js";
 import { type ClusterModel, votes } from "../cluster/model/model.js";
 import { verdictOf } from "../cluster/model/verdict.js";
 import { CliError, misuse } from "../command-line/errors.js";
+import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { lookAt } from "../status/status.js";
 import { span } from "../terminal/line.js";
-import { timeSpan } from "../terminal/text.js";
+import { exact, timeSpan } from "../terminal/text.js";
 import { checkFaults, type FaultInjector, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.js";
 import { limitOf } from "./limit.js";
-import { closedLoop, type LoadOptions, openLoop, type Submit } from "./load.js";
+import { closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "./load.js";
 import { clusterFigures, measureBetween } from "./measurement.js";
 import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.js";
 
@@ -20,8 +21,6 @@ const ANSWER_TIMEOUT_MS = 10_000;
 /** Requests still open at the end get this much more time, but their answers are not measured. */
 const END_GRACE_MS = 1_000;
 const SAMPLE_MS = 500;
-/** Number of operations in each request that prepares the service. */
-const PREPARED_AT_ONCE = 100;
 /** Shorter outages do not count, because someone might be restarting the replicas by hand. */
 const OUTAGE_MS = 3_000;
 
@@ -57,25 +56,22 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
   const { kind, headline, why } = verdictOf(await lookAt(cluster));
   if (kind === "stalled")
     throw new CliError("not-serving", `the cluster cannot answer (${headline})${why === null ? "" : `; ${why}`}`);
-  const clients = await openClients(dir, plan.clients);
-  const injector = faultInjector(cluster);
-  let interrupted = true;
-  try {
-    const workload = workloadFor(plan, service, Math.random);
-    output.progress("preparing");
-    const { preparation } = workload;
-    for (let first = 0; first < preparation.length; first += PREPARED_AT_ONCE)
-      await clients[0]?.submit(preparation.slice(first, first + PREPARED_AT_ONCE), { linger: false });
-    const measured = await measure(bench, clients, workload, injector);
-    interrupted = stopped();
-    if (interrupted) await injector.undo();
-    // After an interrupted run, `left` lists only the faults that could not be undone. After any other run, it lists all faults
-    // still in effect.
-    return { ...measured, interrupted, left: injector.left };
-  } finally {
-    if (interrupted) await injector.undo();
-    await Promise.all(clients.map((client) => client.close()));
-  }
+  const workload = workloadFor(plan, service, Math.random);
+  output.progress("preparing");
+  return withClients(dir, plan.clients, workload.preparation, async (clients) => {
+    const injector = faultInjector(cluster);
+    let interrupted = true;
+    try {
+      const measured = await measure(bench, clients, workload, injector);
+      interrupted = stopped();
+      if (interrupted) await injector.undo();
+      // After an interrupted run, `left` lists only the faults that could not be undone. After any other run, it lists all faults
+      // still in effect.
+      return { ...measured, interrupted, left: injector.left };
+    } finally {
+      if (interrupted) await injector.undo();
+    }
+  });
 }
 
 /** The returned function reports an outage once the cluster has been unable to serve for a while, and no later fault can repair it. */
@@ -98,15 +94,6 @@ function workloadOf({ dir, config }: Cluster): BenchService | readonly string[] 
   throw new CliError("no-workload", `${name} has no examples of operations to submit; ${advice}`, 2);
 }
 
-async function openClients(dir: string, count: number): Promise<readonly ClusterClient[]> {
-  const opened = await Promise.allSettled(Array.from({ length: count }, () => ClusterClient.open(dir)));
-  const clients = opened.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
-  const failed = opened.find((each) => each.status === "rejected");
-  if (failed === undefined) return clients;
-  await Promise.all(clients.map((client) => client.close()));
-  throw failed.reason;
-}
-
 async function measure(
   { cluster, plan, stopped, output }: Bench,
   clients: readonly ClusterClient[],
@@ -123,8 +110,9 @@ async function measure(
   let outage = null as ReturnType<typeof outageIn>;
   const isOver = () => stopped() || outage !== null;
   const ended = () => now() >= to || isOver();
+  const timeoutMs = () => Math.max(1, Math.min(ANSWER_TIMEOUT_MS, to - now() + END_GRACE_MS));
   const load: LoadOptions = {
-    submitters: clients.map((client) => submitTo(client, () => to - now())),
+    submitters: clients.map((client) => submitTo(client, timeoutMs)),
     next: () => workload.next(),
     onAnswered: (answered) => measurement.add(answered),
     ended,
@@ -159,7 +147,7 @@ async function measure(
     const second = Math.floor((now() - from) / 1000);
     const text = `measuring: ${timeSpan(now() - from)} of ${timeSpan(durationMs)}`;
     if (second > shownSecond && process.stderr.isTTY)
-      output.note(span(`${text}, ${measurement.total.operations.toLocaleString("en-US")} operations`, "dim"));
+      output.note(span(`${text}, ${exact(measurement.total.operations)} operations`, "dim"));
     shownSecond = second;
   });
   const endedAt = Math.min(outage?.sinceMs ?? now(), to);
@@ -193,26 +181,12 @@ async function measure(
       clients: plan.clients,
       cores,
       coreCount: cpus().length,
-      replicaCores:
-        costs.replicas.length < size.replicas ? null : costs.replicas.reduce((sum, { cpuMs }) => sum + cpuMs, 0) / elapsedMs,
+      replicaCores: costs.replicas.length < size.replicas ? null : sum(costs.replicas, ({ cpuMs }) => cpuMs) / elapsedMs,
       clientCores: ownMs / elapsedMs,
       disk: Math.max(0, ...costs.replicas.map(({ diskMs }) => diskMs / elapsedMs)),
       window: windowFull,
       operations: figures.operations,
     }),
-  };
-}
-
-function submitTo(client: ClusterClient, leftMs: () => number): Submit {
-  return async ({ operations, readOnly }) => {
-    try {
-      const timeoutMs = Math.max(1, Math.min(ANSWER_TIMEOUT_MS, leftMs() + END_GRACE_MS));
-      return await client.submit(operations, { readOnly, timeoutMs, linger: false });
-    } catch (error) {
-      // Prevent a busy loop.
-      await sleep(SAMPLE_MS / 10);
-      throw error;
-    }
   };
 }
 
@@ -252,6 +226,8 @@ function watchCores(): () => { readonly cores: number; readonly ownMs: number } 
 
 function machineTimes() {
   const times = cpus().map((core) => core.times);
-  const sum = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
-  return { all: sum(times.flatMap((each) => Object.values(each))), idle: sum(times.map(({ idle }) => idle)) };
+  return {
+    all: sum(times, ({ user, nice, sys, idle, irq }) => user + nice + sys + idle + irq),
+    idle: sum(times, ({ idle }) => idle),
+  };
 }

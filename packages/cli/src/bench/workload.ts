@@ -1,4 +1,5 @@
-import type { TimedFault } from "@bft/sim/perf";
+import { examplesOf } from "@bft/sim";
+import type { OperationsPlan, TimedFault } from "@bft/sim/perf";
 
 /** Fault times count from the start of the measurement. */
 export interface BenchPlan {
@@ -84,4 +85,14 @@ function zipf(count: number, random: () => number): () => number {
     }
     return low;
   };
+}
+
+const KEYS = 1_000;
+
+/** Real and simulated clusters get the same kind of requests. */
+export function workloadOf(name: string, { perRequest, payloadBytes, reads }: OperationsPlan, random: () => number) {
+  const service = BENCH_SERVICES.find((each) => each === name) ?? examplesOf(name);
+  const sizes = { operationsPerRequest: perRequest, valueBytes: payloadBytes, keys: KEYS };
+  const workload = workloadFor({ ...sizes, readShare: reads, fastReads: false, distribution: "uniform" }, service, random);
+  return { preparation: workload.preparation, next: () => workload.next().operations };
 }

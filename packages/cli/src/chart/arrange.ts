@@ -25,6 +25,7 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
   const queues = queuesOf(events, ranks);
   const bands: Band[] = [];
   const placed: Placed[] = [];
+  const losses = events.filter(({ kind }) => kind === "lost");
   const rowOfSending = new Map<string, number>();
   /** The highest rank so far in each round. */
   const stages = new Map<number, number>();
@@ -35,7 +36,7 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
     const [first] = heads
       .filter(({ head }) => isReady(head))
       .sort(({ head: a }, { head: b }) => a.era - b.era || a.rank - b.rank || a.event.at - b.event.at);
-    if (first === undefined) return { placed, bands };
+    if (first === undefined) return { placed: [...placed, ...losses.map((event) => ({ event, row: row - 1 }))], bands };
     const { rank, era } = first.head;
     const stage = stageOf(rank);
     addRow(bands, row, ranks.placeOf(stage), protocol);
@@ -69,7 +70,7 @@ function queuesOf(events: readonly TraceEvent[], { rankOf }: ReturnType<typeof r
   for (const event of events) {
     // Odd eras contain only faults.
     if (FAULT.test(event.kind) !== (era % 2 === 1)) era += 1;
-    // Leave out the loss of a message, because no process notices it.
+    // The loss of a message needs no row of its own, because no process notices it.
     if (event.kind === "lost") continue;
     const own = rankOf(event);
     now = Math.max(now, own ?? 0);

@@ -9,14 +9,15 @@ export function phaseName(phase: Phase, protocol: string): string {
   return phase === "request" || phase === "reply" ? phase : (wordsOf(protocol).messages[phase] ?? phase);
 }
 
-export const OUTCOME_NAMES = {
-  received: "received",
-  late: "too late, not needed",
-  refused: "refused",
-  lost: "lost",
-  unknown: "fate unknown",
+/** How an arrow ends in a terminal, if it points to the right and to the left, and how it looks in Mermaid. */
+export const OUTCOMES = {
+  received: { name: "received", ends: "▶◀", mermaid: "->>", isBad: false },
+  late: { name: "too late, not needed", ends: "▷◁", mermaid: "-->>", isBad: false },
+  refused: { name: "refused", ends: "✗✗", mermaid: "-x", isBad: true },
+  lost: { name: "lost", ends: "××", mermaid: "-x", isBad: true },
+  unknown: { name: "fate unknown", ends: "??", mermaid: "-->>", isBad: false },
 } as const;
-export type Outcome = keyof typeof OUTCOME_NAMES;
+export type Outcome = keyof typeof OUTCOMES;
 
 /** Reasons that just mean the message was no longer needed. This is normal for votes that arrive after a quorum. */
 const NOT_NEEDED = /already|^(request-known|duplicate|view-old|below-window)$/;
@@ -26,6 +27,12 @@ export function outcomeOf({ fate, because, phase, arrivedRow }: ChartMessage): O
   const isLate = NOT_NEEDED.test(because ?? "") || (phase === "promise" && because === "not-asked-for");
   if (fate === "dropped") return isLate ? "late" : "refused";
   return fate === "lost" || (fate === "unknown" && arrivedRow === null) ? fate : "received";
+}
+
+/** Returns the outcomes that a legend must explain. */
+export function outcomesOf(messages: readonly ChartMessage[]): readonly Outcome[] {
+  const found = new Set(messages.map(outcomeOf));
+  return (Object.keys(OUTCOMES) as Outcome[]).filter((outcome) => found.has(outcome));
 }
 
 /** Returns true if messages cause marks of this kind. These marks come after the messages in the same row, and all others before. */
@@ -42,8 +49,10 @@ export function fateText(message: ChartMessage): string {
   const { fate, because, arrivedRow } = message;
   if (fate === "unknown" && arrivedRow !== null) return "sent before the client had its answer";
   const outcome = outcomeOf(message);
-  return `${outcome === "late" ? "too late" : OUTCOME_NAMES[outcome]}${because === null ? "" : `, ${because}`}`;
+  return `${outcome === "late" ? "too late" : OUTCOMES[outcome].name}${because === null ? "" : `, ${because}`}`;
 }
+
+export type Uptime = ReturnType<typeof uptimeOf>;
 
 /** Returns the periods in which a process is up, and those in which it is down. A period includes row `from`, but not row `to`. */
 export function uptimeOf({ rows, states }: Chart, { role, id }: Lane) {

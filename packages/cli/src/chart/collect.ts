@@ -1,5 +1,5 @@
 import { EMPTY_DIGEST, type TraceEvent } from "@bft/core";
-import { operationText } from "../cluster/operation-text.js";
+import { operationsText } from "../cluster/operation-text.js";
 import { isOfView } from "./chart.js";
 import { type EventOf, type Replay, requestKey, type Scope, topicOf } from "./selection.js";
 import { isBackgroundTimer, type ReplicaSnapshot, snapshotAfter, UNKNOWN } from "./states.js";
@@ -149,7 +149,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (event.kind === "crashed") proposedAtCrash.set(event, proposed);
     // A request that was executed before has no operations here.
     if (event.kind === "executed" && event.requests.length > 0 && Math.abs(event.seq - last) <= NEAR)
-      batches.set(event.digest, event.requests.flatMap(({ operations }) => operations.map(operationText)).join("; "));
+      batches.set(event.digest, operationsText(event.requests.flatMap(({ operations }) => operations)));
     const place = belongs(event);
     const newPart = place === false ? null : repeatFilter.newPartOf(event);
     if (newPart !== null && place === true) keep(newPart);

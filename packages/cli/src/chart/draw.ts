@@ -1,13 +1,20 @@
 import { groupBy, happeningText, type ProtocolWords, readTraceEvent, type TraceEvent, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "@bft/play";
-import { operationText } from "../cluster/operation-text.js";
+import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/play";
+import { operationsText, operationText } from "../cluster/operation-text.js";
 import { counted, plural } from "../terminal/text.js";
 import { arrange, type Placed, processOf } from "./arrange.js";
 import { type Collected, collect, EVENTS_MAX } from "./collect.js";
-import { markLies, pairMessages, resultsText, type Transmission } from "./pairing.js";
-import type { ChartFacts, EventOf, Replay, Scope, Selection, TraceContents } from "./selection.js";
-import { findScope } from "./selection.js";
+import { type LaneIndexes, markLies, pairMessages, resultsText, type Transmission } from "./pairing.js";
+import {
+  type ChartFacts,
+  type EventOf,
+  findScope,
+  type Replay,
+  type Scope,
+  type Selection,
+  type TraceContents,
+} from "./selection.js";
 import { type States, trackStates } from "./states.js";
 
 type ChartResult = { readonly ok: true; readonly chart: Chart } | { readonly ok: false; readonly known: TraceContents };
@@ -21,7 +28,7 @@ export function drawChart(facts: ChartFacts, selection: Selection, replay: Repla
     });
   const { scope, known } = findScope(selection, replayValid);
   if (scope === null) return { ok: false, known };
-  return { ok: true, chart: chartOf(facts, scope, collect(scope, facts.replicas, replayValid)) };
+  return { ok: true, chart: chartOfTrace(facts, scope, collect(scope, facts.replicas, replayValid)) };
 }
 
 const CLIENT_MAX = 1_000_000;
@@ -32,36 +39,54 @@ function validEvent(event: TraceEvent, replicas: number): TraceEvent | null {
   return "client" in event && event.client > CLIENT_MAX ? null : readTraceEvent(event);
 }
 
-function chartOf({ protocol, replicas, faults }: ChartFacts, scope: Scope, collected: Collected): Chart {
-  const { events, before } = collected;
-  const { placed, bands } = arrange(events, scope.seqs, protocol);
-  const lanes = lanesOf(replicas, scope, collected, placed);
+function chartOfTrace(facts: ChartFacts, scope: Scope, collected: Collected): Chart {
+  const { placed, bands } = arrange(collected.events, scope.seqs, facts.protocol);
+  const times: number[] = [];
+  for (const { event, row } of placed) times[row] ??= event.at;
+  const start = Math.min(...times);
+  const rows = bands.flatMap(({ name, seq, from, to }) =>
+    times.slice(from, to + 1).map((at) => ({ at: Math.round((at - start) * 1000) / 1000, phase: name, seq })),
+  );
+  const chart = chartOfRows(facts, titleOf(scope, facts.protocol), { ...scope, ...collected, placed, rows, bands });
+  return { ...chart, notes: notesOf(scope, collected, chart.messages) };
+}
+
+/** The events of a chart, and the row of each. */
+export type Arranged = Pick<Scope, "seqs" | "requests"> &
+  Pick<Collected, "before" | "batches"> &
+  Pick<Chart, "rows" | "bands"> &
+  Readonly<{ events: readonly TraceEvent[]; placed: readonly Placed[] }>;
+
+/** Every chart is made here, whatever has chosen and arranged its events. @param own replaces some of the usual marks */
+export function chartOfRows(
+  { protocol, replicas, faults }: ChartFacts,
+  title: string,
+  arranged: Arranged,
+  own: Marks = {},
+): Chart {
+  const { placed, rows, bands } = arranged;
+  const lanes = lanesOf(arranged);
   const laneIndexes = new Map(lanes.map(({ name }, index) => [name, index]));
-  const { messages: paired, topics } = pairMessages(placed, events, scope, protocol, laneIndexes);
-  const states = trackStates(scope, before, topics, placed);
-  const missing = groupBy(paired.filter(isMissing), ({ sentRow }) => sentRow);
+  const { messages, topics } = pairMessages(placed, arranged, protocol, laneIndexes);
+  const states = trackStates(arranged.seqs, arranged.before, topics, placed);
+  const missing = groupBy(messages.filter(isMissing), ({ sentRow }) => sentRow);
   for (const [index, each] of placed.entries()) {
     states.observe(each);
     if (placed[index + 1]?.row !== each.row)
       for (const message of missing.get(each.row) ?? []) explainLoss(message, lanes, states);
   }
-  markLies(paired, events, lanes, collected.batches);
-  const messages = paired.map(({ request: _, ...message }): ChartMessage => message);
-  const times: number[] = [];
-  for (const { event, row } of placed) times[row] ??= event.at;
-  const start = Math.min(...times);
+  markLies(messages, arranged.events, lanes, arranged.batches);
+  const table = { ...MARKS, ...own };
   return {
     version: 1,
-    title: titleOf(scope, protocol),
+    title,
     protocol,
     replicas,
     faults,
     lanes,
-    rows: bands.flatMap(({ name, seq, from, to }) =>
-      times.slice(from, to + 1).map((at) => ({ at: Math.round((at - start) * 1000) / 1000, phase: name, seq })),
-    ),
-    messages,
-    marks: placed.flatMap((each) => markOf(each, laneIndexes, scope, wordsOf(protocol)) ?? []),
+    rows,
+    messages: messages.map(({ request: _, ...message }) => message),
+    marks: placed.flatMap((each) => markOf(each, table, laneIndexes, arranged.seqs, wordsOf(protocol)) ?? []),
     bands,
     executions: placed.flatMap(({ event, row }) => {
       if (event.kind !== "executed") return [];
@@ -70,7 +95,7 @@ function chartOf({ protocol, replicas, faults }: ChartFacts, scope: Scope, colle
       return { row, replica, seq, digest, operations, results: requests.flatMap((request) => request.results) };
     }),
     states: states.changes,
-    notes: notesOf(scope, collected, messages),
+    notes: [],
   };
 }
 
@@ -81,7 +106,7 @@ function titleOf({ seqs, view }: Scope, protocol: string): string {
   return seqs.size === 1 ? `${words.seq} ${first}` : `${plural(words.seq)} ${first} to ${last}`;
 }
 
-function lanesOf(replicas: number, scope: Scope, { events, before }: Collected, placed: readonly Placed[]): readonly Lane[] {
+function lanesOf({ requests, events, before, placed }: Arranged): readonly Lane[] {
   const behaviours = new Map(before.map(({ behaviour }, id) => [`replica ${id}`, behaviour]));
   for (const event of events)
     if ((event.kind === "behaves" && event.behaviour !== null) || event.kind === "client-behaves")
@@ -94,11 +119,8 @@ function lanesOf(replicas: number, scope: Scope, { events, before }: Collected, 
     const name = `${role} ${id}`;
     return { name, role, id, primary: role === "replica" && id === leader, behaviour: behaviours.get(name) ?? null };
   };
-  const clients = new Set([...scope.requests.values()].map(({ client }): number => client));
-  return [
-    ...[...clients].sort((a, b) => a - b).map((id) => lane("client", id)),
-    ...Array.from({ length: replicas }, (_, id) => lane("replica", id)),
-  ];
+  const clients = new Set([...requests.values()].map(({ client }): number => client));
+  return [...[...clients].sort((a, b) => a - b).map((id) => lane("client", id)), ...before.map((_, id) => lane("replica", id))];
 }
 
 /** A reply never counts as missing, because clients do not record the arrival of replies. */
@@ -117,15 +139,14 @@ function explainLoss(message: Transmission, lanes: readonly Lane[], states: Stat
 
 type Describe<Event> = (event: Event, words: ProtocolWords) => readonly [kind: MarkKind, text: string] | null;
 
+export type Marks = { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<EventOf<Kind>> };
+
 /** Where only the kind of a mark is given, its text is the event's own sentence. Other events have no marks. */
-const MARKS: { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<EventOf<Kind>> } = {
+const MARKS: Marks = {
   executed: ({ seq, requests: [first, ...others] }, { noOp }) => {
     if (first === undefined) return ["executed", `executes ${seq}: ${noOp}`];
     const more = others.length === 0 ? "" : ` and ${others.length} more`;
-    return [
-      "executed",
-      `executes ${seq}: ${first.operations.map(operationText).join("; ")} → ${resultsText(first.results)}${more}`,
-    ];
+    return ["executed", `executes ${seq}: ${operationsText(first.operations)} → ${resultsText(first.results)}${more}`];
   },
   sent: ({ statement }) => (statement.kind === "commit" ? ["prepared", `has prepared ${statement.seq}`] : null),
   answered: ({ results }) => ["answered", `receives its answer: ${resultsText(results)}`],
@@ -151,9 +172,9 @@ const MARKS: { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<Event
   healed: () => ["note", "the network heals"],
 };
 
-function markOf({ event, row }: Placed, lanes: ReadonlyMap<string, number>, { seqs }: Scope, words: ProtocolWords): Mark | null {
+function markOf({ event, row }: Placed, table: Marks, lanes: LaneIndexes, seqs: Scope["seqs"], words: ProtocolWords) {
   if (event.kind === "sent" && "seq" in event.statement && !seqs.has(event.statement.seq)) return null;
-  const mark = MARKS[event.kind] as MarkKind | Describe<TraceEvent> | undefined;
+  const mark = table[event.kind] as MarkKind | Describe<TraceEvent> | undefined;
   const described = typeof mark === "string" ? ([mark, happeningText(event)] as const) : (mark?.(event, words) ?? null);
   if (described === null) return null;
   const [kind, text] = described;

@@ -1,6 +1,8 @@
 import type { MarkKind } from "@bft/play";
-import { xmlText } from "../terminal/svg-screen.js";
-import { shorten } from "../terminal/text.js";
+import { type Attributes, round, tag, title, xmlText } from "../picture/markup.js";
+import type { Tone } from "../terminal/line.js";
+import { glyphs, shorten } from "../terminal/text.js";
+import type { Outcome } from "./chart.js";
 
 export const INK = "#1a1f26";
 export const FAINT = "#59636d";
@@ -8,19 +10,6 @@ export const PAPER = "#ffffff";
 export const ALARM = "#c4122f";
 
 export type Point = Readonly<Record<"x" | "y", number>>;
-export type Attributes = Readonly<Record<string, string | number | null>>;
-
-export function tag(name: string, attributes: Attributes, ...inside: readonly string[]): string {
-  const list = Object.entries(attributes)
-    .flatMap(([key, value]) => (value === null ? [] : ` ${key}="${typeof value === "number" ? round(value) : xmlText(value)}"`))
-    .join("");
-  const markup = inside.join("");
-  return markup === "" ? `<${name}${list}/>` : `<${name}${list}>${markup}</${name}>`;
-}
-
-export function title(text: string): string {
-  return `<title>${xmlText(text)}</title>`;
-}
 
 /** Browsers show the name when the mouse is over the group. */
 export function group(name: string, ...parts: readonly string[]): string {
@@ -31,12 +20,8 @@ export function textAt(x: number, y: number, text: string, attributes: Attribute
   return tag("text", { x, y, fill: INK, ...attributes }, xmlText(shorten(text, 60)));
 }
 
-function round(value: number): number {
-  return Math.round(value * 100) / 100;
-}
-
 /** Returns the point on the line from `from` to `to` that is `distance` away from `to`. */
-export function before(from: Point, to: Point, distance: number): Point {
+function before(from: Point, to: Point, distance: number): Point {
   const share = distance / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
   return { x: to.x - (to.x - from.x) * share, y: to.y - (to.y - from.y) * share };
 }
@@ -46,13 +31,13 @@ export function line(from: Point, to: Point, attributes: Attributes): string {
 }
 
 /** Draws an arrowhead with its tip at `to`. An open arrowhead means that the message had no effect. */
-export function arrowHead(from: Point, to: Point, colour: string, full: boolean): string {
+function arrowHead(from: Point, to: Point, colour: string, full: boolean): string {
   const turn = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
   const transform = `translate(${round(to.x)} ${round(to.y)}) rotate(${round(turn)})`;
   return tag("path", { d: "M-8.4-3.3L0 0L-8.4 3.3", transform, ...(full ? { fill: colour } : drawn(colour, 1.4)) });
 }
 
-export function cross({ x, y }: Point, size: number): string {
+function cross({ x, y }: Point, size: number): string {
   const transform = `translate(${round(x)} ${round(y)})`;
   return tag("path", { d: `M-${size}-${size}L${size} ${size}M-${size} ${size}L${size}-${size}`, transform, ...CROSS });
 }
@@ -65,32 +50,56 @@ const SQUARE = "M-5-5H5V5H-5Z";
 const DIAMOND = "M0-7L7 0L0 7L-7 0Z";
 const TRIANGLE = "M0-8L8 8H-8Z";
 
-type Outlines = readonly (readonly [path: string, style: Attributes])[];
-const WARNING: Outlines = [
+type Outline = readonly [path: string, style: Attributes];
+const WARNING: readonly Outline[] = [
   [TRIANGLE, { ...hollow(1.5), fill: ALARM, stroke: ALARM }],
   ["M0-3V3M0 5.2V6.4", drawn(PAPER, 2)],
 ];
 
-/** The outlines of each symbol, around its centre. */
-const SYMBOLS: Readonly<Record<MarkKind, Outlines>> = {
-  executed: [[SQUARE, { fill: INK }]],
-  prepared: [[circle(4.5), hollow(1.6)]],
-  answered: [[circle(5.5), { fill: INK }]],
-  checkpoint: [[SQUARE, hollow(2)]],
-  timer: [[`${circle(7)}M0-4V0H3`, hollow(1.5)]],
-  "wants-view": [[DIAMOND, hollow(1.5)]],
-  "entered-view": [[DIAMOND, { ...hollow(1.5), fill: INK }]],
-  crashed: [["M-7-7L7 7M-7 7L7-7", CROSS]],
-  started: [["M-4-6L7 0L-4 6Z", hollow(1.5)]],
-  lies: WARNING,
-  honest: [[TRIANGLE, hollow(1.5)]],
-  evidence: WARNING,
-  link: [["M-5 7L1-7M0 7L6-7", drawn(ALARM, 2)]],
-  note: [[circle(4), { fill: FAINT }]],
+const look = (name: string, sign: string, tone: Tone, ...outlines: readonly Outline[]) => ({ name, sign, tone, outlines });
+
+/** Each mark has a name for the legend, a sign and a tone for terminals, and outlines around its centre for pictures. */
+export const MARK_LOOKS: Readonly<Record<MarkKind, ReturnType<typeof look>>> = {
+  executed: look("executes the batch", "■", "good", [SQUARE, { fill: INK }]),
+  prepared: look("has prepared the batch", glyphs.off, "good", [circle(4.5), hollow(1.6)]),
+  answered: look("the client receives its answer", "■", "good", [circle(5.5), { fill: INK }]),
+  checkpoint: look("checkpoint or state", "□", "good", [SQUARE, hollow(2)]),
+  timer: look("a timer fires", "!", "warn", [`${circle(7)}M0-4V0H3`, hollow(1.5)]),
+  "wants-view": look("wants another view", "◇", "warn", [DIAMOND, hollow(1.5)]),
+  "entered-view": look("enters the view", glyphs.primary, "good", [DIAMOND, { ...hollow(1.5), fill: INK }]),
+  crashed: look("crashes", glyphs.convicted, "bad", ["M-7-7L7 7M-7 7L7-7", CROSS]),
+  started: look("starts", glyphs.chosen, "good", ["M-4-6L7 0L-4 6Z", hollow(1.5)]),
+  lies: look("starts to lie", glyphs.lying, "lying", ...WARNING),
+  honest: look("is honest again", "△", "good", [TRIANGLE, hollow(1.5)]),
+  evidence: look("has evidence of a lie", glyphs.lying, "bad", ...WARNING),
+  link: look("link faults change", "/", "bad", ["M-5 7L1-7M0 7L6-7", drawn(ALARM, 2)]),
+  note: look("other", "*", "good", [circle(4), { fill: FAINT }]),
 };
 
 /** @param own replaces the symbol's usual style */
 export function symbol(kind: MarkKind, { x, y }: Point, own: Attributes = {}): string {
-  const outlines = SYMBOLS[kind].map(([d, style]) => tag("path", { d, ...style, ...own }));
+  const outlines = MARK_LOOKS[kind].outlines.map(([d, style]) => tag("path", { d, ...style, ...own }));
   return tag("g", { transform: `translate(${round(x)} ${round(y)})` }, ...outlines);
+}
+
+export function arrow(outcome: Outcome, lying: boolean, colour: string, from: Point, to: Point, name = ""): string {
+  // The line ends just before the lane, so the arrowhead stays visible. It ends earlier if the message did not arrive.
+  const length = Math.hypot(to.x - from.x, to.y - from.y);
+  const end = before(from, to, outcome === "lost" ? length * 0.35 : outcome === "unknown" ? 14 : 2);
+  const dashes = lying ? "7 3" : outcome === "unknown" ? "3 4" : null;
+  // With the attribute `opacity`, the renderer for PNG fails on large charts.
+  return tag(
+    "g",
+    { "stroke-opacity": outcome === "late" ? 0.45 : null },
+    name,
+    line(from, end, { stroke: colour, "stroke-width": lying ? 2.2 : 1.3, "stroke-dasharray": dashes }),
+    endSign(outcome, from, end, colour),
+  );
+}
+
+function endSign(outcome: Outcome, from: Point, end: Point, colour: string): string {
+  if (outcome === "lost") return cross(end, 4);
+  if (outcome === "unknown") return textAt(end.x + 2, end.y + 4, "?", { fill: colour, "font-weight": "bold" });
+  const head = arrowHead(from, end, colour, outcome === "received");
+  return outcome === "refused" ? head + cross(before(from, end, 12), 4) : head;
 }

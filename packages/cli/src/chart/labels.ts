@@ -1,16 +1,12 @@
+import { tag } from "../picture/markup.js";
 import { widthOf } from "../terminal/text.js";
-import { INK, PAPER, type Point, tag, textAt } from "./drawing.js";
+import { INK, PAPER, type Point, textAt } from "./drawing.js";
 import { SMALL_LETTER } from "./layout.js";
 
 const SIZE = 11;
 export const BOLD_LETTER = 6.3;
 /** The halo interrupts any line that a label has to cover. */
-const HALO = {
-  stroke: PAPER,
-  "stroke-width": 3.5,
-  "paint-order": "stroke",
-  "stroke-linejoin": "round",
-} as const;
+const HALO = { stroke: PAPER, "stroke-width": 3.5, "paint-order": "stroke", "stroke-linejoin": "round" } as const;
 
 export interface Label {
   readonly text: string;
@@ -23,12 +19,7 @@ export interface Label {
 
 type Segment = readonly [from: Point, to: Point];
 
-interface Box {
-  readonly left: number;
-  readonly right: number;
-  readonly top: number;
-  readonly bottom: number;
-}
+type Box = Readonly<Record<"left" | "right" | "top" | "bottom", number>>;
 
 /** Puts each label where it covers the fewest lines, symbols and other labels. */
 export function drawLabels(labels: readonly Label[], lines: readonly Segment[], symbols: readonly Point[], area: Box): string {

@@ -23,11 +23,7 @@ const BELOW = 34;
 const FIRST_STRIP = 30;
 
 /** Rows `from` to `to` (exclusive) of the chart. */
-export interface Strip {
-  readonly from: number;
-  readonly to: number;
-  readonly top: number;
-}
+export type Strip = Readonly<Record<"from" | "to" | "top", number>>;
 
 export type Layout = ReturnType<typeof layoutOf>;
 

@@ -1,5 +1,5 @@
 import { EMPTY_DIGEST } from "@bft/core";
-import { type Chart, type ChartMessage, Contents } from "@bft/play";
+import { type Chart, type ChartMessage, contentsOf, keyOf } from "@bft/play";
 import { isOfView } from "./chart.js";
 
 /** The light colours of `packages/play/src/style.css`, because pictures have no style sheet. */
@@ -27,19 +27,10 @@ export interface Look {
 }
 
 /** Returns functions that give each message, and each executed batch, the name and the colour that it has on the page of `bft play`. */
-export function looksIn({ executions, messages }: Chart) {
-  const contents = new Contents();
-  contents.define(EMPTY_DIGEST, []);
-  const define = ({ digest, operations }: Chart["executions"][number]) => contents.define(digest, operations);
-  // If a replica has executed a request before, its batch is empty. So the others define what the batch says.
-  executions.filter(({ operations }) => operations.length > 0).forEach(define);
-  for (const message of messages) {
-    const { phase, detail, lying } = message;
-    if (phase === "reply") contents.call(keyOf(message), detail ?? "nothing");
-    else if (detail !== null && (phase === "request" || lying)) contents.define(keyOf(message), detail.split("; "));
-  }
-  executions.forEach(define);
-  const batches = new Map(executions.map(({ row, replica, digest }) => [`${row} ${replica}`, digest]));
+export function looksIn(chart: Chart) {
+  const contents = contentsOf(chart);
+  const batches = new Map(chart.executions.map(({ row, replica, digest }) => [`${row} ${replica}`, digest]));
+  const hex = (colour: string) => PAGE_COLOURS[colour] ?? colour;
   const lookAt = (key: string): Look => {
     const { fill, ink } = contents.colourOf(key);
     return { name: contents.nameOf(key), fill: hex(fill), ink: hex(ink) };
@@ -48,16 +39,8 @@ export function looksIn({ executions, messages }: Chart) {
     ofMessage(message: ChartMessage): Look {
       const key = keyOf(message);
       const plain = { name: message.detail ?? "", fill: hex("var(--ink)"), ink: hex("var(--paper)") };
-      return isOfView(message.phase) || key === "" ? plain : lookAt(key);
+      return isOfView(message.phase) || key === null ? plain : lookAt(key);
     },
     ofExecution: (row: number, replica: number) => lookAt(batches.get(`${row} ${replica}`) ?? EMPTY_DIGEST),
   };
-}
-
-function keyOf({ phase, id, detail, digest }: ChartMessage): string {
-  return phase === "request" ? `request ${id}` : phase === "reply" ? `answer ${detail}` : (digest ?? "");
-}
-
-function hex(colour: string): string {
-  return PAGE_COLOURS[colour] ?? colour;
 }

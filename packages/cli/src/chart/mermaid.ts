@@ -1,7 +1,7 @@
 import { groupBy } from "@bft/core";
 import type { Chart, ChartMessage, Mark } from "@bft/play";
 import { printable } from "../terminal/text.js";
-import { fateText, isConsequence, type Outcome, outcomeOf, rolesOf } from "./chart.js";
+import { fateText, isConsequence, OUTCOMES, outcomeOf, rolesOf } from "./chart.js";
 
 /** Returns a Mermaid `sequenceDiagram`, which GitHub and many editors can draw. */
 export function chartMermaid(chart: Chart): string {
@@ -29,13 +29,11 @@ export function chartMermaid(chart: Chart): string {
   return `sequenceDiagram\n${lines.map((line) => `  ${line}\n`).join("")}`;
 }
 
-const ARROWS: Readonly<Record<Outcome, string>> = { received: "->>", late: "-->>", refused: "-x", lost: "-x", unknown: "-->>" };
-
 function arrow(message: ChartMessage): string {
   const { from, to, label, detail, lying } = message;
   const outcome = outcomeOf(message);
   const words = [label, detail, outcome === "received" ? null : `(${fateText(message)})`, lying ? "a lie" : null];
-  return `L${from}${ARROWS[outcome]}L${to}: ${escaped(words.filter((each) => each !== null).join(" "))}`;
+  return `L${from}${OUTCOMES[outcome].mermaid}L${to}: ${escaped(words.filter((each) => each !== null).join(" "))}`;
 }
 
 /** In Mermaid, `;` ends a statement, `#` begins a character code, `<` can begin markup, and the word `end` closes a block. */

@@ -1,6 +1,6 @@
-import { groupBy, type OperationResult, type TraceEvent } from "@bft/core";
+import { groupBy, type OperationResult, type Statement, type TraceEvent } from "@bft/core";
 import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bft/play";
-import { operationText } from "../cluster/operation-text.js";
+import { operationsText } from "../cluster/operation-text.js";
 import type { Placed } from "./arrange.js";
 import { phaseName } from "./chart.js";
 import { type EventOf, requestKey, type Scope, type Topic, topicOf } from "./selection.js";
@@ -11,19 +11,15 @@ export type Transmission = { -readonly [Field in keyof ChartMessage]: ChartMessa
   readonly request: string | null;
 };
 
-type About = Pick<ChartMessage, "id" | "phase" | "view" | "seq" | "detail" | "digest">;
+type About = Pick<ChartMessage, "id" | "phase" | "view" | "seq" | "detail" | "digest"> & { readonly label?: string };
 
-/**
- * Finds out when each message arrived, and what happened to it.
- * @param lanes the index of each lane, by its name
- */
-export function pairMessages(
-  placed: readonly Placed[],
-  events: readonly TraceEvent[],
-  scope: Scope,
-  protocol: string,
-  lanes: ReadonlyMap<string, number>,
-) {
+/** The index of each lane, by its name. */
+export type LaneIndexes = ReadonlyMap<string, number>;
+
+type Source = Pick<Scope, "seqs" | "requests">;
+
+/** Finds out when each message arrived, and what happened to it. */
+export function pairMessages(placed: readonly Placed[], scope: Source, protocol: string, lanes: LaneIndexes) {
   const messages: Transmission[] = [];
   const topics = new Map<string, Topic>();
   /** All copies that replicas have sent, by id and receiver. */
@@ -40,6 +36,8 @@ export function pairMessages(
     if (event.kind === "took") onTook(event, row);
     if (event.kind === "dropped") onDropped(event, row);
     if (event.kind === "delivered") arrive(nextCopy(event.id, event.to, row), row, "taken");
+    if (event.kind === "lost")
+      Object.assign(nextCopy(event.id, event.to, row + 1) ?? {}, { fate: "lost", because: event.because });
     if (event.kind === "answered") onAnswered(requestKey(event), row);
   }
 
@@ -52,11 +50,9 @@ export function pairMessages(
 
   function onSent({ id, replica, to, statement }: EventOf<"sent">, row: number): void {
     const topic = topicOf(statement);
-    if (topic === null) return;
-    topics.set(id, topic);
-    const { phase, view, seqs, digest, detail } = topic;
-    const seq = seqs.find((each) => scope.seqs.has(each)) ?? seqs[0] ?? null;
-    for (const receiver of to) send(`replica ${replica}`, `replica ${receiver}`, row, { id, phase, view, seq, detail, digest });
+    if (topic !== null) topics.set(id, topic);
+    const about = topic === null ? inOwnWords(id, statement) : aboutTopic(id, topic, scope.seqs);
+    for (const receiver of to) send(`replica ${replica}`, `replica ${receiver}`, row, about);
   }
 
   function onRelayed({ id, replica, to, signer, message }: EventOf<"relayed">, row: number): void {
@@ -101,8 +97,7 @@ export function pairMessages(
   /** Adds a client's request to the chart when a replica receives it. The client does not record which replicas it sends the request to. */
   function onRequest(id: string, request: string, from: string, to: string, row: number, fate: Fate, because?: string) {
     const rowBefore = Math.max(0, row - 1);
-    const operations = scope.requests.get(request)?.operations ?? [];
-    const detail = operations.length === 0 ? null : operations.map(operationText).join("; ");
+    const detail = operationsText(scope.requests.get(request)?.operations ?? []) || null;
     const about: About = { id, phase: "request", view: null, seq: null, detail, digest: null };
     const sentRow = Math.min(invokedRows.get(request) ?? rowBefore, rowBefore);
     arrive(add(from, to, sentRow, about, request), row, fate, because);
@@ -124,7 +119,7 @@ export function pairMessages(
   function add(sender: string, receiver: string, sentRow: number, about: About, request: string | null = null) {
     const [from, to] = [lanes.get(sender), lanes.get(receiver)];
     if (from === undefined || to === undefined) return undefined;
-    const label = phaseName(about.phase, protocol);
+    const { label = phaseName(about.phase, protocol) } = about;
     const fate = { arrivedRow: null, fate: "unknown", because: null, lying: false } as const;
     const message: Transmission = { ...about, from, to, label, request, sentRow, ...fate };
     messages.push(message);
@@ -147,10 +142,17 @@ export function pairMessages(
   }
 
   for (const each of placed) observe(each);
-  for (const event of events)
-    if (event.kind === "lost")
-      Object.assign(nextCopy(event.id, event.to, Number.POSITIVE_INFINITY) ?? {}, { fate: "lost", because: event.because });
   return { messages, topics };
+}
+
+function aboutTopic(id: string, { phase, view, seqs, digest, detail }: Topic, charted: Scope["seqs"]): About {
+  return { id, phase, view, seq: seqs.find((each) => charted.has(each)) ?? seqs[0] ?? null, detail, digest };
+}
+
+/** The first word of a message of a user's program is its name. */
+export function inOwnWords(id: string, statement: Statement): Required<About> {
+  const [label = "", ...words] = (statement.kind === "other" ? statement.message : statement.kind).split(" ");
+  return { id, label, phase: phaseOf(label) ?? "other", view: null, seq: null, detail: words.join(" ") || null, digest: null };
 }
 
 export function resultsText(results: readonly OperationResult[]): string {

@@ -23,6 +23,10 @@ export function requestKey({ client, timestamp }: { readonly client: number; rea
   return `client ${client}#${timestamp}`;
 }
 
+export function requestsByKey(requests: readonly Pick<EventOf<"invoked">, "client" | "timestamp" | "operations">[]) {
+  return new Map(requests.map((request) => [requestKey(request), request]));
+}
+
 /** What a chart covers. */
 export type Scope = NonNullable<ReturnType<typeof findScope>["scope"]>;
 
@@ -72,7 +76,7 @@ export function findScope(selection: Selection, replay: Replay) {
   const end = all.findLastIndex(([, { isEmpty }]) => !isEmpty) + 1 || all.length;
   const shown = selection.kind === "last" ? all.slice(Math.max(0, end - selection.count), end) : all;
   if (selection.kind === "view" ? !viewIsTraced : shown.length === 0) return { known, scope: null };
-  const requests = new Map(shown.flatMap(([, { drawn }]) => drawn.map((request) => [requestKey(request), request])));
+  const requests = requestsByKey(shown.flatMap(([, { drawn }]) => drawn));
   const scope = {
     seqs: new Set(shown.map(([seq]) => seq)),
     /** The new view if the chart shows a view change, otherwise null. */

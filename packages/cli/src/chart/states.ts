@@ -60,15 +60,13 @@ interface Slot {
 
 const SLOTS_LISTED = 8;
 
+/** The content of each message, by id. */
+type Topics = ReadonlyMap<string, Topic>;
+
 export type States = ReturnType<typeof trackStates>;
 
-/** Returns a function that records how each event changes the replicas' states. @param topics the content of each message, by id */
-export function trackStates(
-  scope: Scope,
-  before: readonly ReplicaSnapshot[],
-  topics: ReadonlyMap<string, Topic>,
-  placed: readonly Placed[],
-) {
+/** Returns a function that records how each event changes the replicas' states. */
+export function trackStates(seqs: Scope["seqs"], before: readonly ReplicaSnapshot[], topics: Topics, placed: readonly Placed[]) {
   const changes: StateChange[] = [];
   // `timersFired` counts only timers that fire after the chart begins.
   const snapshots = before.map((snapshot) => ({ ...snapshot, timersFired: 0 }));
@@ -92,7 +90,7 @@ export function trackStates(
   function onMessage(replica: number, id: string, sender: number): void {
     const topic = topics.get(id);
     for (const seq of topic?.seqs ?? [])
-      if (topic !== undefined && scope.seqs.has(seq)) count(slotAt(replica, seq, topic.view), sender, replica, topic);
+      if (topic !== undefined && seqs.has(seq)) count(slotAt(replica, seq, topic.view), sender, replica, topic);
   }
 
   /** Returns what a replica knows about a slot. In a later view, it starts again, unless it has already executed the slot. */

@@ -1,29 +1,11 @@
-import { viewName } from "@bft/core";
+import { groupBy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Band, Chart, ChartMessage, Lane, Mark } from "@bft/play";
-import { MARK_NAMES } from "@bft/play";
+import { type Attributes, svgImage, tag, title, xmlText } from "../picture/markup.js";
 import { PAGE_MM } from "../picture/size.js";
-import { xmlText } from "../terminal/svg-screen.js";
-import { counted, shorten, wrapped } from "../terminal/text.js";
-import type { Outcome } from "./chart.js";
-import { fateText, OUTCOME_NAMES, outcomeOf, rolesOf, uptimeOf } from "./chart.js";
-import {
-  ALARM,
-  type Attributes,
-  arrowHead,
-  before,
-  cross,
-  FAINT,
-  group,
-  INK,
-  line,
-  PAPER,
-  type Point,
-  symbol,
-  tag,
-  textAt,
-  title,
-} from "./drawing.js";
+import { counted, runsOf, shorten, wrapped } from "../terminal/text.js";
+import { fateText, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, type Uptime, uptimeOf } from "./chart.js";
+import { ALARM, arrow, FAINT, group, INK, line, MARK_LOOKS, PAPER, type Point, symbol, textAt } from "./drawing.js";
 import { BOLD_LETTER, drawLabels, type Label } from "./labels.js";
 import { type Layout, layoutOf, MARGIN, ROLE_LETTERS, SMALL_LETTER, type Strip } from "./layout.js";
 import { type Look, looksIn } from "./looks.js";
@@ -33,13 +15,9 @@ import { type Look, looksIn } from "./looks.js";
  * has the same size in print, whatever the picture's width.
  */
 export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
-  const layout = layoutOf(chart, widthMm);
+  const picture = pictureOf(chart, widthMm);
+  const { layout } = picture;
   const { width, strips } = layout;
-  const labelled = labelledOf(chart);
-  const looks = looksIn(chart);
-  const entering = chart.marks.filter(({ kind }) => kind === "entered-view");
-  const entered = new Map(entering.toReversed().map((mark) => [mark.text, mark]));
-  const uptimes = chart.lanes.map((lane) => uptimeOf(chart, lane));
   const legend = legendOf(chart, layout);
   const height = layout.bottom + legend.height;
   const inside = [
@@ -47,33 +25,23 @@ export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
     `<desc>${xmlText(chartSummary(chart))}</desc>`,
     tag("rect", { width, height, fill: PAPER }),
     textAt(MARGIN, 20, chart.title, { "font-size": 14, "font-weight": "bold" }),
-    ...strips.flatMap((strip) => stripParts({ chart, looks, layout, labelled, entered, uptimes }, strip)),
+    ...strips.flatMap((strip) => stripParts(picture, strip)),
     legend.markup,
   ];
-  const attributes = {
-    xmlns: "http://www.w3.org/2000/svg",
-    role: "img",
-    viewBox: `0 0 ${width} ${height}`,
-    width: `${widthMm}mm`,
-    height: `${((widthMm * height) / width).toFixed(2)}mm`,
-    "font-family": "Helvetica, Arial, sans-serif",
-    "font-size": 13,
-  };
-  return `${tag("svg", attributes, inside.join("\n"))}\n`;
+  const inPrint = { width: `${widthMm}mm`, height: `${((widthMm * height) / width).toFixed(2)}mm` };
+  const font = { "font-family": "Helvetica, Arial, sans-serif", "font-size": 13 };
+  return svgImage({ viewBox: `0 0 ${width} ${height}`, ...inPrint, ...font }, inside);
 }
 
-interface Picture {
-  readonly chart: Chart;
-  readonly looks: ReturnType<typeof looksIn>;
-  readonly layout: Layout;
-  readonly labelled: ReadonlySet<ChartMessage>;
-  /** The first replica that enters each view. Only its mark has a label. */
-  readonly entered: ReadonlyMap<string, Mark>;
-  /** By lane. */
-  readonly uptimes: readonly ReturnType<typeof uptimeOf>[];
+type Picture = ReturnType<typeof pictureOf>;
+
+/** What all strips need. */
+function pictureOf(chart: Chart, widthMm: number) {
+  const uptimes = chart.lanes.map((lane) => uptimeOf(chart, lane));
+  return { chart, looks: looksIn(chart), layout: layoutOf(chart, widthMm), labelled: labelledOf(chart), uptimes };
 }
 
-function stripParts({ chart, looks, layout, labelled, entered, uptimes }: Picture, strip: Strip): readonly string[] {
+function stripParts({ chart, looks, layout, labelled, uptimes }: Picture, strip: Strip): readonly string[] {
   const { left, column, stripHeight, hasSlotNumbers, y } = layout;
   const { from, to, top } = strip;
   const width = column * (to - from);
@@ -86,25 +54,23 @@ function stripParts({ chart, looks, layout, labelled, entered, uptimes }: Pictur
     chart.marks.filter(({ row }) => isHere(row)),
     layout,
   );
-  const lanes = chart.lanes.map(
-    (_, lane) =>
-      [
-        { x: from * column, y: y(lane) },
-        { x: to * column, y: y(lane) },
-      ] as const,
-  );
+  const point = (row: number, lane: number) => ({ x: row * column, y: y(lane) });
+  const lanes = chart.lanes.map((_, lane) => [point(from, lane), point(to, lane)] as const);
   const labels = [
     ...messages.flatMap(({ message, start, end }) => {
       const isShown = labelled.has(message) && isHere(message.lying ? (message.arrivedRow ?? message.sentRow) : message.sentRow);
       return isShown ? messageLabel(message, looks.ofMessage(message), start, end) : [];
     }),
-    ...marks.flatMap(({ mark, at }) => ((entered.get(mark.text) ?? mark) === mark ? markLabel(mark, at) : [])),
+    ...marks.flatMap(({ mark, at }) => (labelled.has(mark) ? markLabel(mark, at) : [])),
   ];
+  const bands = chart.bands
+    .map((band, index) => ({ ...band, index, from: Math.max(band.from, from), to: Math.min(band.to, to - 1) }))
+    .filter((band) => band.from <= band.to);
   const symbols = marks.flatMap(({ mark, at }) => (mark.lane === null ? [] : at));
   const area = { left: from * column, right: to * column, top: y(0) - 20, bottom: stripHeight };
   const inside = [
-    ...chart.bands.flatMap((band, index) => bandPart(band, index, layout, strip)),
-    ...(hasSlotNumbers ? slotParts(chart, layout, strip) : []),
+    ...bands.map((band) => bandPart(band, layout)),
+    ...(hasSlotNumbers ? slotParts(bands, layout) : []),
     ...chart.lanes.map((lane, index) => lanePart(lane, uptimes[index] ?? [], y(index), layout, strip)),
     ...messages.map(({ message, start, end }) => {
       const colour = looks.ofMessage(message).fill;
@@ -124,38 +90,13 @@ function endsOf({ from, to, sentRow, arrivedRow }: ChartMessage, { x, y }: Layou
   return { start: { x: x(sentRow), y: y(from) }, end: { x: x(arrivedRow ?? sentRow + 1), y: y(to) } };
 }
 
-function arrow(outcome: Outcome, lying: boolean, colour: string, from: Point, to: Point, name = ""): string {
-  // The line ends just before the lane, so the arrowhead stays visible. It ends earlier if the message did not arrive.
-  const length = Math.hypot(to.x - from.x, to.y - from.y);
-  const end = before(from, to, outcome === "lost" ? length * 0.35 : outcome === "unknown" ? 14 : 2);
-  const dashes = lying ? "7 3" : outcome === "unknown" ? "3 4" : null;
-  // With the attribute `opacity`, the renderer for PNG fails on large charts.
-  return tag(
-    "g",
-    { "stroke-opacity": outcome === "late" ? 0.45 : null },
-    name,
-    line(from, end, { stroke: colour, "stroke-width": lying ? 2.2 : 1.3, "stroke-dasharray": dashes }),
-    endSign(outcome, from, end, colour),
-  );
-}
-
-function endSign(outcome: Outcome, from: Point, end: Point, colour: string): string {
-  if (outcome === "lost") return cross(end, 4);
-  if (outcome === "unknown") return textAt(end.x + 2, end.y + 4, "?", { fill: colour, "font-weight": "bold" });
-  const head = arrowHead(from, end, colour, outcome === "received");
-  return outcome === "refused" ? head + cross(before(from, end, 12), 4) : head;
-}
-
-/** Only the first copy of each client request and of each lie gets a label. */
-function labelledOf({ messages, lanes }: Chart): ReadonlySet<ChartMessage> {
-  const first = new Map<string, ChartMessage>();
-  for (const message of messages) {
-    const { from, sentRow, phase, detail, lying } = message;
-    const key = `${from} ${sentRow} ${detail}`;
-    const hasLabel = lying || (phase === "request" && lanes[from]?.role === "client");
-    if (hasLabel && detail !== null && !first.has(key)) first.set(key, message);
-  }
-  return new Set(first.values());
+/** Only the first copy of each client request and of each lie gets a label, and only the first replica that enters a view. */
+function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage | Mark> {
+  const isAsked = ({ phase, from }: ChartMessage) => phase === "request" && lanes[from]?.role === "client";
+  const told = messages.filter((message) => message.detail !== null && (message.lying || isAsked(message)));
+  const copies = groupBy(told, ({ from, sentRow, detail }) => `${from} ${sentRow} ${detail}`);
+  const alike = groupBy(marks, (mark) => (mark.kind === "entered-view" ? mark.text : mark));
+  return new Set([...copies.values(), ...alike.values()].map(([first]) => first));
 }
 
 /** The label lies on its arrow. Near the end of the arrow, labels for different receivers do not overlap. */
@@ -165,13 +106,8 @@ function messageLabel({ lying, detail }: ChartMessage, { name, fill, ink }: Look
   return { text: shorten(name || (detail ?? ""), 20), ground: fill, fill: ink, places };
 }
 
-interface PlacedMark {
-  readonly mark: Mark;
-  readonly at: Point;
-}
-
 /** Moves marks of the same process and row apart, so that each can be seen. */
-function sideBySide(marks: readonly Mark[], { x, y, column }: Layout): readonly PlacedMark[] {
+function sideBySide(marks: readonly Mark[], { x, y, column }: Layout) {
   const kinds = new Map<string, Set<string>>();
   return marks.map((mark) => {
     const key = `${mark.row} ${mark.lane}`;
@@ -224,33 +160,28 @@ function legendOf(chart: Chart, { width, bottom }: Layout): { readonly markup: s
 }
 
 const SMALL = { "font-size": 11 } as const;
+const HEADING = { "text-anchor": "middle", "font-weight": "bold", ...SMALL };
 
 function legendItems({ messages, marks }: Chart): readonly (readonly [sign: string, text: string])[] {
   const sample = (outcome: Outcome, lying = false) => arrow(outcome, lying, INK, { x: 2, y: 0 }, { x: 30, y: 0 });
-  const outcomes = new Set(messages.map(outcomeOf));
-  const shown = (Object.keys(OUTCOME_NAMES) as Outcome[]).filter((outcome) => outcomes.has(outcome));
   return [
-    ...shown.map((outcome) => [sample(outcome), OUTCOME_NAMES[outcome]] as const),
+    ...outcomesOf(messages).map((outcome) => [sample(outcome), OUTCOMES[outcome].name] as const),
     ...(messages.some(({ lying }) => lying) ? [[sample("received", true), "a lie"] as const] : []),
-    ...[...new Set(marks.map(({ kind }) => kind))].map((kind) => [symbol(kind, { x: 22, y: 0 }), MARK_NAMES[kind]] as const),
+    ...[...new Set(marks.map(({ kind }) => kind))].map((kind) => [symbol(kind, { x: 22, y: 0 }), MARK_LOOKS[kind].name] as const),
   ];
 }
 
-function bandPart(band: Band, index: number, { column, y, stripHeight }: Layout, strip: Strip): readonly string[] {
-  const [from, to] = [Math.max(band.from, strip.from), Math.min(band.to + 1, strip.to)];
-  if (from >= to) return [];
-  const [x, width, top] = [column * from, column * (to - from), y(0) - 20];
+function bandPart(band: Band & { readonly index: number }, { column, y, stripHeight }: Layout): string {
+  const [x, width, top] = [column * band.from, column * (band.to + 1 - band.from), y(0) - 20];
   const name = fitting(band, width);
   const dots = { stroke: FAINT, "stroke-width": 0.8, "stroke-dasharray": "2 4" };
-  const part = group(
+  const shade = band.index % 2 === 0 ? 0.06 : 0.02;
+  return group(
     band.seq === null ? band.name : `${band.name}, ${band.seq}`,
-    tag("rect", { x, y: top, width, height: stripHeight - top - 14, fill: INK, "fill-opacity": index % 2 === 0 ? 0.06 : 0.02 }),
+    tag("rect", { x, y: top, width, height: stripHeight - top - 14, fill: INK, "fill-opacity": shade }),
     line({ x, y: top }, { x, y: stripHeight - 14 }, dots),
-    name === null
-      ? ""
-      : textAt(x + width / 2, top - 6, name, { "text-anchor": "middle", fill: FAINT, "font-weight": "bold", ...SMALL }),
+    name === null ? "" : textAt(x + width / 2, top - 6, name, { fill: FAINT, ...HEADING }),
   );
-  return [part];
 }
 
 const SHORT: Record<string, string> = { prepare: "prep.", request: "req.", "view-change": "v.-ch." };
@@ -262,20 +193,13 @@ function fitting({ name, phase }: Band, width: number): string | null {
 }
 
 /** Draws a bracket with the slot's number above the phases of each slot, if there is room for the number. */
-function slotParts({ bands }: Chart, { column, y: yOf }: Layout, strip: Strip): readonly string[] {
-  const slots: { readonly seq: number; readonly from: number; to: number }[] = [];
-  for (const band of bands) {
-    const [from, to] = [Math.max(band.from, strip.from), Math.min(band.to + 1, strip.to)];
-    if (from >= to || band.seq === null) continue;
-    const last = slots.at(-1);
-    if (last?.seq === band.seq && last.to === from) last.to = to;
-    else slots.push({ seq: band.seq, from, to });
-  }
-  return slots.flatMap(({ seq, from, to }) => {
-    const [x1, x2, y] = [Math.round(column * from + 2), Math.round(column * to - 2), yOf(0) - 38];
+function slotParts(bands: readonly Band[], { column, y: yOf }: Layout): readonly string[] {
+  return runsOf(bands, ([first], band) => first.seq === band.seq).flatMap((slot) => {
+    const [{ seq, from }, { to }] = [slot[0], slot.at(-1) ?? slot[0]];
+    const [x1, x2, y] = [Math.round(column * from + 2), Math.round(column * (to + 1) - 2), yOf(0) - 38];
+    if (seq === null || (`${seq}`.length + 0.5) * BOLD_LETTER > x2 - x1) return [];
     const bracket = tag("path", { d: `M${x1} ${y + 4}V${y}H${x2}V${y + 4}`, stroke: INK, fill: "none" });
-    if ((`${seq}`.length + 0.5) * BOLD_LETTER > x2 - x1) return [];
-    return bracket + textAt((x1 + x2) / 2, y - 4, `${seq}`, { "text-anchor": "middle", "font-weight": "bold", ...SMALL });
+    return bracket + textAt((x1 + x2) / 2, y - 4, `${seq}`, HEADING);
   });
 }
 
@@ -295,13 +219,7 @@ function laneName(chart: Chart, lane: Lane, { x, y }: Point): string {
 }
 
 /** The line is dotted while the process is down. */
-function lanePart(
-  { behaviour }: Lane,
-  uptime: Picture["uptimes"][number],
-  y: number,
-  { column, x }: Layout,
-  strip: Strip,
-): string {
+function lanePart({ behaviour }: Lane, uptime: Uptime, y: number, { column, x }: Layout, strip: Strip): string {
   const stroke = behaviour === null ? INK : ALARM;
   const periods = uptime.filter(({ from, to }) => from < strip.to && to >= strip.from);
   const lines = periods.map(({ from, to, isUp }) => {

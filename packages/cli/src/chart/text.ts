@@ -1,37 +1,14 @@
 import { groupBy, listed } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import type { Chart, ChartMessage, Lane, Mark, MarkKind, Phase, Row } from "@bft/play";
-import { fitLine, type Line, lineWidth, merged, type Span, span, type Tone } from "../terminal/line.js";
-import { counted, glyphs, printable, shorten, wrapped } from "../terminal/text.js";
-import type { Outcome } from "./chart.js";
-import { fateText, isConsequence, OUTCOME_NAMES, outcomeOf, uptimeOf } from "./chart.js";
+import type { Chart, ChartMessage, Lane, Mark, Phase, Row } from "@bft/play";
+import { fitLine, type Line, lineWidth, merged, paragraph, type Span, span, type Tone } from "../terminal/line.js";
+import { counted, glyphs, printable, runsOf, shorten } from "../terminal/text.js";
+import { fateText, isConsequence, OUTCOMES, outcomeOf, outcomesOf, uptimeOf } from "./chart.js";
+import { MARK_LOOKS } from "./drawing.js";
 
-// Each symbol is one column wide. Those that are not ASCII must also be in terminal/text.ts.
+// Each symbol of a chart is one column wide. Those that are not ASCII must also be in terminal/text.ts.
 const LANE = "│";
 const CROSSING = "┼";
-const ARROW_ENDS: Readonly<Record<Outcome, readonly [right: string, left: string]>> = {
-  received: ["▶", "◀"],
-  late: ["▷", "◁"],
-  refused: [glyphs.convicted, glyphs.convicted],
-  lost: ["×", "×"],
-  unknown: ["?", "?"],
-};
-const MARKS: Readonly<Record<MarkKind, readonly [sign: string, tone: Tone]>> = {
-  executed: ["■", "good"],
-  prepared: [glyphs.off, "good"],
-  answered: ["■", "good"],
-  checkpoint: ["□", "good"],
-  timer: ["!", "warn"],
-  "wants-view": ["◇", "warn"],
-  "entered-view": [glyphs.primary, "good"],
-  crashed: [glyphs.convicted, "bad"],
-  started: [glyphs.chosen, "good"],
-  lies: [glyphs.lying, "lying"],
-  honest: ["△", "good"],
-  evidence: [glyphs.lying, "bad"],
-  link: ["/", "bad"],
-  note: ["*", "good"],
-};
 
 /** Widths in columns. The margin contains the names of the phases. */
 const MARGIN = 14;
@@ -50,17 +27,9 @@ export function chartLines(chart: Chart, columns: number): Line[] {
   const body = width < LANE_MIN ? listLines(chart, columns) : drawnLines(chart, width, columns);
   const relays = isCrowded(chart) && width >= LANE_MIN ? chart.messages.filter(isRelayed).length : 0;
   const hidden = `${counted(relays, "relayed message is", "relayed messages are")} not drawn; --output chart.html shows all of them.`;
-  const notes = [...(relays === 0 ? [] : [hidden]), ...chart.notes].flatMap((note) =>
-    wrapped(note, columns).map((row) => [span(row, "dim")]),
-  );
-  const all: Line[] = [
-    [span(chart.title, "strong")],
-    [],
-    ...body,
-    [],
-    ...legendLines(chart, columns, width >= LANE_MIN && width < LONG_NAME),
-    ...notes,
-  ];
+  const notes = [...(relays === 0 ? [] : [hidden]), ...chart.notes].flatMap((note) => paragraph(note, columns, "dim"));
+  const legend = legendLines(chart, columns, width >= LANE_MIN && width < LONG_NAME);
+  const all: Line[] = [[span(chart.title, "strong")], [], ...body, [], ...legend, ...notes];
   // Operations and results come from clients, so they can contain hostile text.
   const escaped = (line: Line) => line.map(({ text, tone }) => span(printable(text), tone));
   return all.map((line) => fitLine(escaped(line), columns));
@@ -135,7 +104,8 @@ function shortName({ role, id }: Lane): string {
 
 function draw(item: TextItem, cells: Span[], width: number): void {
   if (item.kind === "marks") {
-    for (const { lane, kind } of item.group) if (lane !== null) cells[centreOf(lane, width)] = span(...MARKS[kind]);
+    const { sign, tone } = MARK_LOOKS[item.group[0].kind];
+    for (const { lane } of item.group) if (lane !== null) cells[centreOf(lane, width)] = span(sign, tone);
     return;
   }
   // Each arrow covers the arrows drawn before it. So draw messages with an unknown fate first, and long arrows before short ones.
@@ -151,14 +121,13 @@ function draw(item: TextItem, cells: Span[], width: number): void {
       const isCrossing = cells[column]?.text === LANE || cells[column]?.text === CROSSING;
       cells[column] = span(isCrossing ? CROSSING : "─", toneOf(message));
     }
-    cells[end] = span(ARROW_ENDS[outcomeOf(message)][step > 0 ? 0 : 1], isBad(message) ? "bad" : toneOf(message));
+    cells[end] = span(OUTCOMES[outcomeOf(message)].ends.charAt(step > 0 ? 0 : 1), isBad(message) ? "bad" : toneOf(message));
   }
   for (const message of item.group) cells[centreOf(message.from, width)] = span(glyphs.on, toneOf(message));
 }
 
 function isBad(message: ChartMessage): boolean {
-  const outcome = outcomeOf(message);
-  return outcome === "refused" || outcome === "lost";
+  return OUTCOMES[outcomeOf(message)].isBad;
 }
 
 function toneOf({ lying }: ChartMessage): Tone {
@@ -172,7 +141,7 @@ function noteOf(item: TextItem, room: number): Line {
     const [{ kind, text: whole }] = item.group;
     const text = printable(whole);
     // If space is short, omit the part after the colon.
-    return [span(" "), span(shorten(text.length > room ? text.replace(/: .*/s, "") : text, room), MARKS[kind][1])];
+    return [span(" "), span(shorten(text.length > room ? text.replace(/: .*/s, "") : text, room), MARK_LOOKS[kind].tone)];
   }
   const [{ detail, lying }] = item.group;
   const reasons = new Set(item.group.filter(isBad).map(fateText));
@@ -214,24 +183,14 @@ function listedMessages({ lanes }: Chart, messages: Group<ChartMessage>): Span {
 
 /** @param isShort whether a symbol marks the primary, because its lane is too narrow for a word */
 function legendLines({ messages, lanes, protocol }: Chart, columns: number, isShort: boolean): Line[] {
-  const outcomes = new Set<Outcome>(["received", ...messages.map(outcomeOf)]);
-  const items = (Object.keys(OUTCOME_NAMES) as Outcome[])
-    .filter((outcome) => outcomes.has(outcome))
-    .map((outcome) => {
-      const tone = outcome === "refused" || outcome === "lost" ? "bad" : "plain";
-      return [span(ARROW_ENDS[outcome][0], tone), span(` ${OUTCOME_NAMES[outcome]}   `, "dim")];
-    });
+  const item = (sign: string, tone: Tone, text: string) => [span(sign, tone), span(` ${text}   `, "dim")];
+  const outcomes = outcomesOf(messages).map((outcome) => OUTCOMES[outcome]);
+  const items = outcomes.map(({ ends, isBad, name }) => item(ends.charAt(0), isBad ? "bad" : "plain", name));
   if (isShort && lanes.some(({ primary, behaviour }) => primary && behaviour === null))
-    items.push([span(glyphs.primary, "primary"), span(` ${wordsOf(protocol).primary}   `, "dim")]);
+    items.push(item(glyphs.primary, "primary", wordsOf(protocol).primary));
   if (messages.some(({ lying }) => lying) || lanes.some(({ behaviour }) => behaviour !== null))
-    items.push([span(glyphs.lying, "lying"), span(" lies   ", "dim")]);
-  const lines: Span[][] = [[]];
-  for (const item of items) {
-    const last = lines.at(-1) ?? [];
-    if (lineWidth(last) + lineWidth(item) > columns) lines.push(item);
-    else last.push(...item);
-  }
-  return lines;
+    items.push(item(glyphs.lying, "lying", "lies"));
+  return runsOf(items, (line, next) => lineWidth([...line.flat(), ...next]) <= columns).map((line) => line.flat());
 }
 
 type Group<Item> = readonly [Item, ...Item[]];
@@ -272,12 +231,10 @@ function textItems(chart: Chart): readonly TextItem[] {
   );
   // Some marks explain a message and come before it. Others result from it and come after it.
   const place = (item: TextItem) => (item.kind === "messages" ? 1 : isConsequence(item.group[0].kind) ? 2 : 0);
+  const rowOf = (group: Group<Mark>) => (group.at(isConsequence(group[0].kind) ? -1 : 0) ?? group[0]).row;
   return [
     ...messages.map((group): TextItem => ({ kind: "messages", row: group[0].sentRow, group })),
-    ...marks.map((group): TextItem => {
-      const [first] = group;
-      return { kind: "marks", row: (isConsequence(first.kind) ? (group.at(-1) ?? first) : first).row, group };
-    }),
+    ...marks.map((group): TextItem => ({ kind: "marks", row: rowOf(group), group })),
   ].sort((a, b) => a.row - b.row || place(a) - place(b));
 }
 

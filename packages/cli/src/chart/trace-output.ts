@@ -34,19 +34,13 @@ export function chartJson(chart: Chart): string {
   return `${JSON.stringify(chart)}\n`;
 }
 
-const EXTENSIONS: Readonly<Record<string, ChartFormat>> = {
-  ".txt": "text",
-  ".svg": "svg",
-  ".png": "png",
-  ".html": "html",
-  ".htm": "html",
-  ".mmd": "mermaid",
-  ".mermaid": "mermaid",
-  ".json": "json",
-};
+/** Each other format has an extension of the same name. */
+const EXTENSIONS: Readonly<Record<string, ChartFormat>> = { ".txt": "text", ".htm": "html", ".mmd": "mermaid" };
 
 export function formatOf(named: ChartFormat | null, file: string | null): ChartFormat | null {
-  return named ?? (file === null ? "text" : (EXTENSIONS[extname(file).toLowerCase()] ?? null));
+  if (named !== null || file === null) return named ?? "text";
+  const extension = extname(file).toLowerCase();
+  return EXTENSIONS[extension] ?? CHART_FORMATS.find((format) => extension === `.${format}`) ?? null;
 }
 
 /** Writes to stdout if `file` is null. @throws CliError if the file cannot be written */

@@ -35,41 +35,30 @@ export async function chartOf(cluster: Cluster, selection: Selection): Promise<C
   return { ...chart, notes: [...chart.notes, ...missing] };
 }
 
-export function chartFrom(source: TraceSource, selection: Selection): Chart {
+/** Reading the whole trace takes longer, so it is done only if the part that the selection needs contains nothing. */
+function drawFrom(source: TraceSource, selection: Selection) {
   const draw = (needed: Selection | null) =>
     drawChart(source.header, selection, (observe) => {
       for (const event of source.read(needed)) observe(event);
     });
   const result = draw(selection);
+  return result.ok ? result : draw(null);
+}
+
+export function chartFrom(source: TraceSource, selection: Selection, result = drawFrom(source, selection)): Chart {
   if (result.ok) return result.chart;
-  // Reading the whole trace takes longer, so do it only if the first attempt found nothing.
-  const whole = draw(null);
-  if (whole.ok) return whole.chart;
-  const why = missingMessage(selection, whole.known, source.header.protocol);
-  const silence = source.silence === null ? "" : `; ${source.silence}`;
-  const damage = source.damage().map((what) => `; ${what}`);
-  throw new CliError("not-traced", `${why}${silence}${damage.join("")}`);
+  const why = missingMessage(selection, result.known, source.header.protocol);
+  throw new CliError("not-traced", [why, source.silence ?? [], source.damage()].flat().join("; "));
 }
 
 /** If the members have changed, an earlier cluster can contain the view, or the last requests. @throws like `chartFrom` */
 export async function chartInAny(cluster: Cluster, source: TraceSource, selection: Selection): Promise<Chart> {
-  try {
-    return chartFrom(source, selection);
-  } catch (error) {
-    if (selection.kind === "seq" || !isNotTraced(error)) throw error;
-    for (const other of await clustersIn(cluster)) {
-      try {
-        if (other.dir !== cluster.dir) return chartFrom(clusterSource(other), selection);
-      } catch (again) {
-        if (!isNotTraced(again)) throw again;
-      }
-    }
-    throw error;
+  const own = drawFrom(source, selection);
+  for (const other of own.ok || selection.kind === "seq" ? [] : await clustersIn(cluster)) {
+    const result = other.dir === cluster.dir ? own : drawFrom(clusterSource(other), selection);
+    if (result.ok) return result.chart;
   }
-}
-
-function isNotTraced(error: unknown): boolean {
-  return error instanceof CliError && error.code === "not-traced";
+  return chartFrom(source, selection, own);
 }
 
 /** Assumes that each replica that is down, but was not stopped by `bft down`, crashed right after its last event. */

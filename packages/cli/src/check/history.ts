@@ -5,7 +5,7 @@ import { type Beginning, checkHistory, type ExecutedOrder, type History, history
 import type { Cluster } from "../cluster/cluster.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { counted } from "../terminal/text.js";
-import { type CheckLine, line, orUnknown, reportOf } from "./lines.js";
+import { type CheckLine, doubted, line, orUnknown, reportOf } from "./lines.js";
 
 const NAME = "linearizability";
 const ENDED = "the client histories are full, so later requests are not checked; to continue in a new cluster: bft backup saved";
@@ -32,21 +32,14 @@ export function checkClients(
   } catch (error) {
     // The state can come from another machine.
     if (before.seq === 0) throw error;
-    return orUnknown(
-      line(NAME, looked),
-      `the kept state after sequence number ${before.seq} cannot be used (${reasonOf(error)})`,
-    );
+    const state = `the kept state after sequence number ${before.seq}`;
+    return orUnknown(line(NAME, looked), `${state} cannot be used (${reasonOf(error)})`);
   }
-  if (checked.verdict === "violated" && trace.otherEngine !== null)
-    return { ...checked, looked, verdict: "unknown", why: `${checked.why}; but ${otherEngineText(trace.otherEngine)}` };
-  const isProven = before.seq === (cluster.config.start?.seq ?? 0);
-  if (checked.verdict === "violated" && !isProven && isSpread(cluster.config))
-    return { ...checked, looked, verdict: "unknown", why: `${checked.why}; but ${ONE_STATE}` };
-  return orUnknown({ ...checked, looked }, ended ? ENDED : null);
-}
-
-function otherEngineText(engine: string): string {
-  return `the replicas ran the code with ${engine}, and this Node.js has ${ENGINE}, which can give other results`;
+  const found = orUnknown({ ...checked, looked }, ended ? ENDED : null);
+  const engines = `the replicas ran the code with ${trace.otherEngine}, and this Node.js has ${ENGINE}`;
+  if (trace.otherEngine !== null) return doubted(found, `${engines}, which can give other results`);
+  const isProven = before.seq === (cluster.config.start?.seq ?? 0) || !isSpread(cluster.config);
+  return isProven ? found : doubted(found, ONE_STATE);
 }
 
 /** Returns the state before the requests in the traces, or says why it is not known. */

@@ -39,6 +39,12 @@ export function orUnknown(checked: CheckLine, why: string | null): CheckLine {
   return why === null || checked.verdict === "violated" ? checked : { ...checked, verdict: "unknown", why };
 }
 
+/** Turns a violation into an open question, because of something that can explain it. */
+export function doubted(checked: CheckLine, but: string): CheckLine {
+  if (checked.verdict !== "violated") return checked;
+  return { ...checked, verdict: "unknown", why: `${checked.why?.replace(/\.$/, "")}; but ${but}` };
+}
+
 export function reportOf(
   checks: readonly CheckLine[],
   liars: readonly number[],

@@ -1,6 +1,6 @@
 import type { ClusterModel } from "../cluster/model/model.js";
 import { replicasNamed } from "../terminal/text.js";
-import type { CheckLine } from "./lines.js";
+import { type CheckLine, doubted } from "./lines.js";
 
 function* groupsOf(ids: readonly number[], size: number): Generator<readonly number[]> {
   if (size === 0) yield [];
@@ -11,21 +11,16 @@ function* groupsOf(ids: readonly number[], size: number): Generator<readonly num
  * A host can write anything into its own records. So on several machines, a rule counts as broken only if it is broken without the records of any f
  * hosts, too. Returns all groups of hosts that could lie, smallest first. @param faulty hosts that are known to be faulty
  */
-export function suspectsIn(
-  { replicas }: { readonly replicas: readonly { readonly id: number }[] },
-  faults: number,
-  faulty: readonly number[],
-) {
-  const ids = replicas.map(({ id }) => id);
+export function suspectsIn(replicas: number, faults: number, faulty: readonly number[]) {
+  const ids = Array.from({ length: replicas }, (_, id) => id);
   const groups = Array.from({ length: faults }, (_, i) => [...groupsOf(ids, i + 1)]).flat();
   return groups.filter((hosts) => new Set([...hosts, ...faulty]).size <= faults);
 }
 
 /** Turns a violation into an open question, because it follows only from what these hosts say about themselves. */
 export function unlessTheyLie(checked: CheckLine, hosts: readonly number[]): CheckLine {
-  if (checked.verdict !== "violated") return checked;
   const but = `this follows only from the reports of ${replicasNamed(hosts)}, which are a lie or show a fault there`;
-  return { ...checked, verdict: "unknown", why: `${checked.why?.replace(/\.$/, "")}; but ${but}`, replicas: hosts };
+  return checked.verdict === "violated" ? { ...doubted(checked, but), replicas: hosts } : checked;
 }
 
 /** Judges what the replicas report now. */
@@ -33,7 +28,7 @@ export function judgedNow(model: ClusterModel, judge: (model: ClusterModel) => C
   const checked = judge(model);
   if (checked.verdict !== "violated" || !model.facts.isSpread) return checked;
   const silent = model.replicas.flatMap(({ id, answers }) => (answers ? [] : [id]));
-  const hosts = suspectsIn(model, model.facts.faults, silent).find((group) => {
+  const hosts = suspectsIn(model.replicas.length, model.facts.faults, silent).find((group) => {
     const replicas = model.replicas.map((each) => (group.includes(each.id) ? { ...each, answers: false } : each));
     return judge({ ...model, replicas }).verdict !== "violated";
   });

@@ -6,8 +6,9 @@ import { Checks, ExecutedOrder, type Violation } from "@bft/sim";
 import { missingTexts } from "../cluster/collect.js";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { reasonOf } from "../command-line/errors.js";
+import { sum } from "../command-line/median.js";
 import { counted, replicasNamed } from "../terminal/text.js";
-import { type CheckLine, line, orUnknown } from "./lines.js";
+import { type CheckLine, doubted, line, orUnknown } from "./lines.js";
 import { suspectsIn, unlessTheyLie } from "./suspects.js";
 
 /** Shows the trace to the checkers, and to `observe`. @param isShort stop at the first violation */
@@ -64,7 +65,7 @@ function isConfirmed(
 
 /** Returns the judgement without the records of the hosts that alone break a rule (suspects.ts), or null if there are none. */
 function judgedWithout(trace: ClusterTrace, config: ClusterConfig) {
-  for (const hosts of isSpread(config) ? suspectsIn(config, config.faults, trace.liars) : []) {
+  for (const hosts of isSpread(config) ? suspectsIn(config.replicas.length, config.faults, trace.liars) : []) {
     const rest = trace.without(hosts);
     const judged = judgeTrace(rest, config, () => undefined, true);
     if (judged.violations.length === 0 && judged.unreadable === null) return { ...judged, trace: rest, hosts };
@@ -87,7 +88,7 @@ export function checkTrace(
   const { violations, unreadable } = all;
   const honest = violations.length === 0 && unreadable === null ? null : judgedWithout(trace, config);
   const summaries = trace.summaries();
-  const events = summaries.reduce((sum, each) => sum + each.events, 0);
+  const events = sum(summaries, (each) => each.events);
   const named = replicasNamed(summaries.map(({ replica }) => replica));
   const later = trace.cutTraces().slice(0, config.faults);
   const only = later.map(({ replica, firstSeq }) => `, of replica ${replica} only since sequence number ${firstSeq ?? "?"}`);
@@ -103,7 +104,9 @@ export function checkTrace(
       : `, ${trace.requestsElsewhere} of them for programs with client files, which keep no history`;
   const silent = missing.map(({ replica }) => replica);
   const found = ruleLines(tally, violations, config.protocol, silent);
-  const certain = trace.hasOneClock ? found : found.map(unlessClocksDiffer);
+  const certain = trace.hasOneClock
+    ? found
+    : found.map((each) => (COMPARES_TIMES.includes(each.name) ? doubted(each, CLOCKS_DIFFER) : each));
   const rules = honest === null ? certain : certain.map((each) => unlessTheyLie(each, honest.hosts));
   return {
     lines: [
@@ -121,12 +124,7 @@ export function checkTrace(
 
 /** These rules compare the times of events at different replicas. All others only need the order at each replica. */
 const COMPARES_TIMES = ["lost-disk"];
-
-function unlessClocksDiffer(checked: CheckLine): CheckLine {
-  if (checked.verdict !== "violated" || !COMPARES_TIMES.includes(checked.name)) return checked;
-  const but = "the clocks of the machines differ, so the order of these events is not certain";
-  return { ...checked, verdict: "unknown", why: `${checked.why}; but ${but}` };
-}
+const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";
 
 function factsOf(trace: ClusterTrace, config: ClusterConfig): ConstructorParameters<typeof Checks>[0] {
   const { protocol, replicas, faults, clients, limits } = config;
@@ -171,7 +169,7 @@ export class TraceTally {
   }
 
   of(...kinds: readonly string[]): number {
-    return kinds.reduce((sum, kind) => sum + (this.#counts.get(kind) ?? 0), 0);
+    return sum(kinds, (kind) => this.#counts.get(kind) ?? 0);
   }
 
   #add(kind: string, count: number): void {
@@ -179,41 +177,35 @@ export class TraceTally {
   }
 }
 
-function rulesOf(tally: TraceTally, protocol: ProtocolName): readonly (readonly [name: string, looked: string])[] {
+/** Says for each rule what was examined. */
+function rulesOf(tally: TraceTally, protocol: ProtocolName): Readonly<Record<string, string>> {
   const count = (thing: string, ...kinds: readonly string[]) => counted(tally.of(...kinds), thing);
   const executions = `${count("execution", "executed")} of ${counted(tally.seqs.size, "sequence number")}`;
   const requests = count("request execution", "requests");
   const votes = count("vote", "pre-prepare", "prepare", "commit");
   const views = `${count("view-change", "view-change")}, ${count("new-view", "new-view")}`;
   const accepted = count("acknowledgement", "accepted");
-  return [
-    ["agreement", executions],
-    ["validity", requests],
-    ["exactly-once", requests],
-    ["order", executions],
-    ["answered", `${counted(tally.of("replied"), "reply", "replies")}, ${count("answer", "answered")}`],
-    ...(isHosted(protocol)
-      ? ([["lost-disk", count("lost disk", "disk-lost")]] as const)
-      : trustsLeader(protocol)
-        ? ([
-            ["one-leader", count("leadership", "view-entered")],
-            ["promises", `${count("promise", "candidate", "promise")}, ${accepted}`],
-            ["one-value", count("proposal", "accept")],
-            ["evidence", count("proposal", "accept")],
-            ["log-matching", accepted],
-          ] as const)
-        : ([
-            ["equivocation", `${votes}, ${views}`],
-            ["evidence", `${votes}, ${views}`],
-            ["certificates", votes],
-            ["carry-over", `${votes}, ${views}`],
-            ["new-view", views],
-          ] as const)),
-    ["monotone", `${count("start", "started")}, ${executions}`],
-    ["checkpoint-equality", count("checkpoint event", "checkpoint", "checkpoint-stable", "state-installed")],
-    ["bounded-memory", count("measurement", "retained")],
-    ["broke", count("start", "started")],
-  ];
+  const trusting = {
+    "one-leader": count("leadership", "view-entered"),
+    promises: `${count("promise", "candidate", "promise")}, ${accepted}`,
+    "one-value": count("proposal", "accept"),
+    evidence: count("proposal", "accept"),
+    "log-matching": accepted,
+  };
+  const both = `${votes}, ${views}`;
+  const pbft = { equivocation: both, evidence: both, certificates: votes, "carry-over": both, "new-view": views };
+  return {
+    agreement: executions,
+    validity: requests,
+    "exactly-once": requests,
+    order: executions,
+    answered: `${counted(tally.of("replied"), "reply", "replies")}, ${count("answer", "answered")}`,
+    ...(isHosted(protocol) ? { "lost-disk": count("lost disk", "disk-lost") } : trustsLeader(protocol) ? trusting : pbft),
+    monotone: `${count("start", "started")}, ${executions}`,
+    "checkpoint-equality": count("checkpoint event", "checkpoint", "checkpoint-stable", "state-installed"),
+    "bounded-memory": count("measurement", "retained"),
+    broke: count("start", "started"),
+  };
 }
 
 /**
@@ -226,7 +218,7 @@ export function ruleLines(
   protocol: ProtocolName,
   silent: readonly number[] = [],
 ): readonly CheckLine[] {
-  const looked = new Map(rulesOf(tally, protocol));
+  const looked = new Map(Object.entries(rulesOf(tally, protocol)));
   const found = groupBy(violations, ({ checker }) => checker);
   return [...new Set([...looked.keys(), ...found.keys()])].map((name) => {
     const checked = line(name, looked.get(name) ?? "the whole trace");

@@ -8,3 +8,7 @@ export function operationText(operation: string): string {
   const [key = ""] = operation.slice(NO_OPERATION.length).split(" ");
   return key === "" ? "an empty request" : `idempotency key ${key}`;
 }
+
+export function operationsText(operations: readonly string[]): string {
+  return operations.map(operationText).join("; ");
+}

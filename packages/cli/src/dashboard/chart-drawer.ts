@@ -5,8 +5,8 @@ import { reasonOf } from "../command-line/errors.js";
 import { answerOf } from "../command-line/worker.js";
 import type { Command, DrawnChart } from "./state.js";
 
-type ChartCommand = Extract<Command, { kind: "chart" }>;
-export type ChartRequest = Omit<ChartCommand, "kind"> & { readonly dir: string };
+type ChartCommand = Omit<Extract<Command, { kind: "chart" }>, "kind">;
+export type ChartRequest = ChartCommand & { readonly dir: string };
 
 export type ChartAnswer = DrawnChart["result"];
 
@@ -22,19 +22,6 @@ export function chartDrawer({ dir, replicaCommand }: Cluster) {
   let thread: Worker | null = null;
   let idle: NodeJS.Timeout | undefined;
 
-  async function answerTo(request: ChartRequest): Promise<ChartAnswer> {
-    clearTimeout(idle);
-    thread ??= new Worker(file, { resourceLimits: { maxOldGenerationSizeMb: MEGABYTES_MAX } });
-    try {
-      return await answerOf<ChartAnswer>(thread, request);
-    } catch (error) {
-      thread = null;
-      return { ok: false, why: `the chart cannot be drawn: ${reasonOf(error)}` };
-    } finally {
-      idle = setTimeout(() => void close(), IDLE_MS);
-    }
-  }
-
   /** Stops the thread. Otherwise, the thread would keep the process alive. */
   async function close(): Promise<void> {
     clearTimeout(idle);
@@ -43,14 +30,18 @@ export function chartDrawer({ dir, replicaCommand }: Cluster) {
     await ending?.terminate();
   }
 
-  return {
-    close,
-    /** Never rejects. */
-    async draw({ seq, newest, columns }: Omit<ChartCommand, "kind">): Promise<DrawnChart> {
-      const beganMs = Date.now();
-      const result = await answerTo({ dir, seq, newest, columns });
-      const atMs = Date.now();
-      return { seq, columns, atMs, tookMs: atMs - beganMs, result };
-    },
-  };
+  /** Never rejects. */
+  async function draw({ seq, newest, columns }: ChartCommand): Promise<DrawnChart> {
+    const beganMs = Date.now();
+    clearTimeout(idle);
+    thread ??= new Worker(file, { resourceLimits: { maxOldGenerationSizeMb: MEGABYTES_MAX } });
+    const result = await answerOf<ChartAnswer>(thread, { dir, seq, newest, columns } satisfies ChartRequest).catch((error) => {
+      thread = null;
+      return { ok: false, why: `the chart cannot be drawn: ${reasonOf(error)}` } as const;
+    });
+    idle = setTimeout(() => void close(), IDLE_MS);
+    return { seq, columns, atMs: Date.now(), tookMs: Date.now() - beganMs, result };
+  }
+
+  return { draw, close };
 }

@@ -63,15 +63,8 @@ export function costsFrom(
   }) as [Load, Load];
   const perMessage = Math.max(1, (few.restUs - many.restUs) / (few.messages - many.messages));
   const execute = Math.max(0, many.restUs - many.messages * perMessage);
-  const { send, receive, step } = SHARES;
-  const costs = {
-    ...crypto,
-    step: step * perMessage,
-    receive: receive * perMessage,
-    send: send * perMessage,
-    kb: KB_US,
-    execute,
-  };
+  const [step, receive, send] = [SHARES.step * perMessage, SHARES.receive * perMessage, SHARES.send * perMessage];
+  const costs = { ...crypto, step, receive, send, kb: KB_US, execute };
   return Object.fromEntries(Object.entries(costs).map(([name, us]) => [name, Number(us.toPrecision(3))])) as unknown as Costs;
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { listed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { ClusterClient, type CreateClusterOptions, DEFAULT_LIMITS, type ReplicaStatus } from "@bft/replica";
+import { type ClusterClient, type CreateClusterOptions, DEFAULT_LIMITS, type ReplicaStatus } from "@bft/replica";
 import { faultText } from "@bft/sim/faults";
 import {
   type Experiment,
@@ -20,23 +20,22 @@ import {
   Turns,
   timeoutsFor,
 } from "@bft/sim/perf";
-import { closedLoop, type LoadOptions, openLoop, type Submit } from "../bench/load.js";
+import { closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
+import { workloadOf } from "../bench/workload.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import { CliError } from "../command-line/errors.js";
+import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { makeFault, whenPossible } from "../faults/faults.js";
 import { lookAt } from "../status/status.js";
 import { span } from "../terminal/line.js";
 import { counted, timeSpan } from "../terminal/text.js";
 import { serviceToReplicate } from "../up/own-service.js";
-import { runsLeft } from "./rows.js";
-import type { ResultsStore } from "./store.js";
-import { workloadOf } from "./workload.js";
+import type { Store } from "./store.js";
 
 /** One machine has no room for more processes. */
 const REPLICAS_MAX = 31;
-const PREPARED_AT_ONCE = 100;
 /** Code that has just started is slow, and the simulated processors are always warm. */
 const WARM_UP_MS = 3_000;
 /** Requests that are still open at the end get this much more time, so that their clients can close. */
@@ -47,21 +46,12 @@ const ANSWER_TIMEOUT_MS = 60_000;
 const AROUND_MS = 5_500;
 
 /** Does the runs of an experiment with real processes, one after the other, because they share this machine. */
-export async function measureAllLive(
-  experiment: Experiment,
-  store: ResultsStore,
-  replicaCommand: readonly string[],
-  output: Output,
-  stopped: () => boolean,
-): Promise<void> {
+export async function measureAllLive(store: Store, replicaCommand: readonly string[], output: Output, stopped: () => boolean) {
+  const { experiment } = store;
   const { common, protocols } = experiment;
   const note = (text: string) => output.note(span(text, "dim"));
-  const ignored = [
-    ...(common.megabitsPerSecond === null ? [] : ["the bandwidth"]),
-    ...(common.loss === 0 ? [] : ["the loss"]),
-    "the jitter and the cores",
-  ];
-  note(`real processes ignore ${listed(ignored)} of the experiment`);
+  const ignored = [...(common.megabitsPerSecond === null ? [] : ["the bandwidth"]), ...(common.loss === 0 ? [] : ["the loss"])];
+  note(`real processes ignore ${listed([...ignored, "the jitter and the cores"])} of the experiment`);
   // `bft up` creates only clusters that have as many replicas as they need.
   const isPossible = ({ protocol, replicas }: Part) =>
     replicas <= REPLICAS_MAX && protocolNamed(protocol).replicasFor(faultsOf(protocol, replicas)) === replicas;
@@ -75,15 +65,13 @@ export async function measureAllLive(
     note(
       `not measured with real processes: ${impossible.join(", ")} replicas; bft up has exactly as many as a protocol needs, up to ${REPLICAS_MAX}`,
     );
-  const left = parts.flatMap((part) => runsLeft(store, experiment, part));
-  const durationMs = left.reduce((sum, run) => sum + AROUND_MS + settingOf(experiment, run).durationMs, 0);
+  const left = parts.flatMap((part) => store.runsLeft(part));
+  const durationMs = sum(left, (run) => AROUND_MS + settingOf(experiment, run).durationMs);
   if (left.length > 0) note(`about ${counted(left.length, "run")} with real processes, which take about ${timeSpan(durationMs)}`);
   for (const [index, part] of parts.entries())
-    for (
-      let [run] = runsLeft(store, experiment, part);
-      run !== undefined && !stopped();
-      [run] = runsLeft(store, experiment, part)
-    ) {
+    while (!stopped()) {
+      const [run] = store.runsLeft(part);
+      if (run === undefined) break;
       const of = `cluster ${index + 1} of ${parts.length}`;
       output.progress(`measuring ${run.protocol} with ${counted(run.replicas, "real replica")} (${of})`);
       const beganAt = performance.now();
@@ -95,65 +83,61 @@ export async function measureAllLive(
 /** Measures one run with real processes on this machine, whose messages wait as long as between the regions of the experiment. */
 async function measureLive(experiment: Experiment, run: Run, replicaCommand: readonly string[]): Promise<Figures> {
   const setting = settingOf(experiment, run);
-  const { cluster, close } = await startTemporaryCluster(await optionsFor(experiment, setting), replicaCommand);
-  const clients: ClusterClient[] = [];
-  try {
-    for (let id = 0; id < run.load.clients; id++) clients.push(await ClusterClient.open(cluster.dir));
-    const { preparation, next } = workloadOf(setting.service, experiment.operations, Math.random);
-    for (let first = 0; first < preparation.length; first += PREPARED_AT_ONCE)
-      await clients[0]?.submit(preparation.slice(first, first + PREPARED_AT_ONCE), { linger: false });
+  const options = await optionsFor(experiment, setting);
+  const { preparation, next } = workloadOf(setting.service, experiment.operations, Math.random);
+  const { cluster, close } = await startTemporaryCluster(options, replicaCommand);
+  const measure = (clients: readonly ClusterClient[]) => measureWith(clients, cluster, setting, next);
+  return withClients(cluster.dir, run.load.clients, preparation, measure).finally(() => close(false));
+}
 
-    const beganAt = performance.now() + WARM_UP_MS;
-    const elapsedMs = () => performance.now() - beganAt;
-    const until = (atMs: number) => sleep(Math.max(0, atMs - elapsedMs()));
-    const answers: MeasuredAnswer[] = [];
-    let newestMs = Number.NEGATIVE_INFINITY;
-    let isOver = false;
-    const onAnswer = (answer: MeasuredAnswer) => {
-      const dueMs = answer.dueMs - beganAt;
-      newestMs = Math.max(newestMs, dueMs);
-      if (dueMs >= 0 && !isOver) answers.push({ ...answer, dueMs, atMs: answer.atMs - beganAt });
-    };
-    const loading = clients.map((client, id) =>
-      submitRequests(client, id % setting.roundTripMs.length, setting.load, next, () => isOver, onAnswer),
-    );
-    await until(0);
-    const before = await statusesOf(cluster);
-    const turns = new Turns(setting);
-    const machines = async () => (await lookAt(cluster)).replicas.map(({ status }) => status?.machine ?? null);
-    const liars = new Set<number>();
-    const caused: string[] = [];
-    const causeFaults = async () => {
-      for (const { atMs, fault } of plannedFaults(setting)) {
-        await until(atMs);
-        const chosen = await whenPossible(cluster, fault, liars, () => elapsedMs() >= setting.durationMs);
-        if (!chosen.ok) return;
-        caused.push(`${faultText(chosen.value)} @${Math.round(elapsedMs())}ms`);
-        const led = await machines();
-        await makeFault(cluster, chosen.value, true);
-        turns.note(chosen.value, led);
-      }
-    };
-    const watch = async () => {
-      const looks = turns.untilFelt();
-      let look = looks.next();
-      while (look.done !== true) {
-        await until(look.value);
-        const statuses = turns.areOver ? [] : await machines();
-        look = looks.next({ nowMs: elapsedMs(), newestMs, statuses });
-      }
-      return look.value;
-    };
-    const [end] = await Promise.all([watch(), causeFaults()]);
-    isOver = true;
-    const used = (await statusesOf(cluster)).map((status, id) => usedSince(before[id] ?? null, status));
-    await Promise.race([Promise.all(loading), sleep(GRACE_MS)]);
-    const messages = used.reduce((sum, each) => sum + each.messages, 0);
-    return figuresOf(setting, { ...end, caused, answers, replicas: used, messages });
-  } finally {
-    await Promise.all(clients.map((client) => client.close()));
-    await close(false);
-  }
+async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, setting: Setting, next: () => readonly string[]) {
+  const beganAt = performance.now() + WARM_UP_MS;
+  const elapsedMs = () => performance.now() - beganAt;
+  const until = (atMs: number) => sleep(Math.max(0, atMs - elapsedMs()));
+  const answers: MeasuredAnswer[] = [];
+  let newestMs = Number.NEGATIVE_INFINITY;
+  let isOver = false;
+  const onAnswer = (answer: MeasuredAnswer) => {
+    const dueMs = answer.dueMs - beganAt;
+    newestMs = Math.max(newestMs, dueMs);
+    if (dueMs >= 0 && !isOver) answers.push({ ...answer, dueMs, atMs: answer.atMs - beganAt });
+  };
+  const loading = clients.map((client, id) =>
+    submitRequests(client, id % setting.roundTripMs.length, setting.load, next, () => isOver, onAnswer),
+  );
+  await until(0);
+  const before = await statusesOf(cluster);
+  const turns = new Turns(setting);
+  const machines = async () => (await lookAt(cluster)).replicas.map(({ status }) => status?.machine ?? null);
+  const liars = new Set<number>();
+  const caused: string[] = [];
+  const causeFaults = async () => {
+    for (const { atMs, fault } of plannedFaults(setting)) {
+      await until(atMs);
+      const chosen = await whenPossible(cluster, fault, liars, () => elapsedMs() >= setting.durationMs);
+      if (!chosen.ok) return;
+      caused.push(`${faultText(chosen.value)} @${Math.round(elapsedMs())}ms`);
+      const led = await machines();
+      await makeFault(cluster, chosen.value, true);
+      turns.note(chosen.value, led);
+    }
+  };
+  const watch = async () => {
+    const looks = turns.untilFelt();
+    let look = looks.next();
+    while (look.done !== true) {
+      await until(look.value);
+      const statuses = turns.areOver ? [] : await machines();
+      look = looks.next({ nowMs: elapsedMs(), newestMs, statuses });
+    }
+    return look.value;
+  };
+  const [end] = await Promise.all([watch(), causeFaults()]);
+  isOver = true;
+  const used = (await statusesOf(cluster)).map((status, id) => usedSince(before[id] ?? null, status));
+  await Promise.race([Promise.all(loading), sleep(GRACE_MS)]);
+  const messages = sum(used, (each) => each.messages);
+  return figuresOf(setting, { ...end, caused, answers, replicas: used, messages });
 }
 
 /** Asks again while a busy replica does not answer, because its figures would otherwise count as 0. */
@@ -199,12 +183,7 @@ async function submitRequests(
   ended: () => boolean,
   onAnswer: (answer: MeasuredAnswer) => void,
 ): Promise<unknown> {
-  const submit: Submit = ({ operations }) =>
-    client.submit(operations, { linger: false, timeoutMs: ANSWER_TIMEOUT_MS }).catch(async (error) => {
-      // Prevent a busy loop.
-      await sleep(GRACE_MS);
-      throw error;
-    });
+  const submit = submitTo(client, () => ANSWER_TIMEOUT_MS);
   const options: LoadOptions = {
     submitters: Array.from({ length: "rate" in load ? client.window : load.outstanding }, () => submit),
     next: () => ({ operations: [...next()], readOnly: false }),

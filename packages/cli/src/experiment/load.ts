@@ -22,18 +22,13 @@ export interface Sources {
   readonly modules: Readonly<Record<string, string>>;
 }
 
-export interface Loaded {
-  readonly experiment: Experiment;
-  readonly sources: Sources;
-  /** What the user should know before the experiment begins. */
-  readonly notes: readonly string[];
-}
+type Loaded = Readonly<{ experiment: Experiment; sources: Sources; notes: readonly string[] }>;
 
 /** No table of latencies is this long. */
 const FILE_BYTES_MAX = 1 << 20;
 const PROBLEMS_MAX = 10;
 
-/** @throws CliError if the file is not a valid experiment, after it has reported each problem */
+/** `notes` say what the user should know first. @throws CliError if the file is no valid experiment, after it has reported each problem */
 export function loadExperiment(file: string, version: string, report: (problem: string) => void): Loaded {
   const files: Record<string, string> = {};
   const read = (path: string): Parsed<string> => {
@@ -58,26 +53,21 @@ export function reloadExperiment(folder: string, { source, files, modules }: Sou
   for (const name of Object.keys(modules))
     if (!existsSync(name))
       throw new CliError("no-module", `${folder} was made with ${name}, which is not here; put that file in its place`);
-  const { experiment } = parsed(`the experiment in ${folder}`, source, read, null);
+  const { experiment } = parsed(`the experiment in ${folder}`, source, read);
   for (const [name, digest] of Object.entries(modulesOf(experiment)))
     if (modules[name] !== digest)
       throw new CliError("module-changed", `${name} is not the module that ${folder} was made with; put that one in its place`);
   return experiment;
 }
 
-function parsed(
-  name: string,
-  source: string,
-  read: (path: string) => Parsed<string>,
-  report: ((problem: string) => void) | null,
-) {
+function parsed(name: string, source: string, read: (path: string) => Parsed<string>, report?: (problem: string) => void) {
   allowOwnModules();
   const found = explaining(name, () => parseExperiment(source, read));
   if (found.ok) return found;
   const { problems } = found;
   for (const problem of problems.slice(0, PROBLEMS_MAX)) report?.(problemText(name, problem));
   if (problems.length > PROBLEMS_MAX) report?.(`and ${counted(problems.length - PROBLEMS_MAX, "more problem")}`);
-  const why = report === null ? problems[0]?.message : counted(problems.length, "problem");
+  const why = report === undefined ? problems[0]?.message : counted(problems.length, "problem");
   throw new CliError("bad-experiment", `${name} is not a valid experiment: ${why}; docs/experiments.md describes the format`, 2);
 }
 

@@ -3,9 +3,9 @@ import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { counted } from "../terminal/text.js";
 import { reloadExperiment } from "./load.js";
+import { partText } from "./pool.js";
 import { writeReport } from "./report.js";
-import { allRows } from "./rows.js";
-import { ResultsStore, readManifest } from "./store.js";
+import { readManifest, storeIn } from "./store.js";
 
 /**
  * Runs `bft experiment merge`: takes the runs of all folders into the first one, and writes its report. Returns the exit code.
@@ -15,20 +15,17 @@ export async function mergeExperiment(folders: readonly string[], root: string, 
   const [first = "", ...others] = folders;
   const sources = readManifest(first);
   const experiment = reloadExperiment(first, sources);
-  const store = new ResultsStore(first, experiment, sources);
+  const store = storeIn(first, experiment, sources);
   for (const folder of others) {
-    const { source } = readManifest(folder);
-    if (source !== sources.source)
+    if (readManifest(folder).source !== sources.source)
       throw new CliError("other-experiment", `${folder} and ${first} contain different experiments`, 2);
     store.take(folder);
   }
-  const { rows, missing } = allRows(store, experiment);
+  const missing = store.missing();
   const [part] = missing;
   if (part !== undefined) {
-    const { protocol, replicas, seed } = part;
-    const which = `${protocol} with ${replicas} replicas and seed ${seed}`;
-    const what = `${counted(missing.length, "part")} of ${partsOf(experiment).length} are missing or unfinished, such as ${which}`;
-    throw new CliError("missing-runs", `${what}; run their shards again`);
+    const what = `${counted(missing.length, "part")} of ${partsOf(experiment).length} are missing or unfinished`;
+    throw new CliError("missing-runs", `${what}, such as ${partText(part)}; run their shards again`);
   }
-  return writeReport(store, experiment, { simulated: rows, live: [] }, root, output);
+  return writeReport(store, [], root, output);
 }

@@ -1,23 +1,12 @@
+import { groupBy } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
-import { type Experiment, faultsOf, type Load, type PlotName, settingOf } from "@bft/sim/perf";
+import { type Experiment, faultsOf, type Load, type PlotName } from "@bft/sim/perf";
 import type { TopLevelSpec } from "vega-lite";
-import { groupBy } from "../command-line/group-by.js";
-import { axisFor, LEFT, look, NUMBER, PLOT_STYLE, RIGHT, stacked, titled } from "../picture/plot-style.js";
+import { axisFor, LEFT, NUMBER, PLOT_STYLE, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { pointsIn } from "../picture/size.js";
 import { counted } from "../terminal/text.js";
 import type { Row, Rows } from "./rows.js";
-import {
-  comparedLoad,
-  comparedWith,
-  type Estimate,
-  type Limit,
-  largestOf,
-  limitsOf,
-  namedLoad,
-  type Point,
-  pointsOf,
-  requestNotes,
-} from "./summary.js";
+import { comparedWith, type Estimate, type Limit, largestOf, limitsOf, notesAbout, type Point, pointsOf } from "./summary.js";
 import { overTime } from "./time-plot.js";
 
 interface Dot {
@@ -81,14 +70,10 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
     .flatMap((title) => [title, `${title}, real`].filter((each) => named.has(each)));
   const isTrue = all.filter((dot) => dot.isOverloaded !== true);
   const values = (isTrue.length > 0 ? isTrue : all).map((dot) => dot.y);
-  const y = axisFor(along === "throughput" ? "latency (ms)" : (Y_TITLES[measure] ?? ""), values, [
-    ...all.flatMap(({ low, high }) => [low, high]),
-  ]);
+  const intervals = all.flatMap(({ low, high }) => [low, high]);
+  const y = axisFor(along === "throughput" ? "latency (ms)" : (Y_TITLES[measure] ?? ""), values, intervals);
   const notes = [
-    ...loadNotes(measure, along, experiment),
-    ...(measure === "longest gap" ? gapNotes(experiment, simulated) : []),
-    ...(measure === "latency" && along !== "throughput" ? sampleNotes(experiment, simulated) : []),
-    ...(measure === "messages" ? ["messages: with requests and replies"] : []),
+    ...(along === "throughput" ? ["each point: the median at one load"] : notesAbout(measure, experiment, simulated)),
     ...(along === "regions" ? [] : hiddenLines(panels, series)),
     ...(all.some((dot) => dot.isOverloaded) ? ["hollow: overloaded, so its height means nothing"] : []),
     ...(experiment.seeds > 1 ? ["bars: 95% confidence intervals"] : []),
@@ -97,42 +82,33 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
   ];
   const x = { field: "x", ...xAxis(along, experiment, all, notes, width) };
   const legend = { symbolType: null, symbolSize: 16 };
-  const colour = { color: { ...look(series, (each) => each.colour), ...(along === "regions" && { legend }) } };
+  const { color, strokeDash } = seriesLooks(series, along === "regions" ? { legend } : {});
   const sizes = [...new Set(all.map((dot) => dot.size))];
   const shape = { field: "size", type: "nominal", title: null, legend, scale: { domain: sizes, range: SHAPES } };
   const isOverloaded = "datum.isOverloaded === true";
-  return stacked(
-    panels.map(({ title, dots }) => ({
-      title,
-      data: { values: dots },
-      layers(x) {
-        const encoding = { x, y: { field: "y", ...y }, ...colour };
-        const point = {
-          ...encoding,
-          ...(sizes.length > 1 && panels.length === 1 && { shape }),
-          // Otherwise, equal values would hide each other, and grey print would make all protocols alike.
-          ...(along === "regions" && {
-            xOffset: { field: "series", scale: { domain: series } },
-            shape: { ...shape, field: "series", scale: { domain: series, range: SHAPES } },
-          }),
-        };
-        const dashes = { strokeDash: look(series, (each) => each.dashes), detail: { field: "size" }, order: { field: "order" } };
-        const mark = { type: "point", size: 16, opacity: 1 };
-        return [
-          {
-            mark: { type: "rule", strokeWidth: 0.6 },
-            encoding: { ...encoding, y: { field: "low", ...y }, y2: { field: "high" } },
-          },
-          // Regions have no order, so lines between them would suggest a trend.
-          ...(along === "regions" ? [] : [{ mark: "line", encoding: { ...encoding, ...dashes } }]),
-          { transform: [{ filter: `!(${isOverloaded})` }], mark: { ...mark, filled: true }, encoding: point },
-          { transform: [{ filter: isOverloaded }], mark: { ...mark, fill: "white", strokeWidth: 0.8 }, encoding: point },
-        ];
-      },
-    })),
-    x,
-    width,
-  );
+  const layers = (x: object) => {
+    const encoding = { x, y: { field: "y", ...y }, color };
+    const point = {
+      ...encoding,
+      ...(sizes.length > 1 && panels.length === 1 && { shape }),
+      // Otherwise, equal values would hide each other, and grey print would make all protocols alike.
+      ...(along === "regions" && {
+        xOffset: { field: "series", scale: { domain: series } },
+        shape: { ...shape, field: "series", scale: { domain: series, range: SHAPES } },
+      }),
+    };
+    const dashes = { strokeDash, detail: { field: "size" }, order: { field: "order" } };
+    const mark = { type: "point", size: 16, opacity: 1 };
+    return [
+      { mark: { type: "rule", strokeWidth: 0.6 }, encoding: { ...encoding, y: { field: "low", ...y }, y2: { field: "high" } } },
+      // Regions have no order, so lines between them would suggest a trend.
+      ...(along === "regions" ? [] : [{ mark: "line", encoding: { ...encoding, ...dashes } }]),
+      { transform: [{ filter: `!(${isOverloaded})` }], mark: { ...mark, filled: true }, encoding: point },
+      { transform: [{ filter: isOverloaded }], mark: { ...mark, fill: "white", strokeWidth: 0.8 }, encoding: point },
+    ];
+  };
+  const views = panels.map(({ title, dots }) => ({ title, data: { values: dots }, layers }));
+  return stacked(views, x, width);
 }
 
 /** Lines that are closer than this hide each other. */
@@ -157,24 +133,6 @@ const ONLY_CRASHES = "*";
 function seriesOf(protocol: string, { protocols }: Pick<Experiment, "protocols">): string {
   const [others, own] = [protocols, [protocol]].map((all) => all.some((each) => protocolNamed(each).toleratesLies));
   return others && !own ? `${titleOf(protocol)}${ONLY_CRASHES}` : titleOf(protocol);
-}
-
-function loadNotes(measure: string, along: string, experiment: Experiment): readonly string[] {
-  if (along === "throughput") return ["each point: the median at one load"];
-  if (measure !== "throughput" && measure !== "messages") return [comparedLoad(experiment), ...requestNotes(experiment)];
-  const highest = namedLoad(experiment, Math.max);
-  return highest === null ? ["at the highest load"] : [`load: at most ${highest}`, ...requestNotes(experiment)];
-}
-
-function gapNotes(experiment: Experiment, rows: readonly Row[]): readonly string[] {
-  const timeouts = rows.slice(0, 1).map(({ run }) => `timeout: ${Math.round(settingOf(experiment, run).viewChangeTimeoutMs)} ms`);
-  return ["gap: longest time without any answer", ...timeouts];
-}
-
-function sampleNotes({ operations }: Experiment, rows: readonly Row[]): readonly string[] {
-  const isShort = ({ figures: { timeline, keptUp } }: Row) =>
-    keptUp && timeline.reduce((sum, answered) => sum + answered, 0) < 100 * operations.perRequest;
-  return rows.some(isShort) ? ["some runs have fewer than 100 requests"] : [];
 }
 
 function xAxis(along: string, { latencies }: Experiment, dots: readonly Dot[], notes: readonly string[], width: number) {
@@ -214,9 +172,7 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
     title,
     dots: limits.flatMap((limit) => {
       const point = pointFor(limit);
-      const value = point?.[field] ?? null;
-      if (point === null || value === null) return [];
-      return dotAt(along === "f" ? faultsOf(limit.protocol, limit.replicas) : limit.replicas, value, point, experiment);
+      return dotsAt(along === "f" ? faultsOf(limit.protocol, limit.replicas) : limit.replicas, point?.[field], point, experiment);
     }),
   });
   const compared = (plan: string) => (limit: Limit) => comparedWith(plan, limit, experiment, rows);
@@ -239,28 +195,17 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
     title: `${title}, ${sizes.size === 1 ? `${[...sizes][0]} replicas` : "largest clusters"}`,
     dots: largest.flatMap((limit) => {
       const point = quiet(limit);
-      return (point?.regions ?? []).flatMap((region, place) => {
-        const value = region[field];
-        if (point === null || value === null) return [];
-        return dotAt(experiment.latencies.names[place] ?? "", value, point, experiment);
-      });
+      return experiment.latencies.names.flatMap((name, place) => dotsAt(name, point?.regions[place]?.[field], point, experiment));
     }),
   }));
 }
 
-function dotAt(x: Dot["x"], { mean, margin }: Estimate, { protocol, keptUp }: Point, experiment: Experiment): Dot {
-  const [low, high] = [Math.max(0, mean - (margin ?? 0)), mean + (margin ?? 0)];
-  const order = typeof x === "number" ? x : 0;
-  return {
-    x,
-    y: mean,
-    low,
-    high,
-    series: seriesOf(protocol, experiment),
-    size: "",
-    order,
-    ...(!keptUp && { isOverloaded: true }),
-  };
+/** Returns one dot, or none if there is no value. */
+function dotsAt(x: Dot["x"], value: Estimate | null | undefined, point: Point | null, experiment: Experiment): readonly Dot[] {
+  if (point === null || value == null) return [];
+  const [y, margin] = [value.mean, value.margin ?? 0];
+  const line = { series: seriesOf(point.protocol, experiment), size: "", order: typeof x === "number" ? x : 0 };
+  return [{ x, y, low: Math.max(0, y - margin), high: y + margin, ...line, ...(!point.keptUp && { isOverloaded: true }) }];
 }
 
 /** If a cluster is overloaded, its latency depends on how long the run lasts, so its dot is at most this far above the others. */
@@ -277,11 +222,10 @@ function curve(experiment: Experiment, rows: readonly Row[]): readonly Dot[] {
     const tooMuch = byLoad.find(({ keptUp }, index) => !keptUp && byLoad.slice(index).every((later) => !later.keptUp));
     return byLoad
       .filter((point) => point.keptUp || point === tooMuch)
-      .flatMap((point, order) => {
-        if (point.latency === null) return [];
-        const dot = dotAt(point.throughput.mean, point.latency, point, experiment);
+      .flatMap((point) => dotsAt(point.throughput.mean, point.latency, point, experiment))
+      .map((dot, order) => {
         const y = Math.min(dot.y, limit);
-        return { ...dot, ...(!point.keptUp && { y, low: y, high: y }), size: `${point.replicas} replicas`, order };
+        return { ...dot, ...(dot.isOverloaded && { y, low: y, high: y }), size: `${cluster[0].replicas} replicas`, order };
       });
   });
 }

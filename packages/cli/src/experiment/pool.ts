@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import type { Figures, OperationsPlan, Setting } from "@bft/sim/perf";
+import { type Experiment, type Figures, type OperationsPlan, type Part, type Run, type Setting, settingOf } from "@bft/sim/perf";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { answerOf } from "../command-line/worker.js";
 
@@ -11,7 +11,7 @@ export interface Task {
 /** `tookMs` is how long the run took here. */
 export type Measured = { readonly figures: Figures; readonly tookMs: number };
 
-export type Runner = (task: Task) => Promise<Measured>;
+export type Runner = (run: Run) => Promise<Measured>;
 
 /** Collecting garbage takes a third less time with this much room for new objects. */
 const YOUNG_MB = 128;
@@ -19,7 +19,7 @@ const YOUNG_MB = 128;
 export type Pool = ReturnType<typeof startPool>;
 
 /** Starts threads that each do one run at a time. */
-export function startPool(workerFile: string, size: number) {
+export function startPool(experiment: Experiment, workerFile: string, size: number) {
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_MB, maxOldGenerationSizeMb: 8192 };
   const workers = Array.from({ length: size }, () => new Worker(workerFile, { resourceLimits }));
   return {
@@ -29,7 +29,7 @@ export function startPool(workerFile: string, size: number) {
       const waiting = [...items].values();
       await Promise.all(
         workers.map(async (worker) => {
-          for (const item of waiting) await work(item, (task) => runOn(worker, task));
+          for (const item of waiting) await work(item, (run) => runOn(worker, experiment, run));
         }),
       );
     },
@@ -37,14 +37,14 @@ export function startPool(workerFile: string, size: number) {
   };
 }
 
-async function runOn(worker: Worker, task: Task): Promise<Measured> {
+async function runOn(worker: Worker, experiment: Experiment, run: Run): Promise<Measured> {
   try {
-    return await answerOf<Measured>(worker, task);
+    return await answerOf(worker, { setting: settingOf(experiment, run), operations: experiment.operations } satisfies Task);
   } catch (error) {
-    const { protocol, replicas, seed } = task.setting;
-    throw new CliError(
-      "run-failed",
-      `the run of ${protocol} with ${replicas} replicas and seed ${seed} failed: ${reasonOf(error)}`,
-    );
+    throw new CliError("run-failed", `the run of ${partText(run)} failed: ${reasonOf(error)}`);
   }
+}
+
+export function partText({ protocol, replicas, seed }: Part): string {
+  return `${protocol} with ${replicas} replicas and seed ${seed}`;
 }

@@ -2,51 +2,41 @@ import path from "node:path";
 import { titleOf } from "@bft/core/protocols";
 import { type Experiment, PLOTS } from "@bft/sim/perf";
 import type { Output } from "../command-line/output.js";
-import { pngOf } from "../picture/png.js";
 import { COLUMN_MM } from "../picture/size.js";
-import { svgOf } from "../picture/vega.js";
+import { PLOT_FORMATS, plotFile } from "../picture/vega.js";
 import { type Line, span } from "../terminal/line.js";
-import { headLine, rowLine } from "../terminal/table.js";
-import { counted } from "../terminal/text.js";
+import { column, tableLines } from "../terminal/table.js";
+import { counted, exact } from "../terminal/text.js";
 import { plotOf } from "./plots.js";
-import { csvOf, type Row, type Rows } from "./rows.js";
-import type { ResultsStore } from "./store.js";
+import { csvOf, type Row } from "./rows.js";
+import type { Store } from "./store.js";
 import { comparedWith, type Estimate, limitsOf, loadText, type Point, pointsOf, toleratedBy, warningsAbout } from "./summary.js";
 
 /** Writes the table, the summary and the plots, and prints the summary. Returns the exit code. @param root see `pngOf` */
-export async function writeReport(
-  store: ResultsStore,
-  experiment: Experiment,
-  { simulated: rows, live }: Rows,
-  root: string,
-  output: Output,
-): Promise<number> {
+export async function writeReport(store: Store, live: readonly Row[], root: string, output: Output): Promise<number> {
+  const [{ experiment }, rows] = [store, store.rows()];
   const table = tableOf(experiment, rows);
   const measured = live.length === 0 ? null : tableOf(experiment, live);
   const warnings = warningsAbout(experiment, [...rows, ...live]);
-  store.write("runs.csv", csvOf(rows, experiment));
-  if (measured !== null) store.write("live.csv", csvOf(live, experiment));
-  store.write("summary.md", summaryText(experiment, table, measured, warnings));
-  const plots = PLOTS.filter((name) => experiment.plots.includes(name)).map((name) => ({
-    file: `${name.replaceAll(" ", "-")}`,
-    specification: plotOf(name, experiment, { simulated: rows, live }, COLUMN_MM),
-  }));
-  for (const { file, specification } of plots) {
-    store.write(`${file}.json`, `${JSON.stringify(specification, null, 2)}\n`);
-    const svg = await svgOf(specification, COLUMN_MM);
-    store.write(`${file}.svg`, svg);
-    store.write(`${file}.png`, await pngOf(svg, COLUMN_MM, root));
+  const files: string[] = [];
+  const write = (name: string, content: string | Uint8Array) => {
+    store.write(name, content);
+    if (!name.endsWith(".json")) files.push(path.join(store.folder, name));
+  };
+  write("runs.csv", csvOf(rows, experiment));
+  if (measured !== null) write("live.csv", csvOf(live, experiment));
+  write("summary.md", summaryText(experiment, table, measured, warnings));
+  for (const name of PLOTS.filter((each) => experiment.plots.includes(each))) {
+    const plot = plotOf(name, experiment, { simulated: rows, live }, COLUMN_MM);
+    for (const format of PLOT_FORMATS)
+      write(`${name.replaceAll(" ", "-")}.${format}`, await plotFile(plot, format, COLUMN_MM, root));
   }
-  const tables = measured === null ? ["runs.csv"] : ["runs.csv", "live.csv"];
-  const files = [...tables, "summary.md", ...plots.flatMap(({ file }) => [`${file}.svg`, `${file}.png`])].map((name) =>
-    path.join(store.folder, name),
-  );
   const silent = rows.filter(({ figures }) => figures.latencyMs === null).length;
   output.object({ folder: store.folder, files, runs: rows.length, withoutAnswers: silent, limits: limitsOf(experiment, rows) });
   output.lines([
-    ...tableLines(table),
+    ...linesOf(table),
     [],
-    ...(measured === null ? [] : [[span("with real processes on this machine", "strong")], ...tableLines(measured), []]),
+    ...(measured === null ? [] : [[span("with real processes on this machine", "strong")], ...linesOf(measured), []]),
     ...warnings.map((warning) => [span(warning, "warn" as const)]),
     ...files.map((file, index) => [span(index === 0 ? "wrote  " : "       ", "dim"), span(file)]),
   ]);
@@ -88,39 +78,22 @@ export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
   };
 }
 
-function tableLines({ titles, rows }: Table): readonly Line[] {
-  const columns = titles.map((title, index) => ({
-    title,
-    align: index === 0 ? ("left" as const) : ("right" as const),
-    width: Math.max(...[title, ...rows.map((row) => row[index] ?? "")].map(({ length }) => length)),
-    priority: 1,
-  }));
-  return [
-    headLine(columns),
-    ...rows.map((row) =>
-      rowLine(
-        columns,
-        row.map((cell) => span(cell)),
-      ),
-    ),
-  ];
+function linesOf({ titles, rows }: Table): readonly Line[] {
+  const columns = titles.map((title, index) => {
+    const cell = (row: readonly string[]) => span(row[index] ?? "");
+    return column(title, Math.max(0, ...rows.map((row) => cell(row).text.length)), 1, cell, index === 0 ? "left" : "right");
+  });
+  return tableLines(columns, rows);
 }
 
 /** Returns text such as `1,230 ± 40`. The mean has three significant digits, and the margin as many decimals as the mean. */
 function rounded({ mean, margin }: Estimate): string {
   const decimals = mean >= 100 ? 0 : mean >= 10 ? 1 : 2;
-  const [middle, around] = [mean, margin ?? 0].map((value) =>
-    value.toLocaleString("en-US", { minimumFractionDigits: decimals, maximumFractionDigits: decimals }),
-  );
-  return margin === null ? `${middle}` : `${middle} ± ${around}`;
+  return margin === null ? exact(mean, decimals) : `${exact(mean, decimals)} ± ${exact(margin, decimals)}`;
 }
 
-function summaryText(
-  { name, about, seeds, costsFrom, latencies, common }: Experiment,
-  simulated: Table,
-  measured: Table | null,
-  warnings: readonly string[],
-): string {
+function summaryText(experiment: Experiment, simulated: Table, measured: Table | null, warnings: readonly string[]): string {
+  const { name, about, seeds, costsFrom, latencies, common } = experiment;
   const tableText = ({ titles, rows }: Table) =>
     [titles, titles.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
   const { megabitsPerSecond, durationMs } = common;

@@ -1,5 +1,5 @@
-import { type Experiment, type Figures, faultsOf, type Part, partsOf, type Run, runsOf } from "@bft/sim/perf";
-import type { ResultsStore } from "./store.js";
+import { type Experiment, type Figures, faultsOf, type Run } from "@bft/sim/perf";
+import { csvText } from "../terminal/table.js";
 
 export interface Row {
   readonly run: Run;
@@ -11,32 +11,6 @@ export interface Rows {
   readonly simulated: readonly Row[];
   /** From real processes. */
   readonly live: readonly Row[];
-}
-
-/** A typical cluster, for counting the runs of a search whose result isn't known yet. */
-const TYPICAL_RATE = 2_000;
-
-/** Returns the saved runs of a part in their order, and then those that have not been done, as far as they can be foreseen. */
-function runsIn(store: ResultsStore, experiment: Experiment, part: Part) {
-  const [rows, left]: [Row[], Run[]] = [[], []];
-  const plan = runsOf(experiment, part);
-  for (let next = plan.next(); !next.done; ) {
-    const run = next.value;
-    const figures = left.length > 0 ? null : store.read(run);
-    if (figures === null) left.push(run);
-    else rows.push({ run, figures });
-    next = plan.next(figures ?? { keptUp: "rate" in run.load && run.load.rate <= TYPICAL_RATE });
-  }
-  return { rows, left };
-}
-
-export function runsLeft(store: ResultsStore, experiment: Experiment, part: Part): readonly Run[] {
-  return runsIn(store, experiment, part).left;
-}
-
-export function allRows(store: ResultsStore, experiment: Experiment) {
-  const parts = partsOf(experiment).map((part) => ({ part, ...runsIn(store, experiment, part) }));
-  return { rows: parts.flatMap(({ rows }) => rows), missing: parts.flatMap(({ part, left }) => (left.length > 0 ? [part] : [])) };
 }
 
 /** The columns of `runs.csv`. Numbers have a fixed number of digits, so that the file is the same on every machine. */
@@ -78,10 +52,5 @@ export function csvOf(rows: readonly Row[], { latencies }: Pick<Experiment, "lat
       return [`latency_median_ms_${name}`, median] as const;
     }),
   ];
-  const lines = rows.map((row) => columns.map(([, cell]) => String(cell(row))));
-  return `${[columns.map(([name]) => name), ...lines].map((cells) => cells.map(quoted).join(",")).join("\n")}\n`;
-}
-
-function quoted(cell: string): string {
-  return /[",\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell;
+  return csvText([columns.map(([name]) => name), ...rows.map((row) => columns.map(([, cell]) => cell(row)))]);
 }

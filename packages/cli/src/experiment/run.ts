@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
-import { type Experiment, type Part, partsOf, type Run, settingOf } from "@bft/sim/perf";
-import { groupBy } from "../command-line/group-by.js";
+import { groupBy } from "@bft/core";
+import { type Part, partsOf, type Run, settingOf } from "@bft/sim/perf";
+import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { ProgressLine } from "../sim/lines.js";
 import { span } from "../terminal/line.js";
@@ -10,9 +11,8 @@ import { measureAllLive } from "./live.js";
 import { loadExperiment } from "./load.js";
 import { type Pool, type Runner, startPool } from "./pool.js";
 import { writeReport } from "./report.js";
-import { allRows, runsLeft } from "./rows.js";
 import { type Shard, shardOf } from "./shard.js";
-import { ResultsStore, writeManifest } from "./store.js";
+import { type Store, storeIn, writeManifest } from "./store.js";
 
 export interface ExperimentRequest {
   readonly file: string;
@@ -33,17 +33,17 @@ export async function runExperiment(request: ExperimentRequest, output: Output):
   const { experiment, sources, notes } = loadExperiment(file, version, (problem) => output.note(span(problem, "bad")));
   for (const note of notes) output.note(span(note, "warn"));
   const folder = request.out ?? experiment.name.replaceAll(" ", "-");
-  const store = new ResultsStore(folder, experiment, sources);
-  writeManifest(store, sources, experiment);
+  const store = storeIn(folder, experiment, sources);
+  writeManifest(store, sources);
   const parts = shardOf(partsOf(experiment), shard);
-  const real = new ResultsStore(folder, experiment, sources, true);
+  const real = storeIn(folder, experiment, sources, true);
   const signals = catchSignals();
-  const pool = startPool(workerFile, Math.min(jobs, parts.length));
+  const pool = startPool(experiment, workerFile, Math.min(jobs, parts.length));
   const line = new ProgressLine();
   try {
-    await Promise.race([simulateAll(experiment, parts, store, pool, output, line), signals.first]);
+    await Promise.race([simulateAll(store, parts, pool, output, line), signals.first]);
     line.clear();
-    if (replicaCommand !== null) await measureAllLive(experiment, real, replicaCommand, output, signals.stopped);
+    if (replicaCommand !== null) await measureAllLive(real, replicaCommand, output, signals.stopped);
     if (signals.stopped()) {
       output.note(span(`interrupted; ${folder} has all finished runs, and the same command continues`, "warn"));
       return 130;
@@ -54,16 +54,11 @@ export async function runExperiment(request: ExperimentRequest, output: Output):
   }
   if (shard !== null) {
     output.object({ folder, shard: `${shard.index}/${shard.of}`, parts: parts.length });
-    output.lines([
-      [span(`${counted(parts.length, "part")} saved in ${folder}; after all shards: bft experiment merge ${folder}`)],
-    ]);
+    const saved = `${counted(parts.length, "part")} saved in ${folder}`;
+    output.lines([[span(`${saved}; after all shards: bft experiment merge ${folder}`)]]);
     return 0;
   }
-  const rows = {
-    simulated: allRows(store, experiment).rows,
-    live: replicaCommand === null ? [] : allRows(real, experiment).rows,
-  };
-  return writeReport(store, experiment, rows, request.root, output);
+  return writeReport(store, replicaCommand === null ? [] : real.rows(), request.root, output);
 }
 
 interface Work {
@@ -73,6 +68,8 @@ interface Work {
   readonly virtualMs: number;
 }
 
+type Done = Work & { readonly tookMs: number };
+
 /** Twice as many replicas exchange two to four times as many messages. */
 const EXPONENT = 1.5;
 
@@ -80,12 +77,7 @@ const EXPONENT = 1.5;
  * Estimates how long these parts will take, from runs of the same protocols that have been done here. Not a number if there are none.
  * @param threads how many parts can run at the same time; the runs of one part follow each other
  */
-export function timeLeft(
-  parts: readonly (readonly Work[])[],
-  done: readonly (Work & { readonly tookMs: number })[],
-  threads: number,
-): number {
-  const sum = <T>(all: readonly T[], of: (each: T) => number) => all.reduce((total, each) => total + of(each), 0);
+export function timeLeft(parts: readonly (readonly Work[])[], done: readonly Done[], threads: number): number {
   const amount = ({ virtualMs, replicas }: Work) => virtualMs * replicas ** EXPONENT;
   const times = parts.map((runs) => {
     const same = done.filter(({ protocol }) => protocol === runs[0]?.protocol);
@@ -98,25 +90,13 @@ export function timeLeft(
 const LONG_MS = 10_000;
 
 /** Does the runs that have not been done, and says how long they will take. */
-async function simulateAll(
-  experiment: Experiment,
-  parts: readonly Part[],
-  store: ResultsStore,
-  pool: Pool,
-  output: Output,
-  line: ProgressLine,
-): Promise<void> {
-  const left = new Map(parts.map((part) => [part, runsLeft(store, experiment, part)]));
-  const done: (Work & { readonly tookMs: number })[] = [];
-  const workOf = (run: Run) => ({ ...run, virtualMs: settingOf(experiment, run).durationMs });
+async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, output: Output, line: ProgressLine): Promise<void> {
+  const left = new Map(parts.map((part) => [part, store.runsLeft(part)]));
+  const done: Done[] = [];
+  const workOf = (run: Run) => ({ ...run, virtualMs: settingOf(store.experiment, run).durationMs });
   const estimate = () => {
-    const open = [...left.values()].filter((runs) => runs.length > 0);
-    const ms = timeLeft(
-      open.map((runs) => runs.map(workOf)),
-      done,
-      pool.size,
-    );
-    return { runs: open.flat().length, ms };
+    const open = [...left.values()].filter((runs) => runs.length > 0).map((runs) => runs.map(workOf));
+    return { runs: open.flat().length, ms: timeLeft(open, done, pool.size) };
   };
   const progress = () => {
     const { runs, ms } = estimate();
@@ -125,9 +105,9 @@ async function simulateAll(
   const doNext = async (part: Part, runner: Runner): Promise<boolean> => {
     const [run] = left.get(part) ?? [];
     if (run === undefined) return false;
-    const measured = await runner({ setting: settingOf(experiment, run), operations: experiment.operations });
+    const measured = await runner(run);
     store.save(run, measured);
-    left.set(part, runsLeft(store, experiment, part));
+    left.set(part, store.runsLeft(part));
     done.push({ ...workOf(run), tookMs: measured.tookMs });
     line.update(progress);
     return true;

@@ -1,56 +1,46 @@
-import { listed } from "@bft/core";
+import { groupBy, listed } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
-import { type Experiment, estimateOf, type Figures, faultsOf, type Latency, type Load, sizesOf } from "@bft/sim/perf";
-import { groupBy } from "../command-line/group-by.js";
+import { type Experiment, estimateOf, type Figures, faultsOf, type Latency, type Load, settingOf, sizesOf } from "@bft/sim/perf";
+import { sum } from "../command-line/median.js";
 import { counted } from "../terminal/text.js";
 import type { Row } from "./rows.js";
 
 export type Estimate = ReturnType<typeof estimateOf>;
 
 /** The average of several seeds. */
-export interface Point {
-  readonly protocol: string;
-  readonly replicas: number;
-  readonly faults: string;
-  readonly load: Load;
-  readonly throughput: Estimate;
-  /** The median latency, or null if a run had no answers. */
-  readonly latency: Estimate | null;
-  /** The 99th percentile of the latencies, or null if a run had no answers. */
-  readonly p99: Estimate | null;
-  /** The longest time without an answer. */
-  readonly gap: Estimate;
-  /** Like `latency` and `p99`, for the clients of each region. Empty if there is only one. */
-  readonly regions: readonly Pick<Point, "latency" | "p99">[];
-  /** The messages per answered operation, or null if a run had no answers. */
-  readonly messages: Estimate | null;
-  readonly keptUp: boolean;
-}
+export type Point = NonNullable<ReturnType<typeof pointOf>>;
 
-function pointOf(rows: readonly Row[]): Point | null {
+function pointOf(rows: readonly Row[]) {
   const [first] = rows;
   if (first === undefined) return null;
-  const messages = rows.flatMap(({ figures }) => {
-    const answered = figures.timeline.reduce((sum, operations) => sum + operations, 0);
-    return answered === 0 || figures.messages === 0 ? [] : figures.messages / answered;
-  });
+  /** Null if a run had no answers. */
+  const average = (of: (figures: Figures) => number | undefined) => {
+    const values = rows.flatMap(({ figures }) => of(figures) ?? []);
+    return values.length < rows.length ? null : estimateOf(values);
+  };
+  /** The median and the 99th percentile. */
   const waits = (of: (figures: Figures) => Latency | null | undefined) => {
-    const [latency, p99] = (["p50", "p99"] as const).map((share) => {
-      const values = rows.flatMap(({ figures }) => of(figures)?.[share] ?? []);
-      return values.length < rows.length ? null : estimateOf(values);
-    });
-    return { latency: latency ?? null, p99: p99 ?? null };
+    return { latency: average((figures) => of(figures)?.p50), p99: average((figures) => of(figures)?.p99) };
   };
   return {
     ...first.run,
     throughput: estimateOf(rows.map(({ figures }) => figures.operationsPerSecond)),
     ...waits((figures) => figures.latencyMs),
+    /** The latencies of the clients in each region. Empty if there is only one. */
     regions: (first.figures.regions ?? []).map((_, place) => waits((figures) => figures.regions?.[place])),
+    /** The longest time without an answer. */
     gap: estimateOf(rows.map(({ figures }) => figures.gapMs)),
-    messages: messages.length < rows.length ? null : estimateOf(messages),
+    /** The messages per answered operation. */
+    messages: average((figures) =>
+      answeredIn(figures) > 0 && figures.messages > 0 ? figures.messages / answeredIn(figures) : undefined,
+    ),
     // Clients that wait for their answers cannot ask for too much. Latencies that grow because of a fault say nothing about the load.
     keptUp: "outstanding" in first.run.load || rows.every(({ figures }) => figures.keptUp || figures.caused !== undefined),
   };
+}
+
+function answeredIn({ timeline }: Figures): number {
+  return sum(timeline, (operations) => operations);
 }
 
 /** Returns a point for each protocol, number of replicas, fault plan and load. */
@@ -64,14 +54,7 @@ export function pointsOf(rows: readonly Row[]): readonly Point[] {
 }
 
 /** What one protocol with one number of replicas can do. */
-export interface Limit {
-  readonly protocol: string;
-  readonly replicas: number;
-  /** The highest throughput of each seed, whatever the load. */
-  readonly highest: Point;
-  /** The load at which the cluster kept up and answered about half of that. */
-  readonly half: Point | null;
-}
+export type Limit = ReturnType<typeof limitsOf>[number];
 
 /** At the highest load, some of the last requests have no answers yet. So half of that load can be more than half of the throughput. */
 const HALF_MAX = 0.65;
@@ -86,25 +69,23 @@ function halfOf(rows: readonly Row[]): Row | undefined {
   return half;
 }
 
-export function limitsOf({ faults }: Experiment, rows: readonly Row[]): readonly Limit[] {
+/**
+ * Returns what each protocol with each number of replicas can do. `highest` is the highest throughput of each seed, whatever the load.
+ * `half` is the load at which the cluster kept up and answered about half of that.
+ */
+export function limitsOf({ faults }: Experiment, rows: readonly Row[]) {
   const sound = rows.filter(({ run }) => run.faults === faults[0]?.name);
   const clusters = groupBy(sound, ({ run }) => JSON.stringify([run.protocol, run.replicas]));
+  const fastest = (all: readonly Row[]) =>
+    all.toSorted((a, b) => b.figures.operationsPerSecond - a.figures.operationsPerSecond)[0];
   return [...clusters.values()].flatMap((cluster) => {
-    const seeds = [...groupBy(cluster, ({ run }) => run.seed).values()].map((all) => {
-      const [highest] = [...all].sort((a, b) => b.figures.operationsPerSecond - a.figures.operationsPerSecond);
-      return { highest, half: halfOf(all) };
-    });
-    const highest = pointOf(seeds.flatMap((seed) => seed.highest ?? []));
-    if (highest === null) return [];
-    return [
-      {
-        protocol: highest.protocol,
-        replicas: highest.replicas,
-        highest,
-        half: pointOf(seeds.flatMap((seed) => seed.half ?? [])),
-      },
-    ];
+    const [highest, half] = [pointOf(ofEachSeed(cluster, fastest)), pointOf(ofEachSeed(cluster, halfOf))];
+    return highest === null ? [] : [{ protocol: highest.protocol, replicas: highest.replicas, highest, half }];
   });
+}
+
+function ofEachSeed(rows: readonly Row[], choose: (rows: readonly Row[]) => Row | undefined): readonly Row[] {
+  return [...groupBy(rows, ({ run }) => run.seed).values()].flatMap((seed) => choose(seed) ?? []);
 }
 
 type Cluster = Pick<Point, "protocol" | "replicas">;
@@ -115,8 +96,7 @@ export function comparedRows(faults: string, cluster: Cluster, experiment: Exper
   const own = rows.filter(({ run }) => run.faults === faults && run.protocol === protocol && run.replicas === replicas);
   const lowest = namedLoad(experiment, Math.min);
   if (lowest !== null) return own.filter(({ run }) => loadText(run.load) === lowest);
-  if (faults !== experiment.faults[0]?.name) return own;
-  return [...groupBy(own, ({ run }) => run.seed).values()].flatMap((seed) => halfOf(seed) ?? []);
+  return faults === experiment.faults[0]?.name ? ofEachSeed(own, halfOf) : own;
 }
 
 /** Returns their average, or null if there was no such run. */
@@ -126,30 +106,20 @@ export function comparedWith(faults: string, cluster: Cluster, experiment: Exper
 
 /** Returns a sentence for each way in which runs show less than they seem to. */
 export function warningsAbout({ load }: Pick<Experiment, "load">, rows: readonly Row[]): readonly string[] {
-  const about = (isSuch: (row: Row) => boolean, text: (runs: string) => string) => {
-    const such = rows.filter(isSuch);
-    const which = new Set(such.map(({ run }) => `${titleOf(run.protocol)} with "${run.faults}"`));
-    return such.length === 0 ? [] : `${text(counted(such.length, "run"))}: ${listed([...which])}`;
+  // A search for saturation also tries loads that are far too high.
+  const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
+  const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {
+    "RUNS had no answers": (figures) => figures.latencyMs === null && needsAnswers(figures),
+    "no replica lied in RUNS, although there was a liar": ({ lies }) => lies === 0,
+    "a fault did not happen in RUNS, because there was never such a replica": ({ missed = 0 }) => missed > 0,
+    "RUNS ended before the others had recovered from a crash, so its whole cost is unknown": ({ unfelt, latencyMs }) =>
+      unfelt === true && latencyMs !== null,
   };
-  return [
-    about(
-      // A search for saturation also tries loads that are far too high.
-      ({ figures }) => figures.latencyMs === null && (load.kind !== "saturation" || figures.caused !== undefined),
-      (runs) => `${runs} had no answers`,
-    ),
-    about(
-      ({ figures }) => figures.lies === 0,
-      (runs) => `no replica lied in ${runs}, although there was a liar`,
-    ),
-    about(
-      ({ figures }) => (figures.missed ?? 0) > 0,
-      (runs) => `a fault did not happen in ${runs}, because there was never such a replica`,
-    ),
-    about(
-      ({ figures }) => figures.unfelt === true && figures.latencyMs !== null,
-      (runs) => `${runs} ended before the others had recovered from a crash, so its whole cost is unknown`,
-    ),
-  ].flat();
+  return Object.entries(warnings).flatMap(([text, applies]) => {
+    const such = rows.filter(({ figures }) => applies(figures));
+    const which = new Set(such.map(({ run }) => `${titleOf(run.protocol)} with "${run.faults}"`));
+    return such.length === 0 ? [] : `${text.replace("RUNS", counted(such.length, "run"))}: ${listed([...which])}`;
+  });
 }
 
 export function loadText(load: Load): string {
@@ -158,20 +128,10 @@ export function loadText(load: Load): string {
 }
 
 /** The lowest or the highest load that the file names, or null if the experiment searches for saturation. */
-export function namedLoad({ load }: Experiment, choose: typeof Math.min): string | null {
+function namedLoad({ load }: Experiment, choose: typeof Math.min): string | null {
   if (load.kind === "saturation") return null;
   if (load.kind === "rates") return loadText({ clients: load.clients, rate: choose(...load.rates) });
   return loadText({ clients: choose(...load.clients), outstanding: load.outstanding });
-}
-
-/** The load at which clusters are compared. */
-export function comparedLoad(experiment: Experiment): string {
-  return namedLoad(experiment, Math.min) ?? "half of each cluster's highest load";
-}
-
-/** Plots count operations, but loads count requests. */
-export function requestNotes({ operations: { perRequest } }: Experiment): readonly string[] {
-  return perRequest === 1 ? [] : [`a request has ${perRequest} operations`];
 }
 
 export function largestOf(protocol: string, experiment: Experiment): number {
@@ -182,4 +142,21 @@ export function largestOf(protocol: string, experiment: Experiment): number {
 export function toleratedBy({ protocol, replicas }: Cluster): string {
   const faults = faultsOf(protocol, replicas);
   return protocolNamed(protocol).toleratesLies ? counted(faults, "liar") : `${counted(faults, "crash", "crashes")}, no lies`;
+}
+
+/** What the readers of a plot must know about a measure, such as `latency`. Most are taken at the load at which clusters are compared. */
+export function notesAbout(measure: string, experiment: Experiment, rows: readonly Row[]): readonly string[] {
+  const { perRequest } = experiment.operations;
+  // Plots count operations, but loads count requests.
+  const requests = perRequest === 1 ? [] : [`a request has ${perRequest} operations`];
+  if (measure === "throughput" || measure === "messages") {
+    const highest = namedLoad(experiment, Math.max);
+    const load = highest === null ? ["at the highest load"] : [`load: at most ${highest}`, ...requests];
+    return measure === "messages" ? [...load, "messages: with requests and replies"] : load;
+  }
+  const load = [namedLoad(experiment, Math.min) ?? "half of each cluster's highest load", ...requests];
+  const timeouts = rows.slice(0, 1).map(({ run }) => `timeout: ${Math.round(settingOf(experiment, run).viewChangeTimeoutMs)} ms`);
+  if (measure === "longest gap") return [...load, "gap: longest time without any answer", ...timeouts];
+  const isShort = ({ figures }: Row) => figures.keptUp && answeredIn(figures) < 100 * perRequest;
+  return measure === "latency" && rows.some(isShort) ? [...load, "some runs have fewer than 100 requests"] : load;
 }

@@ -1,9 +1,10 @@
 import { titleOf } from "@bft/core/protocols";
 import { type Experiment, SLICES, SLICES_IN_STEP, settingOf, timeOf } from "@bft/sim/perf";
-import { faultMarks, faultRule, placedFaults } from "../picture/fault-marks.js";
-import { FONT, INK, look, NUMBER, stacked, titled } from "../picture/plot-style.js";
+import { median, sum } from "../command-line/median.js";
+import { FONT, faultMarks, faultRule, INK, NUMBER, placedFaults, seriesLooks, stacked, titled } from "../picture/plot-style.js";
+import { exact } from "../terminal/text.js";
 import type { Row } from "./rows.js";
-import { comparedLoad, comparedRows, largestOf, requestNotes, toleratedBy } from "./summary.js";
+import { comparedRows, largestOf, notesAbout, toleratedBy } from "./summary.js";
 
 /** One panel for each protocol, with its largest cluster, and one line for each plan of faults. */
 export function overTime(experiment: Experiment, rows: readonly Row[], width: number): object {
@@ -23,8 +24,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   const marked = texts.map((text) => ({ text: text.replace(/\s*@\S+$/, ""), at: timeOf(text) / 1000 }));
   const peaks = panels.flatMap(({ lines }) => lines.flatMap((line) => peaksIn(line, top, lastSecond)));
   const notes = [
-    comparedLoad(experiment),
-    ...requestNotes(experiment),
+    ...notesAbout("time", experiment, rows),
     ...(texts.some((text) => text.startsWith("kill")) ? ["if leaders rotate, a crash shows in the dead one's turn"] : []),
     ...(peaks.length > 0 ? ["peak: answers to requests that had waited"] : []),
     ...(panels.some(({ end }) => end < lastSecond) ? ["grey: the run had ended"] : []),
@@ -36,11 +36,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
     scale: { domain: [0, top], nice: false },
     axis: { title: "operations/s", labelExpr: NUMBER, tickCount: 3 },
   };
-  const legend = names.length === 1 ? { legend: null } : {};
-  const series = {
-    color: { ...look(names, ({ colour }) => colour), ...legend },
-    strokeDash: { ...look(names, ({ dashes }) => dashes), ...legend },
-  };
+  const series = seriesLooks(names, names.length === 1 ? { legend: null } : {});
   const views = panels.map(({ title, lines, end }, index) => ({
     title,
     data: { values: lines.flat() },
@@ -70,10 +66,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
 const PEAK = 2.5;
 
 function topOf(panels: readonly (readonly number[])[]): number {
-  const usual = panels.map((all) => {
-    const values = all.filter((value) => value > 0).sort((a, b) => a - b);
-    return values[Math.floor(values.length / 2)] ?? 0;
-  });
+  const usual = panels.map((all) => median(all.filter((value) => value > 0)) ?? 0);
   return Math.max(1, Math.min(Math.max(...panels.flat()), PEAK * Math.max(...usual)));
 }
 
@@ -87,7 +80,7 @@ function peaksIn(line: ReturnType<typeof timeline>, top: number, lastSecond: num
     const first = line.findLastIndex((step, at) => at < index && step.throughput <= top) + 1;
     if (!isEnd || first >= index) return [];
     const highest = Math.max(...line.slice(first, index).map((step) => step.throughput));
-    const text = `peak: ${Math.round(highest).toLocaleString("en-US")}`;
+    const text = `peak: ${exact(highest)}`;
     return seconds > LATE * lastSecond
       ? { seconds: line[first]?.seconds, align: "right", text }
       : { seconds, align: "left", text };
@@ -104,7 +97,7 @@ function timeline(series: string, experiment: Experiment, seeds: readonly Row[])
     const answered = seeds.flatMap(({ figures }) => figures.timeline.slice(step * SLICES_IN_STEP, (step + 1) * SLICES_IN_STEP));
     // Runs can differ in length, because they end only after the turn of a dead leader.
     const running = lengths.filter((length) => length > step * SLICES_IN_STEP).length;
-    const throughput = answered.reduce((sum, operations) => sum + operations, 0) / running / (stepMs / 1000);
+    const throughput = sum(answered, (operations) => operations) / running / (stepMs / 1000);
     return { seconds: (step * stepMs) / 1000, throughput, series };
   });
   // The last step needs an end, too.

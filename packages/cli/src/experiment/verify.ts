@@ -3,15 +3,14 @@ import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { Random } from "@bft/sim";
-import { settingOf } from "@bft/sim/perf";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { counted } from "../terminal/text.js";
 import { reloadExperiment } from "./load.js";
 import { startPool } from "./pool.js";
-import { allRows, csvOf, type Row } from "./rows.js";
-import { ResultsStore, readManifest } from "./store.js";
+import { csvOf, type Row } from "./rows.js";
+import { readManifest, storeIn } from "./store.js";
 
 export interface VerifyRequest {
   readonly folder: string;
@@ -25,24 +24,23 @@ export interface VerifyRequest {
 export async function verifyExperiment(request: VerifyRequest, output: Output): Promise<number> {
   const { folder, version, runs: wanted, workerFile, jobs = availableParallelism() } = request;
   const sources = readManifest(folder);
+  const made = `${folder} was made with bft ${sources.version}`;
   if (sources.version !== version)
-    throw new CliError(
-      "other-version",
-      `${folder} was made with bft ${sources.version}, but this is bft ${version}; install that version`,
-    );
+    throw new CliError("other-version", `${made}, but this is bft ${version}; install that version`);
   const experiment = reloadExperiment(folder, sources);
-  const { rows, missing } = allRows(new ResultsStore(folder, experiment, sources), experiment);
-  if (missing.length > 0 || rows.length === 0)
+  const store = storeIn(folder, experiment, sources);
+  const rows = store.rows();
+  if (store.missing().length > 0 || rows.length === 0)
     throw new CliError("unfinished", `${folder} has no complete results; run the experiment again`);
   const [head = "", ...lines] = readFileSync(path.join(folder, "runs.csv"), "utf8").trimEnd().split("\n");
   const sample = new Random(randomInt(2 ** 32)).sample([...rows.keys()], wanted);
-  const pool = startPool(workerFile, Math.min(jobs, sample.length));
+  const pool = startPool(experiment, workerFile, Math.min(jobs, sample.length));
   const different: { readonly saved: string; readonly repeated: string }[] = [];
   let done = 0;
   try {
     await pool.share(sample, async (index, runner) => {
       const { run } = rows[index] as Row;
-      const { figures } = await runner({ setting: settingOf(experiment, run), operations: experiment.operations });
+      const { figures } = await runner(run);
       const [first = "", repeated = ""] = csvOf([{ run, figures }], experiment).split("\n");
       const saved = lines[index] ?? "";
       if (first !== head || repeated !== saved) different.push({ saved, repeated });

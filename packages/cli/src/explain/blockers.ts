@@ -2,9 +2,8 @@ import { listed, type MachineStatus, viewName } from "@bft/core";
 import { isCut } from "../cluster/model/model.js";
 import { quorumOutlook } from "../cluster/model/quorum.js";
 import { counted, replicasNamed } from "../terminal/text.js";
-import type { Judgement, Point } from "./explanation.js";
 import { absences, namedIds, whyAbsent } from "./faults.js";
-import type { Situation } from "./situation.js";
+import type { Judgement, Point, Situation } from "./situation.js";
 
 /** Explains why the cluster cannot make progress now. Returns null if it can. */
 export function blockerOf(s: Situation): Judgement | null {

@@ -3,9 +3,8 @@ import { dirFlag } from "@bft/replica";
 import { faultWords } from "../cluster/model/link-fault-words.js";
 import { isCut, isLying, isUnreached, LOST_DISK, type Observation } from "../cluster/model/model.js";
 import { printable, replicasNamed } from "../terminal/text.js";
-import type { ExplainKind, Point, Refusal } from "./explanation.js";
 import { wordsOfReason } from "./reasons.js";
-import { type Situation, slotOf } from "./situation.js";
+import { type ExplainKind, type Point, type Refusal, type Situation, slotOf } from "./situation.js";
 
 export type VoteKind = "prepare" | "commit";
 

@@ -2,9 +2,8 @@ import { groupBy, listed, type Said, type SlotStatus, viewName } from "@bft/core
 import { isCut, isLying, type Observation, type Reporter } from "../cluster/model/model.js";
 import { missingText, plural, replicasNamed } from "../terminal/text.js";
 import { blockerOf, primaryProblem } from "./blockers.js";
-import type { Judgement, Point } from "./explanation.js";
 import { absences, faultsOf, namedIds, type VoteKind, whyAbsent, whyNoVote } from "./faults.js";
-import { type Situation, slotOf } from "./situation.js";
+import { type Judgement, type Point, type Situation, slotOf } from "./situation.js";
 
 export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   const { replicas, sections, words, trace } = s;

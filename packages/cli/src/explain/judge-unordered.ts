@@ -1,8 +1,7 @@
 import { listed, type RequestName, SLOTS_SHOWN, viewName } from "@bft/core";
 import { counted, replicasNamed } from "../terminal/text.js";
 import { blockerOf, primaryProblem, whyNotProposed, whyNotStable } from "./blockers.js";
-import type { Judgement, Point } from "./explanation.js";
-import { type Situation, shownSeq } from "./situation.js";
+import { type Judgement, type Point, type Situation, shownSeq } from "./situation.js";
 import { type Subject, sameRequest } from "./subject.js";
 
 /** Judges a sequence number that no replica reports. */

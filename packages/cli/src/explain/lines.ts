@@ -3,7 +3,7 @@ import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { counted, fit, plural, printable, replicasNamed, timeSpan, wrapped } from "../terminal/text.js";
 import type { Explanation, ReplicaProgress } from "./explain.js";
-import { KINDS, type Point, type Refusal, type Upcoming } from "./explanation.js";
+import { KINDS, type Point, type Refusal, type Upcoming } from "./situation.js";
 
 /** The text output shows at most this many causes, refusals and next steps. The JSON output contains all of them. */
 const SHOWN_MAX = 5;

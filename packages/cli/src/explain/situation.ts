@@ -1,13 +1,12 @@
-import type { RequestName, SlotStatus } from "@bft/core";
+import type { ReasonWords, RequestName, SlotStatus } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { hasEnded, rulesForClients } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
 import { credible, currentPrimary, currentView, type Observation, votes } from "../cluster/model/model.js";
 import { coreOf } from "../cluster/model/quorum.js";
-import type { Refusal } from "./explanation.js";
 import { wordsOfReason } from "./reasons.js";
 import { sameRequest } from "./subject.js";
-import type { TraceFacts } from "./trace-search.js";
+import type { TraceFacts, TraceRefusal } from "./trace-search.js";
 
 export type Situation = ReturnType<typeof situationOf>;
 
@@ -52,3 +51,64 @@ export function shownSeq(replicas: readonly Observation[], request: RequestName)
   const slots = replicas.flatMap(({ status }) => status?.machine.slots ?? []);
   return slots.find(({ contains }) => contains.some((each) => sameRequest(each, request)))?.seq ?? null;
 }
+
+interface KindFacts {
+  readonly tone: "good" | "warn" | "bad";
+  /** True if the outcome is final, so the current faults of the cluster do not matter. */
+  readonly isFinal?: true;
+  /** False if the chart would be empty. */
+  readonly hasChart?: false;
+}
+
+/** See docs/explain.md. */
+const kinds = {
+  executed: { tone: "good", isFinal: true },
+  behind: { tone: "warn" },
+  collected: { tone: "good", isFinal: true },
+  diverged: { tone: "bad" },
+  "waits-for-proposal": { tone: "warn" },
+  "waits-for-prepares": { tone: "warn" },
+  "waits-for-commits": { tone: "warn" },
+  "waits-for-earlier": { tone: "warn" },
+  conflict: { tone: "bad" },
+  "not-proposed": { tone: "warn", hasChart: false },
+  "view-change": { tone: "warn" },
+  "too-few": { tone: "bad" },
+  "cut-off": { tone: "bad" },
+  unused: { tone: "warn", isFinal: true, hasChart: false },
+  "beyond-window": { tone: "warn", hasChart: false },
+  "not-shown": { tone: "warn", hasChart: false },
+  "fast-read": { tone: "warn", isFinal: true },
+  "refused-by-service": { tone: "bad", isFinal: true },
+  unanswered: { tone: "warn", isFinal: true },
+  refused: { tone: "bad" },
+  lost: { tone: "bad" },
+  unknown: { tone: "bad", isFinal: true },
+} as const satisfies Readonly<Record<string, KindFacts>>;
+export type ExplainKind = keyof typeof kinds;
+export const KINDS: Readonly<Record<ExplainKind, KindFacts>> = kinds;
+
+/** The subject's progress, as one replica reports it. `unknown` means that the replica does not answer. */
+export type Phase = "unknown" | "nothing" | "requested" | "pre-prepared" | "prepared" | "committed" | "executed";
+
+/** A sentence, and the section of the paper behind it, if any. */
+export interface Point {
+  readonly text: string;
+  readonly section: string | null;
+}
+
+/** A verdict and its causes. The text omits the subject's name, as in `waits for one more commit`. */
+export interface Judgement extends Point {
+  readonly kind: ExplainKind;
+  readonly causes?: readonly Point[];
+}
+
+/** Something that will happen even if the user does nothing. */
+export interface Upcoming extends Point {
+  /** The replicas whose timers will cause this, earliest timer first. */
+  readonly replicas: readonly number[];
+  /** Milliseconds until the first of these timers fires, or null if there are none. */
+  readonly inMs: number | null;
+}
+
+export interface Refusal extends TraceRefusal, ReasonWords {}

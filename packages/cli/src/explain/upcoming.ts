@@ -1,8 +1,7 @@
 import { groupBy, type MachineStatus, requestText, viewName } from "@bft/core";
 import type { Reporter } from "../cluster/model/model.js";
 import { replicasNamed, timeSpan } from "../terminal/text.js";
-import type { Upcoming } from "./explanation.js";
-import type { Situation } from "./situation.js";
+import type { Situation, Upcoming } from "./situation.js";
 
 interface Awaited {
   /** The request's sequence number if some replicas have already executed the request; otherwise null. */

@@ -1,8 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { accessSync, closeSync, constants, openSync, readSync, statSync } from "node:fs";
+import { accessSync, constants, statSync } from "node:fs";
 import path from "node:path";
 import { shellWord } from "@bft/replica";
 import { misuse, reasonOf } from "../command-line/errors.js";
+import { textIn } from "./notes.js";
 
 const PYTHON = /^python[\d.]*(?=\s|$)/;
 
@@ -64,16 +65,13 @@ function directPython(name: string): string {
 const FIRST_LINE_BYTES = 256;
 
 function lookAt(file: string): readonly [isExecutable: boolean, firstLine: string] {
-  const start = Buffer.alloc(FIRST_LINE_BYTES);
+  let firstLine: string;
   try {
     if (statSync(file).isDirectory()) throw misuse(`${file} is a folder; name the program in it`);
-    const opened = openSync(file, "r");
-    readSync(opened, start);
-    closeSync(opened);
+    [firstLine = ""] = textIn(file, 0, FIRST_LINE_BYTES).split("\n", 1);
   } catch (error) {
     throw misuse(`${file} cannot be read: ${reasonOf(error)}`);
   }
-  const [firstLine = ""] = start.toString("latin1").split("\n", 1);
   try {
     accessSync(file, constants.X_OK);
     return [true, firstLine];

@@ -34,16 +34,6 @@ export interface TestResult {
 /** What a replica printed for people, line by line, and when. */
 export type Print = Readonly<{ at: number; replica: number; text: string }>;
 
-/** Everything that happens in one world: the smallest one in which the program fails or, if it passes, the chosen one. */
-export type Story = Readonly<{
-  plan: Plan;
-  failure: Judgement["failure"];
-  events: readonly TraceEvent[];
-  prints: readonly Print[];
-  /** What is missing in this world, although the program did nothing wrong. */
-  missing: readonly string[];
-}>;
-
 /** Returns the chosen tests before any of them has run. */
 export function ungraded({ stage: onlyStage, test: onlyTest, world }: Choice, because: string): readonly TestResult[] {
   return STAGES.flatMap(({ tests }, index) =>
@@ -131,11 +121,7 @@ export class Grader {
         : `after ${passed} of ${counted(worlds, "world")}, which the program had passed`;
     const advice =
       this.#choice.stage === null ? "Allow more with --budget, or grade one --stage at a time." : "Allow more with --budget.";
-    return {
-      world: null,
-      because: `The time was over ${when}. ${advice}`,
-      isUnfinished: true,
-    };
+    return { ...UNTESTED, because: `The time was over ${when}. ${advice}` };
   }
 
   #judge(plan: Plan, test: StageTest, onEvent?: (event: TraceEvent) => void): Judgement {
@@ -161,8 +147,11 @@ export class Grader {
     return { ask, end: () => program.end() };
   }
 
-  /** Runs the chosen world once more. If the program fails there, searches for a smaller world in which it fails. */
-  story(stage: number, test: number, world: number): Story {
+  /**
+   * Runs the chosen world once more, and returns everything that happens. If the program fails there, searches for a smaller world in which it
+   * fails. `missing` says what is missing in the world, although the program did nothing wrong.
+   */
+  story(stage: number, test: number, world: number) {
     const about = testOf({ stage, test });
     const whole = planOf(this.#protocol, about, world - 1, this.#choice.seed);
     const run = (plan: Plan) => this.#judge(plan, about).failure?.violation ?? null;

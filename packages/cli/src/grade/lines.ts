@@ -1,6 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/sim";
 import { knowledgeBehind, STAGES } from "@bft/sim/program";
+import { sum } from "../command-line/median.js";
 import { fitLine, type Line, paragraph, span } from "../terminal/line.js";
 import { counted } from "../terminal/text.js";
 import type { Choice, Print, TestResult } from "./grade.js";
@@ -43,18 +44,14 @@ export function againCommand(program: string, { seed }: Choice, { stage, test, f
 }
 
 export function scoreLine(results: readonly TestResult[], { world }: Choice): Line {
-  if (world !== null && results.some(({ failed }) => failed?.isUnfinished))
-    return [span(`no result in world ${world}`, "strong")];
-  if (world !== null)
-    return results.every(({ failed }) => failed === null)
-      ? [span(`passed in world ${world}`, "good")]
-      : [span(`failed in world ${world}`, "strong")];
-  const sum = (count: (result: TestResult) => number) => results.reduce((total, result) => total + count(result), 0);
-  const [points, maximum] = [sum((result) => result.points), sum((result) => result.maximum)];
   const passed = results.filter(({ failed }) => failed === null).length;
-  if (maximum === 0)
-    return [span(`${passed} of ${counted(results.length, "test")} passed`, passed === results.length ? "good" : "strong")];
-  return [span(`${points} of ${maximum} points`, points === maximum ? "good" : "strong")];
+  const tone = passed === results.length ? "good" : "strong";
+  const without = results.some(({ failed }) => failed?.isUnfinished) ? "no result" : "failed";
+  if (world !== null) return [span(`${passed === results.length ? "passed" : without} in world ${world}`, tone)];
+  const [points, maximum] = [sum(results, (result) => result.points), sum(results, (result) => result.maximum)];
+  return [
+    span(maximum === 0 ? `${passed} of ${counted(results.length, "test")} passed` : `${points} of ${maximum} points`, tone),
+  ];
 }
 
 /** One line for each program of a class. */

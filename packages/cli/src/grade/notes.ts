@@ -1,41 +1,32 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 
 /** What a program writes to stderr. The file grows while the program runs. */
-export class Notes {
-  readonly file: string;
+export function notesIn(file: string) {
+  const size = () => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
   /** What comes before this place has already been returned. */
-  #place = 0;
+  let place = 0;
+  return {
+    /** Returns what has been written since the last call. */
+    next(): string {
+      const start = place;
+      place = size();
+      return textIn(file, start, place);
+    },
+    /** The end of everything, such as the message of an exception and where it was thrown. */
+    end(): string {
+      const text = textIn(file, Math.max(0, size() - END_BYTES), size());
+      return panicIn(text)?.join("\n") ?? withoutFrames(text).slice(-LINES_SHOWN).join("\n").slice(-LENGTH_SHOWN);
+    },
+  };
+}
 
-  constructor(file: string) {
-    this.file = file;
-  }
-
-  /** Returns what has been written since the last call. */
-  next(): string {
-    const start = this.#place;
-    this.#place = this.#size();
-    return this.#text(start);
-  }
-
-  /** The end of everything, such as the message of an exception and where it was thrown. */
-  end(): string {
-    const text = this.#text(Math.max(0, this.#size() - END_BYTES));
-    return panicIn(text)?.join("\n") ?? withoutFrames(text).slice(-LINES_SHOWN).join("\n").slice(-LENGTH_SHOWN);
-  }
-
-  #size(): number {
-    return statSync(this.file, { throwIfNoEntry: false })?.size ?? 0;
-  }
-
-  #text(start: number): string {
-    const bytes = Buffer.alloc(this.#size() - start);
-    if (bytes.length === 0) return "";
-    const opened = openSync(this.file, "r");
-    try {
-      return bytes.toString("utf8", 0, readSync(opened, bytes, 0, bytes.length, start));
-    } finally {
-      closeSync(opened);
-    }
+export function textIn(file: string, start: number, end: number): string {
+  if (end <= start) return "";
+  const [bytes, opened] = [Buffer.alloc(end - start), openSync(file, "r")];
+  try {
+    return bytes.toString("utf8", 0, readSync(opened, bytes, 0, bytes.length, start));
+  } finally {
+    closeSync(opened);
   }
 }
 

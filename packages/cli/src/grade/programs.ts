@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { FIRST_LINE, type Program, ProgramError, shown, whyUnusable } from "@bft/sim/program";
-import { Budget } from "./budget.js";
+import { budgetOf } from "./budget.js";
 import { LIMITS, PLACES, REASONS } from "./limits.js";
-import { Notes } from "./notes.js";
+import { notesIn } from "./notes.js";
 import { type Pipe, pipesIn } from "./pipes.js";
 
 /** So many copies start ahead, while the simulator runs. A world needs at least four, and starting them takes most of its time. */
@@ -36,10 +36,10 @@ export class Programs {
   readonly #places = new BigInt64Array(new SharedArrayBuffer(8 * Object.keys(PLACES).length));
   readonly #watchdog: Worker;
   readonly #cleaner: ChildProcess;
-  readonly #spare: RunningProgram[] = [];
+  readonly #spare: Program[] = [];
   readonly #spareMax: number;
   #command: string | null = null;
-  #budget = new Budget(Number.POSITIVE_INFINITY);
+  #isTimeUp = () => false;
 
   /** @param spare how many copies start ahead */
   constructor(watchdogFile: string, spare = SPARE) {
@@ -55,11 +55,11 @@ export class Programs {
 
   /** From now on, all programs together can take this long. */
   allow(budgetMs: number): void {
-    this.#budget = new Budget(budgetMs);
+    this.#isTimeUp = budgetOf(budgetMs);
   }
 
   get isTimeUp(): boolean {
-    return this.#budget.isSpent;
+    return this.#isTimeUp();
   }
 
   /** Starts a copy of the program that this shell command runs. */
@@ -67,7 +67,7 @@ export class Programs {
     if (command !== this.#command) this.#endSpare();
     this.#command = command;
     while (this.#spare.length <= this.#spareMax) this.#spare.push(this.#launch(command));
-    return this.#spare.shift() as RunningProgram;
+    return this.#spare.shift() as Program;
   }
 
   /** Returns what is wrong with a program that cannot even answer its first line, or null. */
@@ -78,7 +78,7 @@ export class Programs {
     return why?.startsWith(STARTS_TOO_SLOWLY) === true ? (whySilent(command) ?? why) : why;
   }
 
-  #launch(command: string): RunningProgram {
+  #launch(command: string): Program {
     const [input, output] = [this.#pipe(), this.#pipe()];
     // The program gets a process group of its own, so that everything that it starts ends with it. Python's sets have the same order
     // in each run only with a fixed seed. Node starts faster without extra certificates, and programs need no network.
@@ -88,7 +88,7 @@ export class Programs {
     const child = spawn("sh", starter, { detached: true, stdio: [...stdio], env });
     child.unref();
     for (const unused of [input.read, input.peek, output.write]) closeSync(unused);
-    return new RunningProgram(child.pid ?? 0, input.write, output, this.#folder, this.#places, () => this.isTimeUp);
+    return running(child.pid ?? 0, input.write, output, this.#folder, this.#places, () => this.isTimeUp);
   }
 
   #endSpare(): void {
@@ -116,86 +116,78 @@ const BYTE_ORDER_MARK = "\uFEFF";
 
 const buffer = Buffer.alloc(1 << 16);
 
-class RunningProgram implements Program {
-  readonly #process: number;
-  readonly #input: number;
-  readonly #output: Pipe;
-  readonly #notes: Notes;
-  readonly #places: BigInt64Array;
-  readonly #isTimeUp: () => boolean;
+function running(
+  pid: number,
+  input: number,
+  output: Pipe,
+  folder: string,
+  places: BigInt64Array,
+  isTimeUp: () => boolean,
+): Program {
+  const file = path.join(folder, String(pid));
+  const notes = notesIn(file);
   /** The latest line that the program had to answer. */
-  #line = "";
-  #hasAnswered = false;
-  #hasEnded = false;
+  let asked = "";
+  let [hasAnswered, hasEnded] = [false, false];
   /** What it wrote to stderr before it failed, and nobody has read yet. */
-  #lastWords = "";
+  let lastWords = "";
+  return { ask, end, notes: () => (hasEnded ? lastWords : notes.next()) };
 
-  constructor(process: number, input: number, output: Pipe, folder: string, places: BigInt64Array, isTimeUp: () => boolean) {
-    this.#process = process;
-    this.#input = input;
-    this.#output = output;
-    this.#notes = new Notes(path.join(folder, String(process)));
-    this.#places = places;
-    this.#isTimeUp = isTimeUp;
-  }
-
-  ask(line: string): string {
-    this.#line = line;
-    if (this.#isTimeUp()) this.#fail("has no time left");
-    const deadline = Date.now() + (this.#hasAnswered ? LIMITS.answerMs : LIMITS.startMs);
-    Atomics.store(this.#places, PLACES.reason, 0n);
-    Atomics.store(this.#places, PLACES.deadline, BigInt(deadline));
-    Atomics.store(this.#places, PLACES.process, BigInt(this.#process));
+  function ask(line: string): string {
+    asked = line;
+    if (isTimeUp()) fail("has no time left");
+    const deadline = Date.now() + (hasAnswered ? LIMITS.answerMs : LIMITS.startMs);
+    Atomics.store(places, PLACES.reason, 0n);
+    Atomics.store(places, PLACES.deadline, BigInt(deadline));
+    Atomics.store(places, PLACES.process, BigInt(pid));
     try {
-      this.#refuseUnasked();
-      this.#write(`${line}\n`);
-      const answer = this.#readLine();
-      this.#hasAnswered = true;
+      refuseUnasked();
+      write(`${line}\n`);
+      const answer = readLine();
+      hasAnswered = true;
       return answer;
     } finally {
-      Atomics.store(this.#places, PLACES.process, 0n);
+      Atomics.store(places, PLACES.process, 0n);
     }
   }
 
-  #write(text: string): void {
+  function write(text: string): void {
     const bytes = Buffer.from(text);
     try {
-      for (let written = 0; written < bytes.length; ) written += writeSync(this.#input, bytes, written);
+      for (let written = 0; written < bytes.length; ) written += writeSync(input, bytes, written);
     } catch {
-      this.#fail();
+      fail();
     }
   }
 
-  #readLine(): string {
+  function readLine(): string {
     const parts: Buffer[] = [];
     let size = 0;
     for (;;) {
-      const count = readSync(this.#output.read, buffer, 0, buffer.length, null);
-      if (count === 0) this.#fail();
+      const count = readSync(output.read, buffer, 0, buffer.length, null);
+      if (count === 0) fail();
       const part = Buffer.from(buffer.subarray(0, count));
-      const end = part.indexOf("\n");
-      parts.push(end < 0 ? part : part.subarray(0, end));
+      const newline = part.indexOf("\n");
+      parts.push(newline < 0 ? part : part.subarray(0, newline));
       size += count;
-      if (size > LIMITS.answerBytes) this.#fail(`printed more than ${LIMITS.answerBytes >> 20} MB in one line`);
-      if (end < 0) continue;
+      if (size > LIMITS.answerBytes) fail(`printed more than ${LIMITS.answerBytes >> 20} MB in one line`);
+      if (newline < 0) continue;
       const bytes = Buffer.concat(parts);
       const answer = bytes.toString("utf8");
-      if (!isUtf8(bytes)) this.#fail(NOT_UTF8);
-      if (answer.startsWith(BYTE_ORDER_MARK)) this.#fail("printed a byte-order mark before its answer; print UTF-8 without one");
+      if (!isUtf8(bytes)) fail(NOT_UTF8);
+      if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
       // If the first line is no answer, the caller says so, whether or not the next line has already arrived.
-      if (end === part.length - 1 || !isJson(answer)) return answer;
-      const more = part.toString("utf8", end + 1);
-      this.#fail(
-        `printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print what is for you to stderr`,
-      );
+      if (newline === part.length - 1 || !isJson(answer)) return answer;
+      const more = part.toString("utf8", newline + 1);
+      fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print what is for you to stderr`);
     }
   }
 
   /** A program that prints two lines for one input would later seem to answer the wrong one. */
-  #refuseUnasked(): void {
+  function refuseUnasked(): void {
     try {
-      const count = readSync(this.#output.peek, buffer, 0, buffer.length, null);
-      if (count > 0) this.#fail(`printed a line that nobody asked for: ${shown(buffer.toString("utf8", 0, count))}`);
+      const count = readSync(output.peek, buffer, 0, buffer.length, null);
+      if (count > 0) fail(`printed a line that nobody asked for: ${shown(buffer.toString("utf8", 0, count))}`);
     } catch (error) {
       // There is nothing to read, as it should be.
       if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
@@ -203,34 +195,30 @@ class RunningProgram implements Program {
   }
 
   /** @throws ProgramError always */
-  #fail(what?: string): never {
-    const why = what ?? this.#whyEnded();
-    const notes = this.#notes.end();
-    this.#lastWords = this.#notes.next();
-    this.end();
-    throw new ProgramError(notes === "" ? why : `${why}\n${notes}`);
+  function fail(what?: string): never {
+    const why = what ?? whyEnded();
+    const last = notes.end();
+    lastWords = notes.next();
+    end();
+    throw new ProgramError(last === "" ? why : `${why}\n${last}`);
   }
 
-  #whyEnded(): string {
-    const reason = REASONS[Number(Atomics.load(this.#places, PLACES.reason))] ?? "";
+  function whyEnded(): string {
+    const reason = REASONS[Number(Atomics.load(places, PLACES.reason))] ?? "";
     if (reason !== "time") return ENDED_BY_WATCHDOG[reason];
-    return this.#hasAnswered ? `did not answer ${shown(this.#line)} within ${LIMITS.answerMs / 1000} s` : STARTS_TOO_SLOWLY;
+    return hasAnswered ? `did not answer ${shown(asked)} within ${LIMITS.answerMs / 1000} s` : STARTS_TOO_SLOWLY;
   }
 
-  notes(): string {
-    return this.#hasEnded ? this.#lastWords : this.#notes.next();
-  }
-
-  end(): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
+  function end(): void {
+    if (hasEnded) return;
+    hasEnded = true;
     try {
-      process.kill(-this.#process, "SIGKILL");
+      process.kill(-pid, "SIGKILL");
     } catch {
       // It has ended by itself.
     }
-    for (const file of [this.#input, this.#output.read, this.#output.peek]) closeSync(file);
-    rmSync(this.#notes.file, { force: true });
+    for (const pipe of [input, output.read, output.peek]) closeSync(pipe);
+    rmSync(file, { force: true });
   }
 }
 

@@ -1,6 +1,8 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { STAGES } from "@bft/sim/program";
+import { sum } from "../command-line/median.js";
 import { writingTo } from "../command-line/output.js";
+import { csvText } from "../terminal/table.js";
 import type { TestResult } from "./grade.js";
 
 /** The grade of one program. `unusable` says why it could not be graded at all. */
@@ -12,7 +14,7 @@ export interface Grade {
 }
 
 export function pointsOf({ results }: Grade): number {
-  return results.reduce((sum, { points }) => sum + points, 0);
+  return sum(results, ({ points }) => points);
 }
 
 function nameOf({ stage, test }: Pick<TestResult, "stage" | "test">): string {
@@ -31,14 +33,9 @@ export function gradesCsv(grades: readonly Grade[]): string {
     // A test that was not chosen has no points.
     return [grade.program, pointsOf(grade), ...tests.map((test) => points.get(test) ?? ""), note];
   });
-  return [["program", "points", ...tests, "first problem"], ...rows].map((row) => `${row.map(csvCell).join(",")}\n`).join("");
-}
-
-function csvCell(value: string | number): string {
-  const text = String(value);
   // A spreadsheet would execute a text that begins like a formula.
-  const safe = /^[=+\-@\t\r]/.test(text) && typeof value === "string" ? `'${text}` : text;
-  return /[",\n\r]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
+  const safe = (cell: string | number) => (typeof cell === "string" && /^[=+\-@\t\r]/.test(cell) ? `'${cell}` : cell);
+  return csvText([["program", "points", ...tests, "first problem"], ...rows.map((row) => row.map(safe))]);
 }
 
 /** The file `results.json` of a Gradescope autograder. */
@@ -63,7 +60,7 @@ export function classroomLine(grade: Grade): string {
     message: failed?.because ?? "",
   }));
   const hasPassed = grade.results.every(({ failed }) => failed === null);
-  const maximum = grade.results.reduce((sum, each) => sum + each.maximum, 0);
+  const maximum = sum(grade.results, (each) => each.maximum);
   const result = { version: 1, status: hasPassed ? "pass" : "fail", max_score: maximum, tests };
   return `result=${Buffer.from(JSON.stringify(result)).toString("base64")}\n`;
 }

@@ -41,13 +41,11 @@ export async function runGrade(
   onProgress: (grades: readonly Grade[]) => void,
 ): Promise<readonly Grade[]> {
   const programs = new Programs(files.watchdog);
+  const grading = { choice, budgetMs, programs, files, output: subjects.length === 1 ? output : null };
   const grades: Grade[] = [];
   try {
     for (const subject of subjects) {
-      const details = subjects.length === 1 ? output : null;
-      const grade = await gradeOne(subject, choice, programs, budgetMs, files, details, (soFar) =>
-        onProgress([...grades, soFar]),
-      );
+      const grade = await gradeOne(subject, grading, (soFar) => onProgress([...grades, soFar]));
       const { program, unusable, results } = grade;
       output.object({ program, points: pointsOf(grade), unusable, tests: results });
       if (subjects.length > 1) output.lines([gradeLine(grade, outputWidth(COLUMNS))]);
@@ -59,16 +57,17 @@ export async function runGrade(
   }
 }
 
-/** @param output null if the details are not wanted */
-async function gradeOne(
-  { name, typed, command }: Subject,
-  choice: Choice,
-  programs: Programs,
-  budgetMs: number,
-  files: Files,
-  output: Output | null,
-  onProgress: (grade: Grade) => void,
-): Promise<Grade> {
+interface Grading {
+  readonly choice: Choice;
+  readonly budgetMs: number;
+  readonly programs: Programs;
+  readonly files: Files;
+  /** Null if the details are not wanted. */
+  readonly output: Output | null;
+}
+
+async function gradeOne({ name, typed, command }: Subject, grading: Grading, onProgress: (grade: Grade) => void): Promise<Grade> {
+  const { choice, budgetMs, programs, output } = grading;
   const began = Date.now();
   const columns = Math.min(outputWidth(COLUMNS), COLUMNS);
   const results: TestResult[] = [];
@@ -92,8 +91,7 @@ async function gradeOne(
       onProgress(grade());
       const again = choice.world !== null || result.failed?.isUnfinished ? null : againCommand(typed, choice, result);
       output?.lines(testLines(shown, again, columns));
-      if (output !== null && choice.world !== null && !result.failed?.isUnfinished)
-        showStory(grader, result, choice.world, files, columns, output);
+      if (!result.failed?.isUnfinished) showStory(grader, result, grading, columns);
     }
     output?.lines([[], scoreLine(results, choice)]);
     const isComplete = choice.stage === null && results.every(({ failed }) => failed === null);
@@ -104,17 +102,11 @@ async function gradeOne(
   return final;
 }
 
-/** Shows what happened in this world or, if the program fails there, in the smallest one in which it fails. */
-function showStory(
-  grader: Grader,
-  { stage, test, failed }: TestResult,
-  world: number,
-  files: Files,
-  columns: number,
-  output: Output,
-): void {
+/** Shows what happened in the chosen world or, if the program fails there, in the smallest one in which it fails. */
+function showStory(grader: Grader, { stage, test, failed }: TestResult, { choice, files, output }: Grading, columns: number) {
+  if (output === null || choice.world === null) return;
   if (failed !== null) output.progress("looking for a smaller world in which it fails");
-  const { plan, failure, events, prints, missing } = grader.story(stage, test, world);
+  const { plan, failure, events, prints, missing } = grader.story(stage, test, choice.world);
   // The smaller world has its own requests and numbers.
   const smaller = failure === null || failure.because === failed?.because ? [] : [`In a smaller world: ${failure.because}`];
   const chart = chartOfWorld(plan, events, failure === null ? "What happened" : "The smallest world that was found");

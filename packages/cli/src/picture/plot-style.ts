@@ -1,4 +1,5 @@
 import type { TopLevelSpec } from "vega-lite";
+import { runsOf } from "../terminal/text.js";
 import { LETTER } from "./vega.js";
 
 /** All sizes are in points, like the font sizes of a paper. */
@@ -51,9 +52,13 @@ export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
   legend: { labelFontSize: FONT, labelColor: INK, orient: "top", direction: "horizontal", symbolType: "stroke", offset: 5 },
 };
 
-export function look<T>(series: readonly string[], of: (look: (typeof LOOKS)[number]) => T) {
-  const range = series.map((_, index) => of(LOOKS[index % LOOKS.length] as (typeof LOOKS)[number]));
-  return { field: "series", type: "nominal", title: null, scale: { domain: series, range } };
+/** Returns the channels that give each series its colour and its dashes. @param others further properties of both */
+export function seriesLooks(series: readonly string[], others: object = {}) {
+  const channel = (look: "colour" | "dashes") => {
+    const range = series.map((_, index) => LOOKS[index % LOOKS.length]?.[look]);
+    return { field: "series", type: "nominal", title: null, scale: { domain: series, range }, ...others };
+  };
+  return { color: channel("colour"), strokeDash: channel("dashes") };
 }
 
 /** Labels such as 2,000 and 20k. */
@@ -84,13 +89,8 @@ export function axisFor(title: string, values: readonly number[], intervals = va
 
 /** The title of an axis, and below it what readers must know about the plot. Several notes share a line if there is room. */
 export function titled(title: string, notes: readonly string[], width: number): readonly string[] {
-  const lines: string[] = [];
-  for (const note of notes) {
-    const both = `${lines.at(-1)}; ${note}`;
-    if (lines.length > 0 && both.length * LETTER * FONT <= width) lines[lines.length - 1] = both;
-    else lines.push(note);
-  }
-  return [title, ...lines];
+  const lines = runsOf(notes, (line, note) => [...line, note].join("; ").length * LETTER * FONT <= width);
+  return [title, ...lines.map((line) => line.join("; "))];
 }
 
 interface View {
@@ -116,4 +116,50 @@ export function stacked(views: readonly View[], x: object, width: number): objec
       layer: layers(index === views.length - 1 ? x : { ...x, axis: { labels: false, ticks: false, title: null } }),
     })),
   };
+}
+
+/** The height of a row of labels. */
+const LABEL_ROW = 9.5;
+
+/** A time axis. The plot's dataset `faults` contains what `placedFaults` returns. */
+type Time = Readonly<{ type: "quantitative"; scale: object }>;
+
+/** Returns a layer with a dashed line at each fault. */
+export function faultRule(time: Time, others: object = {}) {
+  const mark = { type: "rule" as const, color: INK, strokeWidth: 0.6, strokeDash: [2, 1.5] };
+  return { data: { name: "faults" }, mark, encoding: { x: { field: "at", ...time }, ...others } };
+}
+
+/** Returns the layers with the lines and with the faults' names above the plot. */
+export function faultMarks(time: Time) {
+  const above = (points: number) => ({ value: { expr: `-${points} - ${LABEL_ROW} * datum.row` } });
+  const style = { type: "text" as const, baseline: "bottom" as const, color: INK, fontSize: FONT };
+  return [
+    faultRule(time, { y: above(2), y2: { value: "height" } }),
+    ...(["left", "right"] as const).map((align) => ({
+      data: { name: "faults" },
+      transform: [{ filter: { field: "align", equal: align } }],
+      mark: { ...style, align, dx: align === "left" ? 2 : -2 },
+      encoding: { x: { field: "at", ...time }, y: above(1), text: { field: "text" } },
+    })),
+  ];
+}
+
+/** Gives each label the lowest row in which it covers neither a later one nor the line above it. */
+export function placedFaults(faults: readonly { readonly text: string; readonly at: number }[], end: number, width: number) {
+  const taken: { readonly row: number; readonly x: number; readonly from: number; readonly to: number }[] = [];
+  const placed = faults
+    .toSorted((a, b) => b.at - a.at)
+    .map(({ text, at }) => {
+      const [x, length] = [(at / end) * width, LETTER * FONT * text.length + 5];
+      const align = x + length > width && x > width / 2 ? "right" : "left";
+      const [from, to] = align === "left" ? [x, x + length] : [x - length, x];
+      let row = 0;
+      const isCovered = (other: (typeof taken)[number]) =>
+        other.row === row ? other.from < to && from < other.to : other.row > row && from < other.x && other.x < to;
+      while (taken.some(isCovered)) row += 1;
+      taken.push({ row, x, from, to });
+      return { at, text, row, align };
+    });
+  return placed.reverse();
 }

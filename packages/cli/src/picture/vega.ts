@@ -1,5 +1,6 @@
 import type { TopLevelSpec } from "vega-lite";
-import { xmlText } from "../terminal/svg-screen.js";
+import { title } from "./markup.js";
+import { pngOf } from "./png.js";
 
 declare module "vega" {
   /** Vega's own types lack this object. */
@@ -19,7 +20,16 @@ export async function svgOf(specification: TopLevelSpec, widthMm: number): Promi
   view.finalize();
   return svg.replace(/width="([\d.]+)" height="([\d.]+)"([^>]*>)/, (_, width: string, height: string, rest: string) => {
     const heightMm = (widthMm * Number(height)) / Number(width);
-    const title = `<title>${xmlText(specification.description ?? "")}</title>`;
-    return `role="img" width="${widthMm}mm" height="${heightMm.toFixed(2)}mm"${rest}${title}`;
+    return `role="img" width="${widthMm}mm" height="${heightMm.toFixed(2)}mm"${rest}${title(specification.description ?? "")}`;
   });
+}
+
+export const PLOT_FORMATS = ["svg", "png", "json"] as const;
+export type PlotFormat = (typeof PLOT_FORMATS)[number];
+
+/** Returns the content of a file with a plot. In JSON, it is the plot's specification. @param root see `pngOf` */
+export async function plotFile(specification: TopLevelSpec, format: PlotFormat, widthMm: number, root: string) {
+  if (format === "json") return `${JSON.stringify(specification, null, 2)}\n`;
+  const svg = await svgOf(specification, widthMm);
+  return format === "svg" ? svg : pngOf(svg, widthMm, root);
 }

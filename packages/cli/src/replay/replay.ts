@@ -3,8 +3,9 @@ import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { calendarTime, dirFlag, hasEnded, type ReplayEvent, type ReplayWish, ReplicaReplay, replicaProcess } from "@bft/replica";
 import { isHere } from "../cluster/cluster.js";
 import { CliError } from "../command-line/errors.js";
+import { sum } from "../command-line/median.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { clockTime, counted, printable, timeSpan } from "../terminal/text.js";
+import { clockTime, counted, printable, runsOf, timeSpan } from "../terminal/text.js";
 
 /** What a replay has shown about one run. */
 export type ReplayedLife = Readonly<ReturnType<typeof lifeOf>>;
@@ -231,13 +232,13 @@ function divergenceLines(diverged: DivergedInput, facts: ReplayFacts, width: num
 
 function verdictLine(report: ReplayReport): Line {
   const { lives } = report;
-  const sum = (field: "inputsDone" | "effects") => lives.reduce((all, life) => all + life[field], 0);
+  const [inputs, effects] = [sum(lives, (life) => life.inputsDone), sum(lives, (life) => life.effects)];
   const differing = lives.filter(({ diverged }) => diverged !== null).length;
-  const done = `${counted(sum("inputsDone"), "input")}, ${counted(sum("effects"), "equal effect")}, ${counted(differing, "difference")}`;
+  const done = `${counted(inputs, "input")}, ${counted(effects, "equal effect")}, ${counted(differing, "difference")}`;
   const verdict = replayVerdict(report);
   if (verdict === "same") return [span(`the same: ${done}`, "good")];
   if (verdict === "diverged") return [span(`different: ${done}`, "bad")];
-  if (sum("inputsDone") === 0) return [span("nothing could be replayed", "warn")];
+  if (inputs === 0) return [span("nothing could be replayed", "warn")];
   return [span(`the same, but not everything could be replayed: ${done}`, "warn")];
 }
 
@@ -281,13 +282,8 @@ export function effectText(effect: Effect<MessageBase>, { protocol, replica, rep
 }
 
 export function kindsText(kinds: readonly string[]): string {
-  const runs: { readonly kind: string; readonly count: number }[] = [];
-  for (const kind of kinds) {
-    const last = runs.at(-1);
-    if (last?.kind === kind) runs[runs.length - 1] = { kind, count: last.count + 1 };
-    else runs.push({ kind, count: 1 });
-  }
-  return runs.length === 0 ? "nothing" : runs.map(({ kind, count }) => (count === 1 ? kind : `${kind} x ${count}`)).join(", ");
+  const runs = runsOf(kinds, ([first], kind) => kind === first);
+  return runs.map((run) => (run.length === 1 ? run[0] : `${run[0]} x ${run.length}`)).join(", ") || "nothing";
 }
 
 export function notDoneText({ kind, detail }: NotDone, inputsGone: number, restart: string): string {

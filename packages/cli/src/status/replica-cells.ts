@@ -1,54 +1,24 @@
 import { viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, trustsLeader, wordsOf } from "@bft/core/protocols";
-import {
-  asks,
-  type ClusterModel,
-  type Convictions,
-  convictionsOf,
-  isLying,
-  type Observation,
-  rateOf,
-} from "../cluster/model/model.js";
+import type { ReplicaStatus } from "@bft/replica";
+import { type ClusterModel, type Convictions, convictionsOf, type Observation, rateOf, stateOf } from "../cluster/model/model.js";
 import { type Span, span, type Tone } from "../terminal/line.js";
-import { type Column, columnsThatFit } from "../terminal/table.js";
+import { type ColumnOf, column, columnsThatFit } from "../terminal/table.js";
 import { compact, glyphs } from "../terminal/text.js";
 
-const looks = {
+const looks: Readonly<Partial<Record<ReturnType<typeof stateOf>, readonly [sign: string, tone: Tone]>>> = {
   primary: [glyphs.primary, "primary"],
   backup: [glyphs.backup, "good"],
   lying: [glyphs.lying, "lying"],
-  abstaining: [glyphs.busy, "warn"],
-  "catching-up": [glyphs.busy, "warn"],
   paused: [glyphs.paused, "warn"],
   down: [glyphs.down, "bad"],
-  busy: [glyphs.busy, "warn"],
-  starting: [glyphs.busy, "warn"],
-  unknown: [glyphs.busy, "warn"],
-} as const satisfies Readonly<Record<string, readonly [sign: string, tone: Tone]>>;
-
-type ReplicaState = keyof typeof looks;
-
-export function stateOf(replica: Observation): ReplicaState {
-  if (replica.process === "paused" || replica.process === "down" || replica.process === "starting") return replica.process;
-  if (replica.process === "elsewhere") return "unknown";
-  if (replica.busy) return "busy";
-  if (replica.status === null || asks(replica)) return "starting";
-  if (isLying(replica)) return "lying";
-  if (replica.status.machine.abstaining) return "abstaining";
-  if (replica.status.machine.transfer) return "catching-up";
-  return replica.status.machine.isPrimary ? "primary" : "backup";
-}
-
-export function roleOf({ answers, status }: Observation): "primary" | "backup" | null {
-  if (!answers || status === null) return null;
-  return status.machine.isPrimary ? "primary" : "backup";
-}
+};
 
 /** Returns text such as `◆ primary`, `▲ lying primary`, `○ down` or `◌ replays 35%`. */
 export function stateSpan(replica: Observation): Span {
   const { status, replay } = replica;
   const state = stateOf(replica);
-  const [sign, tone] = looks[state];
+  const [sign, tone] = looks[state] ?? [glyphs.busy, "warn"];
   const words = wordsOf(status?.protocol ?? DEFAULT_PROTOCOL);
   const isRole = state === "primary" || state === "backup";
   if (isRole && status?.machine.viewChange) {
@@ -72,11 +42,7 @@ export function idSpans(id: number, convictions: Convictions): readonly Span[] {
   return [span(String(id).padStart(2), "strong"), span(convictions.has(id) ? glyphs.convicted : " ", "lying")];
 }
 
-interface ReplicaColumn extends Column {
-  readonly cell: (replica: Observation) => Span;
-}
-
-type Status = NonNullable<Observation["status"]>;
+type ReplicaColumn = ColumnOf<Observation>;
 
 const none = span("–", "dim");
 
@@ -86,16 +52,14 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
   const trusting = trustsLeader(facts.protocol);
   const convictions = convictionsOf(replicas);
   const areFaulty = replicas.some(({ status }) => status?.links.some(({ fault }) => fault !== null));
+  const stateWidth = `${glyphs.lying} lying `.length + Math.max(words.primary.length, words.backup.length);
   const all: readonly ReplicaColumn[] = [
     // Leave room for the mark next to a proven liar.
     column(convictions.size === 0 ? "id" : "id ", convictions.size === 0 ? 2 : 3, 100, ({ id }) => {
       if (convictions.has(id)) return span(`${id}${glyphs.convicted}`, "lying");
       return span(convictions.size === 0 ? `${id}` : `${id} `, "strong");
     }),
-    {
-      ...column("state", `${glyphs.lying} lying `.length + Math.max(words.primary.length, words.backup.length), 99, stateSpan),
-      align: "left",
-    },
+    column("state", stateWidth, 99, stateSpan, "left"),
     reported(trusting ? words.view : "view", trusting ? 6 : 5, 98, viewText),
     reported("executed", 8, 97, ({ machine }) => machine.lastExecuted),
     reported(trusting ? words.checkpoint : "stable h", 8, 90, ({ machine }) => machine.lowWaterMark),
@@ -105,33 +69,23 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
       ? column("msg/s", 6, 94, (replica) => rateCell(replica, "messages"))
       : reported("msgs", 6, 94, ({ messagesIn, messagesOut }) => compact(messagesIn + messagesOut)),
     column("links", areFaulty ? 9 : 5, 85, linksCell),
-    ...(live ? [column("op/s", 6, 60, (replica) => rateCell(replica, "operations"))] : []),
+    ...(live ? [column("op/s", 6, 60, (replica: Observation) => rateCell(replica, "operations"))] : []),
     column("refused", 7, 65, refusedCell),
     ...(live ? [reported("clients", 7, 40, ({ clientsConnected }) => clientsConnected)] : []),
-    { ...column("behaviour", 24, 50, behaviourCell), align: "left" },
+    column("behaviour", 24, 50, behaviourCell, "left"),
     reported("memory", 6, 35, ({ memory }) => compact(memory.residentBytes), "dim"),
     column("pid", 7, 30, ({ pid }) => (pid === null ? none : span(`${pid}`, "dim"))),
   ];
   return columnsThatFit(all, room);
 }
 
-function column(title: string, width: number, priority: number, cell: ReplicaColumn["cell"]): ReplicaColumn {
-  return { title, width, priority, align: "right", cell };
-}
-
-function reported(
-  title: string,
-  width: number,
-  priority: number,
-  show: (status: Status) => string | number,
-  tone: Tone = "plain",
-): ReplicaColumn {
-  return column(title, width, priority, ({ status, answers }) =>
+function reported(title: string, width: number, priority: number, show: (status: ReplicaStatus) => string | number, tone?: Tone) {
+  return column(title, width, priority, ({ status, answers }: Observation) =>
     status === null ? none : span(String(show(status)), answers ? tone : "dim"),
   );
 }
 
-function viewText({ machine: { view, viewChange } }: Status): string {
+function viewText({ machine: { view, viewChange } }: ReplicaStatus): string {
   return viewChange === null || viewChange.view === view ? viewName(view) : `${viewName(view)}→${viewName(viewChange.view)}`;
 }
 

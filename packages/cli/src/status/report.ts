@@ -7,21 +7,20 @@ import {
   LOST_DISK,
   type Observation,
   ONLY_OPERATOR,
+  stateOf,
   unknownText,
 } from "../cluster/model/model.js";
 import { replayText, toneOf, type Verdict, verdictOf } from "../cluster/model/verdict.js";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { faultyLinkLines } from "../faults/link-fault-lines.js";
-import { type Line, span } from "../terminal/line.js";
-import { headLine, rowLine } from "../terminal/table.js";
-import { printable } from "../terminal/text.js";
-import { replicaColumns, roleOf, stateOf } from "./replica-cells.js";
+import { type Line, span, type Tone } from "../terminal/line.js";
+import { tableLines } from "../terminal/table.js";
+import { countsText, printable } from "../terminal/text.js";
+import { replicaColumns } from "./replica-cells.js";
 
 export function statusLines(model: ClusterModel, width: number): readonly Line[] {
   const { facts, replicas } = model;
   const words = wordsOf(facts.protocol);
-  const columns = replicaColumns(model, width, false);
-  const cellsOf = (replica: Observation) => columns.map(({ cell }) => cell(replica));
   const verdict = verdictOf(model);
   const view = currentView(replicas);
   return [
@@ -33,17 +32,9 @@ export function statusLines(model: ClusterModel, width: number): readonly Line[]
       span(facts.auth === "macs" ? ", with MACs" : ""),
       span(facts.crypto === "noble" ? ", crypto noble" : "", "dim"),
     ],
-    headLine(columns),
-    ...replicas.map((replica) => rowLine(columns, cellsOf(replica))),
+    ...tableLines(replicaColumns(model, width, false), replicas),
     ...replicas.flatMap(faultyLinkLines),
-    ...replicas.flatMap(refusedLines),
-    ...replicas.flatMap(metricsLine),
-    ...replicas.filter(({ status }) => status?.machine.abstaining).map(({ id }) => [span(`replica ${id} ${LOST_DISK}`, "warn")]),
-    ...replicas.flatMap((replica) => heapLine(replica, facts.isSpread)),
-    ...replicas.flatMap(processLine),
-    ...replicas
-      .filter(({ process, whyUnknown }) => process === "elsewhere" && whyUnknown !== ONLY_OPERATOR)
-      .map((replica) => [span(`replica ${replica.id} is out of reach: ${printable(unknownText(replica, replicas))}`, "warn")]),
+    ...replicas.flatMap((replica) => notesAbout(replica, model)),
     [span(servesText(verdict), toneOf(verdict))],
   ];
 }
@@ -57,35 +48,22 @@ function servesText({ kind, serves, up, of, quorum, headline, why }: Verdict): s
   return `${is}: ${headline}${why === null ? "" : `; ${why}`}`;
 }
 
-function refusedLines({ id, status }: Observation): Line[] {
-  const reasons = Object.entries(status?.refused ?? {}).filter(([, count]) => count > 0);
-  if (reasons.length === 0) return [];
-  const text = reasons.sort(([, a], [, b]) => b - a).map(([reason, count]) => `${printable(reason)} ${count}`);
-  return [[span(`replica ${id} refused: `, "dim"), span(text.join(", "), "warn")]];
-}
-
-function metricsLine({ id, status }: Observation): Line[] {
-  const url = status?.metrics ?? null;
-  return url === null ? [] : [[span(`replica ${id} serves metrics at ${printable(url)}`, "dim")]];
-}
-
-function heapLine({ id, status }: Observation, isSpread: boolean): Line[] {
-  if (status?.memory.heapAlmostFull !== true) return [];
-  const megabytes = Math.round(status.memory.heapLimitBytes / 2 ** 20);
-  const next = `NODE_OPTIONS=--max-old-space-size=${2 * megabytes} bft ${isSpread ? "run" : `restart ${id}`}`;
-  return [
-    [
-      span(
-        `replica ${id} has almost filled its ${megabytes} MB for objects, and crashes if it needs more; give it more: ${next}`,
-        "warn",
-      ),
-    ],
+function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): readonly Line[] {
+  const { id, status, process, replay, whyDown, whyUnknown } = replica;
+  const note = (text: string, tone: Tone = "warn") => [span(printable(`replica ${id} ${text}`), tone)];
+  const refused = countsText(status?.refused ?? {});
+  const megabytes = Math.round((status?.memory.heapLimitBytes ?? 0) / 2 ** 20);
+  const more = `NODE_OPTIONS=--max-old-space-size=${2 * megabytes} bft ${facts.isSpread ? "run" : `restart ${id}`}`;
+  const isFull = `has almost filled its ${megabytes} MB for objects, and crashes if it needs more`;
+  const notes = [
+    refused !== "" && note(`refused: ${refused}`),
+    status?.metrics && note(`serves metrics at ${status.metrics}`, "dim"),
+    status?.machine.abstaining && note(LOST_DISK),
+    status?.memory.heapAlmostFull && note(`${isFull}; give it more: ${more}`),
+    replay === null ? whyDown !== null && note(`is down: ${whyDown}`) : [span(replayText(id, replay))],
+    process === "elsewhere" && whyUnknown !== ONLY_OPERATOR && note(`is out of reach: ${unknownText(replica, replicas)}`),
   ];
-}
-
-function processLine({ id, replay, whyDown }: Observation): Line[] {
-  if (replay !== null) return [[span(replayText(id, replay))]];
-  return whyDown === null ? [] : [[span(`replica ${id} is down: ${printable(whyDown)}`, "warn")]];
+  return notes.filter((line) => Array.isArray(line));
 }
 
 /** This format is stable: fields can be added, but existing ones never change. */
@@ -97,9 +75,9 @@ export function statusJson(model: ClusterModel) {
     primary: currentPrimary(model.replicas)?.id ?? null,
     verdict: verdictOf(model),
     replicas: model.replicas.map((replica) => {
-      const { id, pid, replay, whyDown, whyUnknown, status } = replica;
-      const state = { state: stateOf(replica), role: roleOf(replica), pid, replay, whyDown, whyUnknown };
-      return { id, address: addresses[id] ?? "", ...state, status };
+      const { id, pid, replay, whyDown, whyUnknown, status, answers } = replica;
+      const role = !answers || status === null ? null : status.machine.isPrimary ? "primary" : "backup";
+      return { id, address: addresses[id] ?? "", state: stateOf(replica), role, pid, replay, whyDown, whyUnknown, status };
     }),
   };
 }

@@ -59,8 +59,6 @@ export function paragraph(text: string, columns: number, tone: Tone = "plain", l
   ]);
 }
 
-type Paint = (line: Line) => string;
-
 /** The user's settings (no-color.org, FORCE_COLOR) override the default. */
 export function wantsColour(stream: { readonly isTTY?: boolean | undefined }, env: NodeJS.ProcessEnv): boolean {
   if (env["NO_COLOR"]) return false;
@@ -69,31 +67,33 @@ export function wantsColour(stream: { readonly isTTY?: boolean | undefined }, en
 }
 
 /** Escapes control characters. `text` has no formatting, and `plain` has formatting but no colours. */
-export function painter(kind: "text" | "plain" | "colour", ascii = false): Paint {
-  return (line) => {
+export function painter(kind: "text" | "plain" | "colour", ascii = false) {
+  return (line: Line): string => {
     const text = line.map((part) => (kind === "text" ? asIs : styles[part.tone][kind])(printable(part.text))).join("");
     return ascii ? asciiOf(text) : text;
   };
 }
 
-type Style = (text: string) => string;
-
 // Ink uses the same object. `wantsColour` decides whether there are colours, not the terminal.
 chalk.level = 1;
-const asIs: Style = (text) => text;
+const asIs = (text: string) => text;
 
-/** We use only the sixteen colours that every terminal theme defines. */
+/** The colours of a terminal in a picture. */
+export const FOREGROUND = "#d4d4d4";
+export const BACKGROUND = "#1e1e1e";
+
+/** We use only the sixteen colours that every terminal theme defines. `svg` is for pictures of a terminal. */
 export const styles = {
-  plain: { colour: asIs, plain: asIs },
-  dim: { colour: chalk.dim, plain: chalk.dim },
-  strong: { colour: chalk.bold, plain: chalk.bold },
-  good: { colour: chalk.green, plain: asIs },
-  warn: { colour: chalk.yellow, plain: chalk.bold },
-  bad: { colour: chalk.red, plain: chalk.bold },
-  primary: { colour: chalk.cyan, plain: chalk.bold },
-  lying: { colour: chalk.magenta, plain: chalk.bold },
-  chosen: { colour: chalk.inverse, plain: chalk.inverse },
-  goodBar: { colour: chalk.black.bgGreen, plain: chalk.inverse },
-  warnBar: { colour: chalk.black.bgYellow, plain: chalk.inverse },
-  badBar: { colour: chalk.white.bgRed, plain: chalk.inverse },
-} as const satisfies Readonly<Record<string, { readonly colour: Style; readonly plain: Style }>>;
+  plain: { colour: asIs, plain: asIs, svg: { fill: FOREGROUND } },
+  dim: { colour: chalk.dim, plain: chalk.dim, svg: { fill: FOREGROUND, opacity: 0.6 } },
+  strong: { colour: chalk.bold, plain: chalk.bold, svg: { fill: "#ffffff", "font-weight": "bold" } },
+  good: { colour: chalk.green, plain: asIs, svg: { fill: "#3fb950" } },
+  warn: { colour: chalk.yellow, plain: chalk.bold, svg: { fill: "#e3b341" } },
+  bad: { colour: chalk.red, plain: chalk.bold, svg: { fill: "#f47067" } },
+  primary: { colour: chalk.cyan, plain: chalk.bold, svg: { fill: "#39c5cf" } },
+  lying: { colour: chalk.magenta, plain: chalk.bold, svg: { fill: "#d670d6" } },
+  chosen: { colour: chalk.inverse, plain: chalk.inverse, svg: { fill: BACKGROUND, background: FOREGROUND } },
+  goodBar: { colour: chalk.black.bgGreen, plain: chalk.inverse, svg: { fill: "#0d1117", background: "#3fb950" } },
+  warnBar: { colour: chalk.black.bgYellow, plain: chalk.inverse, svg: { fill: "#0d1117", background: "#e3b341" } },
+  badBar: { colour: chalk.white.bgRed, plain: chalk.inverse, svg: { fill: "#ffffff", background: "#c93c37" } },
+} as const;

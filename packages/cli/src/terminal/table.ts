@@ -1,7 +1,7 @@
-import { type Line, type Span, span, type Tone } from "./line.js";
+import { type Line, lineWidth, type Span, span, type Tone } from "./line.js";
 import { fit } from "./text.js";
 
-const GAP = 2;
+const GAP = span("  ");
 
 export interface Column {
   readonly title: string;
@@ -10,32 +10,47 @@ export interface Column {
   readonly priority: number;
 }
 
+/** A column that finds its cell in each row. */
+export type ColumnOf<Row> = Column & { readonly cell: (row: Row) => Span };
+
+export function column<Row>(
+  title: string,
+  width: number,
+  priority: number,
+  cell: (row: Row) => Span,
+  align: Column["align"] = "right",
+) {
+  return { title, width: Math.max(title.length, width), priority, align, cell };
+}
+
+/** The first line has the titles. */
+export function tableLines<Row>(columns: readonly ColumnOf<Row>[], rows: readonly Row[]): readonly [Line, ...Line[]] {
+  const cellsOf = (row: Row) => columns.map(({ cell }) => cell(row));
+  return [headLine(columns), ...rows.map((row) => rowLine(columns, cellsOf(row)))];
+}
+
 export function columnsThatFit<C extends Column>(columns: readonly C[], room: number): readonly C[] {
   let kept = columns;
-  while (kept.length > 1 && tableWidth(kept) > room) {
+  while (kept.length > 1 && lineWidth(headLine(kept)) > room) {
     const weakest = kept.reduce((a, b) => (b.priority < a.priority ? b : a));
-    kept = kept.filter((column) => column !== weakest);
+    kept = kept.filter((each) => each !== weakest);
   }
   return kept;
 }
 
-function tableWidth(columns: readonly Column[]): number {
-  return columns.reduce((total, column) => total + column.width, 0) + GAP * Math.max(0, columns.length - 1);
-}
-
 export function headLine(columns: readonly Column[], tone: Tone = "dim"): Line {
-  return joined(columns.map(({ title, width, align }) => span(fit(title, width, align), tone)));
+  const titles = columns.map(({ title }) => span(title, tone));
+  return rowLine(columns, titles);
 }
 
 export function rowLine(columns: readonly Column[], cells: readonly Span[]): Line {
-  return joined(
-    columns.map(({ width, align }, index) => {
-      const cell = cells[index] ?? span("");
-      return { text: fit(cell.text, width, align), tone: cell.tone };
-    }),
-  );
+  return columns.flatMap(({ width, align }, index) => {
+    const { text, tone } = cells[index] ?? span("");
+    return [...(index === 0 ? [] : [GAP]), span(fit(text, width, align), tone)];
+  });
 }
 
-function joined(spans: readonly Span[]): Line {
-  return spans.flatMap((cell, index) => (index === 0 ? [cell] : [span(" ".repeat(GAP)), cell]));
+export function csvText(rows: readonly (readonly (string | number)[])[]): string {
+  const quoted = (cell: string) => (/[",\n\r]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell);
+  return rows.map((row) => `${row.map(String).map(quoted).join(",")}\n`).join("");
 }

@@ -71,28 +71,27 @@ export function counted(count: number, thing: string, things = `${thing}s`): str
 
 /** Returns text such as `replica 2`, `replicas 0, 1 and 3` or `replicas 0 to 6 and 9`. */
 export function replicasNamed(ids: readonly number[]): string {
-  return `${ids.length === 1 ? "replica" : "replicas"} ${listed(runs(ids.toSorted((a, b) => a - b)))}`;
+  const sorted = ids.toSorted((a, b) => a - b);
+  const runs = runsOf(sorted, (run, id) => run.at(-1) === id - 1);
+  const names = runs.flatMap((run) => (run.length < 4 ? run.map(String) : `${run[0]} to ${run.at(-1)}`));
+  return `${ids.length === 1 ? "replica" : "replicas"} ${listed(names)}`;
 }
 
-function runs(ids: readonly number[]): string[] {
-  const all: number[][] = [];
-  for (const id of ids) {
-    const last = all.at(-1);
-    if (last?.at(-1) === id - 1) last.push(id);
-    else all.push([id]);
+/** Divides items into runs of neighbours. An item begins a new run unless it `continues` the latest one. */
+export function runsOf<Item>(items: readonly Item[], continues: (run: [Item, ...Item[]], item: Item) => boolean) {
+  const runs: [Item, ...Item[]][] = [];
+  for (const item of items) {
+    const last = runs.at(-1);
+    if (last !== undefined && continues(last, item)) last.push(item);
+    else runs.push([item]);
   }
-  return all.flatMap((run) => (run.length < 4 ? run.map(String) : [`${run[0]} to ${run.at(-1)}`]));
+  return runs;
 }
 
 /** Wraps `text` into rows of at most `columns` columns. A longer word gets its own row. */
 export function wrapped(text: string, columns: number): string[] {
-  const rows: string[] = [];
-  for (const word of text.split(" ")) {
-    const last = rows.at(-1);
-    if (last !== undefined && widthOf(last) + 1 + widthOf(word) <= columns) rows[rows.length - 1] = `${last} ${word}`;
-    else rows.push(word);
-  }
-  return rows;
+  const rows = runsOf(text.split(" "), (row, word) => widthOf(row.join(" ")) + 1 + widthOf(word) <= columns);
+  return rows.map((row) => row.join(" "));
 }
 
 export function plural(word: string): string {
@@ -156,6 +155,11 @@ export function compact(value: number): string {
   return `${scaled >= 100 ? Math.floor(scaled) : Math.floor(scaled * 10) / 10}${unit}`;
 }
 
+/** Returns text such as 12,345.6. */
+export function exact(value: number, decimals = 0): string {
+  return value.toLocaleString("en-US", { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
+}
+
 /** Returns text such as 4.2 ms, 350 ms, 1.5 s or 2 min 5 s. */
 export function timeSpan(ms: number): string {
   if (ms < 10) return `${Math.round(ms * 10) / 10} ms`;
@@ -170,4 +174,11 @@ export function timeSpan(ms: number): string {
 
 export function clockTime(atMs: number): string {
   return new Date(atMs).toTimeString().slice(0, 8);
+}
+
+/** Returns text such as `signature-invalid 12, duplicate 4`, with the highest count first. */
+export function countsText(counts: Readonly<Record<string, number>>, max?: number): string {
+  const reasons = Object.entries(counts).filter(([, count]) => count > 0);
+  const most = reasons.sort(([, a], [, b]) => b - a).slice(0, max);
+  return most.map(([reason, count]) => `${reason} ${count}`).join(", ");
 }

@@ -5,7 +5,7 @@ import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import type { Cluster } from "../../src/cluster/cluster.js";
 import { followedCluster } from "../../src/cluster/followed-cluster.js";
-import { factsOf, isIsolated } from "../../src/cluster/model/model.js";
+import { factsOf, isIsolated, stateOf } from "../../src/cluster/model/model.js";
 import { newModel } from "../../src/cluster/model/observe.js";
 import { verdictOf } from "../../src/cluster/model/verdict.js";
 import { startAll, stopAll } from "../../src/cluster/replicas.js";
@@ -14,7 +14,6 @@ import { pictureOf } from "../../src/dashboard/picture.js";
 import { type DashboardStore, dashboardStore } from "../../src/dashboard/run-dashboard.js";
 import { initialState } from "../../src/dashboard/state.js";
 import { watchCluster } from "../../src/dashboard/watcher.js";
-import { stateOf } from "../../src/status/replica-cells.js";
 import { prepareCluster } from "../../src/up/up.js";
 import { screenOf } from "../support/fixtures.js";
 

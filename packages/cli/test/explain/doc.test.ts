@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { KINDS } from "../../src/explain/explanation.js";
 import { reasonText } from "../../src/explain/reasons.js";
+import { KINDS } from "../../src/explain/situation.js";
 
 describe("docs/explain.md", () => {
   const text = readFileSync(inProject("docs", "explain.md"), "utf8");

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { KINDS } from "../../src/explain/explanation.js";
+import { KINDS } from "../../src/explain/situation.js";
 import { CRASH } from "./cases/crash.js";
 import { EXECUTED } from "./cases/executed.js";
 import { IN_FLIGHT } from "./cases/in-flight.js";

@@ -10,7 +10,7 @@ describe("the chart of a graded program", () => {
   const fired = (at: number): TraceEvent => ({ kind: "timer-fired", at, replica: 2, timer: "again" });
 
   it("shows all replicas as running from the beginning, and which of them lie", () => {
-    const { states } = chartOfWorld({ ...plan, liars: [{ replica: 3, behaviour: "silent" }] }, [fired(1)], "");
+    const { states } = chartOfWorld({ ...plan, liars: [{ replica: 3, behaviour: "silent" }] }, [], "");
     expect(states.map(({ row, replica, state }) => [row, replica, state.up, state.behaviour])).to.deep.equal([
       [-1, 0, true, null],
       [-1, 1, true, null],
@@ -37,7 +37,16 @@ describe("the chart of a graded program", () => {
     const statement = { kind: "other", message: "MsgVote" } as const;
     const sent: TraceEvent = { kind: "sent", at: 50, replica: 2, id: "x", to: [0, 1, 3], statement };
     const { marks } = chartOfWorld(plan, [...Array.from({ length: 100 }, (_, at) => fired(at)), fired(50), sent], "");
-    expect(marks.map(({ text }) => text)).to.deep.equal(["the timer again fires"]);
+    expect(marks.map(({ text }) => text)).to.deep.equal(["the again timer fires"]);
+  });
+
+  it("does not mistake a message for a request or a reply, however many kinds of messages a program has", () => {
+    const events = Array.from({ length: 13 }, (_, at): TraceEvent[] => [
+      { kind: "sent", at, replica: 2, id: `m${at}`, to: [0], statement: { kind: "other", message: `kind${at}` } },
+      { kind: "lost", at, id: `m${at}`, from: "replica 2", to: "replica 0", message: "", because: "the link is cut" },
+    ]);
+    const { messages } = chartOfWorld(plan, events.flat(), "");
+    expect(messages.map(({ phase }) => phase)).to.deep.equal(Array(13).fill("other"));
   });
 
   it("shows when a client asks again", () => {

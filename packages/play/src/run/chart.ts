@@ -78,26 +78,13 @@ export interface ChartMessage {
 export const VIEW_PHASES = ["view-change", "candidate", "promise", "new-view"] as const;
 const SLOT_PHASES = ["request", "pre-prepare", "accept", "prepare", "accepted", "commit", "reply", "chosen"] as const;
 /** In the papers' order: a view change comes before the slots of the new view. */
-export const PHASES = [...VIEW_PHASES, ...SLOT_PHASES];
-export type Phase = (typeof PHASES)[number];
+export const PHASES: readonly Phase[] = [...VIEW_PHASES, ...SLOT_PHASES];
+/** `other` is a message of a user's program, whose meaning we don't know. */
+export type Phase = (typeof VIEW_PHASES)[number] | (typeof SLOT_PHASES)[number] | "other";
 
-export const MARK_NAMES = {
-  executed: "executes the batch",
-  prepared: "has prepared the batch",
-  answered: "the client receives its answer",
-  checkpoint: "checkpoint or state",
-  timer: "a timer fires",
-  "wants-view": "wants another view",
-  "entered-view": "enters the view",
-  crashed: "crashes",
-  started: "starts",
-  lies: "starts to lie",
-  honest: "is honest again",
-  evidence: "has evidence of a lie",
-  link: "link faults change",
-  note: "other",
-} as const;
-export type MarkKind = keyof typeof MARK_NAMES;
+type UsualMark = "executed" | "prepared" | "answered" | "checkpoint" | "timer" | "wants-view" | "entered-view" | "note";
+type FaultMark = "crashed" | "started" | "lies" | "honest" | "evidence" | "link";
+export type MarkKind = UsualMark | FaultMark;
 
 export interface Execution {
   readonly row: number;

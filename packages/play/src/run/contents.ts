@@ -1,4 +1,5 @@
-import type { OperationResult } from "@bft/core";
+import { EMPTY_DIGEST, type OperationResult } from "@bft/core";
+import type { Chart, ChartMessage } from "./chart.js";
 
 /** The `fill` colour represents what a message says. `ink` is the colour of text on top of it. */
 export interface Colour {
@@ -11,7 +12,7 @@ const PLAIN_ANSWERS: ReadonlySet<string> = new Set(["yes", "no", "ok", "free", "
 
 /** Short names and colours for the contents of messages. Each new name gets a colour, but reads and plain answers are grey. */
 export class Contents {
-  readonly #names = new Map<string, string>();
+  readonly #names = new Map<string, string>([[EMPTY_DIGEST, ""]]);
   readonly #coloured: string[] = [];
 
   /** `key` is a digest or the name of a request. Only its first definition counts. */
@@ -70,4 +71,23 @@ export function nameOf(operation: string): string {
   if (word === "cas" && rest.length === 2) return rest[1] ?? "";
   if (word === "set") return `${key}=${rest.join(" ")}`;
   return word === "get" ? `${key}?` : operation;
+}
+
+/** Returns the key for what a message of a chart says. Null if the message contains only a sequence number or a view. */
+export function keyOf({ phase, id, detail, digest }: ChartMessage): string | null {
+  return phase === "request" ? `request ${id}` : phase === "reply" ? `answer ${detail}` : digest;
+}
+
+/** A chart has the same names and colours on the page and in a picture. */
+export function contentsOf({ executions, messages }: Chart): Contents {
+  const contents = new Contents();
+  // If a replica has executed a request before, its batch is empty. So the others define what the batch says.
+  for (const { digest, operations } of executions) if (operations.length > 0) contents.define(digest, operations);
+  for (const message of messages) {
+    const [{ phase, detail, lying }, key] = [message, keyOf(message) ?? ""];
+    if (phase === "reply") contents.call(key, detail ?? "nothing");
+    else if (detail !== null && (phase === "request" || lying)) contents.define(key, detail.split("; "));
+  }
+  for (const { digest } of executions) contents.define(digest, []);
+  return contents;
 }

@@ -1,6 +1,6 @@
 import { EMPTY_DIGEST, groupBy } from "@bft/core";
-import type { Chart, Execution, ReplicaState as RecordedState } from "./chart.js";
-import { tookEffect } from "./contents.js";
+import type { Chart, ReplicaState as RecordedState } from "./chart.js";
+import { contentsOf, keyOf } from "./contents.js";
 import { clientAt, type Facts, type Message, PHASES, type ReplicaState, Run } from "./run.js";
 
 /** `bft trace --output run.html` writes this into the page. */
@@ -19,29 +19,33 @@ const SPREAD_MS = 12;
 
 /** In a chart without phases, each row begins this long after the last one, or when its messages have arrived. */
 const ROW_MS = 4;
-const rowTimes = new WeakMap<Chart, readonly number[]>();
 
-function timesWithoutPhases(chart: Chart): readonly number[] {
-  const known = rowTimes.get(chart);
-  if (known !== undefined) return known;
-  const sentRows = groupBy(chart.messages, ({ arrivedRow }) => arrivedRow);
-  const rows = [
-    ...chart.messages.flatMap(({ sentRow, arrivedRow }) => [sentRow, arrivedRow ?? 0]),
-    ...chart.marks.map(({ row }) => row),
-  ];
+/** Says when things happen that are in a row of a chart. */
+export function timesOf(chart: Chart) {
+  const hasPhases = chart.bands.length > 0;
+  const rows = hasPhases ? [] : timesWithoutPhases(chart);
+  const arrival = (row: number) => (hasPhases ? timeInPhase(chart, row) : (rows[row] ?? 0));
+  const departure = (row: number) => arrival(row) - (hasPhases ? PHASE_MS - SPREAD_MS : 0);
+  /** A crash or the beginning of a lie can cause the messages that are sent in its row, so it comes before them. */
+  const cause = (row: number) => Math.max(0, departure(row) - (hasPhases ? GAP_MS : ROW_MS) / 2);
+  return { arrival, departure, cause };
+}
+
+type Times = ReturnType<typeof timesOf>;
+
+function timesWithoutPhases({ messages, marks }: Chart): readonly number[] {
+  const arriving = groupBy(messages, ({ arrivedRow }) => arrivedRow);
+  const last = Math.max(0, ...messages.map(({ sentRow, arrivedRow }) => arrivedRow ?? sentRow), ...marks.map(({ row }) => row));
   const times: number[] = [];
-  for (let row = 0; row <= Math.max(0, ...rows); row++) {
-    const arrivals = (sentRows.get(row) ?? []).map(({ sentRow }) => (times[sentRow] ?? 0) + PHASE_MS);
+  for (let row = 0; row <= last; row++) {
+    const arrivals = (arriving.get(row) ?? []).map(({ sentRow }) => (times[sentRow] ?? 0) + PHASE_MS);
     times.push(Math.max((times[row - 1] ?? 0) + ROW_MS, ...arrivals));
   }
-  rowTimes.set(chart, times);
   return times;
 }
 
-/** Returns the arrival time of the messages in a chart's row. Phases don't overlap. */
-export function timeOf(chart: Chart, row: number): number {
-  const { bands } = chart;
-  if (bands.length === 0) return timesWithoutPhases(chart)[row] ?? 0;
+/** Phases don't overlap. */
+function timeInPhase({ bands }: Chart, row: number): number {
   const found = bands.findLastIndex(({ from }) => from <= row);
   const index = Math.max(0, found);
   const { from = 0, to = 0 } = bands[index] ?? {};
@@ -49,57 +53,43 @@ export function timeOf(chart: Chart, row: number): number {
   return index * (PHASE_MS + GAP_MS) + PHASE_MS - SPREAD_MS + share * SPREAD_MS;
 }
 
-function departure(chart: Chart, row: number): number {
-  return timeOf(chart, row) - (chart.bands.length === 0 ? 0 : PHASE_MS - SPREAD_MS);
-}
-
-/** A crash or the beginning of a lie can cause the messages that are sent in its row, so it comes before them. */
-function causeTimeOf(chart: Chart, row: number): number {
-  return Math.max(0, departure(chart, row) - (chart.bands.length === 0 ? ROW_MS : GAP_MS) / 2);
-}
-
 export function runOf({ facts, chart }: Pick<Recording, "facts" | "chart">): Run {
-  const run = new Run(facts, true, chart.bands.length > 0);
-  for (const { digest, operations } of chart.executions) run.contents.define(digest, operations);
-  run.messages.push(...messagesIn(chart, run).sort((a, b) => a.sent - b.sent));
+  const run = new Run(facts, true, chart.bands.length > 0, contentsOf(chart));
+  const times = timesOf(chart);
+  run.messages.push(...messagesIn(chart, run, times).sort((a, b) => a.sent - b.sent));
   for (const { from, lying, sent } of run.messages) if (lying && !run.lied.has(from)) run.lied.set(from, sent);
-  addRequests(run, chart);
-  addStates(run, chart);
-  addExecutions(run, chart);
+  addRequests(run, chart, times);
+  addStates(run, chart, times);
+  const liars = chart.lanes.flatMap(({ role, id, behaviour }) => (role === "replica" && behaviour !== null ? id : []));
+  for (const execution of chart.executions) {
+    const [{ seq, replica, digest }, at] = [execution, times.arrival(execution.row)];
+    const first = run.executions.find((each) => each.seq === seq && !liars.includes(each.replica));
+    if (first !== undefined && first.says !== digest && !liars.includes(replica))
+      run.disagreement ??= { at, seq, replicas: [first.replica, replica] };
+    run.execute({ ...execution, at });
+  }
   for (const { row, lane, kind, text } of chart.marks) {
     const process = chart.lanes[lane ?? -1];
     if (kind === "evidence" && process?.behaviour === null) {
-      const [at, accused] = [timeOf(chart, row), Number(/\d+$/.exec(text)?.[0])];
+      const [at, accused] = [times.arrival(row), Number(/\d+$/.exec(text)?.[0])];
       run.caught.set(accused, Math.min(at, run.caught.get(accused) ?? at));
     } else if (process !== undefined && (kind === "crashed" || kind === "lies" || kind === "honest"))
-      run.marks.push({ at: causeTimeOf(chart, row), replica: process.id, kind });
+      run.marks.push({ at: times.cause(row), replica: process.id, kind });
   }
   return run;
 }
 
-function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run): Message[] {
+function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, times: Times): Message[] {
   const ends = chart.lanes.map(({ role, id }) => (role === "client" ? clientAt(id) : id));
   return chart.messages.flatMap((message): Message | readonly Message[] => {
     const { id, from, to, label, detail, digest, view, seq, arrivedRow, fate, lying } = message;
     const phase = hasPhases || message.phase === "request" ? PHASES[message.phase] : "word";
     if (phase === undefined) return [];
-    const says =
-      phase === "request"
-        ? `request ${id}`
-        : phase === "reply"
-          ? `answer ${detail}`
-          : phase === "word"
-            ? `word ${label}`
-            : digest;
+    const says = phase === "word" ? `word ${label}` : keyOf(message);
     if (phase === "word") contents.call(`word ${label}`, label, false);
-    if (seq !== null && says === EMPTY_DIGEST) {
-      contents.define(says, []);
-      unnumbered.add(seq);
-    }
-    if (phase === "request") contents.define(`request ${id}`, (detail ?? "").split("; "));
-    if (phase === "reply") contents.call(`answer ${detail}`, detail ?? "nothing");
-    const sent = departure(chart, message.sentRow);
-    const arrival = arrivedRow === null ? sent + PHASE_MS : timeOf(chart, arrivedRow);
+    if (seq !== null && says === EMPTY_DIGEST) unnumbered.add(seq);
+    const sent = times.departure(message.sentRow);
+    const arrival = arrivedRow === null ? sent + PHASE_MS : times.arrival(arrivedRow);
     const signer = chart.lanes[from];
     const fields = { view, seq, digest, about: detail, signature: `${id}…` };
     return {
@@ -117,20 +107,20 @@ function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run): Mes
   });
 }
 
-function addRequests(run: Run, chart: Chart): void {
+function addRequests(run: Run, chart: Chart, times: Times): void {
   for (const { id, from, detail, phase, sentRow } of chart.messages) {
     const client = chart.lanes[from];
     const says = `request ${id}`;
     if (phase !== "request" || client?.role !== "client" || run.requests.some((known) => known.says === says)) continue;
     const answered = chart.marks.find((mark) => mark.kind === "answered" && mark.lane === from && mark.row > sentRow);
     const value = answered?.text.replace(/^receives its answer: /, "") ?? null;
-    const answer = answered === undefined ? null : { at: timeOf(chart, answered.row), ok: true, value };
-    run.requests.push({ client: client.id, at: departure(chart, sentRow), operation: detail ?? "", says, answer });
+    const answer = answered === undefined ? null : { at: times.arrival(answered.row), ok: true, value };
+    run.requests.push({ client: client.id, at: times.departure(sentRow), operation: detail ?? "", says, answer });
   }
   run.requests.sort((a, b) => a.at - b.at);
 }
 
-function addStates(run: Run, chart: Chart): void {
+function addStates(run: Run, chart: Chart, times: Times): void {
   const executed = new Map(chart.executions.map(({ seq, digest }) => [seq, digest]));
   const messages = groupBy(run.messages, ({ seq }) => seq);
   const led = run.messages.filter(({ phase }) => phase === "propose" || phase === "lead");
@@ -147,7 +137,7 @@ function addStates(run: Run, chart: Chart): void {
   for (const { row, replica, state } of chart.states) {
     const before = run.states[replica]?.at(-1);
     const isCause = before !== undefined && (before.up !== (state.up !== false) || before.lie !== state.behaviour);
-    const at = row < 0 ? 0 : Math.max(before?.at ?? 0, isCause ? causeTimeOf(chart, row) : timeOf(chart, row));
+    const at = row < 0 ? 0 : Math.max(before?.at ?? 0, isCause ? times.cause(row) : times.arrival(row));
     run.states[replica]?.push({
       at,
       up: state.up !== false,
@@ -158,20 +148,5 @@ function addStates(run: Run, chart: Chart): void {
       lie: state.behaviour,
       slot: slotOf(replica, state, at),
     });
-  }
-}
-
-function addExecutions(run: Run, chart: Chart): void {
-  const liars = new Set(chart.lanes.flatMap(({ role, id, behaviour }) => (role === "replica" && behaviour !== null ? [id] : [])));
-  const first = new Map<number, Execution>();
-  for (const each of chart.executions) {
-    const { row, replica, seq, digest, operations, results } = each;
-    const at = timeOf(chart, row);
-    run.executions.push({ at, replica, seq, says: digest, took: tookEffect(operations, results) });
-    if (operations.length === 0) run.unnumbered.add(seq);
-    if (liars.has(replica)) continue;
-    const other = first.get(seq);
-    if (other === undefined) first.set(seq, each);
-    else if (other.digest !== digest) run.disagreement ??= { at, seq, replicas: [other.replica, replica] };
   }
 }

@@ -1,6 +1,7 @@
 import { groupBy, type SlotStatus } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Contents } from "./contents.js";
+import type { Chart } from "./chart.js";
+import { Contents, tookEffect } from "./contents.js";
 
 /** `answers` is the number of matching answers that a client waits for. If the timer `patience` fires, a replica suspects its leader. */
 export function factsOf(protocol: string, faults: number, replicas = protocolNamed(protocol).replicasFor(faults)) {
@@ -64,6 +65,8 @@ export interface Execution {
   readonly took: boolean;
 }
 
+type Executed = Omit<Chart["executions"][number], "row"> & { readonly at: number };
+
 export interface ReplicaState {
   readonly at: number;
   readonly up: boolean;
@@ -116,7 +119,7 @@ export class Run {
   readonly isRecorded: boolean;
   /** False if a user's program ran as the replicas, so we don't know what its messages mean. */
   readonly hasPhases: boolean;
-  readonly contents = new Contents();
+  readonly contents: Contents;
   readonly messages: Message[] = [];
   readonly executions: Execution[] = [];
   readonly marks: Mark[] = [];
@@ -140,7 +143,8 @@ export class Run {
   readonly unnumbered = new Set<number>();
   #bursts: { readonly known: number; readonly all: readonly Burst[] } = { known: 0, all: [] };
 
-  constructor(facts: Facts, isRecorded: boolean, hasPhases = true) {
+  constructor(facts: Facts, isRecorded: boolean, hasPhases = true, contents = new Contents()) {
+    this.contents = contents;
     this.facts = facts;
     this.isRecorded = isRecorded;
     this.hasPhases = hasPhases;
@@ -150,6 +154,18 @@ export class Run {
 
   get replicas(): readonly number[] {
     return Array.from({ length: this.facts.replicas }, (_, id) => id);
+  }
+
+  execute({ at, replica, seq, digest, operations, results }: Executed): void {
+    this.executions.push({ at, replica, seq, says: digest, took: tookEffect(operations, results) });
+    // If replicas disagree, one of them can have executed nothing where another has executed a request.
+    if (this.isEmpty(seq)) this.unnumbered.add(seq);
+    else this.unnumbered.delete(seq);
+  }
+
+  /** True if no replica has executed a request at this sequence number. */
+  isEmpty(seq: number | null): boolean {
+    return this.executions.every((each) => each.seq !== seq || this.contents.nameOf(each.says) === "");
   }
 
   stateAt(replica: number, t: number): ReplicaState {
@@ -213,10 +229,6 @@ export class Run {
     const clock = this.clocks[replica]?.findLast(({ at }) => at <= t) ?? null;
     if (clock === null || clock.until === null || !this.stateAt(replica, t).up) return null;
     return Math.max(0, (clock.until - t) / (clock.until - clock.at));
-  }
-
-  faultyAt(t: number): readonly number[] {
-    return this.replicas.filter((id) => !this.stateAt(id, t).up || this.stateAt(id, t).lie !== null);
   }
 
   about(seq: number | null, t: number): readonly Message[] {

@@ -12,7 +12,6 @@ import {
   type Violation,
   writeTranscript,
 } from "@bft/sim/interactive";
-import { tookEffect } from "./contents.js";
 import { CLIENTS, type Setup } from "./orders.js";
 import { clientAt, factsOf, type Message, PHASES, type ReplicaState, Run } from "./run.js";
 
@@ -75,7 +74,6 @@ export class Simulation {
       sent: (flight) => this.#draw(flight),
       violated: (violation) => this.#accuse(violation),
     });
-    this.run.contents.define(EMPTY_DIGEST, []);
     this.#look();
     this.cluster.at(1_200, [{ kind: "submit", client: 0, operations: ["set seat free"] }]);
     // The other clients also send a request, to learn which replica leads.
@@ -291,8 +289,7 @@ export class Simulation {
     const says = "digest" in about ? about.digest : null;
     const topic = `${statement.kind} ${view} ${seq} ${says}`;
     if (seq === null || says !== EMPTY_DIGEST || this.#protocol.isHosted !== true) return { phase, seq, says, topic };
-    if (!this.run.executions.some((each) => each.seq === seq && this.run.contents.nameOf(each.says) !== ""))
-      this.run.unnumbered.add(seq);
+    if (this.run.isEmpty(seq)) this.run.unnumbered.add(seq);
     return { phase, seq: null, says, topic };
   }
 
@@ -332,15 +329,11 @@ export class Simulation {
         if (!run.caught.has(event.accused) && !this.#lies.get(event.replica)) run.caught.set(event.accused, at);
         return;
       case "executed": {
-        const { replica, seq, digest, requests } = event;
-        const operations = requests.flatMap((request) => request.operations);
-        const results = requests.flatMap((request) => request.results);
-        this.#define(digest, operations, at);
-        run.executions.push({ at, replica, seq, says: digest, took: tookEffect(operations, results) });
-        // If replicas disagree, one of them can have executed nothing where another has executed a request.
-        const isEmpty = run.executions.every((each) => each.seq !== seq || run.contents.nameOf(each.says) === "");
-        if (isEmpty || at < START) run.unnumbered.add(seq);
-        else run.unnumbered.delete(seq);
+        const operations = event.requests.flatMap((request) => request.operations);
+        const results = event.requests.flatMap((request) => request.results);
+        this.#define(event.digest, operations, at);
+        run.execute({ ...event, operations, results });
+        if (at < START) run.unnumbered.add(event.seq);
         return;
       }
       case "invoked": {

@@ -190,8 +190,7 @@ function storiesAbout(run: Run, { seq, messages }: Burst, liar?: number): Readon
 function proposalText(run: Run, burst: Burst): string {
   const first = burst.messages[0] as Message;
   const { primary } = run.facts.words;
-  const isEmpty = run.executions.every(({ seq, says }) => seq !== first.seq || run.contents.nameOf(says) === "");
-  if (nameOr(run, first.says, "") === "" && isEmpty)
+  if (nameOr(run, first.says, "") === "" && run.isEmpty(first.seq))
     return run.facts.toleratesLies
       ? `Replica ${first.from}, the next ${primary}, shows the votes in an empty ${run.facts.words.phases[0]?.name}.`
       : `Replica ${first.from}, the ${primary}, begins with an empty entry.`;

@@ -50,28 +50,19 @@ function lastChange(run: Run, t: number): { readonly at: number; readonly text: 
   const together = run.marks.filter(({ at }) => at <= t && mark.at - at < 1);
   // If a replica starts again, it also crashes first, and becomes honest.
   const latest = together.filter((each) => each === together.findLast(({ replica }) => replica === each.replica));
-  const texts = [...groupBy(latest, ({ kind }) => kind)].map(([kind, some]) =>
-    changeText(
-      kind,
-      some.map(({ replica }) => replica),
-    ),
-  );
+  const texts = [...groupBy(latest, ({ kind }) => kind)].map(([kind, some]) => {
+    const [one, many = one] = CHANGES[kind];
+    return `${capital(replicas(some.map(({ replica }) => replica)))} ${some.length === 1 ? one : many}.`;
+  });
   return { at: mark.at, text: texts.join(" ") };
 }
 
-function changeText(kind: Mark["kind"], ids: readonly number[]): string {
-  const [names, isOne] = [capital(replicas(ids)), ids.length === 1];
-  switch (kind) {
-    case "crashed":
-      return `${names} ${isOne ? "has" : "have"} crashed.`;
-    case "started":
-      return `${names} ${isOne ? "runs" : "run"} again.`;
-    case "lies":
-      return `${names} will lie at the next chance.`;
-    case "honest":
-      return `${names} ${isOne ? "is" : "are"} honest again.`;
-  }
-}
+const CHANGES: Readonly<Record<Mark["kind"], readonly [one: string, many?: string]>> = {
+  crashed: ["has crashed", "have crashed"],
+  started: ["runs again", "run again"],
+  lies: ["will lie at the next chance"],
+  honest: ["is honest again", "are honest again"],
+};
 
 function resultText(requests: readonly Request[]): string {
   const news = [...requests].sort((a, b) => (a.answer?.at ?? 0) - (b.answer?.at ?? 0));

@@ -1,11 +1,12 @@
 import type { Playback } from "../playback.js";
-import { type Recording, timeOf } from "../run/recording.js";
+import { type Recording, timesOf } from "../run/recording.js";
 import { capital } from "../text/names.js";
 import { Page } from "./Page.js";
 
 export function RecordPage({ playback, recording }: { readonly playback: Playback; readonly recording: Recording }) {
   const { run, t } = playback;
   const { chart, violation } = recording;
+  const times = timesOf(chart);
   return (
     <Page
       playback={playback}
@@ -22,7 +23,7 @@ export function RecordPage({ playback, recording }: { readonly playback: Playbac
           <h1>What they wrote down</h1>
           <ul class="log">
             {chart.marks.map(({ row, lane, kind, text }) => {
-              const at = timeOf(chart, row);
+              const at = times.arrival(row);
               const process = lane === null ? undefined : chart.lanes[lane];
               return kind === "timer" ? null : (
                 <li class={at <= t ? "row" : "row muted"}>

@@ -117,6 +117,17 @@ export function votes(replica: Observation): replica is Reporter {
   return isHonest(replica) && replica.status.machine.abstaining === null && !asks(replica);
 }
 
+export function stateOf(replica: Observation) {
+  if (replica.process === "paused" || replica.process === "down" || replica.process === "starting") return replica.process;
+  if (replica.process === "elsewhere") return "unknown";
+  if (replica.busy) return "busy";
+  if (replica.status === null || asks(replica)) return "starting";
+  if (isLying(replica)) return "lying";
+  if (replica.status.machine.abstaining) return "abstaining";
+  if (replica.status.machine.transfer) return "catching-up";
+  return replica.status.machine.isPrimary ? "primary" : "backup";
+}
+
 function reach(a: Observation, b: Observation): boolean {
   return a.id === b.id || !(isCut(a, b) || isCut(b, a));
 }

@@ -54,18 +54,16 @@ function selectedLines(from: Observation | undefined): Line[] {
   if (from === undefined) return [];
   const head = [span(` links from replica ${from.id}`, "strong"), span("  with the effects of faults since it started", "dim")];
   if (from.status === null) return [head, [span("   not known, because it does not answer", "dim")]];
-  const { sound, others } = sortedLinks(from.status.links);
-  const up = `   ${glyphs.on} up: to ${listed(sound.map(({ replica }) => replica))}`;
-  return [
-    head,
-    ...others.map((link) => linkLine(`   to ${String(link.replica).padStart(2)}  `, link)),
-    ...(sound.length === 0 ? [] : [[span(up, "good")]]),
-  ];
+  return [head, ...linkLines(from.status.links).map((line) => [span("   "), ...line])];
 }
 
-export function sortedLinks(links: readonly ReplicaLink[]) {
-  const isSound = (link: ReplicaLink) => link.connected && link.fault === null && faultEffects(link) === "";
-  return { sound: links.filter(isSound), others: links.filter((link) => !isSound(link)) };
+/** Healthy links share one row. Every other link has its own. */
+export function linkLines(links: readonly ReplicaLink[]): readonly Line[] {
+  const sound = links.filter((link) => link.connected && link.fault === null && faultEffects(link) === "");
+  const others = links.filter((link) => !sound.includes(link));
+  const up = others.length === 0 ? `all ${links.length} are up` : `up: to ${listed(sound.map(({ replica }) => replica))}`;
+  const each = others.map((link) => linkLine(`to ${String(link.replica).padStart(2)}  `, link));
+  return sound.length === 0 ? each : [[span(up, "good")], ...each];
 }
 
 /** Returns a symbol and a word of at most four letters. */
@@ -73,16 +71,12 @@ function linkSymbol({ connected, fault }: ReplicaLink): { readonly sign: string;
   if (!connected) return { sign: glyphs.down, word: "down", tone: "bad" };
   if (fault === null) return { sign: glyphs.on, word: "up", tone: "good" };
   if (fault.cut) return { sign: glyphs.cut, word: "cut", tone: "bad" };
-  const wrong = [
-    ...(fault.delayMs + fault.jitterMs > 0 ? ["late"] : []),
-    ...(fault.drop > 0 ? ["drop"] : []),
-    ...(fault.duplicate > 0 ? ["dup"] : []),
-    ...(fault.reorder > 0 ? ["swap"] : []),
-  ];
+  const amounts = { late: fault.delayMs + fault.jitterMs, drop: fault.drop, dup: fault.duplicate, swap: fault.reorder };
+  const wrong = Object.entries(amounts).flatMap(([word, amount]) => (amount > 0 ? word : []));
   return { sign: glyphs.busy, word: wrong.length > 1 ? "bad" : (wrong[0] ?? "up"), tone: "warn" };
 }
 
-export function linkLine(label: string, link: ReplicaLink): Line {
+function linkLine(label: string, link: ReplicaLink): Line {
   const { connected, fault } = link;
   const { sign, tone } = linkSymbol(link);
   const states = [...(connected ? [] : ["down"]), ...(fault === null ? [] : [faultWords(fault)])];

@@ -2,11 +2,11 @@ import { viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { entryText, firstOperation } from "../../cluster/model/feed.js";
-import type { ClusterModel } from "../../cluster/model/model.js";
+import type { ClusterModel, Observation } from "../../cluster/model/model.js";
 import { type SlotView, slotViews, votesFor } from "../../cluster/model/slots.js";
-import { replicaColumns } from "../../status/replica-cells.js";
-import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
-import { type Column, columnsThatFit, headLine, rowLine } from "../../terminal/table.js";
+import { replicaColumns, stateSpan } from "../../status/replica-cells.js";
+import { type Line, lineWidth, span } from "../../terminal/line.js";
+import { type ColumnOf, column, columnsThatFit, headLine, tableLines } from "../../terminal/table.js";
 import { clockTime, counted, glyphs, wrapped } from "../../terminal/text.js";
 import { firstShown, Heading, lights, Newest, Rows, section, voteTone } from "./parts.js";
 import { progressLines } from "./progress.js";
@@ -44,19 +44,17 @@ export const Overview = section<{ readonly rows: number }>(({ cluster }, { rows 
 
 /** If not all replicas fit, shows the selected one and its neighbours. */
 const ReplicaTable = section<{ readonly rows: number }>(({ cluster, selected, busy, size }, { rows }) => {
-  const columns = replicaColumns(cluster, size.columns - 2, true);
+  const stateCell = (replica: Observation) =>
+    replica.id in busy ? span(`${glyphs.busy} ${busy[replica.id]}`, "warn") : stateSpan(replica);
+  const columns = replicaColumns(cluster, size.columns - 2, true).map((each) =>
+    each.title === "state" ? { ...each, cell: stateCell } : each,
+  );
   const shown = Math.max(1, rows - 1);
   const first = firstShown(cluster.replicas.length, shown, selected);
-  const lines = cluster.replicas.slice(first, first + shown).map((replica) => {
-    const doing = busy[replica.id];
-    const cells = columns.map(({ title, cell }) =>
-      title === "state" && doing !== undefined ? span(`${glyphs.busy} ${doing}`, "warn") : cell(replica),
-    );
-    const [id, ...others] = rowLine(columns, cells);
-    if (replica.id !== selected || id === undefined) return [span("  "), ...rowLine(columns, cells)];
-    return [span(`${glyphs.chosen} ${id.text}`, "chosen"), ...others];
-  });
-  return <Rows of={rows > 1 ? [[span("  "), ...headLine(columns)], ...lines] : lines} />;
+  const lines = tableLines(columns, cluster.replicas.slice(first, first + shown)).map(([id = span(""), ...others], row) =>
+    first + row - 1 === selected ? [span(`${glyphs.chosen} ${id.text}`, "chosen"), ...others] : [span("  "), id, ...others],
+  );
+  return <Rows of={rows > 1 ? lines : lines.slice(1)} />;
 });
 
 /** Returns suggestions for new users. */
@@ -91,7 +89,7 @@ const Events = section<{ readonly rows: number }>(({ cluster: { feed }, size }, 
   );
 });
 
-type SlotColumn = Column & { readonly cell: (view: SlotView) => Span };
+type SlotColumn = ColumnOf<SlotView>;
 
 /** The columns from left to right. The operations get the rest of the row. */
 function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[] {
@@ -100,9 +98,8 @@ function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[]
   const countWidth = 2 * String(n).length + 1;
   /** A light per replica shows which ones have voted. Without room for three such columns, there are only counts. */
   const hasLights = 3 * (n + countWidth + 3) + 2 * OPERATION_MIN <= room;
-  const column = (title: string, width: number, priority: number, cell: SlotColumn["cell"], align: Column["align"] = "left") => {
-    return { title, align, width: Math.max(title.length, width), priority, cell };
-  };
+  const left = (title: string, width: number, priority: number, cell: SlotColumn["cell"]) =>
+    column(title, width, priority, cell, "left");
   const light = (isOn: boolean, title: string) =>
     span(" ".repeat((title.length - 1) / 2) + (isOn ? glyphs.on : glyphs.off), isOn ? "good" : "dim");
   /** Such as `◆●●· 3/3`: which replicas voted, the number of votes, and the number needed. */
@@ -111,25 +108,23 @@ function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[]
   const tallyWidth = countWidth + (hasLights ? n + 1 : 0);
   const phases = wordsOf(facts.protocol).phases.map(({ name, shows }) => {
     if (shows === "prePrepared")
-      return column(name, 6, 60, ({ slot, split }) =>
-        split.length > 0 ? span("split!", "lying") : light(slot.prePrepared, name),
-      );
-    return column(name, tallyWidth, 90, ({ slot, primary }) => {
+      return left(name, 6, 60, ({ slot, split }) => (split.length > 0 ? span("split!", "lying") : light(slot.prePrepared, name)));
+    return left(name, tallyWidth, 90, ({ slot, primary }) => {
       const { ids, areEnough, areKnown } = votesFor(slot, shows, facts.quorum);
       return tally(ids, areKnown ? `${ids.length}/${facts.quorum}` : "yes", areEnough, primary);
     });
   });
-  const all = [
-    column("slot", Math.max(5, String(executedTo + 1000).length), 100, ({ seq }) => span(`${seq}`, "strong"), "right"),
-    column(wordsOf(facts.protocol).view, 4, 50, ({ slot }) => span(viewName(slot.view), "dim"), "right"),
-    column("request", 0, 40, ({ slot }) => light(slot.requests > 0 || slot.prePrepared, "request")),
+  const all: readonly SlotColumn[] = [
+    column("slot", Math.max(5, String(executedTo + 1000).length), 100, ({ seq }) => span(`${seq}`, "strong")),
+    column(wordsOf(facts.protocol).view, 4, 50, ({ slot }) => span(viewName(slot.view), "dim")),
+    left("request", 0, 40, ({ slot }) => light(slot.requests > 0 || slot.prePrepared, "request")),
     ...phases,
-    column("executed", tallyWidth, 90, ({ executedBy: by, primary }) =>
+    left("executed", tallyWidth, 90, ({ executedBy: by, primary }) =>
       tally(by, `${by.length}/${n}`, by.length >= facts.quorum, primary),
     ),
-    column("operation", OPERATION_MIN, 95, (view) => span(operationOf(view, cluster), view.split.length > 0 ? "lying" : "plain")),
+    left("operation", OPERATION_MIN, 95, (view) => span(operationOf(view, cluster), view.split.length > 0 ? "lying" : "plain")),
   ];
-  const spareOf = (columns: readonly Column[]) => room - lineWidth(headLine(columns));
+  const spareOf = (columns: readonly SlotColumn[]) => room - lineWidth(headLine(columns));
   const kept = columnsThatFit(all, room);
   const isTight = OPERATION_MIN + spareOf(kept) < OPERATION;
   const columns = isTight ? kept.filter(({ title }) => title !== "request") : kept;
@@ -139,15 +134,12 @@ function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[]
 
 /** The latest slots, with the newest at the bottom. While there are few of them, suggestions for new users follow. */
 const SlotTable = section<{ readonly spare: number }>(({ cluster, size }, { spare }) => {
-  const columns = slotColumns(cluster, size.columns);
-  const views = slotViews(cluster.replicas, SLOTS_MAX);
-  const cellsOf = (view: SlotView) => columns.map(({ cell }) => cell(view));
-  const lines = views.map((view) => rowLine(columns, cellsOf(view)));
+  const [head, ...lines] = tableLines(slotColumns(cluster, size.columns), slotViews(cluster.replicas, SLOTS_MAX));
   const hasRoom = spare > 13 + 2 * lines.length;
   const steps = [...(lines.length === 0 ? [] : [[]]), ...firstSteps(cluster.facts.service)];
   return (
     <>
-      <Rows of={[headLine(columns)]} />
+      <Rows of={[head]} />
       <Newest of={lines.length === 0 ? [[span(`   ${noSlotsText(cluster)}`, "dim")]] : lines} />
       {hasRoom && cluster.replicas.some(({ answers }) => answers) && <Rows of={steps} />}
     </>

@@ -1,6 +1,7 @@
 import { Box } from "ink";
 import { type ClusterModel, throughput } from "../../cluster/model/model.js";
 import { clusterCheckpoint } from "../../cluster/model/slots.js";
+import { sum } from "../../command-line/median.js";
 import { type Line, merged, span, type Tone } from "../../terminal/line.js";
 import { blocks, compact, glyphs, timeSpan } from "../../terminal/text.js";
 import { bar, Rows, section, Texts } from "./parts.js";
@@ -53,7 +54,7 @@ function means({ past, nowMs }: ClusterModel, width: number, measure: "operation
     const value = moment[measure];
     if (value !== null) values[width - 1 - (last - Math.floor(moment.second / seconds))]?.push(value);
   }
-  return values.map((of) => (of.length === 0 ? null : of.reduce((a, b) => a + b, 0) / of.length));
+  return values.map((of) => (of.length === 0 ? null : sum(of, (value) => value) / of.length));
 }
 
 /** The room for the text at the top of a scale, such as `500 ms`. */

@@ -1,17 +1,16 @@
-import { listed, type MachineStatus, requestText, viewName } from "@bft/core";
+import { type MachineStatus, requestText, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
+import type { ReplicaStatus } from "@bft/replica";
 import { Box } from "ink";
 import { type ClusterModel, convictionsOf, LOST_DISK, type Observation, rateOf, unknownText } from "../../cluster/model/model.js";
 import { checkpointOf } from "../../cluster/model/slots.js";
 import { replayText } from "../../cluster/model/verdict.js";
 import { idSpans, stateSpan } from "../../status/replica-cells.js";
 import { type Line, span } from "../../terminal/line.js";
-import { compact, counted, replicasNamed, timeSpan } from "../../terminal/text.js";
-import { linkLine, sortedLinks } from "./links-page.js";
+import { compact, counted, countsText, replicasNamed, timeSpan } from "../../terminal/text.js";
+import { linkLines } from "./links-page.js";
 import { bar, Fitting, field, fieldLine, LABEL, lights, Rows, Scrolled, section, voteTone } from "./parts.js";
 import { dueIn, transferred, viewChangeLines } from "./progress.js";
-
-type Status = NonNullable<Observation["status"]>;
 
 /** Screens at least this wide show two columns. */
 const TWO_FROM = 130;
@@ -49,14 +48,9 @@ function head({ replicas, facts }: ClusterModel, replica: Observation, doing: st
   const proof = `  convicted, ${replicasNamed(holders)} ${holders.length === 1 ? "has" : "have"} a proof`;
   const state = doing === null ? stateSpan(replica) : span(doing, "warn");
   const left = [span(" replica", "strong"), ...idSpans(id, convictions), span(" "), state];
-  const right = [
-    facts.addresses[id] ?? "",
-    ...(pid === null ? [] : [`pid ${pid}`]),
-    ...(status === null ? [] : [`up ${timeSpan(status.uptimeMs)}`]),
-  ];
-  return (
-    <Fitting apart of={[holders.length === 0 ? left : [...left, span(proof, "lying")], [span(`${right.join(", ")} `, "dim")]]} />
-  );
+  const right = [facts.addresses[id], pid !== null && `pid ${pid}`, status !== null && `up ${timeSpan(status.uptimeMs)}`];
+  const convicted = span(holders.length === 0 ? "" : proof, "lying");
+  return <Fitting apart of={[[...left, convicted], [span(`${right.filter(Boolean).join(", ")} `, "dim")]]} />;
 }
 
 function whySilent(replica: Observation, replicas: readonly Observation[]): string {
@@ -73,7 +67,7 @@ function whySilent(replica: Observation, replicas: readonly Observation[]): stri
 }
 
 /** The left column: how the replica takes part in agreement. */
-function agreementLines(cluster: ClusterModel, replica: Observation, status: Status, width: number): Line[] {
+function agreementLines(cluster: ClusterModel, replica: Observation, status: ReplicaStatus, width: number): Line[] {
   const { machine, protocol, operationsExecuted } = status;
   const { view, primary, viewChange, lastExecuted, abstaining, transfer, queued } = machine;
   const words = wordsOf(protocol);
@@ -114,7 +108,7 @@ function windowLine({ lowWaterMark: low, highWaterMark: high, lastExecuted, slot
   );
 }
 
-function checkpointLine({ replicas, facts }: ClusterModel, replica: Observation, { machine, protocol }: Status): Line {
+function checkpointLine({ replicas, facts }: ClusterModel, replica: Observation, { machine, protocol }: ReplicaStatus): Line {
   const next = checkpointOf(replica);
   if (next === null) return fieldLine(wordsOf(protocol).checkpoint, span(`at ${machine.lowWaterMark}`));
   const tone = voteTone(next.votes, next.votes.length >= facts.quorum);
@@ -128,7 +122,7 @@ function checkpointLine({ replicas, facts }: ClusterModel, replica: Observation,
   );
 }
 
-function timerLines({ nowMs }: ClusterModel, { heardAtMs, answers }: Observation, status: Status, width: number): Line[] {
+function timerLines({ nowMs }: ClusterModel, { heardAtMs, answers }: Observation, status: ReplicaStatus, width: number): Line[] {
   if (status.timers.length === 0) return [fieldLine("timers", span("none is running", "dim"))];
   const since = answers && heardAtMs !== null ? Math.max(0, nowMs - heardAtMs) : 0;
   return status.timers.flatMap(({ timer, dueInMs }, index) => {
@@ -137,7 +131,7 @@ function timerLines({ nowMs }: ClusterModel, { heardAtMs, answers }: Observation
   });
 }
 
-function timerMeaning(timer: string, { protocol, machine: { view, primary, viewChange, isPrimary } }: Status): string {
+function timerMeaning(timer: string, { protocol, machine: { view, primary, viewChange, isPrimary } }: ReplicaStatus): string {
   const leader = primary === null ? "a leader" : `leader ${primary}`;
   switch (timer) {
     case "view-change":
@@ -162,35 +156,25 @@ function timerMeaning(timer: string, { protocol, machine: { view, primary, viewC
 }
 
 /** The right column: everything else, such as links and traffic. */
-function otherLines(replica: Observation, status: Status, width: number): Line[] {
+function otherLines(replica: Observation, status: ReplicaStatus, width: number): Line[] {
   const { convicted, behaviour, cpuMs, uptimeMs, signatures, memory, metrics } = status;
-  const { slots, votes, requests, batches, viewChanges, checkpointVotes, snapshots } = status.machine.retained;
   const received = `${compact(status.messagesIn)} messages in (${compact(status.bytesIn)}B)`;
   const sent = `${compact(status.messagesOut)} out (${compact(status.bytesOut)}B)`;
   const share = uptimeMs > 0 ? ` (${Math.round((cpuMs / uptimeMs) * 100)}% of a core)` : "";
   const signed = `${compact(signatures.made)} signatures made, ${compact(signatures.checked)} checked`;
-  const kept = [
-    counted(slots, "slot"),
-    counted(votes, "vote"),
-    counted(requests, "request"),
-    counted(batches, "batch", "batches"),
-    counted(viewChanges, "view-change"),
-    counted(checkpointVotes, "checkpoint vote"),
-    counted(snapshots, "snapshot"),
-  ].join(", ");
   const proofs = convicted.length === 0 ? "none" : `against ${replicasNamed(convicted)}; see them with: bft evidence`;
   const told = behaviour === null ? "honest" : `${behaviour}, ${counted(status.liesTold, "lie")} so far`;
   const used = `${compact(memory.residentBytes)}B, including ${compact(memory.heapUsedBytes)}B of objects`;
   return [
-    ...linkLines(status),
+    ...linkLines(status.links).map((line, index) => fieldLine(index === 0 ? "links" : "", ...line)),
     ...refusedLines(status, width),
-    ...field("not needed", reasonsText(status.dropped) || "nothing", width, "dim"),
+    ...field("not needed", countsText(status.dropped, REASONS_SHOWN) || "nothing", width, "dim"),
     ...field("proofs", proofs, width, convicted.length === 0 ? "dim" : "lying"),
     ...field("behaviour", told, width, behaviour === null ? "good" : "lying"),
     ...field("traffic", `${received}, ${sent}${rateText(replica, "messages")}`, width),
     ...field("clients", `${status.clientsConnected} connected`, width),
     ...field("work", `${timeSpan(cpuMs)} of processor time${share}, ${timeSpan(status.diskMs)} for the disk, ${signed}`, width),
-    ...field("memory", `${used}; keeps ${kept}`, width),
+    ...field("memory", `${used}; keeps ${countsText(status.machine.retained) || "nothing"}`, width),
     ...field("metrics", metrics ?? "off; to serve them: bft up --metrics auto", width, "dim"),
   ];
 }
@@ -200,28 +184,14 @@ function rateText(replica: Observation, counter: "messages" | "operations"): str
   return rate === null ? "" : `, ${compact(rate)} per second`;
 }
 
-/** Healthy links share one row. Every other link has its own. */
-function linkLines({ links }: Status): Line[] {
-  const { sound, others } = sortedLinks(links);
-  const up = others.length === 0 ? `all ${links.length} are up` : `up: to ${listed(sound.map(({ replica }) => replica))}`;
-  const first = sound.length === 0 ? [] : [[span(up, "good")]];
-  const each = others.map((link) => linkLine(`to ${link.replica} `, link));
-  return [...first, ...each].map((line, index) => fieldLine(index === 0 ? "links" : "", ...line));
-}
-
-function refusedLines({ againstPeers, refused }: Status, width: number): Line[] {
-  const all = reasonsText(refused);
+function refusedLines({ againstPeers, refused }: ReplicaStatus, width: number): Line[] {
+  const all = countsText(refused, REASONS_SHOWN);
   if (all === "") return [fieldLine("refused", span("nothing", "dim"))];
   const peers = Object.entries(againstPeers).flatMap(([peer, reasons]) => {
-    const text = reasonsText(Object.fromEntries(Object.entries(reasons).filter(([reason]) => reason in refused)));
+    const own = Object.entries(reasons).filter(([reason]) => reason in refused);
+    const text = countsText(Object.fromEntries(own), REASONS_SHOWN);
     return text === "" ? [] : [`${peer}: ${text}`];
   });
   const rows = peers.length === 0 ? [all] : peers;
   return rows.flatMap((row, index) => field(index === 0 ? "refused" : "", row, width, "warn"));
-}
-
-function reasonsText(reasons: Readonly<Record<string, number>>): string {
-  const worth = Object.entries(reasons).filter(([, count]) => count > 0);
-  const most = worth.sort(([, a], [, b]) => b - a).slice(0, REASONS_SHOWN);
-  return most.map(([reason, count]) => `${reason} ${compact(count)}`).join(", ");
 }

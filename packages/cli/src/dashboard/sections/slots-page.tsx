@@ -2,21 +2,9 @@ import { requestText, type SlotStatus, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { firstOperation } from "../../cluster/model/feed.js";
+import { type GridRange, gridRows, phaseOf, rangeOf, type SlotPhase, selectableRange } from "../../cluster/model/grid.js";
 import { type ClusterModel, convictionsOf, type Observation } from "../../cluster/model/model.js";
-import {
-  checkpointOf,
-  clusterCheckpoint,
-  executorsOf,
-  type GridRange,
-  gridRows,
-  phaseOf,
-  rangeOf,
-  type SlotPhase,
-  type SlotView,
-  selectableRange,
-  slotView,
-  votesFor,
-} from "../../cluster/model/slots.js";
+import { checkpointOf, clusterCheckpoint, executorsOf, type SlotView, slotView, votesFor } from "../../cluster/model/slots.js";
 import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
 import { counted, fit, glyphs, replicasNamed } from "../../terminal/text.js";
 import type { DashboardState } from "../state.js";
