@@ -3,7 +3,7 @@ import { loadCluster } from "@bft/replica";
 import { chartLines } from "./chart/text.js";
 import { chartOf } from "./chart/trace.js";
 import { reasonOf } from "./command-line/errors.js";
-import type { ChartAnswer, ChartRequest } from "./dashboard/chart-drawer.js";
+import type { ChartAnswer, ChartRequest } from "./dashboard/command-runner.js";
 
 /** Draws the dashboard's charts in a worker thread, so that the dashboard does not freeze. Reading the traces can take over a second. */
 async function answerTo({ dir, seq, newest, columns }: ChartRequest): Promise<ChartAnswer> {

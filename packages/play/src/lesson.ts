@@ -4,12 +4,6 @@ import { orderText, type Setup } from "./run/orders.js";
 import type { Run } from "./run/run.js";
 import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.js";
 
-/** What the reader guessed before a step, and whether it came true. */
-interface Prediction {
-  readonly text: string;
-  readonly isRight: boolean;
-}
-
 /** A chapter, and how far the reader has come in it. */
 export class Lesson {
   readonly player: Player;
@@ -70,8 +64,8 @@ export class Lesson {
     return fact(run, t, runs.at(-1) ?? run);
   }
 
-  /** The reader's latest guess. Null until the page has shown whether it came true. */
-  get prediction(): Prediction | null {
+  /** The reader's latest guess, and whether it came true. Null until the page has shown that. */
+  get prediction() {
     const step = this.#seen;
     const guess = step === undefined ? undefined : this.#guesses.get(step);
     return guess === undefined ? null : { text: guess.text, isRight: this.#isTrue(guess.isRight) };

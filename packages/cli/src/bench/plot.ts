@@ -1,20 +1,7 @@
 import { extname } from "node:path";
 import type { TopLevelSpec } from "vega-lite";
 import { unknownExtension } from "../picture/extension.js";
-import {
-  axisFor,
-  faultMarks,
-  faultRule,
-  LEFT,
-  LOOKS,
-  NUMBER,
-  PLOT_STYLE,
-  placedFaults,
-  RIGHT,
-  seriesLooks,
-  stacked,
-} from "../picture/plot-style.js";
-import { pointsIn } from "../picture/size.js";
+import { axisFor, faultsOverTime, LOOKS, NUMBER, PLOT_STYLE, panelWidth, seriesLooks, stacked } from "../picture/plot-style.js";
 import { PLOT_FORMATS, type PlotFormat, plotFile } from "../picture/vega.js";
 import { whatWasRun } from "./report.js";
 import type { BenchReport } from "./run.js";
@@ -48,31 +35,30 @@ export function benchPlot(report: BenchReport, widthMm: number): TopLevelSpec {
     median: medianMs[slice] ?? null,
     "99th percentile": p99Ms[slice] ?? null,
   }));
-  const width = pointsIn(widthMm) - LEFT - RIGHT;
-  const end = lastMs / unitMs;
+  const width = panelWidth(widthMm);
   const faults = report.faults.map(({ text, atMs, failed }) => ({
     text: failed === null ? text : `${text} (failed)`,
     at: atMs / unitMs,
   }));
-  const time = { type: "quantitative" as const, scale: { domain: [0, end], nice: false } };
+  const { time, placed, layersOf } = faultsOverTime(faults, lastMs / unitMs, width);
   const axis = { title: `time (${unit})`, tickCount: Math.round(width / 30), labelExpr: NUMBER };
   /** A value applies to its whole slice, so the line connects the beginning and the end of each slice. */
   const edges = { fold: ["from", "to"], as: ["edge", "time"] };
   const latencies = [...medianMs, ...p99Ms].flatMap((ms) => ms ?? []);
   const throughput = (x: object) => {
     const y = { field: "throughput", ...axisFor("operations/s", operationsPerSecond) };
-    return [...faultMarks(time), { transform: [edges], mark: { type: "line", color: LOOKS[0].colour }, encoding: { x, y } }];
+    return [...layersOf(0), { transform: [edges], mark: { type: "line", color: LOOKS[0].colour }, encoding: { x, y } }];
   };
   const latency = (x: object) => {
     const encoding = { x, y: { field: "ms", ...axisFor("latency (ms)", latencies) }, ...seriesLooks(LATENCIES) };
-    return [faultRule(time), { transform: [edges, { fold: LATENCIES, as: ["series", "ms"] }], mark: "line", encoding }];
+    return [...layersOf(1), { transform: [edges, { fold: LATENCIES, as: ["series", "ms"] }], mark: "line", encoding }];
   };
   const views = [throughput, latency].map((layers) => ({ title: null, data: { name: "slices" }, layers }));
   return {
     $schema: "https://vega.github.io/schema/vega-lite/v6.json",
     description: whatWasRun(report),
     ...(report.cluster.auth === "none" ? { title: "NOT AUTHENTICATED: messages were not signed" } : {}),
-    datasets: { slices, faults: placedFaults(faults, end, width) },
+    datasets: { slices, faults: placed },
     padding: 1,
     resolve: { legend: { color: "independent", strokeDash: "independent" } },
     ...stacked(views, { field: "time", ...time, axis }, width),

@@ -6,29 +6,19 @@ import { counted, plural } from "../terminal/text.js";
 import { arrange, type Placed, processOf } from "./arrange.js";
 import { type Collected, collect, EVENTS_MAX } from "./collect.js";
 import { type LaneIndexes, markLies, pairMessages, resultsText, type Transmission } from "./pairing.js";
-import {
-  type ChartFacts,
-  type EventOf,
-  findScope,
-  type Replay,
-  type Scope,
-  type Selection,
-  type TraceContents,
-} from "./selection.js";
+import { type ChartFacts, type EventOf, findScope, type Replay, type Scope, type Selection } from "./selection.js";
 import { type States, trackStates } from "./states.js";
 
-type ChartResult = { readonly ok: true; readonly chart: Chart } | { readonly ok: false; readonly known: TraceContents };
-
 /** Calls `replay` twice, because long traces do not fit into memory. */
-export function drawChart(facts: ChartFacts, selection: Selection, replay: Replay): ChartResult {
+export function drawChart(facts: ChartFacts, selection: Selection, replay: Replay) {
   const replayValid: Replay = (observe) =>
     replay((event) => {
       const valid = validEvent(event, facts.replicas);
       if (valid !== null) observe(valid);
     });
   const { scope, known } = findScope(selection, replayValid);
-  if (scope === null) return { ok: false, known };
-  return { ok: true, chart: chartOfTrace(facts, scope, collect(scope, facts.replicas, replayValid)) };
+  if (scope === null) return { ok: false, known } as const;
+  return { ok: true, chart: chartOfTrace(facts, scope, collect(scope, facts.replicas, replayValid)) } as const;
 }
 
 const CLIENT_MAX = 1_000_000;

@@ -43,7 +43,7 @@ export default class Dashboard extends ClusterCommand {
     const view = { page: flags.page, selected, cursor: flags.slot ?? null };
     const until = catchSignals().first;
     if (flags.svg !== undefined) {
-      const { pictureOf } = await import("../dashboard/picture.js");
+      const { pictureOf } = await import("../dashboard/run-dashboard.js");
       const { svg: file, page, columns = 120, rows = 36, watch: watchMs = 3000 } = flags;
       const picture = await pictureOf(cluster, { columns, rows }, watchMs, until, view);
       writingTo(file, "--svg", () => writeFileSync(file, picture));

@@ -1,11 +1,13 @@
+import { Worker } from "node:worker_threads";
 import type { Fault } from "@bft/sim/faults";
 import type { Cluster } from "../cluster/cluster.js";
 import { reasonOf } from "../command-line/errors.js";
+import { answerOf } from "../command-line/worker.js";
 import { makeFault } from "../faults/faults.js";
 import { clientOnDemand } from "../submit/client-on-demand.js";
 import { outcomeSentence } from "../submit/submit.js";
 import type { Tone } from "../terminal/line.js";
-import type { Command, DashboardAction } from "./state.js";
+import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
 const SUBMIT_TIMEOUT_MS = 10_000;
 /** After this time, the events say that an operation still waits for its answer. */
@@ -52,4 +54,47 @@ export function commandRunner(cluster: Cluster, onAction: (action: DashboardActi
     },
     close,
   };
+}
+
+import path from "node:path";
+
+type ChartCommand = Omit<Extract<Command, { kind: "chart" }>, "kind">;
+export type ChartRequest = ChartCommand & { readonly dir: string };
+
+export type ChartAnswer = DrawnChart["result"];
+
+/** The thread's memory limit. Even the largest cluster's traces need less. */
+const MEGABYTES_MAX = 1024;
+/** The thread ends after this much idle time, to free its memory. */
+const IDLE_MS = 15_000;
+
+/** Draws charts in a separate thread. Call `draw` again only after the previous chart is ready. */
+export function chartDrawer({ dir, replicaCommand }: Cluster) {
+  const [program = ""] = replicaCommand;
+  const file = path.join(path.dirname(program), "chart-worker.js");
+  let thread: Worker | null = null;
+  let idle: NodeJS.Timeout | undefined;
+
+  /** Stops the thread. Otherwise, the thread would keep the process alive. */
+  async function close(): Promise<void> {
+    clearTimeout(idle);
+    const ending = thread;
+    thread = null;
+    await ending?.terminate();
+  }
+
+  /** Never rejects. */
+  async function draw({ seq, newest, columns }: ChartCommand): Promise<DrawnChart> {
+    const beganMs = Date.now();
+    clearTimeout(idle);
+    thread ??= new Worker(file, { resourceLimits: { maxOldGenerationSizeMb: MEGABYTES_MAX } });
+    const result = await answerOf<ChartAnswer>(thread, { dir, seq, newest, columns } satisfies ChartRequest).catch((error) => {
+      thread = null;
+      return { ok: false, why: `the chart cannot be drawn: ${reasonOf(error)}` } as const;
+    });
+    idle = setTimeout(() => void close(), IDLE_MS);
+    return { seq, columns, atMs: Date.now(), tookMs: Date.now() - beganMs, result };
+  }
+
+  return { draw, close };
 }

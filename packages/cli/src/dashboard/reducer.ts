@@ -1,19 +1,29 @@
 import type { Fault } from "@bft/sim/faults";
-import { withNote } from "../cluster/model/feed.js";
-import { isIsolated } from "../cluster/model/model.js";
+import isEqual from "react-fast-compare";
+import { isIsolated } from "../cluster/model/links.js";
+import { throughput } from "../cluster/model/model.js";
 import { observe } from "../cluster/model/observe.js";
-import type { Tone } from "../terminal/line.js";
+import { verdictOf } from "../cluster/model/verdict.js";
+import { stateSpan } from "../status/replica-cells.js";
 import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
 import { reachOf } from "./sections/slots-page.js";
-import { type DashboardAction, type DashboardState, next, type Page, type Press, pages, type Transition } from "./state.js";
+import {
+  type Command,
+  type DashboardAction,
+  type DashboardState,
+  next,
+  type Page,
+  type Press,
+  pages,
+  type Transition,
+} from "./state.js";
 import { startTyping, typingKey } from "./typing.js";
 
 /** Returns the next state and the commands to run. */
 export function reduce(state: DashboardState, action: DashboardAction): Transition {
   if (action.kind === "key") return onKey(state, action.press, action.atMs);
   if (action.kind === "resize") return next({ ...state, size: action.size });
-  if (action.kind === "note") return next(noted(state, action.atMs, action.text, action.tone));
   if (action.kind === "chart") return next({ ...state, chart: { drawn: action.drawn, drawing: null } });
   if (action.kind === "busy") {
     const { [action.replica]: _, ...others } = state.busy;
@@ -23,10 +33,6 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
   // The selected replica might have been removed.
   if (action.kind === "members") return next(select(seen, state.selected));
   return action.kind === "tick" ? withChart(seen, action.atMs) : next(seen);
-}
-
-function noted(state: DashboardState, atMs: number, text: string, tone: Tone): DashboardState {
-  return { ...state, cluster: { ...state.cluster, feed: withNote(state.cluster.feed, atMs, text, tone) } };
 }
 
 function withChart(state: DashboardState, atMs: number): Transition {
@@ -104,7 +110,7 @@ function characterKey(state: DashboardState, character: string, atMs: number): T
     const last = cluster.replicas.length - 1;
     if (Number(character) <= last) return next(select(state, Number(character)));
     const text = `replica ${character} does not exist; this cluster has replicas 0 to ${last}`;
-    return next(noted(state, atMs, text, "warn"));
+    return reduce(state, { kind: "note", atMs, text, tone: "warn" });
   }
   const replicas = [replica];
   const isPaused = cluster.replicas[replica]?.process === "paused";
@@ -121,4 +127,51 @@ function characterKey(state: DashboardState, character: string, atMs: number): T
   if ("s/".includes(character)) return next(startTyping(state));
   if ("?h".includes(character)) return next({ ...state, mode: { kind: "help" } });
   return next(state);
+}
+
+/** Counters such as messages per second change even in an idle cluster. If nothing else has changed, they can be this old. */
+const COUNTERS_MS = 20_000;
+
+export type DashboardStore = ReturnType<typeof dashboardStore>;
+
+/** What users must see soon. While something takes time, its duration counts in seconds. */
+function newsIn({ cluster, ...others }: DashboardState) {
+  const { feed, replicas, executedTo, waitingSinceMs, changingSinceMs, nowMs } = cluster;
+  const verdict = verdictOf(cluster);
+  const waits = verdict.kind === "waits" || waitingSinceMs !== null || changingSinceMs !== null;
+  const second = waits || others.page === "replica" ? Math.floor(nowMs / 1000) : 0;
+  const transfers = replicas.map(({ status }) => status?.machine.transfer);
+  const states = replicas.map(stateSpan);
+  return { ...others, feed, executedTo, verdict, second, transfers, states, rate: throughput(replicas) };
+}
+
+/** Holds the state. The screen shows it as it was at the latest `flush`. */
+export function dashboardStore(initial: DashboardState, run: (command: Command) => void) {
+  let shown = initial;
+  let redraw = () => {};
+  const store = {
+    state: initial,
+    dispatch(action: DashboardAction): void {
+      const { state, commands } = reduce(store.state, action);
+      store.state = state;
+      // While a command on a replica is running, ignore all other commands on this replica.
+      for (const command of commands) if (!("replica" in command && command.replica in state.busy)) run(command);
+    },
+    flush(): void {
+      shown = store.state;
+      redraw();
+    },
+    /** Drawing a frame takes much longer than everything else that the dashboard does, so it must be worth it. */
+    flushNews(pauseMs = 0): void {
+      const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
+      const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));
+      if (ageMs >= pauseMs && isNews()) store.flush();
+    },
+    shown: () => shown,
+    subscribe(onFlush: () => void) {
+      redraw = onFlush;
+      return () => {};
+    },
+  };
+  return store;
 }

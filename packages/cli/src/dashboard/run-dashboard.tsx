@@ -1,72 +1,25 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
+import { styledCharsFromTokens, tokenize } from "@alcalzone/ansi-tokenize";
 import { behavioursOf } from "@bft/sim/byzantine";
-import { type Key, render, useApp, useInput } from "ink";
+import { type Key, render, renderToString, useApp, useInput } from "ink";
 import { useEffect, useRef, useSyncExternalStore } from "react";
-import isEqual from "react-fast-compare";
 import type { Cluster } from "../cluster/cluster.js";
 import { followedCluster } from "../cluster/followed-cluster.js";
-import { factsOf, throughput } from "../cluster/model/model.js";
+import { factsOf } from "../cluster/model/model.js";
 import { newModel } from "../cluster/model/observe.js";
-import { verdictOf } from "../cluster/model/verdict.js";
-import { stateSpan } from "../status/replica-cells.js";
-import { wantsColour } from "../terminal/line.js";
+import { type Line, merged, span, styles, type Tone, wantsColour } from "../terminal/line.js";
+import { svgScreen } from "../terminal/svg-screen.js";
 import { asciiOf, charactersOf, wantsAscii } from "../terminal/text.js";
-import { chartDrawer } from "./chart-drawer.js";
-import { commandRunner } from "./command-runner.js";
-import { reduce } from "./reducer.js";
+import { chartedSlot } from "./chart-view.js";
+import { chartDrawer, commandRunner } from "./command-runner.js";
+import { type DashboardStore, dashboardStore } from "./reducer.js";
 import { Screen } from "./screen.js";
 import { Palette } from "./sections/parts.js";
-import { type Command, type DashboardAction, type DashboardState, type FirstView, initialState, type Press } from "./state.js";
-import { watchCluster } from "./watcher.js";
+import { type DashboardState, type FirstView, initialState, type Press, type Size } from "./state.js";
+import { TICK_MS, watchCluster } from "./watcher.js";
 
-/** Counters such as messages per second change even in an idle cluster. If nothing else has changed, they can be this old. */
-const COUNTERS_MS = 20_000;
 /** If Ink needs longer than this for a frame, the machine is slow or busy, and gets only one frame per second. */
 const SLOW_FRAME_MS = 20;
-
-export type DashboardStore = ReturnType<typeof dashboardStore>;
-
-/** What users must see soon. While something takes time, its duration counts in seconds. */
-function newsIn({ cluster, ...others }: DashboardState) {
-  const { feed, replicas, executedTo, waitingSinceMs, changingSinceMs, nowMs } = cluster;
-  const verdict = verdictOf(cluster);
-  const waits = verdict.kind === "waits" || waitingSinceMs !== null || changingSinceMs !== null;
-  const second = waits || others.page === "replica" ? Math.floor(nowMs / 1000) : 0;
-  const transfers = replicas.map(({ status }) => status?.machine.transfer);
-  const states = replicas.map(stateSpan);
-  return { ...others, feed, executedTo, verdict, second, transfers, states, rate: throughput(replicas) };
-}
-
-/** Holds the state. The screen shows it as it was at the latest `flush`. */
-export function dashboardStore(initial: DashboardState, run: (command: Command) => void) {
-  let shown = initial;
-  let redraw = () => {};
-  const store = {
-    state: initial,
-    dispatch(action: DashboardAction): void {
-      const { state, commands } = reduce(store.state, action);
-      store.state = state;
-      // While a command on a replica is running, ignore all other commands on this replica.
-      for (const command of commands) if (!("replica" in command && command.replica in state.busy)) run(command);
-    },
-    flush(): void {
-      shown = store.state;
-      redraw();
-    },
-    /** Drawing a frame takes much longer than everything else that the dashboard does, so it must be worth it. */
-    flushNews(pauseMs = 0): void {
-      const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
-      const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));
-      if (ageMs >= pauseMs && isNews()) store.flush();
-    },
-    shown: () => shown,
-    subscribe(onFlush: () => void) {
-      redraw = onFlush;
-      return () => {};
-    },
-  };
-  return store;
-}
 
 /** Returns the keys in one piece of input, because fast typing arrives as a single string. */
 export function pressesOf(input: string, key: Key): readonly Press[] {
@@ -187,4 +140,34 @@ export async function runDashboard(given: Cluster, owned: boolean, until: Promis
     watcher.stop();
     await Promise.all([charts.close(), runner.close()]);
   }
+}
+
+/** Returns the rows of the screen. */
+export function frameOf(state: DashboardState): readonly Line[] {
+  const rows = renderToString(<Screen state={state} />, { columns: state.size.columns }).split("\n");
+  return rows.map((row) => merged(charactersIn(row).map(([text, codes]) => span(text, tones.get(codes) ?? "plain"))));
+}
+
+/** Returns the characters of a row that Ink has drawn, each with the codes of its style. */
+function charactersIn(row: string): readonly (readonly [text: string, codes: string])[] {
+  return styledCharsFromTokens(tokenize(row)).map(({ value, styles }) => [value, JSON.stringify(styles)]);
+}
+
+const tones = new Map(Object.entries(styles).map(([tone, { colour }]) => [charactersIn(colour("x"))[0]?.[1], tone as Tone]));
+
+/** Watches the cluster for `watchMs` or until `until` settles, and returns one frame of the dashboard as an SVG picture. */
+export async function pictureOf(cluster: Cluster, size: Size, watchMs: number, until: Promise<unknown>, firstView: FirstView) {
+  const initial = initialState({ cluster: newModel(factsOf(cluster)), size, owned: false, behaviours: [], ...firstView });
+  const store = dashboardStore(initial, () => {});
+  const watcher = watchCluster(followedCluster(cluster), store.dispatch);
+  await Promise.race([until, setTimeout(Math.max(TICK_MS, watchMs))]);
+  watcher.stop();
+  store.dispatch({ kind: "tick", atMs: Date.now() });
+  const seq = chartedSlot(store.state);
+  if (initial.page === "chart" && seq !== null) {
+    const charts = chartDrawer(cluster);
+    store.dispatch({ kind: "chart", drawn: await charts.draw({ seq, newest: initial.cursor === null, columns: size.columns }) });
+    await charts.close();
+  }
+  return svgScreen(`bft dashboard ${cluster.dir}`, size.columns, frameOf(store.state));
 }

@@ -1,7 +1,8 @@
 import { viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
-import { currentPrimary, currentView, isIsolated, rateOf, throughput } from "../cluster/model/model.js";
+import { isIsolated } from "../cluster/model/links.js";
+import { currentPrimary, currentView, rateOf, throughput } from "../cluster/model/model.js";
 import { toneOf, verdictOf } from "../cluster/model/verdict.js";
 import { authBanner } from "../cluster/unauthenticated.js";
 import { span } from "../terminal/line.js";

@@ -3,7 +3,7 @@ import type { Fault } from "@bft/sim/faults";
 import type { Key } from "ink";
 import type { ClusterModel } from "../cluster/model/model.js";
 import type { WatchAction } from "../cluster/model/observe.js";
-import type { Line, Tone } from "../terminal/line.js";
+import type { Line } from "../terminal/line.js";
 
 /** In the order in which Tab opens them. */
 export const pages = ["overview", "slots", "replica", "links", "chart"] as const;
@@ -56,7 +56,6 @@ export type DashboardAction =
   | WatchAction
   | { readonly kind: "key"; readonly press: Press; readonly atMs: number }
   | { readonly kind: "resize"; readonly size: Size }
-  | { readonly kind: "note"; readonly atMs: number; readonly text: string; readonly tone: Tone }
   | { readonly kind: "chart"; readonly drawn: DrawnChart }
   /** If `doing` is null, a command on the replica has ended. Otherwise, a command has started. */
   | { readonly kind: "busy"; readonly replica: number; readonly doing: string | null };

@@ -1,6 +1,7 @@
 import { AdminClient, accessTo, ClusterPaths } from "@bft/replica";
 import type { FollowedCluster } from "../cluster/followed-cluster.js";
-import { factsOf, ONLY_OPERATOR } from "../cluster/model/model.js";
+import { ONLY_OPERATOR } from "../cluster/model/links.js";
+import { factsOf } from "../cluster/model/model.js";
 import type { WatchAction } from "../cluster/model/observe.js";
 import { lookAtProcess, unreached, whyUnreached } from "../status/status.js";
 import { roundTripsIn } from "./round-trips.js";

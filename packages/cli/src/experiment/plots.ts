@@ -2,8 +2,7 @@ import { groupBy } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import { type Experiment, faultsOf, type Load, type PlotName } from "@bft/sim/perf";
 import type { TopLevelSpec } from "vega-lite";
-import { axisFor, LEFT, NUMBER, PLOT_STYLE, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.js";
-import { pointsIn } from "../picture/size.js";
+import { axisFor, NUMBER, PLOT_STYLE, panelWidth, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { counted } from "../terminal/text.js";
 import type { Row, Rows } from "./rows.js";
 import { comparedWith, type Estimate, type Limit, largestOf, limitsOf, notesAbout, type Point, pointsOf } from "./summary.js";
@@ -30,7 +29,7 @@ interface Panel {
 
 /** Returns the Vega-Lite specification of a plot, which includes its data. */
 export function plotOf(name: PlotName, experiment: Experiment, rows: Rows, widthMm: number): TopLevelSpec {
-  const width = pointsIn(widthMm) - LEFT - 2 * RIGHT;
+  const width = panelWidth(widthMm) - RIGHT;
   const { protocols, seeds } = experiment;
   const hasLive = rows.live.length > 0;
   const entries = protocols.length * (hasLive ? 2 : 1);

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { groupBy } from "@bft/core";
 import { type Part, partsOf, type Run, settingOf } from "@bft/sim/perf";
+import { CliError } from "../command-line/errors.js";
 import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { ProgressLine } from "../sim/lines.js";
@@ -8,11 +9,11 @@ import { span } from "../terminal/line.js";
 import { catchSignals } from "../terminal/signals.js";
 import { counted, timeSpan } from "../terminal/text.js";
 import { measureAllLive } from "./live.js";
-import { loadExperiment } from "./load.js";
-import { type Pool, type Runner, startPool } from "./pool.js";
+import { loadExperiment, reloadExperiment } from "./load.js";
+import { type Pool, partText, type Runner, startPool } from "./pool.js";
 import { writeReport } from "./report.js";
 import { type Shard, shardOf } from "./shard.js";
-import { type Store, storeIn, writeManifest } from "./store.js";
+import { readManifest, type Store, storeIn, writeManifest } from "./store.js";
 
 export interface ExperimentRequest {
   readonly file: string;
@@ -122,4 +123,27 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
   await pool.share(bySize, async (part, runner) => {
     while (await doNext(part, runner));
   });
+}
+
+/**
+ * Runs `bft experiment merge`: takes the runs of all folders into the first one, and writes its report. Returns the exit code.
+ * @param root see `pngOf`
+ */
+export async function mergeExperiment(folders: readonly string[], root: string, output: Output): Promise<number> {
+  const [first = "", ...others] = folders;
+  const sources = readManifest(first);
+  const experiment = reloadExperiment(first, sources);
+  const store = storeIn(first, experiment, sources);
+  for (const folder of others) {
+    if (readManifest(folder).source !== sources.source)
+      throw new CliError("other-experiment", `${folder} and ${first} contain different experiments`, 2);
+    store.take(folder);
+  }
+  const missing = store.missing();
+  const [part] = missing;
+  if (part !== undefined) {
+    const what = `${counted(missing.length, "part")} of ${partsOf(experiment).length} are missing or unfinished`;
+    throw new CliError("missing-runs", `${what}, such as ${partText(part)}; run their shards again`);
+  }
+  return writeReport(store, [], root, output);
 }

@@ -1,7 +1,7 @@
 import { titleOf } from "@bft/core/protocols";
 import { type Experiment, SLICES, SLICES_IN_STEP, settingOf, timeOf } from "@bft/sim/perf";
 import { median, sum } from "../command-line/median.js";
-import { FONT, faultMarks, faultRule, INK, NUMBER, placedFaults, seriesLooks, stacked, titled } from "../picture/plot-style.js";
+import { FONT, faultsOverTime, INK, NUMBER, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { exact } from "../terminal/text.js";
 import type { Row } from "./rows.js";
 import { comparedRows, largestOf, notesAbout, toleratedBy } from "./summary.js";
@@ -19,9 +19,9 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   });
   const lastSecond = Math.max(1, ...panels.map(({ end }) => end));
   const top = topOf(panels.map(({ lines }) => lines.flat().map(({ throughput }) => throughput)));
-  const time = { type: "quantitative" as const, scale: { nice: false, domain: [0, lastSecond] } };
   const texts = [...new Set(shown.flatMap(({ faults }) => faults))];
   const marked = texts.map((text) => ({ text: text.replace(/\s*@\S+$/, ""), at: timeOf(text) / 1000 }));
+  const { time, placed, layersOf } = faultsOverTime(marked, lastSecond, width);
   const peaks = panels.flatMap(({ lines }) => lines.flatMap((line) => peaksIn(line, top, lastSecond)));
   const notes = [
     ...notesAbout("time", experiment, rows),
@@ -46,7 +46,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
         mark: { type: "rect", color: INK, opacity: 0.12 },
         encoding: { x, x2: { field: "until" } },
       },
-      ...(index === 0 ? faultMarks(time) : [faultRule(time)]),
+      ...layersOf(index),
       { mark: { type: "line", interpolate: "step-after", clip: true }, encoding: { x, y, ...series } },
       {
         data: { values: lines.flatMap((line) => peaksIn(line, top, lastSecond)) },
@@ -59,7 +59,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
       },
     ],
   }));
-  return { datasets: { faults: placedFaults(marked, lastSecond, width) }, ...stacked(views, x, width) };
+  return { datasets: { faults: placed }, ...stacked(views, x, width) };
 }
 
 /** After an outage, replicas answer everything at once. This must not make everything else flat, so such peaks are cut off and labelled. */

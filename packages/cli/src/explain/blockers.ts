@@ -1,5 +1,6 @@
 import { listed, type MachineStatus, viewName } from "@bft/core";
-import { isCut } from "../cluster/model/model.js";
+import { isCut } from "../cluster/model/links.js";
+import type { Observation } from "../cluster/model/model.js";
 import { quorumOutlook } from "../cluster/model/quorum.js";
 import { counted, replicasNamed } from "../terminal/text.js";
 import { absences, namedIds, whyAbsent } from "./faults.js";
@@ -13,10 +14,8 @@ export function blockerOf(s: Situation): Judgement | null {
   const facts = { protocol: protocol.name, quorum };
   if (areHidden && core.length === 0 && quorumOutlook({ replicas, facts }).certainty !== "impossible") return null;
   if (voters.length < quorum) {
-    const why = absences(replicas, (replica) => {
-      const abstains = replica.status !== null && replica.status.machine.abstaining !== null;
-      return whyAbsent(replica) ?? (abstains ? { one: "abstains", many: "abstain" } : null);
-    }).join(", ");
+    const abstains = ({ status }: Observation) => (status?.machine.abstaining ? { one: "abstains", many: "abstain" } : null);
+    const why = absences(replicas, (replica) => whyAbsent(replica) ?? abstains(replica)).join(", ");
     const text = `${voters.length} of ${replicas.length} replicas take part, but a quorum of ${quorum} is needed: ${why}`;
     return { kind: "too-few", text, section: sections.model };
   }

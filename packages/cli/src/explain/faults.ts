@@ -1,7 +1,7 @@
 import { groupBy, listed, type Said, viewName } from "@bft/core";
 import { dirFlag } from "@bft/replica";
-import { faultWords } from "../cluster/model/link-fault-words.js";
-import { isCut, isLying, isUnreached, LOST_DISK, type Observation } from "../cluster/model/model.js";
+import { faultWords, isCut, isUnreached, linkOf } from "../cluster/model/links.js";
+import { isLying, LOST_DISK, type Observation } from "../cluster/model/model.js";
 import { printable, replicasNamed } from "../terminal/text.js";
 import { wordsOfReason } from "./reasons.js";
 import { type ExplainKind, type Point, type Refusal, type Situation, slotOf } from "./situation.js";
@@ -9,7 +9,7 @@ import { type ExplainKind, type Point, type Refusal, type Situation, slotOf } fr
 export type VoteKind = "prepare" | "commit";
 
 const both = (words: string): Said => ({ one: words, many: words });
-const being = (words: string): Said => ({ one: `is ${words}`, many: `are ${words}` });
+export const being = (words: string): Said => ({ one: `is ${words}`, many: `are ${words}` });
 const having = (words: string): Said => ({ one: `has ${words}`, many: `have ${words}` });
 
 /** Returns null if the replica is running, answering and honest. */
@@ -99,11 +99,10 @@ function cutLinks(replicas: readonly Observation[]): readonly string[] {
 }
 
 function brokenLinks(replicas: readonly Observation[]): readonly string[] {
-  return replicas.flatMap(({ id, answers, status }) => {
-    const broken = (status?.links ?? []).filter(({ replica, connected }) => !connected && replicas[replica]?.answers === true);
-    return !answers || broken.length === 0
-      ? []
-      : `replica ${id} has no connection to ${listed(broken.map(({ replica }) => replica))}`;
+  const answering = replicas.filter(({ answers }) => answers);
+  return answering.flatMap((from) => {
+    const broken = answering.filter((to) => linkOf(from, to)?.connected === false).map(({ id }) => id);
+    return broken.length === 0 ? [] : `replica ${from.id} has no connection to ${listed(broken)}`;
   });
 }
 

@@ -1,8 +1,9 @@
 import { groupBy, listed, type Said, type SlotStatus, viewName } from "@bft/core";
-import { isCut, isLying, type Observation, type Reporter } from "../cluster/model/model.js";
+import { isCut } from "../cluster/model/links.js";
+import { isLying, type Observation, type Reporter } from "../cluster/model/model.js";
 import { missingText, plural, replicasNamed } from "../terminal/text.js";
 import { blockerOf, primaryProblem } from "./blockers.js";
-import { absences, faultsOf, namedIds, type VoteKind, whyAbsent, whyNoVote } from "./faults.js";
+import { absences, being, faultsOf, namedIds, type VoteKind, whyAbsent, whyNoVote } from "./faults.js";
 import { type Judgement, type Point, type Situation, slotOf } from "./situation.js";
 
 export function judgeExecuted(s: Situation, seq: number): Judgement | null {
@@ -62,10 +63,8 @@ function judgeBehind(s: Situation, seq: number, has: readonly Reporter[], hasNot
 
 function whyBehind(s: Situation, replica: Observation, has: readonly Reporter[], seq: number): Said {
   const absence = whyAbsent(replica);
-  if (absence !== null) return absence;
-  const machine = replica.status?.machine;
-  if (machine === undefined) return { one: "is starting", many: "are starting" };
-  const { lastExecuted, transfer, viewChange } = machine;
+  if (absence !== null || replica.status === null) return absence ?? being("starting");
+  const { lastExecuted, transfer, viewChange } = replica.status.machine;
   const upTo = (rest: string): Said => ({
     one: `has executed ${lastExecuted} and is ${rest}`,
     many: `have executed ${lastExecuted} and are ${rest}`,

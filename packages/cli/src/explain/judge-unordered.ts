@@ -94,14 +94,9 @@ export function judgeRequest(s: Situation, request: RequestName): Judgement {
   if (request.client >= config.clients.length)
     return { kind: "unknown", text: `cannot exist: this cluster has clients 0 to ${config.clients.length - 1}`, section };
   if (trace.readOnly) {
-    const answer = trace.answered
-      ? "its client has its answer"
-      : `its client needs ${s.answers} matching answers, and might not have them`;
-    return {
-      kind: "fast-read",
-      text: `is a fast read, which no replica orders or remembers: ${answer}`,
-      section: "TOCS '02 §5.1.3",
-    };
+    const needs = `its client needs ${s.answers} matching answers, and might not have them`;
+    const text = `is a fast read, which no replica orders or remembers: ${trace.answered ? "its client has its answer" : needs}`;
+    return { kind: "fast-read", text, section: "TOCS '02 §5.1.3" };
   }
   const refusal = refusedRequest(s);
   if (refusal !== null) return { kind: "refused", text: refusal, section };

@@ -1,7 +1,7 @@
 import { groupBy } from "@bft/core";
 import type { LinkFault } from "@bft/net";
 import type { ReplicaLink } from "@bft/replica";
-import { faultWords } from "../cluster/model/link-fault-words.js";
+import { faultWords } from "../cluster/model/links.js";
 import type { Observation } from "../cluster/model/model.js";
 import { type Line, span } from "../terminal/line.js";
 import { compact, replicasNamed } from "../terminal/text.js";

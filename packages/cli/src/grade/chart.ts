@@ -20,12 +20,7 @@ export function chartOfWorld(plan: Plan, all: readonly TraceEvent[], title: stri
   const requests = requestsByKey(events.filter((event) => event.kind === "invoked"));
   const asks = (verb: string, event: EventOf<"invoked" | "fell-back">) =>
     ["note", `${verb} for "${operationsText(requests.get(requestKey(event))?.operations ?? [])}"`] as const;
-  const behaviours = behavioursIn(plan);
-  const before = Array.from({ length: plan.replicas }, (_, id) => ({
-    ...UNKNOWN,
-    up: true,
-    behaviour: behaviours.get(id) ?? null,
-  }));
+  const before = Array.from({ length: plan.replicas }, (_, id) => ({ ...UNKNOWN, up: true, behaviour: behaviourOf(id, plan) }));
   const arranged = { ...inRows(events), events, requests, before, seqs: new Set<number>(), batches: new Map(), bands: [] };
   const chart = chartOfRows(plan, title, arranged, {
     invoked: (event) => asks("asks", event),
@@ -64,7 +59,7 @@ function inRows(events: readonly TraceEvent[]) {
     const copy = underWay.indexOf(copyIn(event));
     if (copy >= 0) underWay.splice(copy, 1);
     if (isInGap || event.kind === "lost") {
-      // The gap shows what became of that which was under way, and who is up after it.
+      // These need no row of their own. The gap shows what happened to earlier messages and requests, and who is up after it.
       const ends = copy >= 0 || (event.kind === "answered" && asked.has(requestKey(event)));
       if (ends || event.kind === "crashed" || event.kind === "started") placed.push({ event, row: rows.length - 1 });
     } else if (event.kind !== "took" || copy >= 0 || asked.has(`${event.via}#${event.timestamp}`)) {
@@ -114,12 +109,10 @@ function isShown({ kind, at }: TraceEvent): boolean {
   return kind === "started" ? at > 0 : /^(sent|took|lost|invoked|answered|executed|crashed|timer-fired|fault)$/.test(kind);
 }
 
-function behavioursIn({ liars, twins, actions }: Plan): ReadonlyMap<number, string> {
-  const behaviours = new Map(twins.map((id) => [id, "runs twice"]));
-  for (const { replica, behaviour } of liars) behaviours.set(replica, behaviour);
-  for (const action of actions)
-    if (action.kind === "behave" && action.behaviour !== null) behaviours.set(action.replica, action.behaviour);
-  return behaviours;
+function behaviourOf(id: number, { liars, twins, actions }: Plan): string | null {
+  const lies = [...liars, ...actions.filter((action) => action.kind === "behave")];
+  const last = lies.findLast(({ replica, behaviour }) => replica === id && behaviour !== null);
+  return last?.behaviour ?? (twins.includes(id) ? "runs twice" : null);
 }
 
 /** Returns a page that plays a short recorded run: a browser cannot run the program itself. */

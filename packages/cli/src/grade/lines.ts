@@ -1,10 +1,10 @@
 import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/sim";
-import { knowledgeBehind, STAGES } from "@bft/sim/program";
+import { knowledgeBehind, liesIn, STAGES } from "@bft/sim/program";
 import { sum } from "../command-line/median.js";
 import { fitLine, type Line, paragraph, span } from "../terminal/line.js";
 import { counted } from "../terminal/text.js";
-import type { Choice, Print, TestResult } from "./grade.js";
+import type { Choice, Grader, Print, TestResult } from "./grade.js";
 import { type Grade, pointsOf } from "./reports.js";
 
 export function stageLine(stage: number): Line {
@@ -12,11 +12,8 @@ export function stageLine(stage: number): Line {
 }
 
 /** @param again the command that shows this world, or null if there is none, or if it follows anyway */
-export function testLines(
-  { title, points, maximum, failed }: TestResult,
-  again: string | null,
-  columns: number,
-): readonly Line[] {
+export function testLines(result: TestResult, again: string | null, columns: number): readonly Line[] {
+  const { title, points, maximum, failed } = result;
   const score = maximum === 0 ? "" : `${`${points}/${maximum}`.padStart(5)} points`;
   if (failed === null) return [[span("  ✓  ", "good"), span(`${score}  ${title}`)]];
   const indent = span(" ".repeat(score === "" ? 7 : 19));
@@ -72,35 +69,45 @@ function headline(text: string): string {
   return error === undefined ? first : `${first}: ${error.trim()}`;
 }
 
+export function storyLines(story: ReturnType<Grader["story"]>, failed: TestResult["failed"], columns: number): readonly Line[] {
+  const { plan, failure, events, prints, missing } = story;
+  // The smaller world has its own requests and numbers.
+  const smaller = failure === null || failure.because === failed?.because ? [] : [`In a smaller world: ${failure.because}`];
+  return [
+    ...[...missing, ...smaller, ...liesIn(plan)].flatMap((text) => [[], ...paragraph(text, columns, "strong")]),
+    ...(failure === null ? [] : knowledgeLines(failure.violation, events, columns)),
+    ...printLines(prints, columns),
+  ];
+}
+
+/** The beginning of a line about one moment. */
+const timeText = (at: number) => `${String(Math.round(at)).padStart(8)} ms  `;
+
 const PRINTS_SHOWN = 100;
 
 /** What the replicas printed to standard error. */
-export function printLines(prints: readonly Print[], columns: number): readonly Line[] {
+function printLines(prints: readonly Print[], columns: number): readonly Line[] {
   if (prints.length === 0) return [];
-  const omitted = prints.length - PRINTS_SHOWN;
+  const [shown, omitted] = [prints.slice(-PRINTS_SHOWN), prints.length - PRINTS_SHOWN];
   return [
     [],
     [span("the replicas wrote to standard error", "strong")],
     ...(omitted > 0 ? [[span(`            … ${counted(omitted, "earlier line")}`, "dim")]] : []),
-    ...prints.slice(-PRINTS_SHOWN).flatMap(({ at, replica, text }) => {
-      const label = span(`${String(Math.round(at)).padStart(8)} ms  replica ${replica}  `, "dim");
-      return paragraph(text, columns, "plain", label);
-    }),
+    ...shown.flatMap(({ at, replica, text }) =>
+      paragraph(text, columns, "plain", span(`${timeText(at)}replica ${replica}  `, "dim")),
+    ),
   ];
 }
 
 /** What each of the replicas that contradict each other had heard, and from whom. */
-export function knowledgeLines(violation: Violation, events: readonly TraceEvent[], columns: number): readonly Line[] {
-  return knowledgeBehind(violation, events).flatMap(({ replica, at, did, heard, earlier }, index) => [
-    ...(index === 0 ? [] : [[]]),
+function knowledgeLines(violation: Violation, events: readonly TraceEvent[], columns: number): readonly Line[] {
+  return knowledgeBehind(violation, events).flatMap(({ replica, at, did, heard, earlier }) => [
+    [],
     [span(`replica ${replica} ${did} at ${Math.round(at)} ms, after`, "strong")],
     ...(earlier === 0 ? [] : [[span(`          … ${counted(earlier, "earlier message")}`, "dim")]]),
     ...heard.map(({ at: time, text, from }) => {
       const who = from.map((name) => name.replace(/^replica /, "")).join(", ");
-      return fitLine(
-        [span(`${String(Math.round(time)).padStart(8)} ms  `, "dim"), span(text), span(`  from ${who}`, "dim")],
-        columns,
-      );
+      return fitLine([span(timeText(time), "dim"), span(text), span(`  from ${who}`, "dim")], columns);
     }),
   ]);
 }

@@ -1,14 +1,12 @@
 import { isUtf8 } from "node:buffer";
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { closeSync, mkdtempSync, readSync, rmSync, writeSync } from "node:fs";
+import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import { closeSync, constants, mkdtempSync, openSync, readFileSync, readSync, rmSync, unlinkSync, writeSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { FIRST_LINE, type Program, ProgramError, shown, whyUnusable } from "@bft/sim/program";
-import { budgetOf } from "./budget.js";
 import { LIMITS, PLACES, REASONS } from "./limits.js";
 import { notesIn } from "./notes.js";
-import { type Pipe, pipesIn } from "./pipes.js";
 
 /** So many copies start ahead, while the simulator runs. A world needs at least four, and starting them takes most of its time. */
 const SPARE = 5;
@@ -229,4 +227,62 @@ function isJson(text: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** On a busy machine, grading can take so many times as long. */
+const SLOWNESS_MAX = 4;
+
+/**
+ * Begins the time for one program. The returned function says whether it is over. If others use the processors, it lasts longer, so that a
+ * correct program does not lose points because of them.
+ */
+function budgetOf(ms: number): () => boolean {
+  const [began, before] = [Date.now(), processorTimes()];
+  /** How many times as long everything takes because bft must wait for a processor. */
+  const slowness = ({ ran, waited } = processorTimes()) =>
+    ran === before.ran ? 1 : 1 + (waited - before.waited) / (ran - before.ran);
+  return () => {
+    const passed = Date.now() - began;
+    return passed > ms && passed > ms * Math.min(slowness(), SLOWNESS_MAX);
+  };
+}
+
+/** How long the main thread has used a processor, and how long it has waited for one. Only Linux says so. */
+function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
+  try {
+    const [ran = 0, waited = 0] = readFileSync("/proc/self/schedstat", "utf8").split(" ").map(Number);
+    return { ran, waited };
+  } catch {
+    return { ran: 0, waited: 0 };
+  }
+}
+
+/** Starting `mkfifo` takes much longer than making a pipe, so it makes many at once. */
+const MADE_AT_ONCE = 64;
+
+/**
+ * The ends of a pipe. Unlike Node's pipes to child processes, they can be read and written synchronously. `peek` reads without
+ * waiting.
+ */
+type Pipe = Readonly<Record<"read" | "write" | "peek", number>>;
+
+/** Makes pipes in this folder. */
+function pipesIn(folder: string): () => Pipe {
+  const spare: string[] = [];
+  let made = 0;
+  return () => {
+    if (spare.length === 0) {
+      spare.push(...Array.from({ length: MADE_AT_ONCE }, () => path.join(folder, `pipe-${made++}`)));
+      execFileSync("mkfifo", spare);
+    }
+    const file = spare.pop() as string;
+    // With a reader and a writer at hand, opening the ends of the pipe does not wait.
+    const both = openSync(file, constants.O_RDWR);
+    const read = openSync(file, constants.O_RDONLY);
+    const write = openSync(file, constants.O_WRONLY);
+    const peek = openSync(file, constants.O_RDONLY | constants.O_NONBLOCK);
+    closeSync(both);
+    unlinkSync(file);
+    return { read, write, peek };
+  };
 }

@@ -1,22 +1,12 @@
 import { writeFileSync } from "node:fs";
-import { liesIn } from "@bft/sim/program";
 import { chartSvg } from "../chart/svg.js";
 import { chartLines } from "../chart/text.js";
 import { type Output, outputWidth, writingTo } from "../command-line/output.js";
 import { chartPage } from "../play/page.js";
-import { paragraph, span } from "../terminal/line.js";
+import { span } from "../terminal/line.js";
 import { chartOfWorld } from "./chart.js";
 import { type Choice, Grader, type TestResult, ungraded } from "./grade.js";
-import {
-  againCommand,
-  gradeLine,
-  knowledgeLines,
-  printLines,
-  scoreLine,
-  stageLine,
-  testLines,
-  withoutRepetition,
-} from "./lines.js";
+import { againCommand, gradeLine, scoreLine, stageLine, storyLines, testLines, withoutRepetition } from "./lines.js";
 import { Programs } from "./programs.js";
 import { type Grade, pointsOf } from "./reports.js";
 
@@ -106,18 +96,11 @@ async function gradeOne({ name, typed, command }: Subject, grading: Grading, onP
 function showStory(grader: Grader, { stage, test, failed }: TestResult, { choice, files, output }: Grading, columns: number) {
   if (output === null || choice.world === null) return;
   if (failed !== null) output.progress("looking for a smaller world in which it fails");
-  const { plan, failure, events, prints, missing } = grader.story(stage, test, choice.world);
-  // The smaller world has its own requests and numbers.
-  const smaller = failure === null || failure.because === failed?.because ? [] : [`In a smaller world: ${failure.because}`];
+  const story = grader.story(stage, test, choice.world);
+  const { plan, failure, events } = story;
   const chart = chartOfWorld(plan, events, failure === null ? "What happened" : "The smallest world that was found");
   const { svgTo, pageTo, page } = files;
-  output.lines([
-    ...[...missing, ...smaller, ...liesIn(plan)].flatMap((text) => [[], ...paragraph(text, columns, "strong")]),
-    ...(failure === null ? [] : [[], ...knowledgeLines(failure.violation, events, columns)]),
-    ...printLines(prints, columns),
-    [],
-    ...chartLines(chart, outputWidth(COLUMNS)),
-  ]);
+  output.lines([...storyLines(story, failed, columns), [], ...chartLines(chart, outputWidth(COLUMNS))]);
   if (svgTo !== undefined) writingTo(svgTo, "--svg", () => writeFileSync(svgTo, chartSvg(chart)));
   const shown = failure && { ...failure.violation, what: failure.because };
   if (pageTo !== undefined) writingTo(pageTo, "--page", () => writeFileSync(pageTo, chartPage(page, chart, shown)));

@@ -1,5 +1,6 @@
 import type { TopLevelSpec } from "vega-lite";
 import { runsOf } from "../terminal/text.js";
+import { pointsIn } from "./size.js";
 import { LETTER } from "./vega.js";
 
 /** All sizes are in points, like the font sizes of a paper. */
@@ -7,8 +8,9 @@ export const FONT = 7.5;
 /** The width of the labels next to the vertical axis. */
 const AXIS = 24;
 /** What a plot needs beside its axes, on both sides. */
-export const LEFT = 38;
+const LEFT = 38;
 export const RIGHT = 5;
+export const panelWidth = (widthMm: number) => pointsIn(widthMm) - LEFT - RIGHT;
 
 export const INK = "#1c2530";
 const GRID = "#d5dade";
@@ -121,32 +123,27 @@ export function stacked(views: readonly View[], x: object, width: number): objec
 /** The height of a row of labels. */
 const LABEL_ROW = 9.5;
 
-/** A time axis. The plot's dataset `faults` contains what `placedFaults` returns. */
-type Time = Readonly<{ type: "quantitative"; scale: object }>;
-
-/** Returns a layer with a dashed line at each fault. */
-export function faultRule(time: Time, others: object = {}) {
-  const mark = { type: "rule" as const, color: INK, strokeWidth: 0.6, strokeDash: [2, 1.5] };
-  return { data: { name: "faults" }, mark, encoding: { x: { field: "at", ...time }, ...others } };
-}
-
-/** Returns the layers with the lines and with the faults' names above the plot. */
-export function faultMarks(time: Time) {
+/** Returns what a plot over time needs to show faults: its axis from 0 to `end`, its dataset, and the layers for each of its panels. */
+export function faultsOverTime(faults: readonly Marked[], end: number, width: number) {
+  const time = { type: "quantitative", scale: { domain: [0, end], nice: false } };
+  const [data, x] = [{ name: "faults" }, { field: "at", ...time }];
+  const rule = { data, mark: { type: "rule", color: INK, strokeWidth: 0.6, strokeDash: [2, 1.5] }, encoding: { x } };
   const above = (points: number) => ({ value: { expr: `-${points} - ${LABEL_ROW} * datum.row` } });
-  const style = { type: "text" as const, baseline: "bottom" as const, color: INK, fontSize: FONT };
-  return [
-    faultRule(time, { y: above(2), y2: { value: "height" } }),
-    ...(["left", "right"] as const).map((align) => ({
-      data: { name: "faults" },
-      transform: [{ filter: { field: "align", equal: align } }],
-      mark: { ...style, align, dx: align === "left" ? 2 : -2 },
-      encoding: { x: { field: "at", ...time }, y: above(1), text: { field: "text" } },
-    })),
-  ];
+  const names = ["left", "right"].map((align) => ({
+    data,
+    transform: [{ filter: { field: "align", equal: align } }],
+    mark: { type: "text", baseline: "bottom", color: INK, fontSize: FONT, align, dx: align === "left" ? 2 : -2 },
+    encoding: { x, y: above(1), text: { field: "text" } },
+  }));
+  /** Each fault is a dashed line. Its name is above the first panel. */
+  const named = [{ ...rule, encoding: { x, y: above(2), y2: { value: "height" } } }, ...names];
+  return { time, placed: placedFaults(faults, end, width), layersOf: (panel: number) => (panel === 0 ? named : [rule]) };
 }
+
+type Marked = Readonly<{ text: string; at: number }>;
 
 /** Gives each label the lowest row in which it covers neither a later one nor the line above it. */
-export function placedFaults(faults: readonly { readonly text: string; readonly at: number }[], end: number, width: number) {
+function placedFaults(faults: readonly Marked[], end: number, width: number) {
   const taken: { readonly row: number; readonly x: number; readonly from: number; readonly to: number }[] = [];
   const placed = faults
     .toSorted((a, b) => b.at - a.at)

@@ -1,14 +1,14 @@
 import { randomBytes } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";
-import type { Chart } from "@bft/play";
-import { factsOf, type LiveState } from "@bft/play";
+import { type Chart, factsOf, type LiveState } from "@bft/play";
 import { bearerOf, ClusterError, NoQuorumError } from "@bft/replica";
 import { behavioursOf } from "@bft/sim/byzantine";
 import { parseFault } from "@bft/sim/faults";
 import { chartOf } from "../chart/trace.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { followedCluster } from "../cluster/followed-cluster.js";
-import { isCut, isHonest, type Observation } from "../cluster/model/model.js";
+import { areCut } from "../cluster/model/links.js";
+import { isHonest, type Observation } from "../cluster/model/model.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { makeFault } from "../faults/faults.js";
 import { Access } from "../gateway/access.js";
@@ -145,7 +145,7 @@ async function latestChart(cluster: Cluster): Promise<Chart | null> {
 function groupsOf(replicas: readonly Observation[]): LiveState["groups"] {
   let groups: readonly (readonly Observation[])[] = [];
   for (const replica of replicas) {
-    const reaches = (group: readonly Observation[]) => group.some((each) => !isCut(replica, each) && !isCut(each, replica));
+    const reaches = (group: readonly Observation[]) => group.some((each) => !areCut(replica, each));
     groups = [...groups.filter((group) => !reaches(group)), [...groups.filter(reaches).flat(), replica]];
   }
   return groups.length < 2 ? null : groups.map((group) => group.map(({ id }) => id).sort((a, b) => a - b));

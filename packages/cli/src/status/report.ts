@@ -1,15 +1,7 @@
 import { viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import {
-  type ClusterModel,
-  currentPrimary,
-  currentView,
-  LOST_DISK,
-  type Observation,
-  ONLY_OPERATOR,
-  stateOf,
-  unknownText,
-} from "../cluster/model/model.js";
+import { ONLY_OPERATOR, unknownText } from "../cluster/model/links.js";
+import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "../cluster/model/model.js";
 import { replayText, toneOf, type Verdict, verdictOf } from "../cluster/model/verdict.js";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { faultyLinkLines } from "../faults/link-fault-lines.js";

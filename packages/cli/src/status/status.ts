@@ -1,7 +1,8 @@
 import { setTimeout } from "node:timers/promises";
 import { AdminClient, accessTo, reasonOf, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
-import { type ClusterModel, factsOf, ONLY_OPERATOR } from "../cluster/model/model.js";
+import { ONLY_OPERATOR } from "../cluster/model/links.js";
+import { type ClusterModel, factsOf } from "../cluster/model/model.js";
 import { newModel, observe, type WatchAction } from "../cluster/model/observe.js";
 
 /** Short, because an unresponsive replica must not keep the user waiting. */

@@ -1,7 +1,8 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "chai";
 import { cleanup, render } from "ink-testing-library";
-import { Dashboard, dashboardStore, pressesOf } from "../../src/dashboard/run-dashboard.js";
+import { dashboardStore } from "../../src/dashboard/reducer.js";
+import { Dashboard, pressesOf } from "../../src/dashboard/run-dashboard.js";
 import { type Command, type DashboardState, pages } from "../../src/dashboard/state.js";
 import { allUp, dashboard, isDown, reported, START_MS, screenOf, status } from "../support/fixtures.js";
 

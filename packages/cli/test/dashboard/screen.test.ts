@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { frameOf } from "../../src/dashboard/picture.js";
+import { frameOf } from "../../src/dashboard/run-dashboard.js";
 import { pages, type Size } from "../../src/dashboard/state.js";
 import { widthOf } from "../../src/terminal/text.js";
 import {

@@ -4,8 +4,7 @@ import path from "node:path";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { Output } from "../../src/command-line/output.js";
-import { mergeExperiment } from "../../src/experiment/merge.js";
-import { type ExperimentRequest, runExperiment } from "../../src/experiment/run.js";
+import { type ExperimentRequest, mergeExperiment, runExperiment } from "../../src/experiment/run.js";
 import { verifyExperiment } from "../../src/experiment/verify.js";
 
 const SMALL = `

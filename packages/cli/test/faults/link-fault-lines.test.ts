@@ -2,7 +2,7 @@ import type { LinkFault } from "@bft/net";
 import type { ReplicaLink } from "@bft/replica";
 import { expect } from "chai";
 import { entryText } from "../../src/cluster/model/feed.js";
-import { faultWords } from "../../src/cluster/model/link-fault-words.js";
+import { faultWords } from "../../src/cluster/model/links.js";
 import { verdictOf } from "../../src/cluster/model/verdict.js";
 import { healLines, linkLines, partitionLines, unreachedNotes } from "../../src/faults/link-fault-lines.js";
 import type { LinkChangeResult } from "../../src/faults/link-faults.js";

@@ -4,7 +4,7 @@ import type { ReplicaEvent } from "@bft/replica";
 import type { Tone } from "../../terminal/line.js";
 import { printable, replicasNamed } from "../../terminal/text.js";
 import { operationText } from "../operation-text.js";
-import { faultWords } from "./link-fault-words.js";
+import { faultWords } from "./links.js";
 import { type ExecutedRange, type Feed, type FeedEntry, LOST_DISK } from "./model.js";
 
 const ENTRIES_MAX = 200;

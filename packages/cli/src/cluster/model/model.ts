@@ -3,7 +3,6 @@ import { trustsLeader } from "@bft/core/protocols";
 import { isSpread, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
 import { median } from "../../command-line/median.js";
 import type { Tone } from "../../terminal/line.js";
-import { replicasNamed } from "../../terminal/text.js";
 import { type Cluster, quorumOf } from "../cluster.js";
 
 export type ClusterFacts = Readonly<ReturnType<typeof factsOf>>;
@@ -126,49 +125,6 @@ export function stateOf(replica: Observation) {
   if (replica.status.machine.abstaining) return "abstaining";
   if (replica.status.machine.transfer) return "catching-up";
   return replica.status.machine.isPrimary ? "primary" : "backup";
-}
-
-function reach(a: Observation, b: Observation): boolean {
-  return a.id === b.id || !(isCut(a, b) || isCut(b, a));
-}
-
-export function isIsolated(id: number, replicas: readonly Observation[]): boolean {
-  const replica = replicas[id];
-  return replica !== undefined && replicas.every((other) => other === replica || !reach(replica, other));
-}
-
-/** What is known about a replica on another machine if this folder belongs to the host of another replica. */
-export const ONLY_OPERATOR = "only the operator can ask it";
-
-/** The honest replicas that say that they have a connection to this one. */
-function connectedTo(id: number, replicas: readonly Observation[]): readonly Reporter[] {
-  const isConnected = ({ status }: Reporter) => status.links.some(({ replica, connected }) => replica === id && connected);
-  return replicas.filter(isHonest).filter(isConnected);
-}
-
-/** True if neither we nor any honest replica that answers has a connection to it. */
-export function isUnreached({ id, process }: Observation, replicas: readonly Observation[]): boolean {
-  return process === "elsewhere" && connectedTo(id, replicas).length === 0;
-}
-
-/** Says all that is known about a replica `elsewhere`: what happened here, and whether the other replicas reach it. */
-export function unknownText({ id, whyUnknown }: Observation, replicas: readonly Observation[]): string {
-  const asked = replicas.filter(isHonest).map((replica) => replica.id);
-  const connected = connectedTo(id, replicas).map((replica) => replica.id);
-  const [some, have] = connected.length > 0 ? [connected, "a"] : [asked, "no"];
-  const either = connected.length > 0 ? "" : " either";
-  const others =
-    asked.length === 0 ? "" : `; ${replicasNamed(some)} ${some.length === 1 ? "has" : "have"} ${have} connection to it${either}`;
-  return `${whyUnknown}${others}`;
-}
-
-export function isCut(from: Observation, to: Observation): boolean {
-  const fault = faultOf(from, to);
-  return fault !== null && (fault.cut || fault.drop === 1);
-}
-
-export function faultOf(from: Observation, to: Observation) {
-  return from.status?.links.find(({ replica }) => replica === to.id)?.fault ?? null;
 }
 
 export const LOST_DISK = "has no record of its earlier votes, so it does not vote until the others have let it join again";

@@ -1,17 +1,10 @@
 import type { MachineStatus, SlotStatus } from "@bft/core";
 import type { AdminClient } from "@bft/replica";
 import { median } from "../../command-line/median.js";
+import type { Tone } from "../../terminal/line.js";
 import { counted, replicasNamed } from "../../terminal/text.js";
 import { emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
-import {
-  type ClusterFacts,
-  type ClusterModel,
-  type Observation,
-  type ObservedProcess,
-  type Past,
-  type Sample,
-  throughput,
-} from "./model.js";
+import { type ClusterModel, type Observation, type ObservedProcess, type Past, type Sample, throughput } from "./model.js";
 import { viewChangeOf } from "./view-change.js";
 
 /** `atMs` is a time on this machine's clock. */
@@ -24,13 +17,14 @@ export type WatchAction =
   /** The replica belongs to another machine and does not answer. If `isNews` is false, that needs no mention in the events. */
   | { readonly kind: "unreached"; readonly id: number; readonly atMs: number; readonly why: string; readonly isNews: boolean }
   | MembersChange
+  | { readonly kind: "note"; readonly atMs: number; readonly text: string; readonly tone: Tone }
   | { readonly kind: "tick"; readonly atMs: number };
 
 /** Another cluster continues with the data, after sequence number `seq`. `added` are the ids of its new replicas. */
 interface MembersChange {
   readonly kind: "members";
   readonly atMs: number;
-  readonly facts: ClusterFacts;
+  readonly facts: ClusterModel["facts"];
   readonly seq: number;
   readonly added: readonly number[];
 }
@@ -55,7 +49,7 @@ function unseen(id: number): Observation {
   return { id, hasLied: false, ...process, ...UNHEARD };
 }
 
-export function newModel(facts: ClusterFacts, nowMs = Date.now()): ClusterModel {
+export function newModel(facts: ClusterModel["facts"], nowMs = Date.now()): ClusterModel {
   return {
     facts,
     replicas: facts.addresses.map((_, id) => unseen(id)),
@@ -73,6 +67,7 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
   if (action.kind === "process") return onProcess(model, action);
   if (action.kind === "lost") return change(model, action.id, unanswered);
   if (action.kind === "unreached") return onUnreached(model, action);
+  if (action.kind === "note") return noted(model, action.atMs, action.text, action.tone);
   if (action.kind === "tick") return onTick(model, action.atMs);
   if (action.kind === "members") return onMembers(model, action);
   return { ...model, past: withRoundTrips(model.past, action.tookMs) };
@@ -83,6 +78,10 @@ function onMembers(model: ClusterModel, { atMs, facts, seq, added }: MembersChan
   const text = `after ${seq}, the cluster continues with ${counted(replicas.length, "replica")} (f = ${facts.faults})`;
   const news = added.length === 0 ? "" : `; new: ${replicasNamed(added)}`;
   return { ...model, facts, replicas, feed: withMembers(model.feed, atMs, text + news) };
+}
+
+function noted(model: ClusterModel, atMs: number, text: string, tone: Tone): ClusterModel {
+  return { ...model, feed: withNote(model.feed, atMs, text, tone) };
 }
 
 function change(model: ClusterModel, id: number, to: (replica: Observation) => Observation): ClusterModel {
@@ -115,7 +114,7 @@ function onUnreached(model: ClusterModel, { id, atMs, why, isNews }: Extract<Wat
   const before = model.replicas[id];
   if (before === undefined || (before.process === "elsewhere" && before.whyUnknown === why)) return model;
   const next = change(model, id, (replica) => ({ ...quiet(replica), process: "elsewhere", whyUnknown: why, stateSinceMs: atMs }));
-  return isNews ? { ...next, feed: withNote(model.feed, atMs, `replica ${id} is out of reach: ${why}`, "warn") } : next;
+  return isNews ? noted(next, atMs, `replica ${id} is out of reach: ${why}`, "warn") : next;
 }
 
 /** A lower counter means that the replica has restarted, so the older samples are dropped. */
@@ -142,10 +141,7 @@ function onProcess(model: ClusterModel, { kind: _, id, atMs, ...seen }: Extract<
     const isSame = process === "running" && replica.pid === pid;
     return { ...replica, ...(isSame ? {} : UNHEARD), ...seen, stateSinceMs: atMs };
   });
-  const note = (text: string, tone: "plain" | "warn" | "bad") => ({
-    ...next,
-    feed: withNote(model.feed, atMs, `replica ${id} ${text}`, tone),
-  });
+  const note = (text: string, tone: Tone) => noted(next, atMs, `replica ${id} ${text}`, tone);
   if (process === "down") return note(whyDown === null ? "is down" : `is down: ${whyDown}`, "bad");
   if (process === "paused") return note("is paused", "warn");
   if (process === "starting") return note("is starting", "plain");

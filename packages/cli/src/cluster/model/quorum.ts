@@ -1,18 +1,8 @@
 import { trustsLeader } from "@bft/core/protocols";
-import {
-  type ClusterFacts,
-  type ClusterModel,
-  currentPrimary,
-  faultOf,
-  isCut,
-  isHonest,
-  isUnreached,
-  type Observation,
-  type Reporter,
-  votes,
-} from "./model.js";
+import { isCut, isUnreached, linkOf } from "./links.js";
+import { type ClusterModel, currentPrimary, isHonest, type Observation, type Reporter, votes } from "./model.js";
 
-type Cluster = Pick<ClusterModel, "replicas"> & { readonly facts: Pick<ClusterFacts, "protocol" | "quorum"> };
+type Cluster = Pick<ClusterModel, "replicas"> & { readonly facts: Pick<ClusterModel["facts"], "protocol" | "quorum"> };
 
 export type QuorumOutlook = ReturnType<typeof quorumOutlook>;
 
@@ -97,23 +87,22 @@ function without(voters: readonly Reporter[], others: readonly Reporter[] = []):
 }
 
 function isSound(from: Reporter, to: Reporter): boolean {
-  const link = from.status.links.find(({ replica }) => replica === to.id);
+  const link = linkOf(from, to);
   if (link?.connected !== true) return false;
   const { fault } = link;
   return fault === null || !(fault.cut || fault.drop > LOSSY || fault.delayMs + fault.jitterMs > SLOW_MS);
 }
 
 function mightReach(from: Observation, to: Observation): boolean {
-  return !isCut(from, to) && !isSilent(from, to) && (faultOf(from, to)?.delayMs ?? 0) < PATIENCE_MS;
+  return !isCut(from, to) && !isSilent(from, to) && (linkOf(from, to)?.fault?.delayMs ?? 0) < PATIENCE_MS;
 }
 
 /** The problems of a link whose messages the network discards. After a restart, a link has other problems, which soon end. */
 const SILENCE = ["ETIMEDOUT", "peer-silent", "EHOSTUNREACH", "ENETUNREACH"];
 
 function isSilent(from: Observation, to: Observation): boolean {
-  if (!isHonest(from)) return false;
-  const link = from.status.links.find(({ replica }) => replica === to.id);
-  return link !== undefined && !link.connected && SILENCE.includes(link.problem ?? "");
+  const link = linkOf(from, to);
+  return isHonest(from) && link?.connected === false && SILENCE.includes(link.problem ?? "");
 }
 
 function mightVote(replica: Observation): boolean {

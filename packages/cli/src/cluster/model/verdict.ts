@@ -2,6 +2,7 @@ import { listed, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { dirFlag, type ReplayProgress } from "@bft/replica";
 import { counted, replicasNamed, timeSpan } from "../../terminal/text.js";
+import { isUnreached, ONLY_OPERATOR } from "./links.js";
 import {
   asks,
   type ClusterModel,
@@ -10,9 +11,7 @@ import {
   hasNotReported,
   isHonest,
   isLying,
-  isUnreached,
   type Observation,
-  ONLY_OPERATOR,
   type Reporter,
   votes,
 } from "./model.js";

@@ -1,7 +1,7 @@
 import { Args } from "@oclif/core";
 import { BftCommand, example } from "../../command-line/base-command.js";
 import { Output } from "../../command-line/output.js";
-import { mergeExperiment } from "../../experiment/merge.js";
+import { mergeExperiment } from "../../experiment/run.js";
 
 export default class ExperimentMerge extends BftCommand {
   static override summary = "put the shards of an experiment together";

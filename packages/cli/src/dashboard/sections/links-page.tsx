@@ -1,6 +1,6 @@
 import { listed } from "@bft/core";
 import type { ReplicaLink } from "@bft/replica";
-import { faultWords } from "../../cluster/model/link-fault-words.js";
+import { faultWords, linkOf } from "../../cluster/model/links.js";
 import { convictionsOf, type Observation } from "../../cluster/model/model.js";
 import { type Line, span, type Tone } from "../../terminal/line.js";
 import { compact, fit, glyphs } from "../../terminal/text.js";
@@ -19,7 +19,7 @@ export const LinksPage = section(({ cluster: { replicas }, selected, size: { col
   const rows = replicas.map((from): Line => {
     const cells = replicas.map((to) => {
       if (to.id === from.id) return span(fit("", cell), "dim");
-      const link = from.status?.links.find(({ replica }) => replica === to.id);
+      const link = linkOf(from, to);
       if (link === undefined) return span(fit("–", cell), "dim");
       const { sign, word, tone } = linkSymbol(link);
       return span(fit(isWide ? `${sign} ${word}` : sign, cell), from.answers ? tone : "dim");

@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { ONLY_OPERATOR } from "../../../src/cluster/model/model.js";
+import { ONLY_OPERATOR } from "../../../src/cluster/model/links.js";
 import type { WatchAction } from "../../../src/cluster/model/observe.js";
 import { verdictOf } from "../../../src/cluster/model/verdict.js";
 import { statusJson, statusLines } from "../../../src/status/report.js";
