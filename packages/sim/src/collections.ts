@@ -38,6 +38,23 @@ export class LatestMap<K extends number | string, V> extends Map<K, V> {
   }
 }
 
+/** The numbers from 0 to `count` - 1. */
+export function range(count: number): number[] {
+  return Array.from({ length: count }, (_, index) => index);
+}
+
+export function without<T>(items: readonly T[], ...gone: readonly T[]): T[] {
+  return items.filter((item) => !gone.includes(item));
+}
+
+export function ascending<T extends number>(numbers: Iterable<T>): T[] {
+  return [...numbers].sort((a, b) => a - b);
+}
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
 export function sameItems<T>(a: readonly T[], b: readonly T[]): boolean {
   return a === b || (a.length === b.length && a.every((each, index) => each === b[index]));
 }

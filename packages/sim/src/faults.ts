@@ -1,7 +1,11 @@
 import { quoted } from "@bft/core";
+import { range, without } from "./collections.js";
 
 /** `drop`, `duplicate` and `reorder` are the fractions of messages that are lost, sent twice or overtaken. */
 export type LinkImpairment = Readonly<Record<"delayMs" | "jitterMs" | "drop" | "duplicate" | "reorder", number>>;
+
+export const SOUND: LinkImpairment = { delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
+export const CUT: LinkImpairment = { ...SOUND, drop: 1 };
 
 /** A fault in a cluster, or the repair of a fault. `R` stands for one or more replicas. */
 export type Fault<R = readonly number[]> = Readonly<
@@ -115,7 +119,7 @@ function parseLink<R>([from, to, ...words]: readonly string[], replicas: Replica
     return options.length === 1
       ? accept({ ...link, impairment: null })
       : refuse("--off removes all faults from the link; omit the other options");
-  const impairment = { delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
+  const impairment = { ...SOUND };
   for (let index = 0; index < options.length; index += 2) {
     const [option = "", text = ""] = options.slice(index, index + 2);
     const field = Object.hasOwn(LINK_OPTIONS, option) ? LINK_OPTIONS[option] : undefined;
@@ -189,7 +193,6 @@ function impairmentText(impairment: LinkImpairment | null): string {
 
 /** Puts all other replicas into one more group. If a one-way partition has two groups, the others keep all links and need none. */
 export function allGroups(groups: readonly (readonly number[])[], replicas: number, oneWay = false) {
-  const named = new Set(groups.flat());
-  const rest = Array.from({ length: replicas }, (_, id) => id).filter((id) => !named.has(id));
+  const rest = without(range(replicas), ...groups.flat());
   return rest.length === 0 || (oneWay && groups.length > 1) ? groups : [...groups, rest];
 }

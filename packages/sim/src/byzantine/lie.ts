@@ -17,6 +17,7 @@ import {
   type Snapshot,
 } from "@bft/core";
 import type { Random } from "../random.js";
+import { signAs } from "../world/keys.js";
 
 /** Turns an honest replica's effects into those of a liar. If the behaviour does not lie, it returns the same effect objects. */
 export type Behaviour<M extends MessageBase = MessageBase> = (
@@ -71,9 +72,8 @@ export class Liar<M extends MessageBase = MessageBase> {
   }
 
   sign<N extends M>(message: N, attachment: Uint8Array | null = null): Signed<N> {
-    const payload = this.protocol.codec.encode(message);
-    const signature = this.ports.sign(payload);
-    return { kind: message.kind, signer: replicaPrincipal(this.config.self), message, payload, signature, attachment };
+    const signed = signAs(replicaPrincipal(this.config.self), this.ports, message, this.protocol.codec.encode(message));
+    return { ...signed, attachment };
   }
 
   send(to: readonly ReplicaId[], ...messages: readonly Signed<M>[]): readonly Effect<M>[] {
@@ -89,6 +89,11 @@ export class Liar<M extends MessageBase = MessageBase> {
     if (effect.kind !== "send" && effect.kind !== "broadcast" && effect.kind !== "reply") return null;
     const { signer } = effect.signed;
     return signer.role === "replica" && signer.id === this.config.self ? effect.signed : null;
+  }
+
+  /** Returns the message that the liar has just received, if any, and its own ones in these effects. */
+  seen(input: Input<M>, effects: readonly Effect<M>[]): readonly SignedOf<M>[] {
+    return [...(input.kind === "message" ? [input.signed] : []), ...effects.flatMap((effect) => this.own(effect) ?? [])];
   }
 
   receivers(effect: Effect<M>): readonly ReplicaId[] {

@@ -1,6 +1,6 @@
 export type { Violation } from "../checkers/checker.js";
+export { quietPlan } from "../plan/plan.js";
 export { simulate } from "../run/simulate.js";
-export { quietPlan } from "../scenario/sim-stage.js";
 export { tracedRun, writeTranscript } from "../transcript/transcript.js";
 export { simPorts } from "../world/keys.js";
 export type { Flight } from "../world/world.js";

@@ -2,8 +2,9 @@ import type { MachineStatus, TraceEvent } from "@bft/core";
 import type { Violation } from "../checkers/checker.js";
 import { Checks } from "../checkers/checks.js";
 import type { Fault } from "../faults.js";
+import { ask, deedsOf, kill, restart } from "../plan/deeds.js";
 import { factsOf } from "../plan/facts.js";
-import { type Action, type Change, type Deed, deedsOf, type Plan } from "../plan/plan.js";
+import type { Action, Change, Deed, Plan } from "../plan/plan.js";
 import { historyCheck } from "../run/simulate.js";
 import { type Flight, World } from "../world/world.js";
 
@@ -60,18 +61,12 @@ export class SimulatedCluster {
     for (const order of orders) this.obey(order);
   }
 
-  /** @throws RangeError if the order names a lie that the protocol does not have */
-  obey(order: Order): void {
+  /** After a change, time must pass until the cluster has its new members. @throws RangeError if the order names a lie that the protocol does not have */
+  obey(order: Order | Change): void {
     for (const deed of this.#deedsOf(order)) {
       this.world.carryOut(deed);
       this.#actions.push({ at: this.now, ...deed });
     }
-  }
-
-  /** The operator orders other members. Somebody must let time pass until the cluster has them. */
-  change(change: Change): void {
-    this.world.carryOut(change);
-    this.#actions.push({ at: this.now, ...change });
   }
 
   status(replica: number): MachineStatus | null {
@@ -102,17 +97,13 @@ export class SimulatedCluster {
     return { violations, linearizable: history.undecided ? null : nonlinear === null };
   }
 
-  #deedsOf(order: Order): readonly Deed[] {
-    if (order.kind === "submit") return [{ ...order, readOnly: false }];
+  #deedsOf(order: Order | Change): readonly Deed[] {
+    if (order.kind === "submit") return [ask(order.client, ...order.operations)];
+    if ("replica" in order || "faults" in order) return [order];
     // A restart makes a lying replica honest, as it does with a real process.
-    if (order.kind === "restart")
-      return order.replicas.flatMap((replica): readonly Deed[] => [
-        { kind: "crash", replica, effects: 0, torn: 0 },
-        ...(this.world.replicas[replica]?.isLying
-          ? [{ kind: "behave", replica, behaviour: null, accomplices: [] } as const]
-          : []),
-        { kind: "restart", replica },
-      ]);
+    const honest = (replica: number): Deed[] =>
+      this.world.replicas[replica]?.isLying ? [{ kind: "behave", replica, behaviour: null, accomplices: [] }] : [];
+    if (order.kind === "restart") return order.replicas.flatMap((id) => [kill(id), ...honest(id), restart(id)]);
     const deeds = deedsOf(order, this.world.plan.replicas);
     if (order.kind === "heal") this.#impaired.length = 0;
     if (order.kind === "link") this.#impaired.push(...deeds);

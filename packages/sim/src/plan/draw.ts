@@ -1,24 +1,17 @@
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
+import { range, without } from "../collections.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
+import { ask, at, deedsOf, MEND } from "./deeds.js";
 import type { OptionName, Pins } from "./option-list.js";
 import { CALM, drawOptions } from "./options.js";
-import { type Action, type Deed, deedsOf, type Plan } from "./plan.js";
+import type { Action, Plan } from "./plan.js";
 import { HEALED_WITHIN_MS, randomPlan } from "./random-plan.js";
 import { viewsPlan } from "./views.js";
 
+const NO_STOPS = { crashes: 0, "power-cuts": 0, wipes: 0, mishaps: 0 };
 /** In a fuzzing run, links still fail now and then, but no replica stops. */
-const FUZZING: Pins = {
-  crashes: 0,
-  "power-cuts": 0,
-  wipes: 0,
-  mishaps: 0,
-  slow: 0,
-  clogs: 0,
-  "client-cuts": 0,
-  skew: 0,
-  "lying-clients": 0,
-};
+const FUZZING: Pins = { ...NO_STOPS, slow: 0, clogs: 0, "client-cuts": 0, skew: 0, "lying-clients": 0 };
 
 /** In `twins` mode, seed 1 is the first scenario. @throws RangeError if the pinned options are invalid or incompatible */
 export function drawPlan(seed: number, { like, ...given }: Pins): Plan {
@@ -91,35 +84,28 @@ export function twinsPlan(index: number, rounds: number): Plan {
   // Multiplying by a prime spreads even the first thousand indices over all scenarios.
   const scenario = (index * 7_919) % total;
   const twin = scenario % REPLICAS;
-  const splits = Array.from({ length: rounds }, (_, round) =>
-    split(round * ROUND_MS, Math.floor(scenario / REPLICAS / SPLITS ** round) % SPLITS),
-  );
+  const splits = range(rounds).flatMap((round) => split(round, Math.floor(scenario / REPLICAS / SPLITS ** round) % SPLITS));
   const cluster = { service: "kv", f: 1, replicas: REPLICAS, clients: 2, requests: 0, "delay-ms": 20, reorder: true };
   const settings = { checkpoint: 4, pipeline: 4, batch: 4, window: 4, reads: "ordered", compact: true, digests: 200 } as const;
   return {
     ...randomPlan(0, { ...CALM, ...cluster, ...settings }),
     seed: index,
     twins: [twin],
-    actions: [...splits.flat(), ...requests(rounds)].sort((a, b) => a.at - b.at),
-    heal: { at: rounds * ROUND_MS, core: [0, 1, 2, 3].filter((id) => id !== twin), withinMs: HEALED_WITHIN_MS },
+    actions: [...splits, ...requests(rounds)].sort((a, b) => a.at - b.at),
+    heal: { at: rounds * ROUND_MS, core: without(range(REPLICAS), twin), withinMs: HEALED_WITHIN_MS },
   };
 }
 
 /** The copy always stays in the same group. Otherwise, each split would occur twice. */
-function split(at: number, choice: number): Action[] {
-  const away = [0, 1, 2, 3, 4].filter((process) => ((choice >> process) & 1) === 1);
-  const deeds: readonly Deed[] =
-    away.length === 0 ? [{ kind: "mend" }] : deedsOf({ kind: "partition", groups: [away] }, REPLICAS + 1);
-  return deeds.map((deed) => ({ at, ...deed }));
+function split(round: number, choice: number): Action[] {
+  const away = range(REPLICAS + 1).filter((process) => ((choice >> process) & 1) === 1);
+  return at(round * ROUND_MS, away.length === 0 ? MEND : deedsOf({ kind: "partition", groups: [away] }, REPLICAS + 1));
 }
 
 function requests(rounds: number): Action[] {
   const random = new Random(1, "twins");
-  return Array.from({ length: rounds * REQUESTS_PER_ROUND }, (_, index) => ({
-    at: Math.floor((index * ROUND_MS) / REQUESTS_PER_ROUND),
-    kind: "submit",
-    client: index % 2,
-    operations: [random.chance(0.25) ? `get k${random.below(2)}` : `set k${random.below(2)} ${index}`],
-    readOnly: false,
-  }));
+  return range(rounds * REQUESTS_PER_ROUND).flatMap((index) => {
+    const operation = random.chance(0.25) ? `get k${random.below(2)}` : `set k${random.below(2)} ${index}`;
+    return at(Math.floor((index * ROUND_MS) / REQUESTS_PER_ROUND), ask(index % 2, operation));
+  });
 }

@@ -1,4 +1,6 @@
-import { allGroups, type Fault, type LinkImpairment } from "../faults.js";
+import type { ReplicaConfig } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import type { LinkImpairment } from "../faults.js";
 
 /** A replica enters its cluster at a start or after a change of the members. The other moments are effects of its machine. */
 export const MOMENTS = ["enter", "persist", "view-entered", "executed", "checkpoint-stable"] as const;
@@ -54,24 +56,16 @@ export interface Heal {
  */
 export type Trial = Readonly<{ kind: "wipe" | "kill"; replica: number } | { kind: "blackout" }>;
 
-export interface PlanSettings {
-  readonly checkpointInterval: number;
-  readonly pipelineDepth: number;
-  readonly batchOperationsMax: number;
-  readonly clientWindow: number;
-  readonly viewChangeTimeoutMs: number;
-  readonly statusIntervalMs: number;
+type Pace = "checkpointInterval" | "pipelineDepth" | "clientWindow" | "viewChangeTimeoutMs" | "statusIntervalMs";
+type Limits = "batchOperationsMax" | "batchBytesMax" | "answerBytesMax" | "digestsPerStep";
+
+export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits>> {
   readonly clientRetryMs: number;
   readonly reads: "ordered" | "fast";
   /** If true, a stable checkpoint replaces the records before it. */
   readonly compact: boolean;
-  /** Number of digests that a replica computes per step while it takes a checkpoint. */
-  readonly digestsPerStep: number;
-  readonly batchBytesMax: number;
   /** What each operation costs in addition. A batch and each request have `REQUEST_STEPS_MAX` steps (core/src/service.ts). */
   readonly operationSteps: number;
-  /** Answers to other replicas continue in another message when they reach this size. */
-  readonly answerBytesMax: number;
   /** By default, all messages are signed. With MACs, replies and PBFT's commits are not. */
   readonly auth?: "macs";
   /** By default, half of the clients want their requests to be executed in the order in which they submit them. */
@@ -158,34 +152,43 @@ export function messagesMax({ replicas, clients, actions }: Plan): number {
   return 1_000_000 + 20 * (replicas + clients) ** 2 * (100 + actions.length);
 }
 
-export const CUT: LinkImpairment = { delayMs: 0, jitterMs: 0, drop: 1, duplicate: 0, reorder: 0 };
+/** Maximum number of clients in a scenario, including the one without a name. */
+export const CLIENTS_MAX = 8;
 
-export function deedsOf(fault: Fault, replicas: number): readonly Deed[] {
-  switch (fault.kind) {
-    case "kill":
-      return fault.replicas.map((replica) => ({ kind: "crash", replica, effects: 0, torn: 0 }));
-    case "restart":
-    case "pause":
-    case "resume":
-      return fault.replicas.map((replica): Deed => ({ kind: fault.kind, replica }));
-    case "byzantine": {
-      const accomplices = fault.behaviour === null ? [] : fault.replicas;
-      return fault.replicas.map((replica) => ({ kind: "behave", replica, behaviour: fault.behaviour, accomplices }));
-    }
-    case "partition": {
-      const groups = allGroups(fault.groups, replicas, fault.oneWay);
-      const others = (group: readonly number[]) => groups.filter((each) => each !== group).flat();
-      const senders = fault.oneWay ? groups.slice(0, 1) : groups;
-      return [{ kind: "mend" }, ...senders.map((from): Deed => ({ kind: "cut", from, to: others(from), partition: true }))];
-    }
-    case "link": {
-      const { from, to, oneWay, impairment } = fault;
-      const isCut =
-        impairment !== null && Object.entries(CUT).every(([name, value]) => impairment[name as keyof LinkImpairment] === value);
-      const directions = [{ from, to }, ...(oneWay ? [] : [{ from: to, to: from }])];
-      return directions.map((links) => (isCut ? { kind: "cut", ...links } : { kind: "impair", ...links, impairment }));
-    }
-    case "heal":
-      return [{ kind: "mend" }];
-  }
+export const NO_FAULTS = { late: 0, lateMsMax: 0, drop: 0, duplicate: 0, echo: 0, reorder: false };
+
+/** The cluster is like one that `bft up` creates, and nothing happens to it. */
+export function quietPlan({ protocol, faults, service, seed }: Pick<Plan, "protocol" | "faults" | "service" | "seed">): Plan {
+  const replicas = protocolNamed(protocol).replicasFor(faults);
+  return {
+    seed,
+    protocol,
+    service,
+    faults,
+    replicas,
+    clients: CLIENTS_MAX,
+    settings: {
+      checkpointInterval: 128,
+      pipelineDepth: 2,
+      batchOperationsMax: 1_024,
+      clientWindow: 64,
+      viewChangeTimeoutMs: 1_500,
+      statusIntervalMs: 250,
+      clientRetryMs: 500,
+      reads: "ordered",
+      compact: true,
+      digestsPerStep: 200,
+      batchBytesMax: 8_192,
+      operationSteps: 0,
+      answerBytesMax: 1 << 20,
+      clockRates: new Array(replicas).fill(1),
+      inOrder: "never",
+    },
+    network: { delayMsMin: 1, delayMsMax: 2, ...NO_FAULTS },
+    liars: [],
+    twins: [],
+    lyingClients: [],
+    actions: [],
+    heal: { at: Number.POSITIVE_INFINITY, core: [], withinMs: 0 },
+  };
 }

@@ -1,12 +1,25 @@
 import { codeOperations, successionCodec } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
+import { ascending, range, without } from "../collections.js";
 import { behaviourOf, losableOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import { signatureFor } from "../world/clusters.js";
+import { ask, at, clog, cut, cutClient, kill, MEND, part, powerCut, restart } from "./deeds.js";
 import type { Pins, PlanOptions } from "./option-list.js";
 import { drawOptions } from "./options.js";
-import { type Action, type Change, type Heal, HICCUP_SHARE, MISLAID, MOMENTS, PARTS, type Plan, type Trial } from "./plan.js";
-import { rolesOf } from "./roles.js";
+import {
+  type Action,
+  type Change,
+  type Deed,
+  type Heal,
+  HICCUP_SHARE,
+  MISLAID,
+  MOMENTS,
+  PARTS,
+  type Plan,
+  type Trial,
+} from "./plan.js";
+import { type Roles, rolesOf } from "./roles.js";
 import { largestWork, nextWork } from "./workload.js";
 
 /** This is long enough for timeouts that have doubled many times, and for replicas that catch up slowly. */
@@ -30,7 +43,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
   const clocks = new Random(seed, "clocks");
   const changes = changesOf(seed, options, roles);
   const faults = [...troubles(seed, options, roles), ...extra, ...changes, ...mishapsOf(seed, options, roles, changes)];
-  const work = [...submissions(seed, options, roles.lyingClients, faults), ...aroundBlackouts(seed, options, faults)];
+  const work = [...submissions(seed, options, roles, faults), ...aroundBlackouts(seed, options, faults)];
   const { canHappen = () => true } = simProtocolNamed(options.protocol);
   const actions = [...work, ...hiccups(seed, options, work), ...faults, ...ordersOf(seed, options)].filter(canHappen);
   return {
@@ -80,7 +93,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
 const SMALL_ANSWER_BYTES = 1_000;
 const BUSY_CLIENTS_MAX = 3;
 
-function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, core }: ReturnType<typeof rolesOf>): Heal {
+function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, core }: Roles): Heal {
   const { protocol, f, replicas, clients } = options;
   const isTooBusy = options.healed === "busy" && clients > BUSY_CLIENTS_MAX && options["answer-bytes"] < SMALL_ANSWER_BYTES;
   const healed = isTooBusy ? "few" : options.healed;
@@ -95,10 +108,10 @@ function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, cor
   };
   if (core.length === 0 || isOfUser(protocol)) return usual;
   const random = new Random(seed, "healing");
-  const outside = correct.filter((id) => !core.includes(id));
+  const outside = without(correct, ...core);
   const deaf = random.chance(0.3) ? outside : [];
   // A stopped replica that has lost its disk never joins again, so it remains one of the f faulty ones.
-  const mayWipe = liars.length + wiped.filter((id) => !core.includes(id)).length < f;
+  const mayWipe = liars.length + without(wiped, ...core).length < f;
   const mayKill = core.length > protocolNamed(protocol).quorums(replicas, f).quorum;
   const kinds = [...(mayWipe ? (["wipe", "wipe"] as const) : []), ...(mayKill ? (["kill"] as const) : [])];
   const single: Extract<Trial, { readonly replica: number }>[] = [];
@@ -114,7 +127,7 @@ function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, cor
 }
 
 /** Some lies need a rare event: a view change or a state transfer. So half of the plans with such a lie cause the event. */
-function staged(seed: number, drawn: PlanOptions, { liars, correct }: ReturnType<typeof rolesOf>, pins: Pins) {
+function staged(seed: number, drawn: PlanOptions, { liars, correct }: Roles, pins: Pins) {
   const { protocol, replicas, trouble } = drawn;
   const events = liars.map(({ behaviour }) => behaviourOf(protocol, behaviour).occasion.needs);
   const needs = events.find((each) => each === "view-change" || each === "state-transfer");
@@ -125,34 +138,21 @@ function staged(seed: number, drawn: PlanOptions, { liars, correct }: ReturnType
   const [primary] = correct;
   if (needs === "view-change") {
     if (primary === undefined) return nothing;
-    const at = Math.floor((random.next() * trouble) / 3);
-    const extra: Action[] = [
-      { at, kind: "crash", replica: primary, effects: random.below(12), torn: 0 },
-      { at: Math.floor(at + trouble / 2), kind: "restart", replica: primary },
-    ];
+    const time = Math.floor((random.next() * trouble) / 3);
+    const extra = [...at(time, kill(primary, random.below(12))), ...at(Math.floor(time + trouble / 2), restart(primary))];
     return { options: drawn, extra };
   }
   // A replica fetches the state only if others have discarded the batches that it needs, so checkpoints must be frequent.
   const checkpoint = pins.checkpoint ?? new Random(seed, "staged checkpoint").pick([1, 2]);
   const options = { ...drawn, checkpoint, requests: pins.requests ?? Math.max(40, drawn.requests) };
   if (primary === undefined) return { options, extra: [] };
-  const away = [random.pick(correct)];
-  const rest = [...Array(replicas).keys()].filter((id) => !away.includes(id));
-  const at = Math.floor((random.next() * trouble) / 4);
-  const extra: Action[] = [
-    { at, kind: "cut", from: away, to: rest },
-    { at, kind: "cut", from: rest, to: away },
-    { at: Math.floor(at + trouble / 2), kind: "mend" },
-  ];
+  const away = random.pick(correct);
+  const time = Math.floor((random.next() * trouble) / 4);
+  const extra = [...at(time, part([away], without(range(replicas), away))), ...at(Math.floor(time + trouble / 2), MEND)];
   return { options, extra };
 }
 
-function submissions(
-  seed: number,
-  options: PlanOptions,
-  lyingClients: Plan["lyingClients"],
-  faults: readonly Action[],
-): Action[] {
+function submissions(seed: number, options: PlanOptions, { lyingClients }: Roles, faults: readonly Action[]): Action[] {
   const { requests, clients, service, batch, trouble, bursts } = options;
   const random = new Random(seed, "workload");
   // Requests come at any time, only at the beginning, in bursts with pauses in between, or shortly before and after faults.
@@ -163,8 +163,8 @@ function submissions(
   const nearFaults = faults.length > 0 && new Random(seed, "requests near faults").chance(0.2);
   const nearMs = 4 * options["delay-ms"] + 50;
   const nearFault = () => {
-    const at = times.pick(faults).at + Math.floor((2 * times.next() - 1) * nearMs);
-    return Math.min(Math.max(0, at), trouble);
+    const time = times.pick(faults).at + Math.floor((2 * times.next() - 1) * nearMs);
+    return Math.min(Math.max(0, time), trouble);
   };
   const nextTime = () => {
     if (nearFaults) return nearFault();
@@ -179,7 +179,7 @@ function submissions(
   const large = new Random(seed, "large request");
   const operations = largestWork(options["batch-bytes"]);
   if (service !== "kv" || batch < operations.length || !large.chance(0.1)) return drawn;
-  return [...drawn, { at: nextTime(), kind: "submit", client: large.below(clients), operations, readOnly: false }];
+  return [...drawn, ...at(nextTime(), ask(large.below(clients), ...operations))];
 }
 
 function losableIn({ protocol, changes, auth }: PlanOptions): readonly string[] {
@@ -188,115 +188,90 @@ function losableIn({ protocol, changes, auth }: PlanOptions): readonly string[] 
 }
 
 /** Crashes and broken links hit only the replicas in `struck`. */
-function troubles(seed: number, options: PlanOptions, { wiped, struck }: ReturnType<typeof rolesOf>): Action[] {
-  const { trouble, replicas } = options;
+function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles): Action[] {
+  const { trouble, replicas, clients } = options;
+  const all = range(replicas);
   const isAnybody = struck.length === replicas;
   const often = (count: number) => (struck.length === 0 ? 0 : count);
-  const all = [...Array(replicas).keys()];
-  const times = (name: string, count: number, make: (random: Random, at: number, index: number) => Action[]): Action[] => {
+  const times = (name: string, count: number, make: (random: Random, time: number, index: number) => Action[]): Action[] => {
     const random = new Random(seed, name);
-    return Array.from({ length: count }, (_, index) => make(random, Math.floor(random.next() * trouble), index)).flat();
+    return range(count).flatMap((index) => make(random, random.below(trouble), index));
   };
+  const later = (random: Random, time: number, share: number) =>
+    Math.min(trouble, time + 1 + Math.floor(random.next() * trouble * share));
+  /** Faults of links, which are mended after at most this share of the time. */
+  const mended = (name: string, count: number, share: number, make: (random: Random) => Deed | Deed[]) =>
+    times(name, count, (random, time) => [...at(time, make(random)), ...at(later(random, time, share), MEND)]);
   const losable = losableIn(options);
   const { isHosted = false, words } = protocolNamed(options.protocol);
-  const later = (random: Random, at: number, share: number) =>
-    Math.min(trouble, at + 1 + Math.floor(random.next() * trouble * share));
   return [
-    ...times("crashes", often(options.crashes), (random, at) => crash(random, at, random.pick(struck), later(random, at, 0.3))),
-    ...times("ambushes", isAnybody ? often(options.ambushes) : 0, (random, at) => [
-      {
-        at,
-        kind: "ambush",
-        moment: random.pick(MOMENTS),
-        changes: random.below(5),
-        torn: random.pick([0, 0, 1, 5]),
-        ms: later(random, at, 0.3) - at,
-      },
-    ]),
-    ...times("power-cuts", often(options["power-cuts"]), (random, at) =>
-      powerCut(random, at, struck, () => later(random, at, 0.3)),
+    ...times("crashes", often(options.crashes), (random, time) =>
+      crash(random, time, random.pick(struck), later(random, time, 0.3)),
     ),
-    ...times("wipes", wiped.length, (random, at, index) => {
+    ...times("ambushes", isAnybody ? options.ambushes : 0, (random, time) => {
+      const when = { moment: random.pick(MOMENTS), changes: random.below(5) };
+      return at(time, { kind: "ambush", ...when, torn: random.pick([0, 0, 1, 5]), ms: later(random, time, 0.3) - time });
+    }),
+    ...times("power-cuts", often(options["power-cuts"]), (random, time) =>
+      powerFailure(random, time, struck, () => later(random, time, 0.3)),
+    ),
+    ...times("wipes", wiped.length, (random, time, index) => {
       const replica = wiped[index] as number;
-      const back = later(random, at, 0.5);
+      const back = later(random, time, 0.5);
       const again = later(random, back, 1);
       // Some messages from before the loss are still on their way when the replica returns.
-      const old: readonly Action[] = random.chance(0.3)
-        ? [
-            {
-              at: Math.floor(at * random.next()),
-              kind: "clog",
-              from: [replica],
-              to: random.sample(all, 1 + random.below(replicas)),
-            },
-            { at: again, kind: "mend" },
-          ]
+      const old = random.chance(0.3)
+        ? [...at(random.below(time), clog([replica], several(random, all))), ...at(again, MEND)]
         : [];
-      const losses = random.chance(0.3) ? [at, again] : [at];
       const partly = new Random(seed, `lost parts of ${replica}`);
-      return [
-        ...old,
-        ...losses.map(
-          (at): Action =>
-            partly.chance(0.6) ? { at, kind: "wipe", replica } : { at, kind: "damage", replica, part: partly.pick(PARTS) },
-        ),
-        { at: back, kind: "restart", replica },
-        { at: later(random, again, 0.5), kind: "restart", replica },
-      ];
+      const losses = (random.chance(0.3) ? [time, again] : [time]).flatMap((each) => at(each, loss(partly, 0.6, replica)));
+      return [...old, ...losses, ...at(back, restart(replica)), ...at(later(random, again, 0.5), restart(replica))];
     }),
-    ...times("client-restarts", options["client-restarts"], (random, at) => [
-      { at, kind: "restart-client", client: random.below(options.clients) },
-    ]),
-    ...times("cuts", often(options.cuts), (random, at) => [
-      ...cut(random, at, all, isAnybody ? null : struck),
-      { at: later(random, at, 0.4), kind: "mend" },
-    ]),
-    ...times("clogs", often(options.clogs), (random, at) => [
-      { at, kind: "clog", from: [random.pick(struck)], to: random.chance(0.5) ? all : [random.pick(all)] },
-      { at: later(random, at, 0.4), kind: "mend" },
-    ]),
-    ...times("losses", often(options.losses), (random, at) => {
-      const some = () => (random.chance(0.6) ? all : [random.pick(all)]);
+    ...times("client-restarts", options["client-restarts"], (random, time) =>
+      at(time, { kind: "restart-client", client: random.below(clients) }),
+    ),
+    ...mended("cuts", often(options.cuts), 0.4, (random) => {
+      const side = isAnybody ? (random.chance(0.3) ? [random.pick(all)] : all.filter(() => random.chance(0.5))) : struck;
+      return (random.chance(0.5) ? cut : part)(side, without(all, ...side));
+    }),
+    ...mended("clogs", often(options.clogs), 0.4, (random) => clog([random.pick(struck)], allOrOne(random, all))),
+    ...mended("losses", often(options.losses), 0.6, (random) => {
       // Without the votes of one phase, replicas lock batches that nobody can execute yet.
       const message = isHosted && random.chance(0.7) ? random.pick(words.phases).name : random.pick(losable);
-      return [
-        { at, kind: "lose", message, from: isAnybody ? some() : struck, to: some() },
-        { at: later(random, at, 0.6), kind: "mend" },
-      ];
+      return { kind: "lose", message, from: isAnybody ? allOrOne(random, all, 0.6) : struck, to: allOrOne(random, all, 0.6) };
     }),
-    ...times("client-cuts", options["client-cuts"], (random, at) => [
-      { at, kind: "cut-client", client: random.below(options.clients), replicas: random.sample(all, 1 + random.below(replicas)) },
-      { at: later(random, at, 0.6), kind: "mend" },
-    ]),
-    ...times("slow", often(options.slow), (random, at) => {
-      const replica = random.pick(struck);
-      return [
-        { at, kind: "slow", replica, inputMs: random.pick([1, 5, 20]) },
-        { at: later(random, at, 0.3), kind: "slow", replica, inputMs: 0 },
-      ];
+    ...mended("client-cuts", options["client-cuts"], 0.6, (random) => cutClient(random.below(clients), ...several(random, all))),
+    ...times("slow", often(options.slow), (random, time) => {
+      const slow = { kind: "slow", replica: random.pick(struck), inputMs: random.pick([1, 5, 20]) } as const;
+      return [...at(time, slow), ...at(later(random, time, 0.3), { ...slow, inputMs: 0 })];
     }),
   ];
 }
 
+const allOrOne = (random: Random, all: readonly number[], chance = 0.5) => (random.chance(chance) ? all : [random.pick(all)]);
+const several = (random: Random, all: readonly number[]) => random.sample(all, 1 + random.below(all.length));
+
+/** With this chance, the replica loses its whole disk, and otherwise a part of it. */
+function loss(random: Random, chance: number, replica: number): Deed {
+  return random.chance(chance) ? { kind: "wipe", replica } : { kind: "damage", replica, part: random.pick(PARTS) };
+}
+
 /** A crash often interrupts a step and destroys the newest records. Some replicas crash again during their recovery. */
-function crash(random: Random, at: number, replica: number, back: number): Action[] {
+function crash(random: Random, time: number, replica: number, back: number): Action[] {
   const effects = random.chance(0.3) ? 0 : 1 + random.below(12);
   const torn = random.pick([0, 0, 1, 2, 5]);
-  const again: Action[] = random.chance(0.2) ? [{ at: back, kind: "crash", replica, effects: 1 + random.below(6), torn }] : [];
-  const restart: Action[] = random.chance(0.9) ? [{ at: back, kind: "restart", replica }] : [];
-  return [{ at, kind: "crash", replica, effects, torn }, ...again, ...restart];
+  const again = random.chance(0.2) ? kill(replica, 1 + random.below(6), torn) : [];
+  return [...at(time, kill(replica, effects, torn)), ...at(back, again, random.chance(0.9) ? restart(replica) : [])];
 }
 
 /** A power cut hits one replica or all of them. In the second case, they often lose and restart at the same time. */
-function powerCut(random: Random, at: number, all: readonly number[], later: () => number): Action[] {
+function powerFailure(random: Random, time: number, all: readonly number[], later: () => number): Action[] {
   const together = random.chance(0.6) ? later() : null;
   const isSudden = together !== null && random.chance(0.5);
   const effects = () => (isSudden ? 0 : random.pick([0, 0, 1, 2, 5]));
   const torn = () => (isSudden ? 1000 : random.pick([0, 1, 1000, 1000]));
-  return (random.chance(0.3) ? [random.pick(all)] : all).flatMap((replica) => [
-    { at, kind: "power-cut", replica, effects: effects(), torn: torn() },
-    { at: together ?? later(), kind: "restart", replica },
-  ]);
+  const struck = random.chance(0.3) ? [random.pick(all)] : all;
+  return struck.flatMap((id) => [...at(time, powerCut(id, effects(), torn())), ...at(together ?? later(), restart(id))]);
 }
 
 /**
@@ -306,38 +281,29 @@ function powerCut(random: Random, at: number, all: readonly number[], later: () 
 function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Action[]): Action[] {
   const { replicas, clients, requests, "delay-ms": delayMs, "timeout-ms": timeoutMs, "retry-ms": retryMs } = options;
   const random = new Random(seed, "around blackouts");
-  const all = [...Array(replicas).keys()];
-  const cuts = faults.filter(({ kind }) => kind === "power-cut").map(({ at }) => at);
-  const blackouts = [...new Set(cuts)].filter((at) => cuts.filter((each) => each === at).length === replicas);
-  const submit = (client: number, at: number, number: number, gets: number): Action => {
-    return {
-      at: Math.max(0, Math.floor(at)),
-      kind: "submit",
-      client,
-      ...nextWork({ ...options, keys: 1, gets }, random, number, "k"),
-    };
-  };
-  return blackouts.flatMap((at, index): readonly Action[] => {
-    const number = requests + 2 * index + 1;
+  const cuts = faults.filter(({ kind }) => kind === "power-cut").map((each) => each.at);
+  const blackouts = [...new Set(cuts)].filter((time) => cuts.filter((each) => each === time).length === replicas);
+  return blackouts.flatMap((time, index): readonly Action[] => {
     const client = random.below(Math.max(1, clients - options["lying-clients"]));
+    const submit = (when: number, gets: number, later = 0) => {
+      const work = nextWork({ ...options, keys: 1, gets }, random, requests + 2 * index + 1 + later, "k");
+      return at(Math.max(0, Math.floor(when)), { kind: "submit", client, ...work });
+    };
     if (random.chance(0.5)) {
-      const restarts = faults.filter((each) => each.kind === "restart" && each.at > at).slice(0, replicas);
-      const back = restarts.length === 0 ? at : random.pick(restarts).at;
-      const reads = Array.from({ length: 3 }, (_, i) =>
-        submit(client, Math.max(at, back - random.next() * retryMs), number + i, 1),
-      );
-      return [submit(client, at - delayMs * (3 + 5 * random.next()), number, 0), ...reads];
+      const restarts = faults.filter((each) => each.kind === "restart" && each.at > time).slice(0, replicas);
+      const back = restarts.length === 0 ? time : random.pick(restarts).at;
+      const reads = range(3).flatMap((i) => submit(Math.max(time, back - random.next() * retryMs), 1, i));
+      return [...submit(time - delayMs * (3 + 5 * random.next()), 0), ...reads];
     }
-    const begin = Math.max(0, Math.floor(at - timeoutMs * (1 + random.next())));
-    const some = () => (random.chance(0.5) ? all : [random.pick(all)]);
-    const [from, to] = [some(), some()];
-    const lost = losableIn(options).filter(() => random.chance(0.5));
-    return [
-      submit(client, begin, number, 0),
-      ...lost.map((message): Action => ({ at: begin, kind: "lose", message, from, to })),
-      { at: Math.floor(at - (random.next() * (at - begin)) / 4), kind: "mend" },
-    ];
+    const begin = Math.max(0, Math.floor(time - timeoutMs * (1 + random.next())));
+    const lost = someLosses(random, options, allOrOne(random, range(replicas)), allOrOne(random, range(replicas)));
+    return [...submit(begin, 0), ...at(begin, lost), ...at(Math.floor(time - (random.next() * (time - begin)) / 4), MEND)];
   });
+}
+
+/** These links lose about half of the kinds of messages. */
+function someLosses(random: Random, options: PlanOptions, from: readonly number[], to: readonly number[]): Deed[] {
+  return losableIn(options).flatMap((message) => (random.chance(0.5) ? { kind: "lose", message, from, to } : []));
 }
 
 /**
@@ -346,67 +312,50 @@ function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Ac
  */
 function mishapsOf(
   seed: number,
-  { mishaps, "keep-up": keepUp, protocol, f, replicas, trouble }: PlanOptions,
-  { liars, correct, wiped, core }: ReturnType<typeof rolesOf>,
+  options: PlanOptions,
+  { liars, correct, wiped, core }: Roles,
   changes: readonly Action[],
-): readonly Action[] {
-  if (mishaps === 0 || keepUp || core.length === 0) return [];
+): Action[] {
+  const { mishaps, protocol, f, trouble } = options;
+  if (mishaps === 0 || options["keep-up"] || core.length === 0) return [];
   const random = new Random(seed, "mishaps");
-  const all = [...Array(replicas).keys()];
-  const soonAfter = (at: number) => Math.min(trouble, at + 1 + Math.floor((random.next() * trouble) / 5));
-  const absent = correct.filter((id) => !core.includes(id));
+  const all = range(options.replicas);
+  const soonAfter = (time: number) => Math.min(trouble, time + 1 + Math.floor((random.next() * trouble) / 5));
+  const absent = without(correct, ...core);
   const some = absent.length > 0 ? absent : random.sample(correct, f);
   // If replicas can't lie, a cluster on several machines begins only once all of them have started.
   const mayBeLate = absent.length === 0 || protocolNamed(protocol).toleratesLies;
   // Until it has started, a replica counts as one of the f faulty ones, like one that has lost its disk.
   const late = mayBeLate && random.chance(0.7) ? some.slice(0, f - liars.length - wiped.length) : [];
-  const installed = late.map((replica): Action => {
-    return { at: core.includes(replica) ? soonAfter(0) : trouble, kind: "install", replica };
-  });
-  const events = Array.from({ length: mishaps }, (): readonly Action[] => {
-    const at = soonAfter(random.pick([0, ...changes.map((each) => each.at)]));
-    const back = soonAfter(at);
-    const restarts = all.filter((id) => !late.includes(id)).map((replica): Action => ({ at: back, kind: "restart", replica }));
+  const installed = late.flatMap((replica) => at(core.includes(replica) ? soonAfter(0) : trouble, { kind: "install", replica }));
+  const mishap = (): Deed[] => {
     const [lost] = wiped;
-    if (lost === undefined || random.chance(0.5)) {
-      const file = random.pick(MISLAID);
-      const struck = random.chance(0.5) ? all : [random.pick(all)];
-      return [...struck.map((replica): Action => ({ at, kind: "mislay", replica, file })), ...restarts];
-    }
     // Disks often fail together with the power.
-    const loss = random.chance(0.5) ? ({ kind: "wipe" } as const) : ({ kind: "damage", part: random.pick(PARTS) } as const);
-    const cuts = all.map((replica): Action => ({ at, kind: "power-cut", replica, effects: 0, torn: 1000 }));
-    return [...cuts, { at, replica: lost, ...loss }, ...restarts];
+    if (lost !== undefined && !random.chance(0.5)) return [...all.map((id) => powerCut(id, 0, 1000)), loss(random, 0.5, lost)];
+    const file = random.pick(MISLAID);
+    return allOrOne(random, all).map((replica) => ({ kind: "mislay", replica, file }));
+  };
+  const events = range(mishaps).flatMap(() => {
+    const time = soonAfter(random.pick([0, ...changes.map((each) => each.at)]));
+    const restarts = at(soonAfter(time), without(all, ...late).map(restart));
+    return [...at(time, mishap()), ...restarts];
   });
-  return [...installed, ...events.flat()];
+  return [...installed, ...events];
 }
 
 /** For a moment, some links lose everything or some kinds of messages. The pauses are long enough for retransmissions. */
 function hiccups(seed: number, options: PlanOptions, work: readonly Action[]): Action[] {
   const random = new Random(seed, "hiccups");
-  const all = [...Array(options.replicas).keys()];
-  const some = () => (random.chance(0.5) ? all : [random.pick(all)]);
-  const kinds = losableIn(options);
   const periodMs = HICCUP_PERIODS * options["timeout-ms"];
-  return Array.from({ length: options["keep-up"] ? 0 : options.hiccups }, (_, index): readonly Action[] => {
-    const from = index * periodMs;
-    const requests = work.filter(({ at }) => at >= from && at < from + periodMs / 4);
-    const begin = requests.length === 0 ? from : random.pick(requests).at;
-    const at = begin + random.below(3 * options["delay-ms"]);
-    const end = at + Math.floor(random.next() * HICCUP_SHARE * options["timeout-ms"]);
-    const links = { at, from: some(), to: some() };
-    const faults: readonly Action[] = random.chance(0.3)
-      ? [{ ...links, kind: "cut" }]
-      : kinds.filter(() => random.chance(0.5)).map((message) => ({ ...links, kind: "lose", message }));
-    return end > options.trouble || faults.length === 0 ? [] : [...faults, { at: end, kind: "mend" }];
-  }).flat();
-}
-
-function cut(random: Random, at: number, all: readonly number[], struck: readonly number[] | null): Action[] {
-  const side = struck ?? (random.chance(0.3) ? [random.pick(all)] : all.filter(() => random.chance(0.5)));
-  const rest = all.filter((id) => !side.includes(id));
-  const away: Action = { at, kind: "cut", from: side, to: rest };
-  return random.chance(0.5) ? [away] : [away, { at, kind: "cut", from: rest, to: side }];
+  return range(options["keep-up"] ? 0 : options.hiccups).flatMap((index) => {
+    const start = index * periodMs;
+    const requests = work.filter((each) => each.at >= start && each.at < start + periodMs / 4);
+    const time = (requests.length === 0 ? start : random.pick(requests).at) + random.below(3 * options["delay-ms"]);
+    const end = time + Math.floor(random.next() * HICCUP_SHARE * options["timeout-ms"]);
+    const [from, to] = [allOrOne(random, range(options.replicas)), allOrOne(random, range(options.replicas))];
+    const faults = at(time, random.chance(0.3) ? cut(from, to) : someLosses(random, options, from, to));
+    return end > options.trouble || faults.length === 0 ? [] : [...faults, ...at(end, MEND)];
+  });
 }
 
 /** The operator changes the code of the service twice, which can fail (clusters.ts). Anybody can submit the orders, and repeat them later. */
@@ -414,30 +363,24 @@ function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): rea
   const random = new Random(seed, "orders");
   const orders = [0, 1].flatMap((before) => codeOperations(before, "", "", () => signatureFor(0)));
   const submitted = changes === 0 ? [] : [...orders, ...orders.map(() => random.pick(orders))];
-  const times = submitted.map(() => Math.floor(random.next() * trouble)).sort((a, b) => a - b);
-  return submitted.map((operation, i) => {
-    const client = random.below(clients);
-    return { at: times[i] ?? 0, kind: "submit", client, operations: [operation], readOnly: false };
-  });
+  const times = ascending(submitted.map(() => random.below(trouble)));
+  return submitted.flatMap((operation, i) => at(times[i] ?? 0, ask(random.below(clients), operation)));
 }
 
 /** Larger clusters exchange too many messages. */
 const FAULTS_MAX = 2;
 
 /** When the operator changes the members, and how. Each new cluster still tolerates the liars and the replicas that lose their disk. */
-function changesOf(
-  seed: number,
-  { changes, mishaps, protocol, f, replicas, trouble }: PlanOptions,
-  { liars, wiped }: { readonly liars: Plan["liars"]; readonly wiped: readonly number[] },
-): readonly Action[] {
+function changesOf(seed: number, options: PlanOptions, { liars, wiped }: Roles): readonly Action[] {
+  const { changes, mishaps, protocol, f, replicas, trouble } = options;
   const random = new Random(seed, "changes");
   const { replicasFor } = protocolNamed(protocol);
   const faulty = [...liars.map(({ replica }) => replica), ...wiped];
-  const times = Array.from({ length: changes }, () => Math.floor(random.next() * trouble)).sort((a, b) => a - b);
+  const times = ascending(range(changes).map(() => random.below(trouble)));
   const early = new Random(seed, "abandoned changes");
   let now = { f, replicas };
   let last: Change["kind"] | null = null;
-  return times.flatMap((at): readonly Action[] => {
+  return times.flatMap((time) => {
     const smaller = replicasFor(now.f - 1);
     const mayShrink = now.f > 1 && faulty.filter((id) => id < smaller).length < now.f;
     const replace = (): Change => ({ kind: "replace", replica: random.below(now.replicas) });
@@ -451,7 +394,7 @@ function changesOf(
     if (change.kind === "grow") now = { f: change.faults, replicas: Math.max(now.replicas, replicasFor(change.faults)) };
     if (change.kind === "shrink") now = { f: change.faults, replicas: smaller };
     // Many operators have interrupted a command before.
-    const abandoned: Action = { at: Math.floor(early.next() * at), kind: "abandon", replica: early.below(replicas) };
-    return [...(early.chance(0.3) ? [abandoned] : []), { at, ...change }];
+    const abandoned = at(early.below(time), { kind: "abandon", replica: early.below(replicas) });
+    return [...(early.chance(0.3) ? abandoned : []), ...at(time, change)];
   });
 }

@@ -2,17 +2,20 @@ import { isOwnModule, type ProtocolName } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
 import { CLIENT_BEHAVIOURS } from "../byzantine/clients.js";
 import type { Lie } from "../byzantine/lie.js";
+import { ascending, range, without } from "../collections.js";
 import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import type { PlanOptions } from "./option-list.js";
 import { ANY } from "./options.js";
 import type { Plan } from "./plan.js";
 
+export type Roles = ReturnType<typeof rolesOf>;
+
 /** Who lies, who loses its disk, and who must finish after the heal. */
 export function rolesOf(seed: number, options: PlanOptions) {
   const { protocol, scene, f, replicas, clients, behaviour } = options;
   const random = new Random(seed, "cast");
-  const ids = [...Array(replicas).keys()];
+  const ids = range(replicas);
   const { lies } = simProtocolNamed(protocol);
   const usual = lies.filter(({ occasion }) => occasion.share === null);
   const isDrawn = ({ name, occasion }: Lie) => new Random(seed, `lie ${name}`).chance(occasion.share ?? 0);
@@ -37,12 +40,9 @@ export function rolesOf(seed: number, options: PlanOptions) {
   // The members of the last cluster must all finish.
   if (options.changes > 0) return { ...cast, struck: ids, core: options.liars > f ? [] : correct };
   if (!options["keep-up"]) return { ...cast, struck: ids, core: coreOf(random, options, correct, wiped) };
-  const others = new Random(seed, "struck").sample(
-    correct.filter((id) => !wiped.includes(id)),
-    Math.max(0, f - liars.length - wiped.length),
-  );
+  const others = new Random(seed, "struck").sample(without(correct, ...wiped), Math.max(0, f - liars.length - wiped.length));
   const struck = [...liars.map(({ replica }) => replica), ...wiped, ...others];
-  return { ...cast, struck, core: liars.length > f ? [] : correct.filter((id) => !struck.includes(id)) };
+  return { ...cast, struck, core: liars.length > f ? [] : without(correct, ...struck) };
 }
 
 /** If the members change, or if the cluster uses MACs, many liars lie about that. */
@@ -66,9 +66,9 @@ function coreOf(random: Random, options: PlanOptions, correct: readonly number[]
   if (scene !== "none" || options.hiccups > 0 || (options.trials > 0 && !isOfUser(protocol))) return correct;
   const { quorums } = protocolNamed(protocol);
   // A user's own protocol has no rule that lets a replica vote again after it lost its disk.
-  const firm = correct.filter((id) => !wiped.includes(id));
+  const firm = without(correct, ...wiped);
   if (random.chance(0.5)) return isOfUser(protocol) ? firm : correct;
-  return random.sample(firm, quorums(replicas, f).quorum).sort((a, b) => a - b);
+  return ascending(random.sample(firm, quorums(replicas, f).quorum));
 }
 
 /** Often gives the first liar the id with the most opportunities to lie: 0 in the first view, or 1 in view changes. */

@@ -1,6 +1,8 @@
 import { protocolNamed } from "@bft/core/protocols";
+import { range, without } from "../collections.js";
 import { Random } from "../random.js";
 import { ANY_MESSAGE } from "../world/network.js";
+import { at, cutClient, kill, lie, restart } from "./deeds.js";
 import type { Pins } from "./option-list.js";
 import { CALM } from "./options.js";
 import type { Action, Plan } from "./plan.js";
@@ -114,10 +116,8 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
 
 /** No client reaches all replicas, so each leader has other requests to propose. */
 function preferences({ clients, replicas }: Plan, random: Random): readonly Action[] {
-  const all = [...Array(replicas).keys()];
-  return Array.from({ length: clients }, (_, client) => {
-    return { at: 0, kind: "cut-client", client, replicas: random.sample(all, 1 + random.below(replicas - 1)) };
-  });
+  const some = () => random.sample(range(replicas), 1 + random.below(replicas - 1));
+  return range(clients).flatMap((client) => at(0, cutClient(client, ...some())));
 }
 
 /** Half of the requests come early, or all the time, so that the replicas are always busy. Others come so late that they are in progress when the network heals. */
@@ -132,14 +132,14 @@ function retimed({ actions, heal, settings }: Plan, haste: number): readonly Act
 
 /** What gets lost in each view. `phases` are the proposal and the votes, in order. */
 function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: boolean): readonly Action[] {
-  const all = [...Array(replicas).keys()];
+  const all = range(replicas);
   const lying = liars.map(({ replica }) => replica);
-  const correct = all.filter((id) => !lying.includes(id));
+  const correct = without(all, ...lying);
   const phases = protocolNamed(protocol).words.phases.map(({ name }) => name);
   const [proposal = ANY_MESSAGE, firstVotes = proposal] = phases;
   const lastVotes = phases.at(-1) ?? proposal;
   const hasTwoVotes = firstVotes !== lastVotes;
-  const othersOf = (id: number) => correct.filter((each) => each !== id);
+  const othersOf = (id: number) => without(correct, id);
   if (correct.length < 2) return [];
 
   let isLocked = false;
@@ -198,27 +198,18 @@ function isolations(random: Random): readonly Action[] {
 
 /** The liars change their behaviour just before the network heals. */
 function change({ liars, heal }: Plan, behaviour: string): readonly Action[] {
-  return liars.map(({ replica }) => ({
-    at: Math.max(0, heal.at - 1),
-    kind: "behave",
-    replica,
-    behaviour,
-    accomplices: [replica],
-  }));
+  return liars.flatMap(({ replica }) => at(Math.max(0, heal.at - 1), lie(replica, behaviour)));
 }
 
 /** One replica or all of them restart at once, often in the middle of a view. */
 function restarts({ replicas, heal }: Plan, random: Random): readonly Action[] {
-  const all = [...Array(replicas).keys()];
+  const all = range(replicas);
   const last = Math.max(0, heal.at - 2);
   return Array.from({ length: random.pick([0, 0, 4, 12]) }, (_, index) => {
     // What everybody needs to go on must be on disk.
     const isLast = index === 0 && random.chance(0.5);
-    const at = isLast ? last : random.below(last);
+    const time = isLast ? last : random.below(last);
     const struck = isLast || random.chance(0.5) ? all : [random.pick(all)];
-    return struck.flatMap((replica): readonly Action[] => [
-      { at, kind: "crash", replica, effects: 0, torn: 0 },
-      { at: at + 1, kind: "restart", replica },
-    ]);
+    return struck.flatMap((replica) => [...at(time, kill(replica)), ...at(time + 1, restart(replica))]);
   }).flat();
 }

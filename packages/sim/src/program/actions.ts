@@ -1,3 +1,4 @@
+import { range } from "../collections.js";
 import { isObject, type Json, type JsonObject } from "./lines.js";
 import { ProgramError, shown } from "./program.js";
 
@@ -50,7 +51,7 @@ function readAction(action: JsonObject, replicas: number): Action | string {
   switch (action["do"]) {
     case "send": {
       const { to, body } = action;
-      const all = Array.from({ length: replicas }, (_, id) => id);
+      const all = range(replicas);
       const ids = to === "all" ? all : Array.isArray(to) ? to : [to];
       if (!ids.every((id) => all.includes(id))) return example("send", `"to" must be "all", or ids from 0 to ${replicas - 1}`);
       return body === undefined ? example("send", '"body" is missing') : { do: "send", to: [...new Set(ids)], body };

@@ -1,7 +1,7 @@
 import { listed } from "@bft/core";
 import { type Checker, checkerOf, finding } from "../checkers/checker.js";
 import type { Knowledge } from "../checkers/knowledge.js";
-import { getOrCreate } from "../collections.js";
+import { getOrCreate, range } from "../collections.js";
 
 /** Sets of replicas, as bits. */
 type Who = number;
@@ -47,7 +47,7 @@ export function tooEarly(knowledge: Knowledge): Checker {
     executed({ replica, seq, requests }) {
       for (const { client, timestamp, operations } of requests) {
         const who = (of(replica).get(`client ${client}#${timestamp}`) ?? 0) | liars();
-        const ids = [...Array(knowledge.facts.replicas).keys()].filter((id) => (who >> id) & 1);
+        const ids = range(knowledge.facts.replicas).filter((id) => (who >> id) & 1);
         if (ids.length >= knowledge.quorum) continue;
         const known = ids.length === 0 ? "no replica" : `only ${ids.length === 1 ? "replica" : "replicas"} ${listed(ids)}`;
         const did = `executed "${operations.join("; ")}" as its number ${seq} although, as far as it knew, ${known} had heard of this request. At least ${knowledge.quorum} must have heard of it, because the others could decide something else`;

@@ -1,23 +1,31 @@
 import type { Protocol, Signed } from "@bft/core";
+import { getOrCreate } from "../collections.js";
 import { Random } from "../random.js";
-import { Leadership } from "./leader.js";
-import { kindOf } from "./lines.js";
+import { found } from "./lies/json.js";
+import { type Json, kindOf, type RequestLine } from "./lines.js";
 import type { Said } from "./messages.js";
-
-/** What a program answered to a line. */
-export type Answer = Readonly<Record<"line" | "answer", string>>;
 
 /** What worlds and liars need to know about the programs of one run. */
 export class Journal {
-  /** What all programs have answered. If the run is repeated, they must do the same. */
-  readonly answers: Answer[] = [];
-  readonly leadership = new Leadership();
-  /** How many other actions came before the latest `execute`, in answer to the same line. */
-  actionsBefore = 0;
-  readonly #first = new Map<string, Signed<Said>>();
   /** The seed of the run, or null if its programs have not declared what they tolerate. */
   readonly seed: number | null;
   readonly quorums: Protocol["quorums"];
+  /** What all programs have answered. If the run is repeated, they must do the same. */
+  readonly answers: Readonly<Record<"line" | "answer", string>>[] = [];
+  /** How many other actions came before the latest `execute`, in answer to the same line. */
+  actionsBefore = 0;
+  /** Replica v mod n leads view v, as in PBFT (§2). */
+  view = 0;
+  /** The ids of all messages in which a liar said something else than its program. */
+  readonly lies = new Set<string>();
+  /** True if a liar has kept something from a correct replica, or if one has heard a lie. */
+  isDeceived = false;
+  /** The ids of the liars' messages that each correct replica got. */
+  readonly #fromLiars = new Map<number, Set<string>>();
+  readonly #first = new Map<string, Signed<Said>>();
+  readonly #requests = new Set<string>();
+  /** The names of the requests that no replica has mentioned yet: their ids and signatures, each with the id. */
+  readonly #unmentioned = new Map<string, string>();
 
   constructor(seed: number | null, quorums: Protocol["quorums"]) {
     this.seed = seed;
@@ -30,13 +38,39 @@ export class Journal {
   }
 
   hear(listener: number, signed: Signed<Said>): void {
-    const name = nameOf(listener, signed.message);
-    if (!this.#first.has(name)) this.#first.set(name, signed);
+    getOrCreate(this.#first, nameOf(listener, signed.message), () => signed);
   }
 
   /** The first message of the same kind that this replica heard from the same sender. */
   firstLike(listener: number, said: Pick<Said, "from" | "body">): Signed<Said> | undefined {
     return this.#first.get(nameOf(listener, said));
+  }
+
+  hearRequest({ id, sig }: RequestLine): void {
+    if (!this.#requests.has(id)) this.#unmentioned.set(id, id).set(sig, id);
+    this.#requests.add(id);
+  }
+
+  /** Guesses which replica leads, because we cannot read what programs say. It is the last one that told the others about a new request. */
+  spoke(replica: number, replicas: number, body: Json): void {
+    if (this.#unmentioned.size === 0) return;
+    const isNew = (part: Json): part is string => typeof part === "string" && this.#unmentioned.has(part);
+    const ids = new Set(found(body, isNew).map((name) => this.#unmentioned.get(name)));
+    if (ids.size === 0) return;
+    for (const [name, id] of this.#unmentioned) if (ids.has(id)) this.#unmentioned.delete(name);
+    this.view += (replica - (this.view % replicas) + replicas) % replicas;
+  }
+
+  hearLiar(listener: number, id: string): void {
+    this.isDeceived ||= this.lies.has(id);
+    getOrCreate(this.#fromLiars, listener, () => new Set()).add(id);
+  }
+
+  /** Two copies of a liar contradict each other if two replicas each hear something that the other does not. */
+  get wasLiedTo(): boolean {
+    const heard = [...this.#fromLiars.values()];
+    const isMissing = (one: Set<string>, other: Set<string>) => [...one].some((id) => !other.has(id));
+    return this.isDeceived || heard.some((a) => heard.some((b) => isMissing(a, b) && isMissing(b, a)));
   }
 }
 

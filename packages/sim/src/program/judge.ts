@@ -1,18 +1,16 @@
 import type { TraceEvent } from "@bft/core";
-import type { Checker, Violation } from "../checkers/checker.js";
-import type { Knowledge } from "../checkers/knowledge.js";
+import type { EventKind, EventOf, Violation } from "../checkers/checker.js";
 import { getOrCreate } from "../collections.js";
+import { ask, at, kill } from "../plan/deeds.js";
 import { drawPlan } from "../plan/draw.js";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import { Random } from "../random.js";
 import { simulate } from "../run/simulate.js";
 import { FLOOD, flood, prompt } from "./checkers.js";
-import { Witness } from "./explain.js";
-import { liesHeard } from "./lies/index.js";
+import { explain, TELLING } from "./explain.js";
 import type { ProgramProtocol } from "./protocol.js";
-import { type Pace, STEP_MS } from "./situations.js";
-import type { StageTest, World } from "./stages.js";
-import { ask, at, kill, type Trouble, worldOf } from "./worlds.js";
+import { type Pace, Script, STEADY, STEP_MS, type StageTest } from "./stages/script.js";
+import { type Trouble, worldOf } from "./worlds.js";
 
 export interface Judgement {
   /** What the program did wrong, or null. */
@@ -30,8 +28,9 @@ const SEEDS_PER_CLASS = 1_000;
 export function planOf(protocol: ProgramProtocol, test: StageTest, world: number, seed: number): Plan {
   const own = seed * SEEDS_PER_CLASS + world;
   if (test.isRandom) return drawPlan(own, { protocol: protocol.core.name });
-  const { trouble } = test.worlds[world] as World;
-  return worldOf(protocol.core.name, own, trouble(new Random(own, test.title), paceOf(protocol)));
+  const script = new Script(new Random(own, test.title), paceOf(protocol));
+  test.worlds[world]?.write(script);
+  return worldOf(protocol.core.name, own, script.trouble);
 }
 
 /** Runs one world. */
@@ -41,24 +40,21 @@ export function judge(
   { promptMs, isRandom }: Pick<StageTest, "promptMs" | "isRandom">,
   onEvent: (event: TraceEvent) => void = () => {},
 ): Judgement {
-  protocol.told.clear();
-  const [witness, lies, liars] = [new Witness(), liesHeard(protocol.told), new Set(lyingReplicas(plan))];
+  const liars = lyingReplicas(plan).map((id) => `replica ${id}`);
+  const events: TraceEvent[] = [];
   const observe = (event: TraceEvent) => {
-    witness.observe(event);
-    if (event.kind === "took" && !liars.has(event.replica) && liars.has(Number(/^replica (\d+)$/.exec(event.via)?.[1])))
-      lies.hear(event.replica, event.id);
+    if (TELLING.includes(event.kind)) events.push(event);
+    if (event.kind === "took" && liars.includes(event.via) && !liars.includes(`replica ${event.replica}`))
+      protocol.journal().hearLiar(event.replica, event.id);
     onEvent(event);
   };
-  const rules: ((knowledge: Knowledge) => Checker)[] = [
-    ...(isRandom ? [] : [flood(FLOOD.stages)]),
-    ...(promptMs === undefined ? [] : [prompt(promptMs)]),
-  ];
+  const rules = [...(isRandom ? [] : [flood(FLOOD.stages)]), ...(promptMs === undefined ? [] : [prompt(promptMs)])];
   const { violation, stats } = simulate(plan, observe, rules);
-  const failure = violation && { violation, because: witness.explain(violation) };
-  return { failure, wasLiedTo: lies.mattered, answered: stats.answered };
+  const failure = violation && { violation, because: explain(violation, events) };
+  return { failure, wasLiedTo: protocol.journal().wasLiedTo, answered: stats.answered };
 }
 
-const paces = new WeakMap<ProgramProtocol, Pace>();
+const measured = new WeakMap<ProgramProtocol, Map<string, number>>();
 /** If a program executes nothing, it fails anyway. */
 const STEPS_MAX = 20;
 /** Course texts ask programs to be more patient than this, but less than `PATIENCE_MS_MAX`. */
@@ -67,58 +63,44 @@ const PATIENCE_MS_MAX = 6_000;
 
 /** Measures a program's times, each only once. */
 function paceOf(protocol: ProgramProtocol): Pace {
-  const known = paces.get(protocol);
-  if (known !== undefined) return known;
-  const measured = new Map<string, number>();
-  const once = (name: string, measure: () => number) => getOrCreate(measured, name, measure);
-  const observe = (trouble: Trouble, onEvent: (event: TraceEvent) => void) => {
-    const network = { delayMsMin: STEP_MS, delayMsMax: STEP_MS };
-    const plan = worldOf(protocol.core.name, 1, { network, asks: at(0, ask(0, "set a 1")), ...trouble });
-    judge(protocol, plan, {}, onEvent);
+  const known = getOrCreate(measured, protocol, () => new Map<string, number>());
+  const once = (name: string, measure: () => number) => getOrCreate(known, name, measure);
+  const request = at(0, ask(0, "set a 1"));
+  const eventsIn = <K extends EventKind>(kind: K, trouble: Trouble) => {
+    const events: TraceEvent[] = [];
+    const plan = worldOf(protocol.core.name, 1, { network: STEADY, happens: request, ...trouble });
+    judge(protocol, plan, {}, (event) => event.kind === kind && events.push(event));
+    return events as EventOf<K>[];
   };
-  const pace: Pace = {
+  return {
     steps: (faults) =>
       once(`steps ${faults}`, () => {
-        let fewest = STEPS_MAX;
-        observe({ faults, endsAt: 300 }, (event) => {
-          if (event.kind === "executed") fewest = Math.min(fewest, Math.round(event.at / STEP_MS));
-        });
-        return fewest;
+        const [first] = eventsIn("executed", { faults, endsAt: 300 });
+        return Math.min(STEPS_MAX, first ? Math.round(first.at / STEP_MS) : STEPS_MAX);
       }),
     patienceMs: () =>
       once("patience", () => {
+        const idle = { core: [], endsAt: PATIENCE_MS_MAX };
         // Some programs also say something from time to time while all is well.
-        const usual = new Set<string>();
-        observe({ core: [], endsAt: PATIENCE_MS_MAX }, (event) => {
-          if (event.kind === "sent") usual.add(kindSent(event));
-        });
-        const times: [usual: number, unusual: number] = [PATIENCE_MS_MAX, PATIENCE_MS_MAX];
-        observe({ happens: at(0, kill(0)), core: [], endsAt: PATIENCE_MS_MAX }, (event) => {
-          if (event.kind !== "sent" || event.at <= PATIENCE_MS_MIN) return;
-          const index = usual.has(kindSent(event)) ? 0 : 1;
-          times[index] = Math.min(times[index], event.at - STEP_MS);
-        });
-        return times[1] < PATIENCE_MS_MAX ? times[1] : times[0];
+        const usual = new Set(eventsIn("sent", idle).map(kindSent));
+        const sent = eventsIn("sent", { ...idle, happens: [...request, ...at(0, kill(0))] });
+        const late = sent.filter((each) => each.at > PATIENCE_MS_MIN && each.at - STEP_MS < PATIENCE_MS_MAX);
+        const complaint = late.find((each) => !usual.has(kindSent(each))) ?? late[0];
+        return complaint ? complaint.at - STEP_MS : PATIENCE_MS_MAX;
       }),
     actionsBeforeExecution: () =>
       once("actions", () => {
-        const asks = [...at(0, ask(0, "set a 1")), ...at(100, ask(0, "set a 2"))];
-        observe({ faults: 0, asks, core: [], endsAt: 200 }, () => {});
+        eventsIn("executed", { faults: 0, happens: [...request, ...at(100, ask(0, "set a 2"))], core: [], endsAt: 200 });
         return protocol.journal().actionsBefore;
       }),
     executes: (trouble, replica) =>
       once(JSON.stringify([trouble, replica]), () => {
-        let first = trouble.endsAt ?? 0;
-        observe({ ...trouble, core: [] }, (event) => {
-          if (event.kind === "executed" && event.replica === replica) first = Math.min(first, event.at);
-        });
-        return first;
+        const first = eventsIn("executed", { ...trouble, core: [] }).find((event) => event.replica === replica);
+        return first?.at ?? trouble.endsAt ?? 0;
       }),
   };
-  paces.set(protocol, pace);
-  return pace;
 }
 
-function kindSent({ statement }: Extract<TraceEvent, { readonly kind: "sent" }>): string {
+function kindSent({ statement }: EventOf<"sent">): string {
   return statement.kind === "other" ? (statement.message.split(" ", 1)[0] ?? "") : statement.kind;
 }

@@ -1,3 +1,4 @@
+import type { RequestName } from "@bft/core";
 import { type ClientId, clientPrincipal, messageIdOf, type Principal, type ReplicaId, replicaPrincipal } from "@bft/core";
 import { simPorts } from "../world/keys.js";
 
@@ -15,6 +16,10 @@ type InitLine = Readonly<{ type: "init"; id: number; n: number; f: number; saved
 
 /** What a program reads, one line at a time (docs/course/protocol.md). */
 export type Line = InitLine | RequestLine | MessageLine | Readonly<{ type: "timer"; name: string }>;
+
+export function idOf({ client, timestamp }: RequestName): string {
+  return `c${client}.${timestamp}`;
+}
 
 /** True for a line that somebody signed. Programs can use the names `sig` and `from` in their own objects, but not both in one. */
 export function isSigned(value: Json): value is JsonObject & { readonly from: Json; readonly sig: string } {

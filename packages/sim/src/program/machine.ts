@@ -16,14 +16,14 @@ import {
   type SeqNum,
   type Service,
   type SessionId,
-  type Signed,
   type SignedOf,
   type Timestamp,
   type View,
 } from "@bft/core";
+import { signAs } from "../world/keys.js";
 import { type Action, readActions } from "./actions.js";
 import type { Journal } from "./journal.js";
-import type { Json, Line } from "./lines.js";
+import { idOf, type Json, type Line } from "./lines.js";
 import { codec, lineOf, type ProgramMessage, requestLine, type Said } from "./messages.js";
 import { type Program, ProgramError } from "./program.js";
 import { decodeRecord, type Executed, encodeRecord, type SavedRecord } from "./record.js";
@@ -35,6 +35,9 @@ const TOO_DEEP = "nests lists or objects too deeply";
 
 const UNDECLARED =
   'can "append" only if it has answered "init" with what it tolerates, such as {"do":"declare","tolerates":"crashes"}';
+
+/** The simulator cannot read a program's messages, so nothing about its memory is known. */
+export const NOTHING_RETAINED = { slots: 0, votes: 0, requests: 0, batches: 0, viewChanges: 0, checkpointVotes: 0, snapshots: 0 };
 
 type Reply = Extract<Effect<ProgramMessage>, { readonly kind: "reply" }>;
 
@@ -102,13 +105,11 @@ export class ProgramMachine implements Machine<ProgramMessage> {
     const { signed } = input;
     if (signed.kind === "request") {
       // The client asks again because the answer was lost. The program need not care about that.
-      const id = idOf(signed.message.client, signed.message.timestamp);
-      const reply = this.#replies.get(id);
+      const reply = this.#replies.get(idOf(signed.message));
       if (reply !== undefined) this.#effects.push(reply);
-      const { leadership } = this.#journal;
-      if (!leadership.knows(id)) leadership.learn(requestLine(signed));
+      this.#journal.hearRequest(requestLine(signed));
     }
-    if (signed.kind === "message") this.#journal.hear(self, signed as Signed<Said>);
+    if (signed.kind === "message") this.#journal.hear(self, signed);
     return lineOf(signed);
   }
 
@@ -139,7 +140,7 @@ export class ProgramMachine implements Machine<ProgramMessage> {
   #send(to: readonly number[], body: Json): void {
     const { self, replicas } = this.#config;
     const signed = signedBy(self, body, this.#ports);
-    this.#journal.leadership.spoke(self, replicas, body);
+    this.#journal.spoke(self, replicas, body);
     const others = to.filter((id) => id !== self);
     if (others.length === replicas - 1) this.#effects.push({ kind: "broadcast", signed });
     else this.#effects.push(...others.map((id) => ({ kind: "send", to: id as ReplicaId, signed }) as const));
@@ -152,16 +153,14 @@ export class ProgramMachine implements Machine<ProgramMessage> {
 
   /** A program that executes a request twice really does so. The checkers notice it. */
   #execute({ client, number, op }: Executed): readonly Effect<ProgramMessage>[] {
-    const id = idOf(client, number);
+    const id = idOf({ client, timestamp: number });
     const operations = op.split("; ");
     const [seq, view] = [this.#executed.push(id) as SeqNum, 0 as View];
     const host = { service: this.#service, store: this.#store };
     const results = callService(host, this.#values, { client: client as ClientId, seq }, operations);
     const request = { client: client as ClientId, timestamp: number as Timestamp, operations, results };
     const message = { ...request, kind: "reply", session: 0 as SessionId, view, seq, ordered: true } as const;
-    const payload = clientCodec.encode(message);
-    const signer = replicaPrincipal(this.#config.self);
-    const signed = { kind: "reply", signer, message, payload, signature: this.#ports.sign(payload), attachment: null } as const;
+    const signed = signAs(replicaPrincipal(this.#config.self), this.#ports, message, clientCodec.encode(message));
     const reply: Reply = { kind: "reply", to: request.client, signed };
     this.#replies.set(id, reply);
     const digest = this.#ports.hash(utf8.encode(`${id} ${op}`));
@@ -179,7 +178,7 @@ export class ProgramMachine implements Machine<ProgramMessage> {
   inspect(): MachineStatus {
     const { replicas, faults, self } = this.#config;
     const lastExecuted = this.#executed.length;
-    const { view } = this.#journal.leadership;
+    const { view } = this.#journal;
     const primary = view % replicas;
     return {
       view,
@@ -198,28 +197,16 @@ export class ProgramMachine implements Machine<ProgramMessage> {
       transfer: null,
       slots: [],
       quorum: this.#journal.quorums(replicas, faults).quorum,
-      retained: { slots: 0, votes: 0, requests: 0, batches: 0, viewChanges: 0, checkpointVotes: 0, snapshots: 0 },
+      retained: NOTHING_RETAINED,
     };
   }
-}
-
-function idOf(client: number, number: number): string {
-  return `c${client}.${number}`;
 }
 
 /** @throws ProgramError if the body is nested too deeply */
 function signedBy(self: ReplicaId, body: Json, ports: Ports): SignedOf<Said> {
   const message = { kind: "message", from: self, body } as const;
   try {
-    const payload = codec.encode(message);
-    return {
-      kind: "message",
-      signer: replicaPrincipal(self),
-      message,
-      payload,
-      signature: ports.sign(payload),
-      attachment: null,
-    };
+    return signAs(replicaPrincipal(self), ports, message, codec.encode(message));
   } catch (error) {
     throw error instanceof RangeError ? new ProgramError(TOO_DEEP) : error;
   }

@@ -8,7 +8,8 @@ import {
   type SignedOf,
   tellingOf,
 } from "@bft/core";
-import { type Json, type MessageLine, type RequestLine, signatureOf, signedBytes, summaryOf, withMarks } from "./lines.js";
+import { getOrCreate } from "../collections.js";
+import { idOf, type Json, type MessageLine, type RequestLine, signatureOf, signedBytes, summaryOf, withMarks } from "./lines.js";
 
 /** What one program says to others. The simulator carries it and does not understand it. */
 export interface Said {
@@ -56,11 +57,9 @@ const written = new WeakMap<Uint8Array, string>();
 
 /** Returns the line that a program reads when it gets this message. */
 export function lineOf(signed: SignedOf<ProgramMessage>): string {
-  const known = written.get(signed.payload);
-  if (known !== undefined) return known;
-  const line = JSON.stringify(signed.kind === "request" ? requestLine(signed) : sayingOf(signed as Signed<Said>, true));
-  written.set(signed.payload, line);
-  return line;
+  return getOrCreate(written, signed.payload, () =>
+    JSON.stringify(signed.kind === "request" ? requestLine(signed) : sayingOf(signed as Signed<Said>, true)),
+  );
 }
 
 /** @param isMarked whether the lines in the message say if they are genuine */
@@ -70,7 +69,7 @@ export function sayingOf(signed: Signed<Said>, isMarked = false): MessageLine {
 }
 
 export function requestLine({ message }: Extract<SignedOf<ProgramMessage>, { readonly kind: "request" }>): RequestLine {
-  const { client, timestamp, operations } = message;
-  const line = { type: "request", from: `c${client}`, id: `c${client}.${timestamp}`, op: operations.join("; ") } as const;
+  const { client, operations } = message;
+  const line = { type: "request", from: `c${client}`, id: idOf(message), op: operations.join("; ") } as const;
   return { ...line, sig: signatureOf(line) ?? "" };
 }

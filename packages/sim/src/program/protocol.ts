@@ -2,20 +2,35 @@ import { byzantineQuorums, majorityQuorums, PLAIN_EXPLANATIONS, PLAIN_WORDS, typ
 import type { Pins } from "../plan/option-list.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import type { Random } from "../random.js";
+import { readActions } from "./actions.js";
 import { FLOOD, flood, tooEarly } from "./checkers.js";
-import { differenceBetween } from "./difference.js";
-import { declaredBy } from "./first-line.js";
 import { Journal } from "./journal.js";
-import type { Told } from "./lies/deceiver.js";
 import { liesFor } from "./lies/index.js";
-import { ProgramMachine } from "./machine.js";
+import type { Line } from "./lines.js";
+import { NOTHING_RETAINED, ProgramMachine } from "./machine.js";
 import { codec, type ProgramMessage, telling } from "./messages.js";
-import type { Program } from "./program.js";
+import { type Program, ProgramError, shown } from "./program.js";
 import { describeRecord } from "./record.js";
 import { canHappen, programText } from "./trace.js";
 
-/** The simulator cannot read a program's messages, so nothing about its memory or its views is known. */
-const NOTHING = { slots: 0, votes: 0, requests: 0, batches: 0, viewChanges: 0, checkpointVotes: 0, snapshots: 0 };
+export const FIRST_LINE = JSON.stringify({ type: "init", id: 0, n: 1, f: 0, saved: null, executed: [] } satisfies Line);
+
+/** Returns what the program says that it tolerates, or what is wrong if it cannot even answer its first line. */
+function firstAnswer(program: Program) {
+  try {
+    const actions = readActions(program.ask(FIRST_LINE), FIRST_LINE, 1);
+    return { tolerates: actions.find((action) => action.do === "declare")?.tolerates ?? null, error: null };
+  } catch (error) {
+    if (!(error instanceof ProgramError)) throw error;
+    return { tolerates: null, error: error.message };
+  } finally {
+    program.end();
+  }
+}
+
+export function whyUnusable(program: Program): string | null {
+  return firstAnswer(program).error;
+}
 
 type ProgramCore = Protocol<ProgramMessage>;
 
@@ -29,8 +44,6 @@ function pinsFor({ replicasFor }: ProgramCore, random: Random, { f = random.pick
 
 export interface ProgramProtocol extends SimProtocol {
   readonly whyDifferent: NonNullable<SimProtocol["whyDifferent"]>;
-  /** The lies that were told since the last run began. */
-  readonly told: Told;
   /** Returns the journal of the last run. */
   readonly journal: () => Journal;
 }
@@ -41,8 +54,7 @@ export interface ProgramProtocol extends SimProtocol {
  */
 export function programProtocol(name: string, start: () => Program): ProgramProtocol {
   const running: Program[] = [];
-  const told: Told = new Set();
-  const tolerates = declaredBy(start());
+  const { tolerates } = firstAnswer(start());
   const toleratesLies = tolerates !== "crashes";
   const quorums = toleratesLies ? byzantineQuorums : majorityQuorums;
   let journal = new Journal(null, quorums);
@@ -78,16 +90,13 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
       quorum,
       asks: "all",
     }),
-    replica(...settings) {
-      const program = launch();
-      return new ProgramMachine(program, journal, ...settings);
-    },
+    replica: (...settings) => new ProgramMachine(launch(), journal, ...settings),
   };
   const protocol = {
     core,
-    lies: liesFor(told, launch, () => journal),
+    lies: liesFor(launch, () => journal),
     checkers: [tooEarly, flood(FLOOD.anywhere)],
-    bounds: () => NOTHING,
+    bounds: () => NOTHING_RETAINED,
     pins: (random, pinned) => pinsFor(core, random, pinned),
     canStayBehind: true,
     needsDetail: true,
@@ -98,14 +107,32 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
       journal = new Journal(tolerates === null ? null : seed, quorums);
     },
     whyDifferent(repeat) {
-      const { answers } = journal;
+      const first = journal;
       repeat();
-      return differenceBetween(answers, journal.answers, tolerates !== null);
+      return differenceBetween(first, journal);
     },
     end() {
       for (const program of running.splice(0)) program.end();
     },
   } satisfies SimProtocol<ProgramMessage>;
   // The registry hides the types of all protocols' messages.
-  return { ...(protocol as unknown as ProgramProtocol), told, journal: () => journal };
+  return { ...(protocol as unknown as ProgramProtocol), journal: () => journal };
+}
+
+/** So much of what both answers have in common is shown before the difference. */
+const COMMON_LENGTH = 40;
+
+/** Compares two runs of the same world. Returns what a program did differently the second time, or null. */
+function differenceBetween({ answers: first, seed }: Journal, { answers: second }: Journal): string | null {
+  const place = first.findIndex(({ answer }, index) => answer !== second[index]?.answer);
+  const [before, now] = [first[place], second[place]];
+  if (before === undefined || now === undefined || before.line !== now.line) return null;
+  const common = [...before.answer].findIndex((letter, index) => letter !== now.answer[index]);
+  const start = Math.max(0, common - COMMON_LENGTH);
+  const [one, other] = [before, now].map(({ answer }) => shown(`${start === 0 ? "" : "…"}${answer.slice(start)}`));
+  const rule =
+    seed !== null
+      ? 'Its random numbers must follow from the "seed" in "init", and it must not use a clock, threads, or the order of a map.'
+      : "It must not use a clock, random numbers, or the order of a set.";
+  return `The program does not always do the same. When it read ${shown(before.line)}, it answered ${one} the first time, and ${other} the second time. ${rule}`;
 }

@@ -24,14 +24,8 @@ export function knowledgeBehind({ replicas, seq }: Violation, events: readonly T
     const event = events[end];
     if (event?.kind !== "executed") return [];
     const operations = event.requests.flatMap((request) => request.operations).join("; ");
-    return [
-      {
-        replica,
-        at: event.at,
-        did: `executes "${operations}" as its number ${seq}`,
-        ...heardBy(replica, events.slice(0, end)),
-      },
-    ];
+    const did = `executes "${operations}" as its number ${seq}`;
+    return [{ replica, at: event.at, did, ...heardBy(replica, events.slice(0, end)) }];
   });
 }
 
@@ -70,11 +64,7 @@ export function smallestWorld(
   isTimeUp: () => boolean,
 ): Plan {
   const search = shrinkSteps(plan, violation, RUNS_MAX);
-  let best = plan;
-  for (let step = search.next(); ; ) {
-    if (step.done) return step.value.plan;
-    best = step.value.best;
-    if (isTimeUp()) return best;
-    step = search.next(run(step.value.candidate));
-  }
+  let step = search.next();
+  while (!step.done && !isTimeUp()) step = search.next(run(step.value.candidate));
+  return step.done ? step.value.plan : step.value.best;
 }

@@ -1,5 +1,7 @@
 import { protocolNamed } from "@bft/core/protocols";
-import type { Action, Deed, Plan } from "../plan/plan.js";
+import { range, without } from "../collections.js";
+import { ask, at, kill } from "../plan/deeds.js";
+import { type Action, type Plan, quietPlan } from "../plan/plan.js";
 import { Random } from "../random.js";
 
 /** What a world can have in addition to a quiet network and correct replicas. */
@@ -8,9 +10,8 @@ export interface Trouble {
   /** 3f+1, unless this says otherwise. */
   readonly replicas?: number;
   readonly clients?: number;
-  /** The requests, which come at random times before `endsAt` unless `asks` lists them. */
+  /** So many requests come at random times before `endsAt`, unless `happens` contains requests. */
   readonly requests?: number;
-  readonly asks?: readonly Action[];
   /** All faults end at this time. */
   readonly endsAt?: number;
   readonly network?: Partial<Plan["network"]>;
@@ -32,47 +33,30 @@ export interface Trouble {
 
 /** Enough for several changes of the leader. */
 const ANSWERS_WITHIN_MS = 30_000;
-const QUIET = { delayMsMin: 1, delayMsMax: 5, late: 0, lateMsMax: 0, drop: 0, duplicate: 0, echo: 0, reorder: false };
 
 /** Returns a world in which a program runs as every replica. */
-export function worldOf(protocol: string, seed: number, trouble: Trouble = {}): Plan {
+export function worldOf(protocol: string, seed: number, trouble: Trouble): Plan {
   const { faults = 1, clients = 2, endsAt = 1_000, network, retryMs = 400, liars = [], twins = [], happens = [] } = trouble;
-  const { replicas = 3 * faults + 1 } = trouble;
-  const faulty = [...liars.map(({ replica }) => replica), ...twins];
-  const asks = trouble.asks ?? randomRequests(seed, clients, trouble.requests ?? 6, endsAt);
+  const { replicas = 3 * faults + 1, requests = 6, clockRates = range(replicas).map(() => 1) } = trouble;
+  const quiet = quietPlan({ protocol, faults, service: "kv", seed });
+  const asks = happens.filter(({ kind }) => kind === "submit");
+  // At the same time, requests come before faults.
+  const actions = [...(asks.length > 0 ? asks : randomRequests(seed, clients, requests, endsAt)), ...without(happens, ...asks)];
+  const oneAtATime = { pipelineDepth: 1, batchOperationsMax: 1, clientWindow: 1 };
+  // Programs choose their own timeouts. With this value, our checkers don't judge how long they wait.
+  const times = { viewChangeTimeoutMs: 1, statusIntervalMs: 200, clientRetryMs: retryMs, clockRates };
   return {
-    seed,
-    protocol,
-    service: "kv",
-    faults,
+    ...quiet,
     replicas,
     clients,
-    settings: {
-      checkpointInterval: 128,
-      pipelineDepth: 1,
-      batchOperationsMax: 1,
-      clientWindow: 1,
-      // Programs choose their own timeouts. With this value, our checkers don't judge how long they wait.
-      viewChangeTimeoutMs: 1,
-      statusIntervalMs: 200,
-      clientRetryMs: retryMs,
-      reads: "ordered",
-      compact: false,
-      digestsPerStep: 200,
-      batchBytesMax: 8_192,
-      operationSteps: 0,
-      answerBytesMax: 1 << 20,
-      inOrder: "never",
-      clockRates: trouble.clockRates ?? Array.from({ length: replicas }, () => 1),
-    },
-    network: { ...QUIET, ...network },
+    settings: { ...quiet.settings, ...oneAtATime, ...times, compact: false },
+    network: { ...quiet.network, delayMsMax: 5, ...network },
     liars,
     twins,
-    lyingClients: [],
-    actions: [...asks, ...happens].sort((a, b) => a.at - b.at),
+    actions: actions.sort((a, b) => a.at - b.at),
     heal: {
       at: endsAt,
-      core: trouble.core ?? without(replicasOf(faults), ...faulty),
+      core: trouble.core ?? without(range(replicas), ...liars.map(({ replica }) => replica), ...twins),
       withinMs: trouble.withinMs ?? ANSWERS_WITHIN_MS,
       ...(trouble.catchUp !== true && { answersOnly: true }),
       ...(trouble.busy === true && { clients: "busy" }),
@@ -80,81 +64,24 @@ export function worldOf(protocol: string, seed: number, trouble: Trouble = {}): 
   };
 }
 
+/** This replica lies from the start. */
+export function lying(replica: number, behaviour: string): Trouble {
+  return { liars: [{ replica, behaviour }] };
+}
+
 /** Shows the most important things that a program can do: it answers clients, and goes on after replica 0 has died. */
 export function shortStory(protocol: string): Plan {
   const replicas = protocolNamed(protocol).replicasFor(1);
   const asks = [...at(10, ask(0, "set x 1")), ...at(150, ask(0, "get x"), ask(1, "set x 2")), ...at(350, ask(1, "get x"))];
-  return worldOf(protocol, 1, {
-    asks,
-    happens: at(300, kill(0)),
-    core: without([...Array(replicas).keys()], 0),
-    endsAt: 400,
-    replicas,
-  });
+  const happens = [...asks, ...at(300, kill(0))];
+  return worldOf(protocol, 1, { replicas, happens, core: without(range(replicas), 0), endsAt: 400 });
 }
-
-export function replicasOf(faults: number): readonly number[] {
-  return [...Array(3 * faults + 1).keys()];
-}
-
-export function without(ids: readonly number[], ...gone: readonly number[]): readonly number[] {
-  return ids.filter((id) => !gone.includes(id));
-}
-
-export function at(time: number, ...deeds: readonly Deed[]): readonly Action[] {
-  return deeds.map((deed) => ({ at: time, ...deed }));
-}
-
-export function ask(client: number, operation: string): Deed {
-  return { kind: "submit", client, operations: [operation], readOnly: false };
-}
-
-/** The program is killed after `effects` more of its actions, or at once. Up to `torn` saved values that no message has followed are lost. */
-export function kill(replica: number, effects = 0, torn = 0): Deed {
-  return { kind: "crash", replica, effects, torn };
-}
-
-export function restart(replica: number): Deed {
-  return { kind: "restart", replica };
-}
-
-/** Nothing passes between these replicas. */
-export function part(one: readonly number[], other: readonly number[]): readonly Deed[] {
-  return [
-    { kind: "cut", from: one, to: other },
-    { kind: "cut", from: other, to: one },
-  ];
-}
-
-/** What these replicas send to each other waits until the end of the faults. */
-export function delay(one: readonly number[], other: readonly number[]): readonly Deed[] {
-  return [
-    { kind: "clog", from: one, to: other },
-    { kind: "clog", from: other, to: one },
-  ];
-}
-
-/** What the replicas in `from` send to those in `to` takes this much longer, even if the link was cut. */
-export function lag(from: readonly number[], to: readonly number[], delayMs: number): Deed {
-  return { kind: "impair", from, to, impairment: { delayMs, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 } };
-}
-
-/** These replicas hear no other replica. They can still speak. */
-export function deafen(ids: readonly number[], all: readonly number[]): readonly Deed[] {
-  return ids.map((id) => ({ kind: "cut", from: without(all, id), to: [id] }));
-}
-
-export function cutClient(client: number, replica: number): Deed {
-  return { kind: "cut-client", client, replicas: [replica] };
-}
-
-export const MEND: Deed = { kind: "mend" };
 
 function randomRequests(seed: number, clients: number, count: number, endsAt: number): readonly Action[] {
   const random = new Random(seed, "requests");
-  return Array.from({ length: count }, (_, index) => {
+  return range(count).flatMap((index) => {
     const key = random.pick(["a", "b", "c"]);
     const operation = random.chance(0.25) ? `get ${key}` : `set ${key} ${index + 1}`;
-    return { at: random.below(endsAt), ...ask(index % clients, operation) };
+    return at(random.below(endsAt), ask(index % clients, operation));
   });
 }

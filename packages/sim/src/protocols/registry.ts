@@ -1,9 +1,11 @@
-import { isOwnModule, type ProtocolName } from "@bft/core";
+import { isOwnModule, type Machine, type MessageBase, type ProtocolName, type ReplicaId } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { LIES_OF_ANY } from "../byzantine/common.js";
 import { type BehaviourInfo, Liar, type LiarContext } from "../byzantine/lie.js";
 import { ownLie } from "../byzantine/own-lie.js";
 import { failed } from "../checkers/state.js";
+import { ascending } from "../collections.js";
+import { Random } from "../random.js";
 import { crashBounds } from "./crash/index.js";
 import { hostedProtocol } from "./hosted/index.js";
 import { SIM_MULTIPAXOS } from "./multipaxos/index.js";
@@ -46,4 +48,16 @@ export function behaviourOf(protocol: ProtocolName, name: string) {
   if (lie !== undefined) return { ...lie, create: (context: LiarContext) => lie.create(new Liar(core, context)) };
   const known = lies.map((each) => each.name).join(", ");
   throw new RangeError(`unknown behaviour "${name.slice(0, 40)}" for ${core.name}; available behaviours: ${known}`);
+}
+
+/** A simulated replica begins to lie. @throws RangeError if there is no such lie */
+export function simulatedLiar(
+  { protocol, seed }: { readonly protocol: ProtocolName; readonly seed: number },
+  lie: { readonly name: string; readonly accomplices: readonly number[] },
+  machine: Machine<MessageBase> | null,
+  own: Omit<LiarContext, "state" | "random" | "accomplices">,
+) {
+  const random = new Random(seed, `liar ${own.config.self}`);
+  const accomplices = ascending(lie.accomplices as readonly ReplicaId[]);
+  return behaviourOf(protocol, lie.name).create({ ...own, state: machine?.state() ?? null, random, accomplices });
 }

@@ -36,9 +36,6 @@ export type Action =
   | { readonly kind: "wait-until"; readonly conditions: Conditions; readonly withinMs: number }
   | { readonly kind: "expect"; readonly expectations: Expectations };
 
-/** Maximum number of clients in a scenario, including the one without a name. */
-export const CLIENTS_MAX = 8;
-
 export interface Submission {
   readonly kind: "submit";
   /** Name of the client, or null for the client without a name. */

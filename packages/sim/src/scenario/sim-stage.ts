@@ -2,55 +2,14 @@ import type { MachineStatus, ProtocolName, QuorumSystem, TraceEvent } from "@bft
 import { protocolNamed } from "@bft/core/protocols";
 import type { Fault } from "../faults.js";
 import { SimulatedCluster } from "../interactive/simulated-cluster.js";
-import type { Change, Plan } from "../plan/plan.js";
-import { type Answer, CLIENTS_MAX, type Judgement, type Stage } from "./scenario.js";
+import { type Change, quietPlan } from "../plan/plan.js";
+import type { Answer, Judgement, Stage } from "./scenario.js";
 
 const CHANGE_WITHIN_MS = 30_000;
 const CHANGE_LOOK_MS = 25;
 
-export interface SimStageOptions {
-  readonly protocol: ProtocolName;
-  readonly faults: number;
-  readonly service: string;
-  /** Determines the delay of each message and the random choices of liars. The scenario determines everything else. */
-  readonly seed: number;
-}
-
-/** The cluster is like one that `bft up` creates. Nothing happens until a step causes it. */
-export function quietPlan({ protocol, faults, service, seed }: SimStageOptions): Plan {
-  const replicas = protocolNamed(protocol).replicasFor(faults);
-  return {
-    seed,
-    protocol,
-    service,
-    faults,
-    replicas,
-    clients: CLIENTS_MAX,
-    settings: {
-      checkpointInterval: 128,
-      pipelineDepth: 2,
-      batchOperationsMax: 1_024,
-      clientWindow: 64,
-      viewChangeTimeoutMs: 1_500,
-      statusIntervalMs: 250,
-      clientRetryMs: 500,
-      reads: "ordered",
-      compact: true,
-      digestsPerStep: 200,
-      batchBytesMax: 8_192,
-      operationSteps: 0,
-      answerBytesMax: 1 << 20,
-      clockRates: new Array(replicas).fill(1),
-      inOrder: "never",
-    },
-    network: { delayMsMin: 1, delayMsMax: 2, late: 0, lateMsMax: 0, drop: 0, duplicate: 0, echo: 0, reorder: false },
-    liars: [],
-    twins: [],
-    lyingClients: [],
-    actions: [],
-    heal: { at: Number.POSITIVE_INFINITY, core: [], withinMs: 0 },
-  };
-}
+/** The seed determines the delay of each message and the random choices of liars. The scenario determines everything else. */
+export type SimStageOptions = Parameters<typeof quietPlan>[0];
 
 /** A cluster in virtual time, which passes only during `wait`. The same options and steps always cause the same events. */
 export class SimStage implements Stage {
@@ -96,7 +55,7 @@ export class SimStage implements Stage {
     const { clusters, replicas } = this.#cluster.world;
     const before = clusters.latest;
     const end = this.now + CHANGE_WITHIN_MS;
-    this.#cluster.change(change);
+    this.#cluster.obey(change);
     const isOver = () => clusters.latest !== before && clusters.latest.members.every(({ id }) => replicas[id]?.up === true);
     while (!isOver() && this.now < end) await this.wait(CHANGE_LOOK_MS);
     if (clusters.latest === before) throw new RangeError(`the members did not change within ${CHANGE_WITHIN_MS / 1000} s`);

@@ -1,14 +1,7 @@
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "../checkers/checker.js";
-import {
-  type Action,
-  type Heal,
-  lyingReplicas,
-  type NetworkPlan,
-  type Plan,
-  type PlanSettings,
-  type Trial,
-} from "../plan/plan.js";
+import { ascending, range } from "../collections.js";
+import { type Action, type Heal, lyingReplicas, NO_FAULTS, type Plan, type PlanSettings } from "../plan/plan.js";
 
 export interface ShrinkStep {
   readonly candidate: Plan;
@@ -125,10 +118,9 @@ function* plainerActions(best: Best): Iterable<Plan> {
 }
 
 function* calmerNetwork(best: Best): Iterable<Plan> {
-  const withoutFaults = { late: 0, lateMsMax: 0, drop: 0, duplicate: 0, echo: 0, reorder: false };
-  const changes: readonly Partial<NetworkPlan>[] = [
-    { ...withoutFaults, delayMsMin: 1, delayMsMax: 1 },
-    withoutFaults,
+  const changes: readonly Partial<Plan["network"]>[] = [
+    { ...NO_FAULTS, delayMsMin: 1, delayMsMax: 1 },
+    NO_FAULTS,
     { drop: 0 },
     { duplicate: 0 },
     { echo: 0 },
@@ -153,16 +145,15 @@ function* plainerSettings(best: Best): Iterable<Plan> {
 }
 
 function* plainerHeal(best: Best): Iterable<Plan> {
-  const heal = () => best.plan.heal;
+  const withHeal = (heal: Heal): Plan => ({ ...best.plan, heal });
   yield* withoutSome(
-    () => heal().trials ?? [],
-    (trials) => ({ ...best.plan, heal: { ...heal(), trials } }),
+    () => best.plan.heal.trials ?? [],
+    (trials) => withHeal({ ...best.plan.heal, trials }),
   );
-  const { at, core, withinMs, deaf, clients, trials = [], answersOnly } = heal();
-  const further = { ...(trials.length > 0 && { trials }), ...(answersOnly && { answersOnly }) };
-  const usual = { at, core, withinMs, ...further };
-  if (clients !== undefined) yield { ...best.plan, heal: { ...usual, ...(deaf && { deaf }) } };
-  if (deaf !== undefined) yield { ...best.plan, heal: { ...usual, ...(heal().clients && clients && { clients }) } };
+  for (const name of ["clients", "deaf"] as const) {
+    const { [name]: dropped, trials = [], ...heal } = best.plan.heal;
+    if (dropped !== undefined) yield withHeal({ ...heal, ...(trials.length > 0 && { trials }) });
+  }
 }
 
 /** Not used for liveness violations, because these settings slow the cluster down, and that alone can violate liveness. */
@@ -237,7 +228,7 @@ function* fewerReplicas(best: Best): Iterable<Plan> {
 function withoutOneFault(plan: Plan): Plan[] {
   const goes = Math.floor((plan.replicas - 1) / plan.faults);
   const liars = lyingReplicas(plan);
-  const honest = [...Array(plan.replicas).keys()].filter((replica) => !liars.includes(replica));
+  const honest = range(plan.replicas).filter((replica) => !liars.includes(replica));
   const ends = (ids: readonly number[], count: number) => [ids.slice(ids.length - count), ids.slice(0, count)];
   return [1, 0, 2, 3]
     .filter((lying) => lying <= liars.length && lying <= goes && goes - lying <= honest.length)
@@ -272,48 +263,35 @@ function withoutReplicas(plan: Plan, gone: readonly number[]): Plan {
 
 /** Removes these processes, and renumbers the others. The second copy of a twin is a process of its own. */
 function without(plan: Plan, gone: readonly number[]): Plan {
-  const stay = [...Array(plan.replicas + plan.twins.length).keys()].filter((process) => !gone.includes(process));
+  const stay = range(plan.replicas + plan.twins.length).filter((process) => !gone.includes(process));
   const move = (ids: readonly number[]) => ids.map((id) => stay.indexOf(id)).filter((id) => id !== -1);
   const replicas = stay.filter((process) => process < plan.replicas);
+  const { core, deaf, trials, ...heal } = plan.heal;
   const smaller: Plan = {
     ...plan,
     replicas: replicas.length,
     settings: { ...plan.settings, clockRates: replicas.map((replica) => plan.settings.clockRates[replica] ?? 1) },
-    liars: plan.liars.flatMap((liar) => move([liar.replica]).map((replica) => ({ ...liar, replica }))),
+    liars: moved(plan.liars, move),
     twins: move(plan.twins.filter((_, index) => stay.includes(plan.replicas + index))),
-    actions: plan.actions.flatMap((action) => moved(action, move)),
-    heal: movedHeal(plan.heal, move),
+    actions: moved(plan.actions, move),
+    heal: { ...heal, core: move(core), ...(deaf && { deaf: move(deaf) }), ...(trials && { trials: moved(trials, move) }) },
   };
   // If the core is empty, the cluster does not have to make progress after the heal. A smaller plan must not change this.
-  return plan.heal.core.length === 0 ? smaller : { ...smaller, heal: { ...smaller.heal, core: coreOf(smaller) } };
+  return core.length === 0 ? smaller : { ...smaller, heal: { ...smaller.heal, core: coreOf(smaller) } };
 }
 
-function movedHeal({ deaf, trials, ...heal }: Heal, move: (ids: readonly number[]) => number[]): Heal {
-  return {
-    ...heal,
-    core: move(heal.core),
-    ...(deaf && { deaf: move(deaf) }),
-    ...(trials && {
-      trials: trials.flatMap((trial): readonly Trial[] =>
-        "replica" in trial ? move([trial.replica]).map((replica) => ({ ...trial, replica })) : [trial],
-      ),
-    }),
-  };
-}
-
-/** Limits an action to the remaining replicas. Returns an empty list if it affects none of them. */
-function moved(action: Action, move: (ids: readonly number[]) => number[]): Action[] {
-  if ("from" in action) {
-    const [from, to] = [move(action.from), move(action.to)];
-    return from.length === 0 || to.length === 0 ? [] : [{ ...action, from, to }];
-  }
-  if ("replicas" in action) {
-    const replicas = move(action.replicas);
-    return replicas.length === 0 ? [] : [{ ...action, replicas }];
-  }
-  if (!("replica" in action)) return [action];
-  const accomplices = "accomplices" in action ? { accomplices: move(action.accomplices) } : {};
-  return move([action.replica]).map((replica) => ({ ...action, replica, ...accomplices }));
+/** Limits actions, trials or liars to the remaining replicas. Leaves out those that concern none of them. */
+function moved<T extends object>(items: readonly T[], move: (ids: readonly number[]) => number[]): T[] {
+  return items.flatMap((item) => {
+    const changed = Object.fromEntries(Object.entries(item));
+    for (const [name, value] of Object.entries(item)) {
+      if (!["replica", "from", "to", "replicas", "accomplices"].includes(name)) continue;
+      const ids = move([value].flat());
+      if (ids.length === 0 && name !== "accomplices") return [];
+      changed[name] = name === "replica" ? ids[0] : ids;
+    }
+    return changed as T;
+  });
 }
 
 /** Adds replicas to the remaining core until it is a quorum. Adds honest replicas first. */
@@ -323,11 +301,11 @@ function coreOf(plan: Plan): number[] {
   const liars = lyingReplicas(plan);
   // In a user's own protocol, replicas that lost their disk never vote again.
   const lost = toleratesLies ? [] : forgetful(plan);
-  const others = [...Array(plan.replicas).keys()]
+  const others = range(plan.replicas)
     .filter((id) => !core.includes(id) && !lost.includes(id))
     .sort((a, b) => Number(liars.includes(a)) - Number(liars.includes(b)));
   const missing = Math.max(0, quorums(plan.replicas, plan.faults).quorum - core.length);
-  return [...core, ...others.slice(0, missing)].sort((a, b) => a - b);
+  return ascending([...core, ...others.slice(0, missing)]);
 }
 
 function withoutClient(plan: Plan, gone: number): Plan {

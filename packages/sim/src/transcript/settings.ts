@@ -35,27 +35,20 @@ const yesNo: Format<boolean> = {
   write: (value) => (value ? "yes" : "no"),
   read: (text, name) => oneOf(["yes", "no"], text, name) === "yes",
 };
-const share: Format<number> = {
-  write: String,
-  read(text, name) {
-    const value = readNumber(text, name);
-    if (value > 1) throw new Unreadable(`${name} must be a number from 0 to 1, got ${clipped(text)}`);
-    return value;
-  },
-};
+const share = within(readNumber, 0, 1, "a number ");
+const count = (min: number) => within(readWhole, min, COUNT_MAX);
 const reads: Format<"ordered" | "fast"> = { write: String, read: (text, name) => oneOf(["ordered", "fast"], text, name) };
 const rates: Format<readonly number[]> = {
   write: (values) => values.join(" "),
   read: (text, name) => text.split(" ").map((rate) => readNumber(rate, name)),
 };
 
-function count(min: number): Format<number> {
+function within(read: Format<number>["read"], min: number, max: number, what = ""): Format<number> {
   return {
     write: String,
     read(text, name) {
-      const value = readWhole(text, name);
-      if (value < min || value > COUNT_MAX)
-        throw new Unreadable(`${name} must be from ${min} to ${COUNT_MAX}, got ${clipped(text)}`);
+      const value = read(text, name);
+      if (value < min || value > max) throw new Unreadable(`${name} must be ${what}from ${min} to ${max}, got ${clipped(text)}`);
       return value;
     },
   };
@@ -95,6 +88,13 @@ function ofGroup<G extends "settings" | "network">(group: G) {
 const ofSettings = ofGroup("settings");
 const ofNetwork = ofGroup("network");
 
+/** A setting that a plan has only if it is not the usual one. */
+function rare<K extends "auth" | "inOrder">(name: string, key: K, usual: string, other: Plan["settings"][K] & string): Setting {
+  const read = (plan: Plan, text: string) =>
+    oneOf([usual, other], text, name) === usual ? plan : { ...plan, settings: { ...plan.settings, [key]: other } };
+  return { name, usual, write: ({ settings }) => settings[key] ?? usual, read };
+}
+
 /** Covers the whole plan except `actions` and `heal`, which are in the script. A transcript has each setting at most once. */
 export const SETTINGS: readonly Setting[] = [
   ofPlan("seed", "seed", whole),
@@ -119,24 +119,8 @@ export const SETTINGS: readonly Setting[] = [
   { ...ofSettings("batch bytes", "batchBytesMax", whole), usual: "8192" },
   { ...ofSettings("operation steps", "operationSteps", whole), usual: "0" },
   { ...ofSettings("answer bytes", "answerBytesMax", whole), usual: "1048576" },
-  {
-    name: "authentication",
-    usual: "signatures",
-    write: ({ settings }) => settings.auth ?? "signatures",
-    read(plan, text) {
-      const hasMacs = oneOf(["signatures", "macs"], text, "authentication") === "macs";
-      return hasMacs ? { ...plan, settings: { ...plan.settings, auth: "macs" } } : plan;
-    },
-  },
-  {
-    name: "requests in order",
-    usual: "some",
-    write: ({ settings }) => settings.inOrder ?? "some",
-    read(plan, text) {
-      const isNever = oneOf(["some", "never"], text, "requests in order") === "never";
-      return isNever ? { ...plan, settings: { ...plan.settings, inOrder: "never" } } : plan;
-    },
-  },
+  rare("authentication", "auth", "signatures", "macs"),
+  rare("requests in order", "inOrder", "some", "never"),
   ofSettings("clock rates", "clockRates", rates),
   ofNetwork("delay from", "delayMsMin", milliseconds),
   ofNetwork("delay to", "delayMsMax", milliseconds),

@@ -1,9 +1,8 @@
 import type { TraceEvent } from "@bft/core";
-import { byKind } from "../collections.js";
 import { drawPlan } from "../plan/draw.js";
-import type { Action, Plan } from "../plan/plan.js";
+import type { Action, Plan, Trial } from "../plan/plan.js";
 import type { SimulationReport } from "../run/simulate.js";
-import { ACTIONS, readTimed, writeHeal } from "./actions.js";
+import { readTimed, writeDeed, writeHeal } from "./actions.js";
 import { formatterFor, inWordsOf, isImportant } from "./event.js";
 import { COUNT_MAX, SETTINGS } from "./settings.js";
 import { clipped, Unreadable } from "./text.js";
@@ -29,7 +28,7 @@ export function writeTranscript({ purpose, plan, violated, trace }: Transcript):
       .map(({ name, text }) => `${name}: ${text}`),
     "",
     "script:",
-    ...plan.actions.map((action) => timed(action.at, byKind(ACTIONS, action))),
+    ...plan.actions.map((action) => timed(action.at, writeDeed(action))),
     timed(plan.heal.at, writeHeal(plan.heal)),
     "",
     `expect: ${verdictText(violated)}`,
@@ -173,11 +172,7 @@ function readScript(lines: Lines, { replicas, twins, clients }: Plan): Pick<Plan
       const { heal } = read;
       if (heal.at < before) throw new Unreadable(`the end of faults must come last, but the previous line is at ${before} ms`);
       const { core, deaf = [], trials = [] } = heal;
-      checkIds(
-        "replica",
-        [...core, ...deaf, ...trials.flatMap((trial) => ("replica" in trial ? [trial.replica] : []))],
-        processes,
-      );
+      checkIds("replica", [...core, ...deaf, ...trials.flatMap(processesOf)], processes);
       return { actions, heal };
     }
     for (const action of read.actions) {
@@ -256,7 +251,7 @@ function checkIds(what: string, ids: readonly number[], count: number): void {
   if (why !== null) throw new Unreadable(why);
 }
 
-function processesOf(action: Action): readonly number[] {
+function processesOf(action: Action | Trial): readonly number[] {
   if ("from" in action) return [...action.from, ...action.to];
   if ("replicas" in action) return action.replicas;
   if ("accomplices" in action) return [action.replica, ...action.accomplices];

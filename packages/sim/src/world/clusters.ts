@@ -18,6 +18,8 @@ import {
   type Succession,
   successionOperation,
 } from "@bft/core";
+import { replicaIds } from "../byzantine/lie.js";
+import { getOrCreate, range, without } from "../collections.js";
 import type { Change, Plan } from "../plan/plan.js";
 
 /** A replica as the others see it. */
@@ -27,11 +29,11 @@ export interface Member {
   readonly up: boolean;
   readonly isLying: boolean;
   readonly cluster: Cluster;
+  readonly earlier: EarlierClusters;
   status(): MachineStatus | null;
   answer(asker: Member): number;
   hasReplaced(from: number, sentAt: number): boolean;
   state(): Snapshot;
-  knowsEndOf(cluster: Cluster): boolean;
   /** @param cluster the one in which somebody sent the message */
   take(input: Input<MessageBase>, cluster: Cluster): void;
 }
@@ -48,85 +50,96 @@ export interface Cluster extends Pick<ReplicaConfig, "replicas" | "faults" | "st
   readonly service: Service;
   /** Indexed by process number. In the first cluster, they include the second copies of twins. */
   readonly members: readonly Member[];
+  /** The clusters that continue after this one, by how it ended. If there are too many liars, there can be several. */
+  readonly successors: Map<string, Following>;
 }
 
 type Recruit = (id: ReplicaId, cluster: Cluster) => Member;
 
 export type Succeeded = Beginning & { readonly proof: Signed };
 
-/** A cluster, and the proof that it follows the one before. */
-export type Following = Readonly<{ next: Cluster; proof: Signed }>;
+/** A cluster, with the proof that it follows the one before. */
+export type Following = Cluster & { readonly proof: Signed };
 
-/** The clusters of one run, in order. */
+/** The clusters of one run, in order, and what the machines of their members know about them. */
 export class Clusters {
   readonly first: Cluster;
   latest: Cluster;
+  /** What `cluster.json` contains, if all replicas run on one machine. */
+  adopted: Cluster;
   readonly #service: Service;
-  readonly #all = new Map<string, Cluster>();
-  readonly #next = new Map<Cluster, Map<string, Cluster>>();
-  /** For each cluster, the proof that it follows the one before. */
-  readonly #proofs = new Map<Cluster, Signed>();
+  readonly #later = new Map<string, Following>();
+  /** For the key of each replica, the processes that have handled messages from it. */
+  readonly #heard = new Map<string, Set<number>>();
 
   constructor({ replicas, faults }: Plan, service: Service, members: readonly Member[]) {
     this.#service = service;
-    const keys = Array.from({ length: replicas }, (_, id) => keyName(id, 0));
-    this.first = { number: 0, id: "0", earlier: [], keys, replicas, faults, members, service: operated(service, 0) };
-    this.latest = this.first;
-    this.#all.set(this.first.id, this.first);
+    const keys = range(replicas).map((id) => keyName(id, 0));
+    const place = { number: 0, id: "0", earlier: [], successors: new Map() };
+    this.first = this.latest = this.adopted = { ...place, keys, replicas, faults, members, service: operated(service, 0) };
   }
 
   named(id: string): Cluster {
-    return this.#all.get(id) ?? this.first;
+    return this.#later.get(id) ?? this.first;
   }
 
   /** Returns the clusters that lead from `old` to `now`. */
   between(old: Cluster, now: Cluster): readonly Following[] {
     const at = now.earlier.indexOf(old.id);
-    const ids = at < 0 ? [] : [...now.earlier.slice(at + 1), now.id];
-    return ids.map((id) => {
-      const next = this.named(id);
-      return { next, proof: this.#proofs.get(next) as Signed };
-    });
+    return at < 0 ? [] : [...now.earlier.slice(at + 1), now.id].flatMap((id) => this.#later.get(id) ?? []);
   }
 
-  /** If all others have been replaced meanwhile, only the operator can tell a replica which cluster comes next. Otherwise, returns null. */
-  nextFromOperator(replica: Member, { quorums }: Protocol): Following | null {
-    const { cluster } = replica;
-    const [next] = this.#next.get(cluster)?.values() ?? [];
-    const proof = next && this.#proofs.get(next);
-    if (next === undefined || proof === undefined) return null;
-    return hasHelpers(replica, quorums(cluster.replicas, cluster.faults).quorum) ? null : { next, proof };
+  /** On one machine, a replica has written `cluster.json`, which all replicas there read when they start. */
+  adopt(cluster: Cluster): void {
+    if (cluster.earlier.includes(this.adopted.id)) this.adopted = cluster;
   }
 
-  /** Returns the cluster that continues after `ended`. If there are too many liars, there can be several. */
-  after(ended: Cluster, { seq, stateDigest, order, proof }: Succeeded, recruit: Recruit): Cluster {
-    const successors = this.#next.get(ended) ?? new Map<string, Cluster>();
-    this.#next.set(ended, successors);
+  /** Returns the clusters that continued after that of this replica, as far as `cluster.json` says. */
+  adoptedAfter({ cluster, id }: Member): readonly Following[] {
+    const following = this.between(cluster, this.adopted);
+    // Whoever has left finds out in its own cluster.
+    return following.every(({ keys }) => keys[id] === cluster.keys[id]) ? following : [];
+  }
+
+  /** This replica handles an input. If that is another replica's first message, its disk already says so. */
+  takes({ process }: Member, input: Input<MessageBase>, { keys }: Cluster): void {
+    if (input.kind !== "message" || input.via.role !== "replica") return;
+    getOrCreate(this.#heard, keys[input.via.id] ?? "", () => new Set()).add(process);
+  }
+
+  /** Checks what the replica believes: only so few correct replicas have ever heard of it that they can't have decided anything with its votes. */
+  isUnheard({ id, cluster: { members, keys, replicas, faults } }: Member, { quorums }: Protocol): boolean {
+    const { quorum, weakQuorum } = quorums(replicas, faults);
+    const heard = this.#heard.get(keys[id] ?? "");
+    const unheard = members.filter((each) => each.id !== id && (each.isLying || heard?.has(each.process) !== true));
+    return unheard.length >= (weakQuorum > 1 ? quorum : replicas) - 1;
+  }
+
+  /** Returns the cluster that continues after `ended`. */
+  after(ended: Cluster, { seq, stateDigest, order, proof }: Succeeded, recruit: Recruit): Following {
     const name = `${seq} ${stateDigest} ${order}`;
-    const known = successors.get(name);
+    const known = ended.successors.get(name);
     if (known !== undefined) return known;
     const { replicas, faults, stay } = readSuccession(order) as Succession;
     const number = ended.number + 1;
     const members: Member[] = [];
-    const next: Cluster = {
+    const next: Following = {
       number,
-      id: `${number}.${this.#all.size}`,
+      id: `${number}.${this.#later.size + 1}`,
       earlier: [...ended.earlier, ended.id],
-      keys: Array.from({ length: replicas }, (_, id) => (stay.includes(id) ? ended.keys[id] : undefined) ?? keyName(id, number)),
+      keys: range(replicas).map((id) => (stay.includes(id) ? ended.keys[id] : undefined) ?? keyName(id, number)),
       replicas,
       faults,
       members,
       service: operated(this.#service, number),
       start: { seq, stateDigest },
+      successors: new Map(),
+      proof,
     };
-    successors.set(name, next);
-    this.#all.set(next.id, next);
-    this.#proofs.set(next, proof);
+    ended.successors.set(name, next);
+    this.#later.set(next.id, next);
     if (this.latest === ended) this.latest = next;
-    for (let id = 0; id < replicas; id++) {
-      const old = stay.includes(id) ? ended.members[id] : undefined;
-      members.push(old ?? recruit(id as ReplicaId, next));
-    }
+    for (const id of replicaIds(replicas)) members.push((stay.includes(id) ? ended.members[id] : undefined) ?? recruit(id, next));
     return next;
   }
 }
@@ -136,11 +149,17 @@ export function keyName(replica: number, number: number): string {
   return `${replica} from ${number}`;
 }
 
-/** True if others can tell this replica how its cluster has ended, or if enough are left there to find out together. */
-function hasHelpers({ id, cluster }: Member, quorum: number): boolean {
+/**
+ * Only the operator can tell a replica which cluster comes next if no other one knows, and too few are left there to find out together.
+ * Otherwise, returns null.
+ */
+export function nextFromOperator({ id, cluster }: Member, { quorums }: Protocol): Following | null {
+  const [next] = cluster.successors.values();
+  if (next === undefined) return null;
   const others = cluster.members.filter((each) => each.id !== id && each.up && !each.isLying);
   const left = others.filter((each) => each.cluster === cluster && each.status()?.abstaining === null);
-  return left.length + 1 >= quorum || others.some((each) => each.knowsEndOf(cluster));
+  const isEnough = left.length + 1 >= quorums(cluster.replicas, cluster.faults).quorum;
+  return isEnough || others.some((each) => each.earlier.has(cluster)) ? null : next;
 }
 
 /** The operator signs each order for one cluster. So if two orders compete, only one of them takes effect. */
@@ -175,14 +194,14 @@ export function operated(service: Service, cluster: number): Service {
 
 /** Returns the operation that orders this change, or null if nothing would change. */
 export function orderOf(change: Change, { number, replicas, faults }: Cluster, protocol: Protocol): string | null {
-  const all = [...Array(replicas).keys()];
+  const all = range(replicas);
   // Any member that stays can lead first, even one that is down or lies.
   const order = (next: Omit<Succession, "about" | "leader">) =>
     successionOperation({ ...next, leader: next.stay[number % next.stay.length] ?? 0, about: change.kind }, () =>
       signatureFor(number),
     );
   if (change.kind === "replace") {
-    const stay = all.filter((id) => id !== change.replica);
+    const stay = without(all, change.replica);
     return stay.length === replicas ? null : order({ replicas, faults, stay });
   }
   if (change.kind === "grow" ? change.faults <= faults : change.faults >= faults) return null;
@@ -205,10 +224,9 @@ type Message = Extract<Input<MessageBase>, { readonly kind: "message" }>;
 
 /** What a replica says in the clusters that it has left. */
 export class EarlierClusters {
-  readonly #proofs = new Map<Cluster, Signed>();
+  /** How each one has ended. A liar can take part in several clusters at the same time, so it also keeps its machine. */
+  readonly #left = new Map<Cluster, Readonly<{ proof: Signed; machine: Machine<MessageBase> | null }>>();
   readonly #told = new Map<string, number>();
-  /** A liar can take part in several clusters at the same time. */
-  readonly #machines = new Map<Cluster, Machine<MessageBase>>();
   heard: Signed[] = [];
 
   hear(signed: Signed): void {
@@ -218,24 +236,21 @@ export class EarlierClusters {
 
   /** @param machine null if the replica does not lie */
   leave(cluster: Cluster, proof: Signed, machine: Machine<MessageBase> | null): void {
-    this.#proofs.set(cluster, proof);
-    if (machine !== null) this.#machines.set(cluster, machine);
+    this.#left.set(cluster, { proof, machine: machine ?? this.#left.get(cluster)?.machine ?? null });
   }
 
   has(cluster: Cluster): boolean {
-    return this.#proofs.has(cluster);
+    return this.#left.has(cluster);
   }
 
   forget(): void {
-    this.#proofs.clear();
-    this.#machines.clear();
+    this.#left.clear();
   }
 
   /** Whoever still speaks to an earlier cluster learns how it ended. */
   answer(input: Message, cluster: Cluster, now: number): readonly Effect<MessageBase>[] {
-    const machine = this.#machines.get(cluster);
-    if (machine !== undefined) return machine.step(input);
-    const proof = this.#proofs.get(cluster);
+    const { proof, machine } = this.#left.get(cluster) ?? {};
+    if (machine) return machine.step(input);
     const { signed, via } = input;
     const name = principalName(via);
     // Otherwise, two replicas could send each other proofs forever.

@@ -26,6 +26,10 @@ export function simPorts(self: Principal, cluster = 0, carriesMac: MacRule = nul
   };
 }
 
+export function signAs<M extends MessageBase>(signer: Principal, ports: Ports, message: M, payload: Uint8Array): Signed<M> {
+  return { kind: message.kind, signer, message, payload, signature: ports.sign(payload), attachment: null };
+}
+
 export type MacRule = ((payload: Uint8Array) => boolean) | null;
 
 /** Decodes and verifies a liar's message as a real receiver would. If the receiver would reject the message, returns the reason. */

@@ -1,5 +1,5 @@
-import type { LinkImpairment } from "../faults.js";
-import type { NetworkPlan } from "../plan/plan.js";
+import { type LinkImpairment, SOUND } from "../faults.js";
+import { type NetworkPlan, NO_FAULTS } from "../plan/plan.js";
 import { Random } from "../random.js";
 import type { Scheduler } from "./scheduler.js";
 
@@ -18,7 +18,7 @@ interface Lost {
 interface About {
   readonly name: string;
   readonly id: () => string;
-  readonly view: () => number | null;
+  readonly view: () => unknown;
 }
 
 /** Stands for all kinds, if a link loses the messages about one view. */
@@ -38,14 +38,12 @@ interface Link {
   lastDue: number;
 }
 
-const SOUND: LinkImpairment = { delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 const WORKING = { cut: false, parted: false, lost: [], clogged: null, impairment: SOUND, lastDue: 0 };
 /** The longest time after which an old copy of a message arrives. */
 const ECHO_MS_MAX = 10_000;
 /** How long a message is held back so that later ones can overtake it. */
 const OVERTAKEN_MS = 20;
 
-const NO_FAULTS = { late: 0, lateMsMax: 0, drop: 0, duplicate: 0, echo: 0, reorder: false };
 export const WHOLE: NetworkPlan = { delayMsMin: 1, delayMsMax: 5, ...NO_FAULTS };
 
 export type Network = ReturnType<typeof networkOf>;

@@ -1,6 +1,9 @@
 import { lagMsOf } from "../checkers/liveness.js";
+import { range, without } from "../collections.js";
+import { kill, powerCut, restart } from "../plan/deeds.js";
 import { lyingReplicas, type Trial } from "../plan/plan.js";
 import { freshWork } from "../plan/workload.js";
+import { nextFromOperator } from "./clusters.js";
 import type { World } from "./world.js";
 
 /** The checks for completion are further and further apart, because a stuck cluster can run for minutes. */
@@ -20,10 +23,7 @@ export function recover(world: World): void {
   const running = [...firstCoreOf(world), ...lyingReplicas(plan), ...deaf];
   world.ambushes.length = 0;
   network.heal();
-  network.cut(
-    [...replicas, ...clients].map(({ process }) => process),
-    deaf,
-  );
+  for (const { process } of [...replicas, ...clients]) network.cut([process], deaf);
   for (const replica of replicas) {
     replica.steady();
     if (running.includes(replica.id) || replica.joined !== world.clusters.first) world.start(replica);
@@ -34,8 +34,7 @@ export function recover(world: World): void {
 
 /** If the cluster changes, the plan can't know which of its members will be a quorum. So all correct ones must finish. */
 function firstCoreOf({ plan, hasChanges }: World): readonly number[] {
-  const liars = lyingReplicas(plan);
-  return hasChanges ? [...Array(plan.replicas).keys()].filter((id) => !liars.includes(id)) : plan.heal.core;
+  return hasChanges ? without(range(plan.replicas), ...lyingReplicas(plan)) : plan.heal.core;
 }
 
 /** The correct members of the latest cluster that must finish: those of the first one, and all that have joined since. */
@@ -45,7 +44,7 @@ function coreOf(world: World): readonly number[] {
   const core = firstCoreOf(world);
   if (latest === first) return core;
   const isMember = (id: number) => replicas[id]?.joined !== first || core.includes(id);
-  return [...Array(latest.replicas).keys()].filter(isMember);
+  return range(latest.replicas).filter(isMember);
 }
 
 /** The cluster might have become too small for this trial. */
@@ -63,36 +62,29 @@ function tryOn(world: World, [trial, ...later]: readonly Trial[]): void {
   if (trial === undefined) return world.end();
   const next = () => tryOn(world, later);
   if (!isPossible(world, trial)) return next();
-  if (trial.kind === "blackout") {
-    const running = world.replicas.flatMap(({ id, up }) => (up ? [id] : []));
-    for (const replica of running) world.carryOut({ kind: "power-cut", replica, effects: 0, torn: Number.MAX_SAFE_INTEGER });
-    for (const replica of running) world.carryOut({ kind: "restart", replica });
-    return finishOn(world, null, next);
+  const struck = trial.kind === "blackout" ? world.replicas.flatMap(({ id, up }) => (up ? [id] : [])) : [trial.replica];
+  for (const replica of struck) {
+    if (trial.kind === "blackout") world.carryOut(powerCut(replica, 0, Number.MAX_SAFE_INTEGER));
+    else world.carryOut(trial.kind === "kill" ? kill(replica) : { kind: "wipe", replica });
   }
-  const { replica } = trial;
-  if (trial.kind === "wipe") {
-    world.carryOut({ kind: "wipe", replica });
-    world.carryOut({ kind: "restart", replica });
-    return finishOn(world, null, next);
-  }
-  world.carryOut({ kind: "crash", replica, effects: 0, torn: 0 });
-  finishOn(world, replica, () => {
-    world.carryOut({ kind: "restart", replica });
+  const comeBack = () => {
+    for (const replica of struck) world.carryOut(restart(replica));
     finishOn(world, null, next);
-  });
+  };
+  return trial.kind === "kill" ? finishOn(world, trial.replica, comeBack) : comeBack();
 }
 
 /**
  * Calls `next` once the core has executed everything and votes, and all clients have their answers. Ends the run if time is up.
- * @param without a replica of the core that is down
+ * @param down a replica of the core that is down
  */
-function finishOn(world: World, without: number | null, next: () => void): void {
+function finishOn(world: World, down: number | null, next: () => void): void {
   const { scheduler, plan } = world;
   const { withinMs, clients: load, answersOnly } = plan.heal;
   const began = scheduler.now;
   // A power failure can undo what a replica has executed and answered.
   const { executed: executedBefore } = world;
-  const coreNow = () => coreOf(world).filter((id) => id !== without);
+  const coreNow = () => coreOf(world).filter((id) => id !== down);
   world.tell({ kind: "healed", core: coreNow(), withinMs });
   const correct = world.clients.filter((client) => !client.isLying);
   const submit = () => {
@@ -118,7 +110,7 @@ function finishOn(world: World, without: number | null, next: () => void): void 
     scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => {
       const core = coreNow();
       for (const replica of world.replicas) {
-        const next = world.clusters.nextFromOperator(replica, world.protocol.core);
+        const next = nextFromOperator(replica, world.protocol.core);
         if (next !== null) replica.follow(next);
       }
       const states = core.map((id) => world.replicas[id]?.status() ?? null);

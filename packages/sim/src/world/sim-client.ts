@@ -5,7 +5,6 @@ import { sameItems } from "../collections.js";
 import type { Work } from "../plan/workload.js";
 import { Random } from "../random.js";
 import type { Cluster, Succeeded } from "./clusters.js";
-import { simPorts } from "./keys.js";
 import { type Timers, timersOf } from "./scheduler.js";
 import type { Surroundings } from "./surroundings.js";
 
@@ -23,8 +22,6 @@ export class SimClient {
   readonly #world: Surroundings;
   /** The latest cluster that it knows. */
   cluster: Cluster;
-  readonly #first: Cluster;
-  #config: Omit<ClientConfig, "session" | "after">;
   #behaviour: ClientBehaviour | null;
   readonly #random: Random;
   readonly #timers: Timers;
@@ -34,15 +31,14 @@ export class SimClient {
   /** The requests that have been sent but not answered, by timestamp. */
   readonly #open = new Map<number, Work>();
 
-  constructor(self: ClientId, process: number, world: Surroundings, cluster: Cluster) {
+  constructor(self: ClientId, process: number, world: Surroundings) {
     const { seed, lyingClients } = world.plan;
     this.process = process;
     this.id = self;
-    this.cluster = this.#first = cluster;
+    this.cluster = world.clusters.first;
     this.principal = clientPrincipal(self);
     this.#world = world;
     this.#timers = timersOf(world.scheduler, 1, (timer) => this.take({ kind: "timer-fired", timer }));
-    this.#config = this.#configNow();
     this.#behaviour = this.#behaviourNow();
     this.#random = new Random(seed, `sessions of client ${self}`);
     this.#machine = this.#newMachine(0 as Timestamp);
@@ -50,7 +46,7 @@ export class SimClient {
     if (liar !== undefined) world.tell({ kind: "client-behaves", client: self, behaviour: liar.behaviour });
   }
 
-  #configNow(): Omit<ClientConfig, "session" | "after"> {
+  get #config(): Omit<ClientConfig, "session" | "after"> {
     const { core } = this.#world.protocol;
     const { replicas, faults } = this.cluster;
     const { clientWindow: window, clientRetryMs: retryMs, reads } = this.#world.plan.settings;
@@ -62,16 +58,13 @@ export class SimClient {
     const liar = lyingClients.find(({ client }) => client === this.id);
     if (liar === undefined) return null;
     const random = new Random(seed, `lying client ${this.id}`);
-    const { replicas, faults, number } = this.cluster;
-    const ports = simPorts(this.principal, number, this.#world.carriesMac);
-    return createClientBehaviour(liar.behaviour, {
-      self: this.id,
-      replicas,
-      faults,
-      window: this.#config.window,
-      ports,
-      random,
-    });
+    const { replicas, faults } = this.cluster;
+    const cluster = { replicas, faults, window: this.#config.window };
+    return createClientBehaviour(liar.behaviour, { ...cluster, self: this.id, ports: this.#ports, random });
+  }
+
+  get #ports() {
+    return this.#world.portsOf(this.principal, this.cluster);
   }
 
   get isLying(): boolean {
@@ -94,8 +87,7 @@ export class SimClient {
     this.program += 1;
     this.#session = this.#random.below(2 ** 32);
     // Some programs know only the first cluster.
-    if (this.#session % 4 < 2) this.cluster = this.#first;
-    this.#config = this.#configNow();
+    if (this.#session % 4 < 2) this.cluster = this.#world.clusters.first;
     this.#machine = this.#newMachine(null);
     this.#world.tell({ kind: "client-restarted", client: this.id });
   }
@@ -107,10 +99,8 @@ export class SimClient {
 
   #succeed(succeeded: Succeeded): void {
     this.cluster = this.#world.successorOf(this.cluster, succeeded);
-    this.#config = this.#configNow();
     this.#behaviour = this.#behaviourNow();
-    const ports = simPorts(this.principal, this.cluster.number, this.#world.carriesMac);
-    this.#step({ kind: "succeed", rules: this.#config, replicas: this.#config.replicas, ports }, null);
+    this.#step({ kind: "succeed", rules: this.#config, replicas: this.cluster.replicas, ports: this.#ports }, null);
     this.link();
   }
 
@@ -120,8 +110,7 @@ export class SimClient {
   }
 
   #newMachine(after: Timestamp | null): Client {
-    const ports = simPorts(this.principal, this.cluster.number, this.#world.carriesMac);
-    return new Client({ ...this.#config, session: this.#session as SessionId, after }, ports);
+    return new Client({ ...this.#config, session: this.#session as SessionId, after }, this.#ports);
   }
 
   /** Whether replicas must execute this program's requests in the order in which it submits them. */

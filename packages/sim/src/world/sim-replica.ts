@@ -5,7 +5,6 @@ import type {
   Machine,
   MachineStatus,
   MessageBase,
-  Ports,
   Principal,
   ReplicaConfig,
   ReplicaId,
@@ -31,11 +30,10 @@ import type { Behaviour } from "../byzantine/lie.js";
 import { sameItems } from "../collections.js";
 import type { Mislaid, Part, Plan } from "../plan/plan.js";
 import { OPERATION_BYTES_MAX } from "../plan/workload.js";
-import { behaviourOf } from "../protocols/registry.js";
+import { simulatedLiar } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import { type Cluster, EarlierClusters, type Following, type Member, type Succeeded } from "./clusters.js";
 import { Journal } from "./journal.js";
-import { simPorts } from "./keys.js";
 import { type Timers, timersOf } from "./scheduler.js";
 import { type Loss, SimDisk } from "./sim-disk.js";
 import type { Sender, Surroundings } from "./surroundings.js";
@@ -68,10 +66,8 @@ export class SimReplica {
   /** The cluster of which it is a member now. */
   cluster: Cluster;
   readonly joined: Cluster;
-  readonly #earlier = new EarlierClusters();
-  readonly #settings: Settings;
+  readonly earlier = new EarlierClusters();
   #config: ReplicaConfig;
-  #ports: Ports;
   readonly #world: Surroundings;
   readonly #random: Random;
   /** These have their own numbers, so that they don't change anything else in a run. */
@@ -112,10 +108,8 @@ export class SimReplica {
     this.id = self;
     this.principal = replicaPrincipal(self);
     this.#world = world;
-    this.#settings = settingsOf(world.plan, self);
     this.cluster = this.joined = cluster;
-    this.#config = configIn(cluster, this.#settings);
-    this.#ports = simPorts(this.principal, cluster.number, world.carriesMac);
+    this.#config = this.#configIn(cluster);
     this.#random = new Random(seed, `replica ${process}`);
     this.#recoveries = new Random(seed, `recoveries of replica ${process}`);
     this.#busyDisk = new Random(seed, `disk of replica ${process}`);
@@ -170,7 +164,7 @@ export class SimReplica {
     this.disk.beforeChange = () => {
       if (this.#ambush !== null && --this.#ambush.changes < 0) throw new Crashed();
     };
-    this.disk.replayWith = (log, saved) => this.#machineIn(this.#world.clusterNamed(log.cluster), saved);
+    this.disk.replayWith = (log, saved) => this.#machineIn(this.#world.clusters.named(log.cluster), saved);
     this.#guard(() => this.#begin(null));
   }
 
@@ -181,12 +175,13 @@ export class SimReplica {
 
   /** @param isNew what the others say; null if nobody has asked them */
   #begin(isNew: boolean | null): void {
+    const { clusters, protocol, isSpread } = this.#world;
     this.#world.reached(this, "enter");
     // On one machine, all processes share `cluster.json`. So whoever starts there finds the newest cluster that anybody has seen.
-    this.#follow(this.#world.clustersAfter(this));
+    if (!isSpread) this.#follow(clusters.adoptedAfter(this));
     // Tell it now. If the replica crashes before it votes, its next start finds the answer on its disk. The others don't know whether it is only late.
     if (isNew === false && !this.#hasLost) this.#noteLoss();
-    if (isNew === true && this.#world.isUnheard(this)) this.#tell({ kind: "never-heard-of", replica: this.id });
+    if (isNew === true && clusters.isUnheard(this, protocol.core)) this.#tell({ kind: "never-heard-of", replica: this.id });
     for (;;) {
       const { id, earlier, keys } = this.cluster;
       const decision = this.#orBreak(() => this.#identity.enter({ id, earlier, key: keys[this.id] ?? null }, isNew));
@@ -196,7 +191,7 @@ export class SimReplica {
       if (decision.role === "waits") return this.#tell({ kind: "cluster-left", replica: this.id });
       if (decision.role === "outdated") {
         // Its folder also contains the proofs of how the earlier clusters have ended.
-        this.#follow(this.#world.clustersBetween(this.cluster, decision.cluster));
+        this.#follow(clusters.between(this.cluster, clusters.named(decision.cluster)));
         continue;
       }
       const log = decision.record.logs.at(-1) as NamedLog;
@@ -210,7 +205,7 @@ export class SimReplica {
   }
 
   #runWith(log: NamedLog): void {
-    const saved = this.disk.open(log, () => this.#identity.beginningOf(log));
+    const saved = this.#open(log);
     const machine = this.#orBreak(() => this.#machineIn(this.cluster, saved));
     if (machine === null) return;
     this.disk.sync(log);
@@ -223,43 +218,48 @@ export class SimReplica {
   }
 
   #follow(following: readonly Following[]): void {
-    for (const { next, proof } of following) {
-      this.#world.adopt(next);
-      this.#earlier.leave(this.cluster, this.#signedAgain(proof), null);
+    for (const next of following) {
+      this.#world.clusters.adopt(next);
+      this.earlier.leave(this.cluster, this.#signedAgain(next.proof), null);
       this.#enter(next);
     }
     // It might have left meanwhile.
     if (following.length > 0 && this.cluster.keys[this.id] === this.#key) this.tellMembership(false);
   }
 
-  #ask(): void {
+  /** Returns a function that does nothing after the next start or crash. */
+  #inThisLife<A extends unknown[]>(run: (...values: A) => void): (...values: A) => void {
     const life = this.#life;
+    return (...values) => (life === this.#life ? run(...values) : undefined);
+  }
+
+  #ask(): void {
     const { scheduler } = this.#world;
+    const askAgain = this.#inThisLife(() => this.#asked && this.#ask());
     this.#asked ??= new Map();
     this.askOthers();
-    scheduler.at(scheduler.now + ASK_EVERY_MS, () => {
-      if (life === this.#life && this.#asked !== null) this.#ask();
-    });
+    scheduler.at(scheduler.now + ASK_EVERY_MS, askAgain);
   }
 
   askOthers(): void {
-    const life = this.#life;
-    for (const other of this.#asked === null ? [] : this.cluster.members) {
-      if (other.id === this.id) continue;
-      this.#world.ask(this, other, (answer) => {
-        if (life !== this.#life || this.#asked === null) return;
-        this.#asked.set(other.id, answer);
-        this.#decide();
-      });
-    }
+    const hear = this.#inThisLife((id: number, answer: number) => {
+      this.#asked?.set(id, answer);
+      this.#decide();
+    });
+    for (const other of this.#asked === null ? [] : this.cluster.members)
+      if (other.id !== this.id) this.#world.ask(this, other, (answer) => hear(other.id, answer));
     // The only replica of a cluster has nobody to ask.
     this.#decide();
   }
 
-  #decide(): void {
-    if (this.#asked === null) return;
+  /** Null unless it asks. */
+  get #verdict() {
     const { replicas, faults } = this.cluster;
-    const { isNew } = verdictOn([...this.#asked.values()], this.#world.protocol.core.quorums(replicas, faults));
+    return this.#asked && verdictOn([...this.#asked.values()], this.#world.protocol.core.quorums(replicas, faults));
+  }
+
+  #decide(): void {
+    const isNew = this.#verdict?.isNew ?? null;
     if (isNew === null) return;
     this.#asked = null;
     this.#guard(() => this.#begin(isNew));
@@ -267,13 +267,10 @@ export class SimReplica {
   }
 
   answer({ id, cluster: { keys } }: Member): number {
-    const { protocol, scheduler } = this.#world;
     // The new connection replaces the old one, with everything that is still on its way there.
-    this.#connectedAt.set(id, scheduler.now);
-    const { replicas, faults, start } = this.cluster;
-    if (this.#asked !== null) return verdictOn([...this.#asked.values()], protocol.core.quorums(replicas, faults)).answer;
-    const executed = (this.#machine?.inspect().lastExecuted ?? 0) - (start?.seq ?? 0);
-    return answerTo(keys[id] ?? "", this.#identity.record, executed);
+    this.#connectedAt.set(id, this.#world.scheduler.now);
+    const executed = (this.#machine?.inspect().lastExecuted ?? 0) - (this.cluster.start?.seq ?? 0);
+    return this.#verdict?.answer ?? answerTo(keys[id] ?? "", this.#identity.record, executed);
   }
 
   /** True if the connection on which this message came has been replaced. */
@@ -281,9 +278,13 @@ export class SimReplica {
     return sentAt < (this.#connectedAt.get(from) ?? 0);
   }
 
+  #configIn({ replicas, faults, start }: Cluster): ReplicaConfig {
+    return { ...settingsOf(this.#world.plan, this.id), replicas, faults, ...(start && { start }) };
+  }
+
   #machineIn(cluster: Cluster, saved: Omit<SavedState, "session">): Machine<MessageBase> {
-    const ports = cluster === this.cluster ? this.#ports : simPorts(this.principal, cluster.number, this.#world.carriesMac);
-    return this.#world.protocol.core.replica(configIn(cluster, this.#settings), ports, cluster.service, {
+    const ports = this.#world.portsOf(this.principal, cluster);
+    return this.#world.protocol.core.replica(this.#configIn(cluster), ports, cluster.service, {
       ...saved,
       session: (this.#life + LIVES_MAX * this.joined.number) as SessionId,
     });
@@ -331,23 +332,17 @@ export class SimReplica {
   /** Null makes the replica honest. @throws RangeError if there is no behaviour with this name */
   behave(behaviour: string | null, accomplices: readonly number[]): void {
     const { plan } = this.#world;
-    const context = {
-      config: this.#config,
-      ports: this.#ports,
-      service: this.cluster.service,
-      state: this.#machine?.state() ?? null,
-      random: new Random(plan.seed, `liar ${this.id}`),
-      accomplices: accomplices.map((replica) => replica as ReplicaId).sort((a, b) => a - b),
-      ...(this.cluster !== this.joined && { earlier: this.#earlier.heard.slice() }),
-    };
+    const { cluster } = this;
+    const own = { config: this.#config, ports: this.#world.portsOf(this.principal, cluster), service: cluster.service };
+    const earlier = cluster === this.joined ? [] : this.earlier.heard.slice();
     this.#lie = behaviour === null ? null : { name: behaviour, accomplices };
-    this.#behaviour = behaviour === null ? null : behaviourOf(plan.protocol, behaviour).create(context);
+    this.#behaviour = this.#lie && simulatedLiar(plan, this.#lie, this.#machine, { ...own, earlier });
   }
 
   wipe(): void {
     this.#die(0, "process");
     this.disk.wipe(this.#world.isSpread, this.#key);
-    this.#earlier.forget();
+    this.earlier.forget();
     // On one machine, the configuration is in another folder.
     if (this.#world.isSpread && this.cluster !== this.joined) this.#enter(this.joined);
     this.#noteLoss();
@@ -372,36 +367,31 @@ export class SimReplica {
 
   /** Handles an input now, or once the replica has finished the earlier ones. */
   take(input: Input<MessageBase>, cluster = this.cluster): void {
-    if (this.#paused !== null) {
-      this.#paused.push([input, cluster]);
-      return;
-    }
+    if (this.#paused !== null) return void this.#paused.push([input, cluster]);
     const { scheduler } = this.#world;
     if (this.#inputMs === 0 && this.#busyUntil <= scheduler.now) return this.#step(input, cluster);
-    const life = this.#life;
     this.#busyUntil = Math.max(scheduler.now, this.#busyUntil) + this.#inputMs;
-    scheduler.at(this.#busyUntil, () => {
-      if (life === this.#life) this.#step(input, cluster);
-    });
+    const step = this.#inThisLife(() => this.#step(input, cluster));
+    scheduler.at(this.#busyUntil, step);
   }
 
   #step(input: Input<MessageBase>, cluster: Cluster): void {
     const machine = this.#machine;
     if (machine === null) return;
     if (cluster === this.cluster) return this.#guard(() => this.#handle(machine, input));
-    this.#world.takes(this, input, cluster);
+    this.#world.clusters.takes(this, input, cluster);
     this.#answerEarlier(input, cluster);
   }
 
   #handle(machine: Machine<MessageBase>, input: Input<MessageBase>): void {
     const { cluster } = this;
     if (this.#world.isSpread && input.kind === "message" && input.via.role === "replica") this.#hear(input.via.id);
-    this.#world.takes(this, input, cluster);
+    this.#world.clusters.takes(this, input, cluster);
     const dropped = this.#orBreak(() => whyDropped(machine, input));
     if (dropped !== null) return this.#carryOut(dropped, input);
     if (!this.up) return;
     if (this.#world.detail) this.#tell(this.#world.protocol.core.telling.ofInput(input, this.id, cluster.replicas));
-    if (this.isLying && input.kind === "message" && this.#world.hasChanges) this.#earlier.hear(input.signed);
+    if (this.isLying && input.kind === "message" && this.#world.hasChanges) this.earlier.hear(input.signed);
     const honest = this.#orBreak(() => machine.step(input));
     if (honest === null) return;
     const effects = this.#behaviour === null ? honest : this.#behaviour(input, honest);
@@ -412,7 +402,7 @@ export class SimReplica {
       this.#world.reached(this, effect.kind);
       if (this.#crash !== null && --this.#crash.effects <= 0) return this.#die(this.#crash.torn, this.#crash.loss);
     }
-    if (this.#next !== null) return this.#succeed(machine, this.#next);
+    if (this.#next !== null) return this.#moveTo(this.#world.successorOf(this.cluster, this.#next), machine, this.#next.proof);
     this.#flushSoon();
     // States are saved in the background. So a state can be saved some time after its checkpoint.
     if (this.#world.plan.settings.compact && this.#random.chance(0.2)) this.#journal.saveState();
@@ -429,13 +419,11 @@ export class SimReplica {
     if (this.lies > 0 || this.#world.protocol.end !== undefined) return;
     const { log } = this.#journal;
     this.#journal.flush();
-    if (log !== null)
-      this.#orBreak(() =>
-        this.#machineIn(
-          this.cluster,
-          this.disk.open(log, () => this.#identity.beginningOf(log)),
-        ),
-      );
+    if (log !== null) this.#orBreak(() => this.#machineIn(this.cluster, this.#open(log)));
+  }
+
+  #open(log: NamedLog) {
+    return this.disk.open(log, () => this.#identity.beginningOf(log));
   }
 
   #hear(id: ReplicaId): void {
@@ -508,22 +496,17 @@ export class SimReplica {
     if (text !== undefined && text.action !== "execute") this.#tell({ kind: "wrote", replica: this.id, ...text, sync });
   }
 
-  #succeed(machine: Machine<MessageBase>, succeeded: Succeeded): void {
-    this.#moveTo(this.#world.successorOf(this.cluster, succeeded), machine, succeeded.proof);
-  }
-
-  follow(following: Following): void {
-    const { next, proof } = following;
-    if (this.#machine !== null) return this.#moveTo(next, this.#machine, this.#signedAgain(proof));
+  follow(next: Following): void {
+    if (this.#machine !== null) return this.#moveTo(next, this.#machine, this.#signedAgain(next.proof));
     if (this.#asked === null) return;
     // Nobody is left who could say whether it is new. But the operator's copy of its folder names the present members.
     this.#stop();
-    this.#follow([following]);
+    this.#follow([next]);
     this.start();
   }
 
   #signedAgain(proof: Signed): Signed {
-    return { ...proof, signer: this.principal, signature: this.#ports.sign(proof.payload) };
+    return { ...proof, signer: this.principal, signature: this.#world.portsOf(this.principal, this.cluster).sign(proof.payload) };
   }
 
   #moveTo(next: Cluster, machine: Machine<MessageBase>, proof: Signed): void {
@@ -531,9 +514,9 @@ export class SimReplica {
     const { log } = this.#journal;
     if (log !== null) this.#identity.note(log, heritageOf(machine));
     this.#stop();
-    this.#world.adopt(next);
+    this.#world.clusters.adopt(next);
     if (next.members[this.id] !== this) return this.#leave(next);
-    this.#earlier.leave(this.cluster, proof, this.isLying ? machine : null);
+    this.earlier.leave(this.cluster, proof, this.isLying ? machine : null);
     this.#enter(next);
     this.tellMembership(false);
     this.#life += 1;
@@ -564,36 +547,23 @@ export class SimReplica {
 
   #enter(cluster: Cluster): void {
     this.cluster = cluster;
-    this.#config = configIn(cluster, this.#settings);
-    this.#ports = simPorts(this.principal, cluster.number, this.#world.carriesMac);
-    if (this.#lie === null) return;
-    const { name, accomplices } = this.#lie;
-    this.behave(
-      name,
-      accomplices.filter((id) => id < cluster.replicas),
-    );
+    this.#config = this.#configIn(cluster);
+    const accomplices = this.#lie?.accomplices.filter((id) => id < cluster.replicas) ?? [];
+    this.behave(this.#lie?.name ?? null, accomplices);
   }
 
   tellMembership(isNew: boolean): void {
     const { start, replicas, faults } = this.cluster;
-    if (start === undefined) return;
-    this.#tell({
-      kind: "cluster-entered",
-      replica: this.id,
-      ...start,
-      replicas,
-      faults,
-      isNew,
-    });
+    if (start !== undefined) this.#tell({ kind: "cluster-entered", replica: this.id, ...start, replicas, faults, isNew });
   }
 
   /** A replica ignores those that are ahead of it. */
   #answerEarlier(input: Input<MessageBase>, cluster: Cluster): void {
     if (input.kind !== "message" || cluster.number > this.cluster.number) return;
-    if (this.isLying) this.#earlier.hear(input.signed);
+    if (this.isLying) this.earlier.hear(input.signed);
     const { process, principal, isLying } = this;
     const sender = { process, principal, isLying, cluster };
-    for (const effect of this.#earlier.answer(input, cluster, this.#world.scheduler.now)) this.#send(effect, sender);
+    for (const effect of this.earlier.answer(input, cluster, this.#world.scheduler.now)) this.#send(effect, sender);
   }
 
   #send(effect: Effect<MessageBase>, sender: Sender = this): void {
@@ -602,10 +572,6 @@ export class SimReplica {
     if (effect.kind !== "broadcast") return;
     for (let to = 0; to < sender.cluster.replicas; to++)
       if (to !== this.id) this.#world.send(sender, replicaPrincipal(to as ReplicaId), effect.signed);
-  }
-
-  knowsEndOf(cluster: Cluster): boolean {
-    return this.#earlier.has(cluster);
   }
 
   /**
@@ -655,19 +621,16 @@ export class SimReplica {
   }
 }
 
-type Settings = Omit<ReplicaConfig, "replicas" | "faults" | "start">;
-
-export function settingsOf({ seed, clients, settings }: Plan, self: ReplicaId): Settings {
+export function settingsOf(
+  { seed, clients, settings }: Plan,
+  self: ReplicaId,
+): Omit<ReplicaConfig, "replicas" | "faults" | "start"> {
   // If replicas kept batches in each run, they would rarely have to fetch a state.
   const intervalsKept = seed % 4 === 0 ? 4 : 0;
   // Simulated clusters are small, so each new-view would be sent as a whole.
   const wholeNewViewBytes = seed % 8 === 7 ? 0 : 1 << 16;
   const macs = settings.auth === "macs";
   return { self, clients, ...settings, macs, intervalsKept, wholeNewViewBytes, operationBytesMax: OPERATION_BYTES_MAX };
-}
-
-function configIn({ replicas, faults, start }: Cluster, settings: Settings): ReplicaConfig {
-  return { ...settings, replicas, faults, ...(start && { start }) };
 }
 
 /** As in a real replica, the machine handles only the messages that pass its cheap checks (net/src/receive.ts). */

@@ -2,8 +2,8 @@ import type {
   ClientId,
   ClientMessage,
   Happening,
-  Input,
   MessageBase,
+  Ports,
   Principal,
   ReplicaId,
   SavedState,
@@ -15,22 +15,13 @@ import { fromHex, macRule, messageIdOf, principalName, replicaPrincipal } from "
 import { falseCopy } from "../byzantine/false-copy.js";
 import { type ByKind, byKind, getOrCreate } from "../collections.js";
 import { faultText } from "../faults.js";
-import { type Change, type Deed, type Mislaid, messagesMax, type Plan } from "../plan/plan.js";
+import { type Change, type Deed, messagesMax, type Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { Random } from "../random.js";
-import {
-  type Cluster,
-  Clusters,
-  type Following,
-  keyName,
-  type Member,
-  orderOf,
-  replicasMax,
-  type Succeeded,
-} from "./clusters.js";
-import { asReceived, type MacRule, simPorts } from "./keys.js";
+import { type Cluster, Clusters, keyName, type Member, orderOf, replicasMax, type Succeeded } from "./clusters.js";
+import { asReceived, type MacRule, signAs, simPorts } from "./keys.js";
 import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.js";
 import { Scheduler } from "./scheduler.js";
 import { SimClient } from "./sim-client.js";
@@ -56,7 +47,6 @@ export class World implements Surroundings {
   readonly scheduler = new Scheduler();
   readonly detail: boolean;
   readonly hasChanges: boolean;
-  readonly carriesMac: MacRule;
   readonly isSpread: boolean;
   /** The latest replica with each id, and the second copies of twins. */
   readonly replicas: SimReplica[] = [];
@@ -70,19 +60,16 @@ export class World implements Surroundings {
   sent = 0;
   readonly #onEvent: (event: TraceEvent) => void;
   readonly #onFlight: ((flight: Flight) => void) | undefined;
+  readonly #carriesMac: MacRule;
   #ended = false;
-  readonly #views = new WeakMap<MessageBase, number | null>();
+  readonly #fields = new WeakMap<MessageBase, Readonly<Record<string, unknown>>>();
   /** New replicas that only the operator can start. */
   readonly #expected = new Set<SimReplica>();
-  /** For the key of each replica, the processes that have handled messages from it. */
-  readonly #heard = new Map<string, Set<number>>();
   /** Everything that was sent, by its id. Null unless the plan itself delivers messages. */
   readonly #sent: Map<string, readonly [from: Sender, signed: Signed]> | null;
   /** Replicas that will crash at a certain moment. */
   readonly ambushes: Extract<Deed, { kind: "ambush" }>[] = [];
   #hasBegun = false;
-  /** What `cluster.json` contains, if all replicas run on one machine. */
-  #adopted: Cluster;
 
   /** @throws RangeError if the plan names an unknown protocol, service or behaviour */
   constructor(plan: Plan, onEvent: (event: TraceEvent) => void, detail: boolean, onFlight?: (flight: Flight) => void) {
@@ -91,7 +78,7 @@ export class World implements Surroundings {
     this.protocol.begin?.(plan);
     this.detail = detail;
     this.hasChanges = plan.actions.some(({ kind }) => kind === "replace" || kind === "grow" || kind === "shrink");
-    this.carriesMac = plan.settings.auth === "macs" ? macRule(this.protocol.core) : null;
+    this.#carriesMac = plan.settings.auth === "macs" ? macRule(this.protocol.core) : null;
     // The two copies of a twin share a key, which only the folder of a single machine would explain.
     this.isSpread = plan.twins.length === 0 && new Random(plan.seed, "machines").chance(0.5);
     this.messagesMax = messagesMax(plan);
@@ -104,11 +91,10 @@ export class World implements Surroundings {
     const members: SimReplica[] = [];
     this.clusters = new Clusters(plan, serviceOf(plan), members);
     const { first } = this.clusters;
-    this.#adopted = first;
     for (let process = 0; process < plan.replicas + plan.twins.length; process++)
       members.push(new SimReplica(process, this, first));
     this.replicas.push(...members);
-    this.clients = Array.from({ length: plan.clients }, (_, id) => new SimClient(id as ClientId, firstClient + id, this, first));
+    this.clients = Array.from({ length: plan.clients }, (_, id) => new SimClient(id as ClientId, firstClient + id, this));
   }
 
   /** `run` calls `begin` itself. Without `run`, call `begin` before you use the scheduler or `carryOut`. */
@@ -120,29 +106,8 @@ export class World implements Surroundings {
     this.#hasBegun = true;
   }
 
-  adopt(cluster: Cluster): void {
-    if (cluster.earlier.includes(this.#adopted.id)) this.#adopted = cluster;
-  }
-
-  clustersAfter({ cluster, id }: Member): readonly Following[] {
-    if (this.isSpread) return [];
-    const following = this.clusters.between(cluster, this.#adopted);
-    // Whoever has left finds out in its own cluster.
-    return following.every(({ next }) => next.keys[id] === cluster.keys[id]) ? following : [];
-  }
-
-  takes({ process }: Member, input: Input<MessageBase>, { keys }: Cluster): void {
-    if (input.kind !== "message" || input.via.role !== "replica") return;
-    getOrCreate(this.#heard, keys[input.via.id] ?? "", () => new Set()).add(process);
-  }
-
-  clustersBetween(old: Cluster, id: string): readonly Following[] {
-    return this.clusters.between(old, this.clusters.named(id));
-  }
-
-  mislay(replica: SimReplica | undefined, file: Mislaid): void {
-    if (file === "cluster.json") this.#adopted = this.clusters.first;
-    replica?.mislay(file);
+  portsOf(self: Principal, { number }: Cluster): Ports {
+    return simPorts(self, number, this.#carriesMac);
   }
 
   reached(replica: Member, moment: string): void {
@@ -152,19 +117,6 @@ export class World implements Surroundings {
     const { changes, torn, ms } = ambush;
     this.replicas[replica.id]?.crashAtDisk(changes, torn);
     this.scheduler.at(this.scheduler.now + ms, () => this.start(this.replicas[replica.id]));
-  }
-
-  /** Checks what the replica believes: only so few correct replicas have ever heard of it that they can't have decided anything with its votes. */
-  isUnheard({ id, cluster }: Member): boolean {
-    const { replicas, faults, members, keys } = cluster;
-    const { quorum, weakQuorum } = this.protocol.core.quorums(replicas, faults);
-    const heard = this.#heard.get(keys[id] ?? "");
-    const unheard = members.filter((each) => each.id !== id && (each.isLying || heard?.has(each.process) !== true));
-    return unheard.length >= (weakQuorum > 1 ? quorum : replicas) - 1;
-  }
-
-  clusterNamed(id: string): Cluster {
-    return this.clusters.named(id);
   }
 
   ask(from: Member, to: Member, onAnswer: (answer: number) => void): void {
@@ -231,17 +183,8 @@ export class World implements Surroundings {
   tellFrom(replica: SimReplica | undefined, receiver: number, payload: Uint8Array, attachment: Uint8Array | null): void {
     const decoded = this.protocol.core.codec.decode(payload);
     if (replica?.isLying !== true || !decoded.ok) return;
-    const { message } = decoded;
     const { principal: signer, cluster } = replica;
-    const { sign } = simPorts(signer, cluster.number, this.carriesMac);
-    const signed = {
-      kind: message.kind,
-      signer,
-      message,
-      payload,
-      signature: sign(payload),
-      attachment,
-    } as SignedOf<MessageBase>;
+    const signed = { ...signAs(signer, this.portsOf(signer, cluster), decoded.message, payload), attachment };
     const to = receiver as ReplicaId;
     this.tell(this.protocol.core.telling.ofEffect({ kind: "send", to, signed }, replica.id, cluster.replicas));
     this.#deliver(receiver, signer, replicaPrincipal(to), signed, cluster);
@@ -253,11 +196,11 @@ export class World implements Surroundings {
     if (from.role === "replica") this.sent += 1;
     // A liar can address a client that does not exist.
     if (to.role === "client" && this.clients[to.id] === undefined) return;
-    const signed = isLying ? asReceived(sent, from, this.protocol.core.codec, cluster.number, this.carriesMac) : sent;
+    const signed = isLying ? asReceived(sent, from, this.protocol.core.codec, cluster.number, this.#carriesMac) : sent;
     if (typeof signed === "string") return this.#tellFate(from, to, sent, signed);
     const { replicas, twins } = this.plan;
     const { name = signed.kind } = signed.message as { readonly name?: string };
-    const about = { name, id: () => messageIdOf(signed), view: () => this.#viewOf(signed.message) };
+    const about = { name, id: () => messageIdOf(signed), view: () => this.#fieldsOf(signed)[this.protocol.core.words.view] };
     const copies = twins.flatMap((twin, copy) => (twin === to.id ? [replicas + copy] : []));
     const program = to.role === "client" ? this.clients[to.id]?.program : undefined;
     for (const target of to.role === "replica" ? [to.id, ...copies] : [this.clients[to.id]?.process ?? 0]) {
@@ -274,12 +217,9 @@ export class World implements Surroundings {
     }
   }
 
-  #viewOf(message: MessageBase): number | null {
-    return getOrCreate(this.#views, message, () => {
-      const { plain, words } = this.protocol.core;
-      const view = ((plain?.read(message) ?? message) as unknown as Readonly<Record<string, unknown>>)[words.view];
-      return typeof view === "number" ? view : null;
-    });
+  /** The message as the author of the protocol sees it. */
+  #fieldsOf({ message }: Signed): Readonly<Record<string, unknown>> {
+    return getOrCreate(this.#fields, message, () => ({ ...(this.protocol.core.plain?.read(message) ?? message) }));
   }
 
   #deliver(process: number, from: Principal, to: Principal, signed: Signed, cluster: Cluster): void {
@@ -304,8 +244,8 @@ export class World implements Surroundings {
   }
 
   /** Returns text such as `prepare view 0 seq 3 digest 1f3a9c02`. */
-  #describe({ message }: Signed): string {
-    const read = (this.protocol.core.plain?.read(message) ?? message) as unknown as Readonly<Record<string, unknown>>;
+  #describe(signed: Signed): string {
+    const read = this.#fieldsOf(signed);
     const fields = SHOWN.flatMap((name) => {
       const value = read[name];
       if (typeof value === "number") return [`${name} ${value}`];
@@ -325,7 +265,8 @@ export class World implements Surroundings {
   }
 
   /** Tells all clients that a link came up or went down, as their sockets would. */
-  #link(id: number, up: boolean, replica = this.replicas[id]): void {
+  #link(id: number, up: boolean): void {
+    const replica = this.replicas[id];
     for (const client of this.clients)
       if (client.cluster.members[id] === replica) client.take({ kind: "link", replica: id as ReplicaId, up, hint: null });
   }
@@ -339,7 +280,7 @@ export class World implements Surroundings {
     if (order !== null) client?.submit({ operations: [order], readOnly: false });
   }
 
-  successorOf(ended: Cluster, succeeded: Succeeded): Cluster {
+  successorOf(ended: Cluster, succeeded: Succeeded) {
     const random = new Random(this.plan.seed, `copies for cluster ${ended.number + 1}`);
     const liars = ended.members.filter(({ isLying, up }) => isLying && up);
     const liar = liars.length > 0 && random.chance(COPIES_FROM_LIARS) ? random.pick(liars) : null;
@@ -392,7 +333,10 @@ const DEEDS: ByKind<Deed, [world: World], void> = {
   ambush: (deed, { ambushes }) => void ambushes.push(deed),
   damage: ({ replica, part }, { replicas }) => replicas[replica]?.lose(part),
   install: ({ replica }, world) => world.start(world.replicas[replica]),
-  mislay: ({ replica, file }, world) => world.mislay(world.replicas[replica], file),
+  mislay({ replica, file }, { replicas, clusters }) {
+    if (file === "cluster.json") clusters.adopted = clusters.first;
+    replicas[replica]?.mislay(file);
+  },
   // On several machines, the new replica would only wait.
   abandon({ replica }, { replicas, clusters, isSpread }) {
     if (!isSpread) replicas[replica]?.disk.addKey(keyName(replica, clusters.latest.number + 1));

@@ -1,7 +1,8 @@
 import { judge, type Program } from "@bft/sim/program";
 import { expect } from "chai";
+import { ask, at } from "../../src/plan/deeds.js";
 import type { Action } from "../../src/plan/plan.js";
-import { ask, at, worldOf } from "../../src/program/worlds.js";
+import { worldOf } from "../../src/program/worlds.js";
 import { protocolOf } from "./support.js";
 
 type Body = Readonly<{ type?: string; view?: number; shown?: readonly Read[] }>;
@@ -33,7 +34,12 @@ function heardFrom(behaviour: string, asks: readonly Action[] = []): readonly (B
     return { ask: answer, end() {} };
   };
   const protocol = protocolOf(`told by ${behaviour}`, start);
-  const trouble = { asks: [...at(5, ask(0, "set a 1")), ...asks], endsAt: 100, core: [], liars: [{ replica: LIAR, behaviour }] };
+  const trouble = {
+    happens: [...at(5, ask(0, "set a 1")), ...asks],
+    endsAt: 100,
+    core: [],
+    liars: [{ replica: LIAR, behaviour }],
+  };
   expect(judge(protocol, worldOf(protocol.core.name, 1, trouble), {}).wasLiedTo).to.equal(true);
   return heard;
 }

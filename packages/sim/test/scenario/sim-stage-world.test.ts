@@ -1,6 +1,6 @@
 import type { Happening } from "@bft/core";
 import { expect } from "chai";
-import { quietPlan } from "../../src/scenario/sim-stage.js";
+import { quietPlan } from "../../src/plan/plan.js";
 import { World } from "../../src/world/world.js";
 
 describe("a simulated world that runs step by step", () => {

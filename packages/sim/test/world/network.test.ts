@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { deedsOf } from "../../src/plan/plan.js";
+import { deedsOf } from "../../src/plan/deeds.js";
 import { networkOf, WHOLE } from "../../src/world/network.js";
 import { Scheduler } from "../../src/world/scheduler.js";
 

@@ -1,71 +1,68 @@
-import { type Effect, messageIdOf, type ReplicaId, type Signed, type SignedOf } from "@bft/core";
-import type { Behaviour, Liar } from "../../byzantine/lie.js";
-import type { Random } from "../../random.js";
+import { type Effect, messageIdOf, type Protocol, type ReplicaId, type SignedOf } from "@bft/core";
+import { type Behaviour, Liar, type LiarContext } from "../../byzantine/lie.js";
+import type { Journal } from "../journal.js";
 import { canonical, isObject, type Json, type MessageLine, type RequestLine } from "../lines.js";
-import { type ProgramMessage, requestLine, type Said } from "../messages.js";
+import { type ProgramMessage, requestLine, type Said, sayingOf } from "../messages.js";
+import type { Program } from "../program.js";
 import { found, hasEvidence, isRequest } from "./json.js";
 
+export type ProgramBehaviour = Behaviour<ProgramMessage>;
+
 /** Returns what a liar says instead of its program's message, or null to tell the truth. */
-export type Edit = (body: Json, liar: Deceiver, to: number) => Json | null;
+export type Edit = (body: Json, liar: Deceiver, to: ReplicaId) => Json | null;
 
-/** The ids of all messages in which a liar said something else than its program. */
-export type Told = Set<string>;
-
-/** Stands for everything that a liar did not say. */
-export const SILENCE = "silence";
+export function lie(summary: string, create: (liar: Deceiver) => ProgramBehaviour) {
+  return { summary, holds: "everything", create };
+}
 
 const VALUES_KEPT = 20;
 
 /** A liar that runs the user's program. It can replace what the program says, and remembers what it hears. */
-export class Deceiver {
-  readonly random: Random;
+export class Deceiver extends Liar<ProgramMessage> {
+  readonly journal: Journal;
+  /** Starts a copy of the program. */
+  readonly launch: () => Program;
   /** All requests that it has seen, by signature. */
   readonly requests = new Map<string, RequestLine>();
   /** The latest values of each field in the messages of all replicas. */
   readonly heard = new Map<string, readonly Json[]>();
   /** Whether any replica has proved what it said. */
   hasSeenProof = false;
-  readonly #liar: Liar<ProgramMessage>;
-  readonly #told: Told;
 
-  constructor(liar: Liar<ProgramMessage>, told: Told) {
-    this.#liar = liar;
-    this.#told = told;
-    this.random = liar.random;
-  }
-
-  get self(): number {
-    return this.#liar.config.self;
+  constructor(protocol: Protocol<ProgramMessage>, context: LiarContext, journal: Journal, launch: () => Program) {
+    super(protocol, context);
+    this.journal = journal;
+    this.launch = launch;
   }
 
   /** A line that it signs itself, as evidence in another message. */
-  line(body: Json): Json {
-    const signed = this.#sign(body);
-    const line: MessageLine = { type: "message", from: signed.message.from, body, sig: messageIdOf(signed) };
-    return line;
+  line(body: Json): MessageLine {
+    return sayingOf(this.sign<Said>({ kind: "message", from: this.config.self, body }));
   }
 
   /** @param body if it is undefined, the message has none */
   say(to: readonly ReplicaId[], body: Json | undefined): readonly Effect<ProgramMessage>[] {
-    const signed = this.#sign(body);
-    this.#told.add(messageIdOf(signed));
-    return this.#liar.send(to, signed);
+    const signed = this.sign<Said>({ kind: "message", from: this.config.self, body: body as Json });
+    this.journal.lies.add(messageIdOf(signed));
+    return this.send(to, signed);
   }
 
-  #sign(body: Json | undefined): Signed<Said> {
-    return this.#liar.sign<Said>({ kind: "message", from: this.#liar.config.self, body: body as Json });
+  /** Says something else to the receivers of this effect, for each of the `versions` of its message. */
+  besides(effect: Effect<ProgramMessage>, versions: (body: Json) => readonly (Json | undefined)[]) {
+    const own = this.own(effect);
+    return own?.kind === "message" ? versions(own.message.body).flatMap((body) => this.say(this.receivers(effect), body)) : [];
   }
 
   /** Lies by replacing single messages. */
-  editing(edit: Edit): Behaviour<ProgramMessage> {
-    const lie = this.#liar.replacing((signed, to) => {
+  editing(edit: Edit): ProgramBehaviour {
+    const lie = this.replacing((signed, to) => {
       if (signed.kind !== "message") return null;
       this.note(signed);
       const { body } = signed.message;
       return to.flatMap((each) => {
         const instead = edit(body, this, each);
         const isTrue = instead === null || canonical(instead) === canonical(body);
-        return isTrue ? this.#liar.send([each], signed) : this.say([each], instead);
+        return isTrue ? this.send([each], signed) : this.say([each], instead);
       });
     });
     return (input, honest) => {

@@ -1,5 +1,5 @@
 import { canonical, isObject, isSigned, type Json, kindOf, type RequestLine } from "../lines.js";
-import type { Deceiver, Edit } from "./deceiver.js";
+import { type Deceiver, type Edit, lie } from "./deceiver.js";
 import {
   bodyOf,
   changedAt,
@@ -28,119 +28,96 @@ const OTHER_NUMBER = new Map<Json, Json>([
   ["2", "1"],
 ]);
 
+const wordsOf = (vote: Json | undefined) => (vote as { body: Json }).body;
+const edit = (summary: string, change: Edit) => lie(summary, (liar) => liar.editing(change));
+
 /** Lies about the content of a message. They work without knowing what the message means. */
 export const EDITS = {
-  change(body, liar) {
+  change: edit("changes a value in its own words", (body, liar) => {
     if (!liar.random.chance(OFTEN)) return null;
     const places = placesIn(body).filter((place) => !place.isSigned && isValue(place));
     return changeOne(body, places, liar);
-  },
-
-  forge(body, liar) {
+  }),
+  forge: edit("changes a value in a line that somebody else has signed", (body, liar) => {
     const places = placesIn(body).filter((place) => place.isSigned && isValue(place));
     return changeOne(body, places, liar);
-  },
-
-  garbage(body, { random }) {
+  }),
+  garbage: edit("writes garbage into a message, or leaves something out", (body, { random }) => {
     if (!random.chance(0.5)) return null;
     const places = placesIn(body);
     if (places.length === 0) return random.pick(GARBAGE);
     return changedAt(body, random.pick(places).path, random.chance(0.3) ? undefined : random.pick(GARBAGE));
-  },
-
-  swap(body, liar) {
+  }),
+  swap: edit("tells different replicas about different requests, all of them real", (body, liar) => {
     const [one] = found(body, isRequest);
     const others = [...liar.requests.values()].filter((each) => each.sig !== one?.sig);
     if (one === undefined || others.length === 0 || !liar.random.chance(OFTEN)) return null;
     return exchanged(body, one, liar.random.pick(others), true);
-  },
-
-  "invent-operation"(body) {
+  }),
+  "invent-operation": edit("tells everybody about a request that no client has sent", (body) => {
     const [one] = found(body, isRequest);
     if (one === undefined) return null;
     const invented = { ...one, op: "set forged yes", sig: [...one.sig].reverse().join("") };
     return replaced(body, (part) => (isRequest(part) && part.sig === one.sig ? invented : undefined));
-  },
-
-  "hide-certificates": (body) => (hasEvidence(body) ? withoutEvidence(body) : null),
-
-  confide: (body, _, to) => (!hasEvidence(body) ? {} : to % 2 === 0 ? null : withoutEvidence(body)),
-
-  halfway: (body) => withNumbers(body, () => 1.5),
-
-  disguise(body, liar) {
+  }),
+  "hide-certificates": edit("has nothing to prove, whatever it should prove", (body) =>
+    hasEvidence(body) ? withoutEvidence(body) : null,
+  ),
+  confide: edit("shows its proofs only to every second replica, and says nothing else that makes sense", (body, _, to) =>
+    !hasEvidence(body) ? {} : to % 2 === 0 ? null : withoutEvidence(body),
+  ),
+  halfway: edit("asks for a view between the second and the third one", (body) => withNumbers(body, () => 1.5)),
+  disguise: edit("puts a line of its own where a request should be", (body, liar) => {
     if (found(body, isRequest).length === 0) return null;
     return replaced(body, (part) => (isRequest(part) ? liar.line("this is no request") : undefined));
-  },
-
-  perjure: (body, liar) => (hasEvidence(body) ? aboutAnother(body, liar, false) : null),
-
-  smuggle(body, liar) {
-    const isProof = (part: Json) => hasEvidence(part) && !isEvidence(part);
-    const proofs = placesIn(body).find(({ value, isSigned: inside }) => !inside && partsOf(value).filter(isProof).length > 1);
-    const last = Object.entries(proofs?.value ?? {}).findLast(([, part]) => isProof(part));
-    const other = last === undefined ? null : aboutAnother(last[1], liar, false);
-    return other && changedAt(body, [...(proofs?.path ?? []), last?.[0] ?? ""], other);
-  },
-
-  reword(body, liar) {
+  }),
+  perjure: edit("proves its words with real votes for another request", (body, liar) =>
+    hasEvidence(body) ? aboutAnother(body, liar, false) : null,
+  ),
+  smuggle: edit(
+    "proves its words, except for the last ones, which it proves with real votes for another request",
+    (body, liar) => {
+      const isProof = (part: Json) => hasEvidence(part) && !isEvidence(part);
+      const proofs = placesIn(body).find(({ value, isSigned: inside }) => !inside && partsOf(value).filter(isProof).length > 1);
+      const last = Object.entries(proofs?.value ?? {}).findLast(([, part]) => isProof(part));
+      const other = last === undefined ? null : aboutAnother(last[1], liar, false);
+      return other && changedAt(body, [...(proofs?.path ?? []), last?.[0] ?? ""], other);
+    },
+  ),
+  reword: edit("shows real votes, but changes the words of the request that they name", (body, liar) => {
     if (!hasEvidence(body)) return null;
     const forged = (part: Json) => (isRequest(part) ? { ...part, op: "set forged yes" } : undefined);
     const other = replaced(body, (part) => forged(part) ?? (isSigned(part) ? part : undefined));
     if (canonical(other) !== canonical(body)) return other;
     // Only the votes themselves contain the request, so the first one is its own.
-    const isOwn = (vote: Json) => isObject(vote) && vote["from"] === liar.self;
+    const isOwn = (vote: Json) => isObject(vote) && vote["from"] === liar.config.self;
     return withLists(body, (votes) => {
       const [first = null, ...others] = [...votes.filter(isOwn), ...votes.filter((vote) => !isOwn(vote))];
       return [liar.line(replaced(bodyOf(first), forged)), ...others];
     });
-  },
-
-  rewrite: (body, liar) => (hasEvidence(body) || !liar.hasSeenProof ? aboutAnother(body, liar, true) : null),
-
-  repeat(body, liar) {
+  }),
+  rewrite: edit("forges votes for another request; if nobody ever proves anything, its word is enough", (body, liar) =>
+    hasEvidence(body) || !liar.hasSeenProof ? aboutAnother(body, liar, true) : null,
+  ),
+  repeat: edit("shows its own vote several times, in other words, instead of the votes of all others", (body, liar) => {
     const other = hasEvidence(body) ? aboutAnother(body, liar, true) : null;
-    return (
-      other && withLists(other, (votes) => votes.map((_, index) => liar.line(reworded((votes[0] as { body: Json }).body, index))))
-    );
-  },
-
-  alone(body, liar) {
+    const copies = (votes: readonly Json[]) => votes.map((_, index) => liar.line(reworded(wordsOf(votes[0]), index)));
+    return other && withLists(other, copies);
+  }),
+  alone: edit("says that its own vote is enough", (body, liar) => {
     const other = hasEvidence(body) ? aboutAnother(body, liar, true) : null;
-    return other && withLists(other, ([first]) => [liar.line((first as { body: Json }).body)]);
-  },
-
-  renumber(body) {
+    return other && withLists(other, ([first]) => [liar.line(wordsOf(first))]);
+  }),
+  renumber: edit("shows real votes that were cast at another number", (body) => {
     if (!hasEvidence(body)) return null;
     // The fields at the top say what the message itself is about.
     return replacedBelow(body, (part) => replaced(part, (each) => (isSigned(each) ? each : OTHER_NUMBER.get(each))));
-  },
-
-  postdate(body) {
+  }),
+  postdate: edit("shows real votes from the first view as if they were from the latest one", (body) => {
     const next = partsOf(body).find((part) => typeof part === "number" && part > 0);
     if (typeof next !== "number" || !hasEvidence(body)) return null;
     return replacedBelow(body, (part) => replaced(part, (each) => (isSigned(each) ? each : each === 0 ? next - 1 : undefined)));
-  },
-} satisfies Readonly<Record<string, Edit>>;
-
-export const EDIT_SUMMARIES: Readonly<Record<keyof typeof EDITS, string>> = {
-  change: "changes a value in its own words",
-  forge: "changes a value in a line that somebody else has signed",
-  garbage: "writes garbage into a message, or leaves something out",
-  swap: "tells different replicas about different requests, all of them real",
-  "invent-operation": "tells everybody about a request that no client has sent",
-  "hide-certificates": "has nothing to prove, whatever it should prove",
-  confide: "shows its proofs only to every second replica, and says nothing else that makes sense",
-  halfway: "asks for a view between the second and the third one",
-  disguise: "puts a line of its own where a request should be",
-  perjure: "proves its words with real votes for another request",
-  smuggle: "proves its words, except for the last ones, which it proves with real votes for another request",
-  reword: "shows real votes, but changes the words of the request that they name",
-  rewrite: "forges votes for another request; if nobody ever proves anything, its word is enough",
-  repeat: "shows its own vote several times, in other words, instead of the votes of all others",
-  alone: "says that its own vote is enough",
-  renumber: "shows real votes that were cast at another number",
-  postdate: "shows real votes from the first view as if they were from the latest one",
+  }),
 };
 
 /** Undefined leaves the place, or the whole body, out. In some languages, arithmetic on a text formats it, which fails for this one. */

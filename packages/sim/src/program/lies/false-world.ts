@@ -1,12 +1,12 @@
 import { type Effect, type Input, type Protocol, type ReplicaId, replicaPrincipal } from "@bft/core";
-import { type Behaviour, type Liar, withoutMessages } from "../../byzantine/lie.js";
+import { withoutMessages } from "../../byzantine/lie.js";
 import { secondReplica } from "../../byzantine/twin.js";
 import { Journal } from "../journal.js";
 import { type Json, kindOf, type MessageLine, signatureOf } from "../lines.js";
 import { ProgramMachine } from "../machine.js";
 import { type ProgramMessage, type Said, sayingOf } from "../messages.js";
 import { type Program, ProgramError } from "../program.js";
-import { Deceiver, SILENCE, type Told } from "./deceiver.js";
+import type { Deceiver, ProgramBehaviour } from "./deceiver.js";
 import { aboutAnother, withNumbers } from "./edits.js";
 import { bodyOf, hasEvidence, isEvidence, replaced, withLists, withoutEvidence } from "./json.js";
 
@@ -37,22 +37,13 @@ export interface FalseWorld {
 }
 
 /** A second copy of the program speaks for the liar. */
-export function inFalseWorld(
-  liar: Liar<ProgramMessage>,
-  told: Told,
-  launch: () => Program,
-  journal: () => Journal,
-  { self = liar.config.self, deafTo, isAlone, signsItself, isEarly, proofs, echo }: FalseWorld,
-): Behaviour<ProgramMessage> {
-  const deceiver = new Deceiver(liar, told);
+export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviour {
+  const { self = liar.config.self, deafTo, isAlone, signsItself, isEarly, proofs, echo } = world;
+  const { journal, launch } = liar;
+  const start = () => (proofs === undefined ? launch() : gullible(launch()));
   const protocol: Protocol<ProgramMessage> = {
     ...liar.protocol,
-    replica: (...settings) =>
-      new ProgramMachine(
-        proofs === undefined ? launch() : gullible(launch()),
-        new Journal(journal().seed, liar.protocol.quorums),
-        ...settings,
-      ),
+    replica: (...settings) => new ProgramMachine(start(), new Journal(journal.seed, journal.quorums), ...settings),
   };
   const second = secondReplica({ protocol, context: { ...liar.context, config: { ...liar.config, self } } }, "lie: ");
   /** What others really said, by signature. */
@@ -69,7 +60,7 @@ export function inFalseWorld(
   }
 
   function firstLike(line: Json): Json | undefined {
-    const old = journal().firstLike(self, line as unknown as Said);
+    const old = journal.firstLike(self, line as unknown as Said);
     return old && sayingOf(old);
   }
 
@@ -85,7 +76,7 @@ export function inFalseWorld(
   function shown(body: Json): Json {
     const own = (line: Json) => isEvidence(line) && line["from"] === self;
     const truth = (line: Json) => (isEvidence(line) ? genuine.get(line["sig"] ?? null) : undefined);
-    if (signsItself) return replaced(body, (line) => (own(line) ? deceiver.line(bodyOf(line)) : undefined));
+    if (signsItself) return replaced(body, (line) => (own(line) ? liar.line(bodyOf(line)) : undefined));
     if (isEarly) return withNumbers(body, (number) => (number === 0 ? 1 : number));
     if (echo !== undefined) return echo === "forged" ? body : withLists(body, (lines) => lines.flatMap(withoutEcho));
     switch (proofs) {
@@ -110,7 +101,7 @@ export function inFalseWorld(
         return withLists(body, (lines) => {
           const others = lines.filter((line) => !own(line)).map((line) => truth(line) ?? line);
           const proof = bodyOf(others.find(knowsMore) ?? null);
-          const forged = deceiver.line(aboutAnother(proof, deceiver, true) ?? proof);
+          const forged = liar.line(aboutAnother(proof, liar, true) ?? proof);
           if (proofs === "forged") return [forged, ...others];
           if (proofs === "appended") return [...others, forged];
           return [...others.filter((line) => !knowsMore(line)), forged, ...others.filter(knowsMore)];
@@ -138,14 +129,14 @@ export function inFalseWorld(
   function spoken(effect: Effect<ProgramMessage>): readonly Effect<ProgramMessage>[] {
     if (effect.kind === "reply" || (isAlone && effect.kind === "start-timer")) return [];
     if (effect.kind !== "send" && effect.kind !== "broadcast") return [effect];
-    return effect.signed.kind === "message" ? deceiver.say(liar.receivers(effect), shown(effect.signed.message.body)) : [];
+    return effect.signed.kind === "message" ? liar.say(liar.receivers(effect), shown(effect.signed.message.body)) : [];
   }
 
   return (input, honest) => {
-    if (input.kind === "message") deceiver.note(input.signed);
+    if (input.kind === "message") liar.note(input.signed);
     const isUnheard =
       input.kind === "message" && (input.signed.kind === "request" ? input.signed.message.client === deafTo : isAlone === true);
-    if (isUnheard) told.add(SILENCE);
+    if (isUnheard) journal.isDeceived = true;
     if (hasFailed || isUnheard) return withoutMessages(honest);
     try {
       const said = second(heard(input));

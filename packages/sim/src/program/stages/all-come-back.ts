@@ -1,0 +1,137 @@
+import { range, without } from "../../collections.js";
+import { ask, cutClient, kill, killAll, lag, MEND, part, restart } from "../../plan/deeds.js";
+import { IN_STEPS, rule, rules, type Script, STEADY, STEP_MS, test } from "./script.js";
+import { BACKUPS, FOUR, HASTIER, lastWords, SEVEN, secretDecision, unknownRequest } from "./situations.js";
+
+export const ALL_COME_BACK = [
+  test("all at the same time", { points: 4 }, [
+    rules("What was decided is on a disk.", range(4), (world) => {
+      const time = world.random.below(800);
+      for (const id of FOUR) killedAndBack(world, id, time, time + 300);
+    }),
+  ]),
+  test("written down before it is said", { points: 3 }, [
+    rules("A replica saves what was prepared before it says so.", [1, 2, 3], (world, effects) => cutShort(world, 1, [], effects)),
+    rules("With seven replicas, too.", [1, 2, 3], (world, effects) => cutShort(world, 2, [1, 2], effects)),
+    // The first primary is cut off, and hears nothing of the next view. There, only replica 1 executes a request, and dies. The two others are killed and
+    // start again, and then the old primary is back, with another request.
+    rule("A replica that comes back is still in its view.", (world) => {
+      world.has({ network: IN_STEPS, core: [0, 2, 3] });
+      world.at(0, part([0], BACKUPS), cutClient(1, 0));
+      world.at(5, ask(1, "set a 1"));
+      const decided = secretDecision(world, 1, [2, 3], cutClient(1, 0), killAll(BACKUPS));
+      world.at(decided + 20, restart(2), restart(3));
+      world.at(decided + 30, ask(0, "set a 2"));
+      world.has({ endsAt: decided + 1_500 });
+    }),
+    // The primary alone has executed a request. All are killed and start again, and the primary proposes another request. Then it dies.
+    // Replica 3 knows only of the second request, and is the first to ask for the next view.
+    rule("A primary that comes back does not use its numbers again.", (world) => {
+      const decided = 50 + world.decisionMs;
+      world.has({ endsAt: 2_500, core: BACKUPS, network: IN_STEPS, clockRates: [1, 1, 1, HASTIER] });
+      world.at(0, world.deafen([3]));
+      world.at(50, ask(0, "set a 1"));
+      world.at(decided - 15, world.deafen([1, 2]));
+      world.at(decided + 5, killAll(FOUR));
+      world.at(decided + 20, MEND, FOUR.map(restart));
+      world.at(decided + 30, ask(1, "set a 2"));
+      world.at(decided + 30 + world.decisionMs - 5, kill(0));
+    }),
+    // The votes for a request are late. Replicas that have asked for the next view are killed, and start again before the votes arrive. Only the old
+    // primary hears what they say in answer.
+    rule("A replica that comes back does not vote in a view that it had left.", (world) => {
+      world.has({ faults: 2, endsAt: 3_000 });
+      const [backups, killed] = [without(SEVEN, 0), without(SEVEN, 0, 1)];
+      const voted = unknownRequest(world) - 2 * STEP_MS;
+      const complained = world.patience + 15;
+      world.has({ network: { ...IN_STEPS, reorder: true } });
+      world.at(voted - 5, world.deafen([1]), lag(backups, without(SEVEN, 1), complained + 5 - voted - STEP_MS));
+      world.at(voted + 5, MEND, cutClient(1, 0));
+      world.at(complained - 2, world.deafen([0]));
+      world.at(complained + 1, killAll(killed));
+      world.at(complained + 2, MEND, cutClient(1, 0), killed.map(restart));
+      world.at(complained + 3, world.deafen(backups));
+      world.at(complained + 7, MEND, cutClient(1, 0));
+    }),
+    // Nobody can repeat a vote, and the backups are killed right after they have asked for the next view. When they are back, the
+    // next primary hears only the client whose request was not executed.
+    rule("A replica that comes back knows whether its view had begun.", (world) => {
+      const decided = lastWords(world, 1, []);
+      const asked = world.patience + 15;
+      world.at(decided + 6, world.deafen(BACKUPS, BACKUPS));
+      world.at(asked + 3, MEND, cutClient(0, 1), killAll(BACKUPS));
+      world.at(asked + 20, BACKUPS.map(restart));
+      world.has({ endsAt: asked + 1_500 });
+    }),
+    // A witness alone learns that a request was prepared in the second view, which the first primary has not heard of. All backups are killed, and only
+    // the two others start again. If they begin the second view again, the first primary executes another request there, as the only one, and dies. Then
+    // the witness is back. Replica 2 leads the third view, and hears itself first.
+    rules("A view that has begun does not begin again after a restart.", [2, 3], (world, witness) => {
+      const rest = without(BACKUPS, witness);
+      const unheard = [0, ...rest].map((id) => cutClient(1, id));
+      // Replicas say the same when they ask for the same view again.
+      world.has({ network: STEADY, clockRates: [1, 1, HASTIER, 1], core: BACKUPS });
+      world.at(0, part([0], BACKUPS), cutClient(1, 0));
+      world.at(5, ask(1, "set a 1"));
+      const decided = world.executes(witness);
+      world.at(decided - 25, world.deafen(rest));
+      world.at(decided - 5, MEND, unheard, killAll(BACKUPS));
+      world.at(decided + 10, rest.map(restart));
+      world.at(decided + 30, ask(0, "set a 2"));
+      world.has({ endsAt: decided + 4 * world.viewChanged });
+      const executed = secretDecision(world, 0, rest, kill(0), restart(witness));
+      // The replicas have been in several views, and in one of the next ones, the leader is dead.
+      world.has({ endsAt: executed + 100, withinMs: 10_000 + 20 * world.patience });
+    }),
+    // The others hear nothing of the second view until they have asked for the third one, whose beginning is late, too. Replicas 0 and 3 are killed and
+    // start again. Then both views begin, one after the other, each with another request.
+    rule("A replica that comes back knows the last view that it has asked for.", (world) => {
+      const begins = world.patience + 20;
+      world.has({ endsAt: 4 * world.viewChanged, network: { ...IN_STEPS, reorder: true }, clockRates: [1, 0.1, 1, 1] });
+      world.at(0, cutClient(0, 2), world.deafen(BACKUPS, [0]));
+      world.at(5, ask(0, "set a 1"));
+      world.at(6, ask(1, "set a 2"));
+      world.at(begins - 10, MEND, cutClient(0, 2));
+      world.at(begins, part([1], [0, 2, 3]));
+      const third = world.executes(2) - (world.decisionMs - STEP_MS);
+      world.at(begins, lag([1], [0, 2, 3], third + 10 - begins));
+      world.at(third - 5, lag([2], [0, 1, 3], 100), kill(0), kill(3));
+      world.at(third + 15, lag([0, 1, 3], [0, 1, 3], 0), restart(0), restart(3));
+      world.has({ endsAt: third + 200 });
+    }),
+    // If replica 3 skips a view each time, it is far ahead when replica 0 dies and the others need it.
+    rule("A replica that comes back again and again does not run ahead of the others.", (world) => {
+      world.has({ core: BACKUPS });
+      world.at(5, ask(0, "set a 1"));
+      for (let time = 100; time < 700; time += 50) {
+        world.at(time, kill(3));
+        world.at(time + 10, restart(3));
+      }
+      world.at(900, kill(0));
+      world.at(950, ask(1, "set a 2"));
+    }),
+  ]),
+  test("one after the other", { points: 3 }, [
+    rules("Whoever comes back can help the others at once.", range(3), (world) => {
+      world.has({ endsAt: 3_000 });
+      for (const id of FOUR) killedAndBack(world, id, 700 * id + 50, 700 * id + 400);
+    }),
+  ]),
+];
+
+/** The replica is killed at some point of its work, and loses some of what it has just saved. */
+function killedAndBack(world: Script, replica: number, time: number, back: number): void {
+  world.has({ network: { reorder: true } });
+  world.at(time, kill(replica, world.random.below(8), world.random.below(3)));
+  world.at(back, restart(replica));
+}
+
+/** As `lastWords`, but the voters are killed while they speak, after some more of their actions, and start again. */
+function cutShort(world: Script, faults: number, deaf: readonly number[], effects: number): void {
+  const decided = lastWords(world, faults, deaf);
+  for (const voter of without(world.all, 0, ...deaf)) {
+    world.at(decided - 15, kill(voter, effects));
+    world.at(decided + 6, kill(voter));
+    world.at(decided + 20, restart(voter));
+  }
+}

@@ -1,0 +1,32 @@
+import { range } from "../../collections.js";
+import { ALL_COME_BACK } from "./all-come-back.js";
+import { FOUR_AGREE, ONE_LIES, ONE_MISSING, ONE_REPLICA } from "./first-view.js";
+import { LYING_PRIMARY } from "./lying-primary.js";
+import { PRIMARY_DIES } from "./primary-dies.js";
+import { rule, rules, type StageTest, test } from "./script.js";
+import { absence, falseHelp } from "./situations.js";
+
+const WITHOUT_POINTS = [
+  test("who was away catches up", { points: 0 }, [
+    rule("Whoever was cut off executes what it has missed.", (world) => absence(world, 1, false)),
+    rule("So does a replica that was dead.", (world) => absence(world, 1, true)),
+    rule("It does not believe a single replica.", (world) => falseHelp(world, true)),
+    rule("With seven replicas, too.", (world) => absence(world, 2, true)),
+  ]),
+  test("anything can happen", { points: 0, isRandom: true }, [rules("All promises hold.", range(50), {})]),
+];
+
+/**
+ * What students build one after the other. Each stage can be graded by itself. One without points must be asked for.
+ * Add a new rule at the end of its test, because the place of a world is its seed. A test then shows the row for docs/course/rules.md.
+ */
+export const STAGES: readonly Readonly<{ title: string; tests: readonly StageTest[] }>[] = [
+  { title: "One replica answers", tests: ONE_REPLICA },
+  { title: "Four replicas agree", tests: FOUR_AGREE },
+  { title: "One may be missing, two may not", tests: ONE_MISSING },
+  { title: "One lies, and nobody falls for it", tests: ONE_LIES },
+  { title: "The primary dies", tests: PRIMARY_DIES },
+  { title: "All are killed and come back", tests: ALL_COME_BACK },
+  { title: "PBFT: a lying primary is replaced", tests: LYING_PRIMARY },
+  { title: "Random worlds, without points", tests: WITHOUT_POINTS },
+];

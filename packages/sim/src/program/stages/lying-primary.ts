@@ -1,0 +1,323 @@
+import { without } from "../../collections.js";
+import { ask, clog, cut, cutClient, kill, lag, lie, MEND, part, pause, restart, resume } from "../../plan/deeds.js";
+import { lying } from "../worlds.js";
+import { IN_STEPS, rule, rules, type Script, STEADY, STEP_MS, test } from "./script.js";
+import {
+  BACKUPS,
+  COPY,
+  FOUR,
+  falseHelp,
+  HASTIER,
+  LATER_MS,
+  lastWords,
+  lonelyPrimary,
+  rivals,
+  SEVEN,
+  secretDecision,
+  thirdView,
+  twoStories,
+  unknownRequest,
+} from "./situations.js";
+
+/** What a replica must not achieve in a view change, with the lie that tries it. */
+const FALSE_EVIDENCE = [
+  ["The votes in a proof are for the request that it names.", "perjure"],
+  ["The votes in a proof are genuine.", "rewrite"],
+  ["The votes in a proof are from different replicas.", "repeat"],
+  ["One vote is no proof.", "alone"],
+  ["The votes in a proof are for the number that it names.", "renumber"],
+  ["Anything can be missing in a proof.", "nonsense"],
+  ["The request in a proof is genuine, too.", "reword"],
+] as const;
+const FALSE_PROOFS = FALSE_EVIDENCE.map(([, lie]) => lie).filter((lie) => lie !== "nonsense");
+
+/** What a new primary must not achieve, with the lie that tries it. */
+const FALSE_STARTS = [
+  ["A new primary shows what others have said, word for word.", "meddler"],
+  ["The others check what follows from that.", "stubborn"],
+  ["They count who has said it.", "echo"],
+  ["A new primary cannot leave out what it does not like.", "chooser"],
+  ["The others also check the proofs inside.", "forger"],
+  ["Anything can be missing when a view begins.", "nonsense"],
+] as const;
+
+/** Replica 1 leads the second view, and runs twice. */
+const TWICE = { twins: [1], core: [], network: { ...IN_STEPS, reorder: true } } as const;
+
+export const LYING_PRIMARY = [
+  test("it says nothing, or not to everybody", { points: 4, hasLiars: true }, [
+    rule("A primary that says nothing is replaced.", lying(0, "silent")),
+    rule("So is one that speaks only to some.", lying(0, "some")),
+    rule("A silent backup does not matter.", lying(1, "silent")),
+    // Client 0 never stops asking. If a program starts its only timer again with each execution, this timer never fires.
+    rule("A primary that ignores one client is replaced, although the others get their answers.", (world) => {
+      world.has({ ...lying(0, "deaf"), endsAt: 250, busy: true, withinMs: 5_000 });
+      world.at(10, ask(0, "set a 1"));
+      world.at(100, ask(0, "set a 2"));
+      world.at(200, ask(0, "set a 3"), ask(1, "set b 4"));
+    }),
+    // The last replica never loses its patience.
+    rule("If enough others ask for a view, a patient replica joins them.", {
+      ...lying(0, "silent"),
+      clockRates: [1, 1, 1, 0.01],
+    }),
+    rule("A primary begins its view only if enough replicas have asked for exactly this view.", lying(0, "restless")),
+    // The primary goes on as before. Many clients ask at the same moment, so its proposals contradict those of the new primary. If
+    // anybody listens to it, the clients wait.
+    rule("Nobody listens to a primary that has been replaced.", (world) => {
+      const replaced = world.viewChanged;
+      world.has({ ...lying(0, "dethroned"), clients: 4, endsAt: replaced + 250, withinMs: 250 });
+      world.at(0, part([0], BACKUPS));
+      world.at(5, ask(0, "set a 1"));
+      world.at(replaced - 50, MEND);
+      for (const time of [0, 60, 120, 180].map((later) => Math.round(replaced) + later))
+        for (const client of FOUR) world.at(time, ask(client, `set a ${time + client}`));
+    }),
+    // Nobody hears the first primary until all ask for the next view. Replica 3 learns of that before the next primary, and begins the view in its place,
+    // but tells only this primary. If the primary listens, it does not begin the view for the others, and the clients wait for the view after that.
+    rule("Only its primary begins a view.", (world) => {
+      const { patience } = world;
+      world.has({ ...lying(3, "usurper"), retryMs: 100, network: { ...STEADY, reorder: true } });
+      world.at(0, cut([3], [0, 2]), cut([0], BACKUPS));
+      world.at(5, ask(0, "set a 1"));
+      world.at(patience - 10, MEND, cut([3], [0, 2]), lag([0, 2], [1], 30));
+      world.has({ endsAt: patience + 200, withinMs: 250 + patience / 2 });
+    }),
+    rule("A liar does not choose the view that a patient replica joins.", { ...lying(0, "ambitious"), clockRates: [1, 1, 1, 2] }),
+    rule("A view is a whole number.", (world) => {
+      world.has({ ...lying(0, "halfway"), clockRates: [4, 1, 1, 1], endsAt: world.viewChanged });
+      world.at(0, kill(3));
+    }),
+  ]),
+  test("it tells two stories, and the work goes on", { points: 3, hasLiars: true }, [
+    rules("If the replicas cannot agree in a view, the next one begins.", [0, 1], (world, primary) =>
+      twoStories(world, 1, [primary + 1], primary),
+    ),
+    rules("With seven replicas, too.", [BACKUPS, [3, 4, 5, 6]], (world, first) => twoStories(world, 2, first)),
+    rule("A number that is far too high is not accepted.", (world) => wrongNumbers(world, "leaping")),
+    rule("Neither is a proposal without a number.", (world) => wrongNumbers(world, "countless")),
+  ]),
+  test("somebody lies about what was decided", { points: 3, hasLiars: true }, [
+    ...FALSE_EVIDENCE.map(([text, lie]) => rule(text, (world) => falseEvidence(world, lie))),
+    ...FALSE_STARTS.map(([text, lie]) => rule(text, (world) => falseStart(world, lie))),
+    // A liar votes, but changes its votes. Then the primary dies, and the others must prove what they know with the votes that they have.
+    rules("A vote that makes no sense is no part of a proof.", ["vague", "change"], (world, behaviour) => {
+      world.has({ ...lying(6, behaviour), faults: 2, clients: 3, requests: 9, endsAt: 400, core: without(SEVEN, 0, 6) });
+      world.at(300, kill(0));
+    }),
+    // Only replica 6 has a proof from the first view, and lies about its age. Replica 5 has heard nothing of what was decided since then.
+    // Replica 2 cannot lead, so there is a view in which nothing was decided. If replica 5 asks what it has missed, nobody answers at first, and its slow
+    // clock keeps it from asking again.
+    rule("A proof is about the view in which the votes were cast.", (world) => {
+      const { viewChanged } = world;
+      const secondIsAway = [MEND, ...part([2], without(SEVEN, 2))];
+      world.has({ faults: 2, endsAt: viewChanged + 4_000, core: [], clockRates: SEVEN.map((id) => (id === 5 ? 0.05 : 1)) });
+      const decided = unknownRequest(world);
+      world.at(decided - 25, world.deafen(without(SEVEN, 6)));
+      world.at(decided, MEND, part([5, 6], without(SEVEN, 5, 6)), pause(5), pause(6));
+      world.at(viewChanged, secondIsAway, kill(1), lie(6, "postdate"), world.deafen([5]), resume(5), resume(6));
+      world.at(viewChanged + 60, secondIsAway);
+      world.at(viewChanged + 100, ask(0, "get a"));
+    }),
+    // Only the primary and replica 1 learn that a request can be decided. Everything arrives twice, so the primary might take that for enough.
+    // Then it is cut off, and replica 1 has forgotten everything.
+    rule("A replica counts once, also in the last round.", (world) => {
+      const decided = unknownRequest(world);
+      world.has({ endsAt: world.viewChanged, core: [], network: { ...IN_STEPS, duplicate: 1 } });
+      world.at(decided - 25, world.deafen([2, 3]));
+      world.at(decided + 5, MEND, part([0], BACKUPS), lie(1, "forgetful"));
+    }),
+    rule("A proof with one vote too few proves nothing.", (world) => twoVotes(world, "echoing")),
+    // Only the old primary executes the second request, and is cut off. Replica 2 leads the third view, and shows what it was told before the second one.
+    rule("What a replica said when it asked for an earlier view does not count when this one begins.", (world) => {
+      rivals(world);
+      const decided = secretDecision(world, 0, [1, 2], part([0], BACKUPS), lie(2, "antiquary"));
+      world.has({ endsAt: decided + 6_000, core: [] });
+    }),
+    // In the third view, the first request is prepared again, now only at replica 1 and the liar 2. With the vote of replica 3 from the first
+    // view, replica 1 has heard three votes, but they don't belong together. Then it is cut off, and the others decide the second request.
+    rule("Votes of different views do not count together.", (world) => {
+      rivals(world);
+      thirdView(world);
+      const third = world.executes(1);
+      world.at(third - 25, world.deafen([3]));
+      world.at(third + 5, MEND, part([0, 1], [2, 3]), lie(2, "forgetful"));
+      world.at(third + world.viewChanged, MEND, part([1], [0, 2, 3]));
+      world.has({ endsAt: third + world.viewChanged + 8_000, core: [] });
+    }),
+    rule("A view begins only once.", (world) => twoBeginnings(world, 1)),
+    // Only replica 2 executes the other request, and is cut off. Replica 3 asks for a view that is far ahead, and then forgets
+    // everything. The first primary is back, and slow: now it asks for the view that has begun.
+    rule("A primary does not begin its view again.", (world) => {
+      world.has({ clockRates: [0.6, 1, 1, 1], retryMs: 100, core: [] });
+      lonelyPrimary(world);
+      const decided = secretDecision(world, 2, [1, 3], cutClient(1, 0), part([2], FOUR), lie(3, "restless"), kill(3));
+      world.at(decided + 20, restart(3));
+      world.at(decided + 0.4 * world.patience, lie(3, "forgetful"));
+      world.has({ endsAt: decided + world.viewChanged });
+    }),
+    rule("A replica that comes back votes for no other request with the same number.", (world) => forgottenVote(world, HASTIER)),
+    rule("All votes in a proof are genuine, not only the first ones.", (world) => twoVotes(world, "ventriloquist")),
+    rule("All votes in a proof are for the same request, not only the first ones.", (world) => twoVotes(world, "collector")),
+    rule("All proofs of a replica are checked, not only the first one.", (world) => falseEvidence(world, "smuggle")),
+    rule("The proofs of all replicas are checked, not only those of the first one.", (world) => falseStart(world, "smuggler")),
+    rule("If a replica asks what it has missed, it does not believe a single other one.", (world) => falseHelp(world, false)),
+    rules("A false proof does not count if it comes after the true one, either.", FALSE_PROOFS, (world, behaviour) =>
+      falseEvidence(world, behaviour, 3),
+    ),
+    rule("The others check the last proof that a new primary shows, too.", (world) => falseStart(world, "latecomer")),
+    rule("A view begins only once, whoever speaks first in the next one.", (world) => twoBeginnings(world, HASTIER)),
+    rule("A vote survives a restart, whoever speaks first in the next view.", (world) => forgottenVote(world, 1 / HASTIER)),
+    // Only replica 3 learns that a request was prepared. It is always the first to ask for the next view, and shows its proof only to some.
+    rule("All begin a view with what its primary has heard.", (world) => {
+      const decided = unknownRequest(world);
+      world.at(decided - 25, world.deafen([0, 1, 2]), lie(3, "confide"));
+      world.has({ endsAt: decided, core: [0, 1, 2], clockRates: [1, 1, 1, HASTIER] });
+    }),
+    // Replica 3 misses the beginning of the second view, so the others might pass something on to it. Later, it alone hears the primary, which passes on
+    // forged votes in the same way.
+    rule("A line that somebody passes on counts only if it is genuine.", (world) => {
+      world.has({ ...lying(1, "courier"), endsAt: world.viewChanged + 300, core: [] });
+      world.at(0, cutClient(0, 0), world.deafen([3]));
+      world.at(5, ask(0, "set a 1"));
+      world.at(world.patience + 200, MEND);
+      world.at(world.viewChanged, part([0, 2], [1, 3]), cutClient(1, 0), cutClient(1, 2));
+      world.at(world.viewChanged + 10, ask(1, "set a 2"));
+    }),
+    // A copy begins the view for the witness, replica 2. The liar hears the witness's vote first, and shows that to the others.
+    rule("A vote in a view does not count as asking for this view.", (world) => {
+      const asked = world.patience + 15;
+      const apart = [cutClient(1, 0), cut([COPY], [0, 3])];
+      falseStart(world, "juggler");
+      world.has({ ...TWICE, endsAt: asked + 300 });
+      for (const time of [0, 43]) world.at(time, apart);
+      world.at(asked - 5, apart, lag([2], [1], 50));
+      world.at(asked + 5, lag([2], [1], 0));
+      world.at(asked + 45, MEND, apart);
+    }),
+    // Both copies propose a request to replicas 0 and 3 before these hear that the view has begun. Whoever votes at once, and again after the beginning,
+    // gives each copy a proof for the same number. Replica 2 leads the third view, and hears the `slow` replica last.
+    rules("Nobody votes in a view before it has begun.", [3, COPY], (world, slow) => {
+      const begins = world.patience + 25;
+      world.has({ ...TWICE, clients: 3, endsAt: begins + 200 + world.viewChanged });
+      const reaches = (client: number, ...ids: number[]) => without(world.all, ...ids).map((id) => cutClient(client, id));
+      const clients = [...reaches(0, COPY), ...reaches(1, 1), ...reaches(2, 2, 3)];
+      world.at(0, clients, world.deafen([2]));
+      world.at(5, ask(2, "set a 1"));
+      world.at(begins - 5, lag([1, COPY], [0, 3], 100));
+      world.at(begins + 5, lag([1, COPY], [0, 3], 0));
+      world.at(begins + 10, ask(0, "set a 2"));
+      world.at(begins + 50, ask(1, "set a 3"));
+      world.at(begins + 200, MEND, clients, part([0, 1], [2, 3, COPY]), lag([slow], [2], 100));
+    }),
+    // Only replica 1 learns that the second of two requests was prepared, so it begins its view with an empty number. Its copy begins the view for
+    // replica 3 without any number. If replica 3 confirms what the others vote for, it skips a number that the third view uses again.
+    rule("A replica confirms only what it has accepted, even if the number is empty.", (world) => {
+      const third = world.patience + 260;
+      const clients = [cutClient(0, COPY), cutClient(1, COPY)];
+      const voted = twoProposals(world);
+      world.has({ ...TWICE, endsAt: third + world.viewChanged });
+      world.at(0, clients);
+      world.at(voted - 3, world.deafen(world.all));
+      world.at(voted + 2, onlyHeardBy(world, 1));
+      world.at(voted + 12, MEND, clients, cut([COPY], [0, 2]), cut([0], [2]), lag([1], [3], 15));
+      world.at(third, MEND, clients, part([0, 1], [2, 3, COPY]));
+    }),
+  ]),
+];
+
+/** The primary also proposes each request with a number that makes no sense. Then it falls silent, and the next view begins. */
+function wrongNumbers(world: Script, behaviour: string): void {
+  world.has({ ...lying(0, behaviour), endsAt: 200 });
+  world.at(150, lie(0, "silent"));
+}
+
+/**
+ * The others decide two requests, while replica 1 hears nothing. Then the primary is cut off, replica 1 leads, and a liar tells it
+ * what was decided. The word of replica 2 arrives first, and that of replica 3 last.
+ */
+function falseEvidence(world: Script, behaviour: string, liar = 2): void {
+  world.has({ endsAt: world.viewChanged, core: [] });
+  world.at(0, world.deafen([1]));
+  world.at(5, ask(0, "set a 1"));
+  world.at(60, ask(1, "set a 2"));
+  world.at(200, part([0], BACKUPS), lie(liar, behaviour));
+  world.at(220, ask(0, "get a"));
+  // Until now, nobody could tell replica 1 what it has missed.
+  world.at(200 + world.patience, MEND, part([0], BACKUPS), lag([3], FOUR, LATER_MS));
+}
+
+/**
+ * The primary alone has executed a request when it is cut off. Replica 3 has heard nothing of it. Replica 1 is the next primary, and lies
+ * about what replica 2 knows.
+ */
+function falseStart(world: Script, behaviour: string): void {
+  lastWords(world, 1, [3], [part([0], BACKUPS), lag([2], [1], LATER_MS), lie(1, behaviour)]);
+  world.has({ core: [] });
+}
+
+/**
+ * The primary tells replica 1 about one request, and the others about another one, which only replica 2 executes. In the next view, the old
+ * primary shows the votes for the first request: its own and that of replica 1. A proof needs a third one.
+ */
+function twoVotes(world: Script, behaviour: string): void {
+  const decided = 10 + world.decisionMs;
+  world.at(0, lie(0, behaviour));
+  twoStories(world, 1, [1]);
+  world.has({ endsAt: world.viewChanged, core: [], network: IN_STEPS });
+  world.at(decided - 15, world.deafen(without(world.all, 2)));
+  world.at(decided + 5, kill(COPY), part([2], world.all));
+  // Until now, nobody could tell replica 1 what it has missed.
+  world.at(15 + world.patience, MEND, part([2], world.all), lag([3], [1], LATER_MS));
+}
+
+/** The primary proposes two requests, one right after the other. Returns when the backups vote for the first one. */
+function twoProposals(world: Script): number {
+  world.at(50, ask(0, "set a 1"));
+  world.at(54, ask(1, "set a 2"));
+  return 50 + world.decisionMs - 2 * STEP_MS;
+}
+
+function onlyHeardBy(world: Script, replica: number) {
+  return [MEND, ...world.deafen(without(world.all, replica))];
+}
+
+/**
+ * Replica 1 runs twice, and leads the second view. Its first copy begins this view with what replica 2 knows, and both decide that. Then its
+ * second copy begins the same view with what replicas 0 and 3 know.
+ */
+function twoBeginnings(world: Script, clockRate: number): void {
+  const voted = twoProposals(world);
+  world.has({ ...TWICE, network: IN_STEPS, clockRates: [clockRate, 1, 1, 1] });
+  world.at(voted - 3, onlyHeardBy(world, 2));
+  world.at(voted + 2, onlyHeardBy(world, 3));
+  world.at(voted + 12, MEND, part([0], [1]), part([2], [COPY]), clog([0, 3], [COPY]));
+  const decided = secretDecision(world, 2, [3], part([1, 2], [0, 3, COPY]));
+  world.has({ endsAt: decided + world.viewChanged });
+}
+
+/**
+ * The primary runs twice. Its first copy tells replicas 2 and 3 about one request. Only replica 3 learns that this request was prepared, and
+ * replica 2 is killed after its vote. When it is back, the second copy tells it and replica 1 about another request with the same number. Replica 1
+ * executes that, and is cut off.
+ */
+function forgottenVote(world: Script, clockRate: number): void {
+  const voted = 50 + world.decisionMs - 2 * STEP_MS;
+  const decided = voted + 30 + world.decisionMs;
+  const clients = [cutClient(0, COPY), cutClient(1, 0)];
+  world.has({
+    twins: [0],
+    endsAt: decided + 2 * world.viewChanged,
+    core: [],
+    network: IN_STEPS,
+    clockRates: [1, 1, 1, clockRate],
+  });
+  world.at(0, clients, part([1, COPY], world.all), cut([3], [2]));
+  world.at(50, ask(0, "set a 1"));
+  world.at(voted + 3, kill(2));
+  world.at(voted + 6, MEND, clients, part([0, 3], [1, 2, COPY]));
+  world.at(voted + 8, restart(2));
+  world.at(voted + 30, ask(1, "set a 2"));
+  world.at(decided - 15, world.deafen([2, COPY]));
+  world.at(decided + 5, MEND, part([1], world.all), kill(COPY));
+}

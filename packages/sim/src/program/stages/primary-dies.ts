@@ -1,0 +1,223 @@
+import { range, without } from "../../collections.js";
+import { ask, at, cut, cutClient, kill, lag, MEND, part, pause, resume } from "../../plan/deeds.js";
+import { IN_STEPS, rule, rules, type Script, STEADY, STEP_MS, test } from "./script.js";
+import {
+  BACKUPS,
+  CROWD,
+  FOUR,
+  HASTIER,
+  lastWords,
+  lonelyPrimary,
+  rivals,
+  SEVEN,
+  secretDecision,
+  thirdView,
+  unknownRequest,
+} from "./situations.js";
+
+/** No client may wait longer (docs/course/protocol.md). */
+const WAIT_MS_MAX = 16_000;
+/** Correct replicas do not wait so long for the second primary. */
+const MUCH_TOO_LONG = 14_000;
+
+export const PRIMARY_DIES = [
+  test("the others go on without it", { points: 6, promptMs: WAIT_MS_MAX }, [
+    rules("If a request waits too long, the next primary takes over.", range(2), (world) => dies(world)),
+    rule("Each view gets more time than the last one.", (world) => {
+      world.has({ requests: 2, network: { delayMsMin: 8, delayMsMax: 8 }, clockRates: FOUR.map(() => 40) });
+      dies(world);
+    }),
+    // Nobody hears a proposal, so the replicas change the view. Then all is well for a long time, until this happens again. Replicas that have
+    // changed the view all the time, each time more patiently, wait much too long now.
+    rule("A replica stops waiting when it has what it waited for.", (world) => {
+      const { patience } = world;
+      const changes = Math.ceil(Math.log2(MUCH_TOO_LONG / patience));
+      const again = 1_000 + patience * (2 ** changes + 2);
+      world.at(5, ask(0, "set a 1"));
+      // The first answers are lost, so the replicas read a request again that they have executed.
+      for (const id of FOUR) world.at(6, cutClient(0, id));
+      lostProposal(world, 95, ask(1, "set a 2"));
+      lostProposal(world, again - 5, ask(0, "set a 3"));
+      world.has({ endsAt: again + 50, withinMs: 2_000 + 6 * patience });
+    }),
+    // Whoever leads instead, somebody hears the others' votes before the leader.
+    rule("Votes for a view count even if they come before it begins.", (world) => {
+      world.has({ endsAt: 24_000, network: { reorder: true } });
+      world.at(5, ask(0, "set a 1"));
+      dies(world, 50);
+      world.at(50, lag([1], [3], 60), lag([2], [1], 60), lag([3], [2], 60));
+      world.at(100, ask(1, "set a 2"));
+    }),
+    rules("A client that asks again and again does not wait longer for the next primary.", [true, false], (world, isAlone) => {
+      world.has({ endsAt: 20_000, retryMs: 30 });
+      dies(world, 100);
+      world.at(150, ask(0, "set a 1"), isAlone ? [] : ask(1, "set b 2"));
+    }),
+    // After a view change, replica 3 hears nobody, and its clock is much too fast. If it goes from view to view, it is far ahead when replica 0
+    // dies, and the two others can do nothing without it.
+    rule("A replica that nobody answers does not go from view to view alone.", (world) => {
+      const alone = world.patience + 200;
+      const back = alone + Math.max(3_000, 2 * world.patience);
+      world.has({ endsAt: back + 100, core: BACKUPS, clockRates: [1, 1, 1, 60] });
+      world.at(0, world.deafen([0, 1, 2], [0, 3]));
+      world.at(5, ask(0, "set a 1"));
+      world.at(alone - 150, MEND);
+      world.at(alone, part([3], [0, 1, 2]));
+      world.at(alone + 50, ask(1, "set a 2"));
+      world.at(back, MEND, kill(0));
+      world.at(back + 50, ask(0, "set a 3"));
+    }),
+    rule("The next primary gives each waiting request a number of its own.", (world) => {
+      world.has({ ...CROWD, clients: 8 });
+      dies(world, 0);
+    }),
+    // One proposal after the other is lost, and in between, all is well. A timeout that doubles each time is too long in the end.
+    rule("When all is well again, the timeout becomes short again.", (world) => {
+      for (const index of range(1 + Math.ceil(Math.log2(WAIT_MS_MAX / world.patience)))) {
+        const time = 200 + 1_000 * index + world.patience * (2 ** index - 1);
+        world.at(time - 150, ask(1, "get a"));
+        lostProposal(world, time, ask(0, `set a ${index}`));
+        world.has({ endsAt: time + 50 });
+      }
+    }),
+  ]),
+  test("it dies in the middle of a sentence, or is not heard", { points: 4 }, [
+    rules("It does not matter how many have heard the last words of a primary.", range(4), (world) => {
+      world.has({ clients: 3, requests: 9, network: { delayMsMax: 20, reorder: true }, core: BACKUPS });
+      world.at(world.random.below(800), kill(0, 1 + world.random.below(12)));
+    }),
+    // Nobody hears the primary's first proposal, but everybody hears the second one. So nobody can execute anything in this view.
+    rule("A number for which nobody remembers anything does not stop the next ones.", (world) => {
+      world.has({ endsAt: 3_000, network: IN_STEPS });
+      world.at(5, ask(0, "set a 1"));
+      world.at(12, cut([0], BACKUPS));
+      world.at(32, MEND);
+      world.at(40, ask(1, "set a 2"));
+    }),
+    // Replica 3 hears nothing of the second view. Only its primary executes a request there, and replica 0 dies. The only client needs another answer. The
+    // primary waits for nothing, and replica 2 cannot begin a view alone.
+    rule("A replica that has missed the beginning of a view is not left waiting.", (world) => {
+      world.has({ clients: 1, network: IN_STEPS, core: BACKUPS });
+      world.at(0, world.deafen(FOUR, [0]), world.deafen([3]));
+      world.at(5, ask(0, "set a 1"));
+      world.at(world.patience, MEND, world.deafen([3]));
+      const decided = world.executes(1);
+      world.at(decided - 15, world.deafen([0, 2]));
+      world.has({ endsAt: decided + 5 });
+    }),
+    // The next primary begins its view, but the others hear of it only when the view after that has begun.
+    // The network makes a second view fail, so the limit for a client's wait in the first test would be unfair here.
+    rule("Nobody goes back to an earlier view.", (world) => {
+      const begins = world.patience + 20;
+      world.has({ endsAt: 4 * world.viewChanged, network: { ...STEADY, reorder: true } });
+      dies(world, 0);
+      world.at(5, ask(0, "set a 1"));
+      world.at(begins + STEP_MS, MEND);
+      const decided = world.executes(2, at(begins, cut([1], [2, 3])));
+      world.at(begins, lag([1], [2, 3], decided + 50 - begins));
+      world.at(decided + 100, ask(1, "set a 2"));
+      world.has({ endsAt: decided + 110, withinMs: 250 });
+    }),
+  ]),
+  test("what one has executed, all must execute", { points: 7 }, [
+    rule("Before a replica executes, enough others know that it can.", (world) => lastWords(world, 1, [])),
+    rule("The next primary asks so many that one of them knows.", (world) => {
+      lastWords(world, 2, [5, 6]);
+      world.at(0, kill(1));
+      world.has({ core: without(SEVEN, 0, 1) });
+    }),
+    // Replica 1 has heard nothing of what the others have executed. Then the primary dies, and replica 1 must lead.
+    rule("What was executed in earlier views stays in its place.", (world) => {
+      world.has({ endsAt: 300, core: BACKUPS });
+      world.at(0, cutClient(0, 1), world.deafen([1]));
+      world.at(5, ask(0, "set a 1"));
+      world.at(200, MEND, kill(0));
+      world.at(220, ask(1, "set a 2"));
+    }),
+    // Only replica 3 learns that a request was prepared, and then it is cut off and paused. In the next view, the others decide another
+    // request. When their primary dies, replica 3 comes back with what it remembers.
+    rule("Of two requests for one number, the one of the later view can have been executed.", (world) => {
+      const decided = unknownRequest(world);
+      world.at(decided - 25, world.deafen([0, 1, 2]));
+      world.at(decided, MEND, part([3], [0, 1, 2]), pause(3));
+      world.at(world.viewChanged, MEND, resume(3), kill(1));
+      world.at(world.viewChanged + 100, ask(0, "get a"));
+      world.has({ endsAt: world.viewChanged + 200, core: [0, 2, 3] });
+    }),
+    // The backups vote for a request of the first view, but their votes arrive only after they have asked for the next view. Whoever still
+    // counts them helps to decide something that the new primary does not know.
+    rule("Whoever has asked for a view no longer votes in earlier ones.", (world) => {
+      const voted = unknownRequest(world) - 2 * STEP_MS;
+      world.has({ endsAt: 3_000, network: { ...IN_STEPS, reorder: true } });
+      world.at(voted - 5, world.deafen([1]), lag(BACKUPS, [0, 2, 3], world.patience + 20 - voted - STEP_MS));
+      world.at(voted + 5, MEND, cutClient(1, 0));
+      // What they say in answer to the late votes reaches only the old primary.
+      world.at(world.patience + 18, world.deafen(BACKUPS));
+      world.at(world.patience + 22, MEND, cutClient(1, 0));
+    }),
+    // The next primary dies as well, before the others have voted again for what it proposes.
+    rule("A replica remembers what was prepared until the next view has prepared it again.", (world) => {
+      const core = without(SEVEN, 0, 1);
+      const decided = lastWords(world, 2, [5, 6]);
+      world.at(decided + 6, world.deafen(core, core));
+      world.at(world.viewChanged, MEND, kill(1));
+      world.has({ endsAt: world.viewChanged + 100, core });
+    }),
+    // Clocks run much too fast, so replicas often lose patience while their votes are still under way.
+    rule("All of this holds if views change all the time.", (world) => {
+      const clockRates = FOUR.map(() => 4 * 2 ** world.random.below(5));
+      world.has({ clients: 3, requests: 16, endsAt: 800, core: [], network: { delayMsMax: 25, reorder: true }, clockRates });
+    }),
+    // Two requests were prepared with the same number. Only the old primary executes the second one, and dies with what it knows.
+    rules("The later view wins, whoever speaks first.", [HASTIER, 1 / HASTIER], (world, clockRate) => {
+      rivals(world, clockRate);
+      const decided = secretDecision(world, 0, [1, 2], kill(0));
+      world.has({ endsAt: decided + 6_000, core: BACKUPS });
+    }),
+    // Only replica 1 executes the other request, and dies. The first primary comes back with what it remembers.
+    rule("It also wins if the first primary remembers something else.", (world) => {
+      lonelyPrimary(world);
+      const decided = secretDecision(world, 1, [2, 3], kill(1));
+      world.has({ endsAt: decided + 6_000, core: [0, 2, 3] });
+    }),
+    // Only replica 6 learns that a request was prepared, and then it is cut off, like the first primary. In the next view, only replica 1 executes another
+    // request, and dies. Replica 6 comes back with what it remembers. So few have voted that it does not matter whether a program repeats its votes.
+    rule("It also wins if most replicas have heard nothing of the earlier one.", (world) => {
+      world.has({ faults: 2, core: without(SEVEN, 0, 1) });
+      const prepared = unknownRequest(world) - STEP_MS;
+      world.at(prepared - 25, world.deafen([4, 5]));
+      world.at(prepared - 15, world.deafen(without(SEVEN, 6)));
+      world.at(prepared + 10, MEND, part([0, 6], without(SEVEN, 0, 6)), pause(6));
+      const decided = secretDecision(world, 1, [2, 3, 4, 5], part([0], without(SEVEN, 0)), resume(6), kill(1));
+      world.has({ endsAt: decided + 6_000 });
+    }),
+    // In the third view, only replica 1 executes the first request, and dies. Now its vote from the first view arrives, and the old primary is back.
+    rule("A late vote does not replace what a replica knows of a later view.", (world) => {
+      const sent = rivals(world) - 25;
+      world.has({ network: { ...IN_STEPS, reorder: true } });
+      world.at(sent, cut([1], [3]));
+      thirdView(world);
+      const decided = secretDecision(world, 1, [2, 3], kill(1));
+      world.at(sent, lag([1], [2, 3], decided - sent));
+      world.has({ endsAt: decided + 6_000, core: [0, 2, 3] });
+    }),
+  ]),
+  test("two die, one after the other, of seven", { points: 3 }, [
+    rules("If the next primary is dead, too, it is the turn of the one after it.", range(2), (world) => {
+      world.has({ faults: 2, requests: 4, core: without(SEVEN, 0, 1) });
+      world.at(world.random.below(800), kill(0), kill(1));
+    }),
+  ]),
+];
+
+function dies(world: Script, time = world.random.below(800)): void {
+  world.has({ core: BACKUPS });
+  world.at(time, kill(0));
+}
+
+/** For a moment, no replica hears another one. So whoever leads, its proposal for this request is lost. */
+function lostProposal(world: Script, time: number, request: ReturnType<typeof ask>): void {
+  world.at(time, world.deafen(FOUR));
+  world.at(time + 5, request);
+  world.at(time + 50, MEND);
+}

@@ -1,0 +1,107 @@
+import { range, without } from "../../collections.js";
+import { at, cut, type Deeds } from "../../plan/deeds.js";
+import type { Random } from "../../random.js";
+import type { Trouble } from "../worlds.js";
+
+/** A question to a program, asked in several worlds. The program gets the points if it passes in all of them. */
+export interface StageTest {
+  readonly title: string;
+  readonly points: number;
+  readonly worlds: readonly World[];
+  /** In at least one of the worlds, a correct replica must hear a lie. Otherwise, the program has not shown anything. */
+  readonly hasLiars?: true;
+  /** Each answer must come within this time. */
+  readonly promptMs?: number;
+  /** The worlds are random, with everything that the simulator has. */
+  readonly isRandom?: true;
+}
+
+/** A world in which a program breaks a promise if it leaves out this rule. docs/course/rules.md lists all of them. */
+type World = Readonly<{ rule: string; write: (world: Script) => void }>;
+
+export function test(title: string, about: Omit<StageTest, "title" | "worlds">, all: readonly World[][]): StageTest {
+  return { title, ...about, worlds: all.flat() };
+}
+
+/** The same rule in several worlds, one for each case. */
+export function rules<T>(rule: string, cases: readonly T[], story: Trouble | ((world: Script, each: T) => void)): World[] {
+  return cases.map((each) => ({ rule, write: (world) => (typeof story === "function" ? story(world, each) : world.has(story)) }));
+}
+
+export function rule(text: string, story: Trouble | World["write"]): World[] {
+  return rules(text, [undefined], story);
+}
+
+/** What is known about a program's times, so that a world can interrupt it at the decisive moment. */
+export interface Pace {
+  /**
+   * The number of messages, one after the other, from a client's request to its execution. In PBFT, there are four: request,
+   * pre-prepare, prepare and commit.
+   */
+  readonly steps: (faults: number) => number;
+  /** The time from a request until a replica complains that the primary does nothing. */
+  readonly patienceMs: () => number;
+  /** How many other actions of a single replica come right before it executes a request. */
+  readonly actionsBeforeExecution: () => number;
+  /** When this replica first executes something in such a world. */
+  readonly executes: (trouble: Trouble, replica: number) => number;
+}
+
+export const STEP_MS = 10;
+export const STEADY = { delayMsMin: STEP_MS, delayMsMax: STEP_MS } as const;
+/**
+ * With this network, messages arrive in steps, and only once. Otherwise, programs that repeat what they have said would soon repair what a world
+ * has interrupted on purpose.
+ */
+export const IN_STEPS = { ...STEADY, once: true } as const;
+
+/** Describes a world, one event after the other. Say first how many replicas it has, because the times depend on that. */
+export class Script {
+  readonly random: Random;
+  readonly pace: Pace;
+  trouble: Trouble = {};
+
+  constructor(random: Random, pace: Pace) {
+    this.random = random;
+    this.pace = pace;
+  }
+
+  has(trouble: Trouble): void {
+    this.trouble = { ...this.trouble, ...trouble };
+  }
+
+  at(time: number, ...deeds: Deeds): void {
+    this.has({ happens: [...(this.trouble.happens ?? []), ...at(time, ...deeds)] });
+  }
+
+  /** All replicas. If one runs twice, its second copy comes last. */
+  get all(): readonly number[] {
+    const { faults = 1, twins = [] } = this.trouble;
+    return range(3 * faults + 1 + twins.length);
+  }
+
+  /** The time from a request to its execution, if each message takes one step. */
+  get decisionMs(): number {
+    return STEP_MS * this.pace.steps(this.trouble.faults ?? 1);
+  }
+
+  get patience(): number {
+    return this.pace.patienceMs();
+  }
+
+  /** However patient the replicas are, they have changed the view by now. */
+  get viewChanged(): number {
+    return Math.max(4_500, 2.2 * this.patience);
+  }
+
+  /** When this replica first executes something, if nothing else happens than the script says so far, and `besides`. */
+  executes(replica: number, besides: Trouble["happens"] = []): number {
+    const { endsAt = this.viewChanged, happens = [] } = this.trouble;
+    return this.pace.executes({ ...this.trouble, endsAt, happens: [...happens, ...besides] }, replica);
+  }
+
+  /** These replicas hear none of the `speakers`. They can still speak. */
+  deafen(ids: readonly number[], speakers = this.all) {
+    return ids.map((id) => cut(without(speakers, id), [id]));
+  }
+}

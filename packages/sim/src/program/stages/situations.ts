@@ -1,0 +1,104 @@
+import { range, without } from "../../collections.js";
+import { ask, cut, cutClient, type Deeds, kill, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
+import { IN_STEPS, type Script } from "./script.js";
+
+/** The beginnings that the worlds of several stages share. */
+
+export const FOUR = range(4);
+export const SEVEN = range(7);
+export const BACKUPS = [1, 2, 3];
+/** If one of four replicas runs twice, this is its second copy. */
+export const COPY = 4;
+/** The speed of a clock that makes its replica lose patience a little earlier than the others. */
+export const HASTIER = 1.3;
+/** If the messages of a replica take this much longer, those of the others arrive first. */
+export const LATER_MS = 15;
+export const CROWD = { clients: 4, requests: 16, endsAt: 400 };
+
+/** The primary hears only the second of two requests, and proposes that. Returns when it would be executed. */
+export function unknownRequest(world: Script): number {
+  world.has({ network: IN_STEPS });
+  // Whoever tells the primary about the first request does so in vain.
+  world.at(0, cutClient(1, 0), world.deafen([0]));
+  world.at(5, ask(1, "set a 1"));
+  world.at(42, MEND, cutClient(1, 0));
+  world.at(50, ask(0, "set a 2"));
+  return 50 + world.decisionMs;
+}
+
+/** This replica executes something, but the `deaf` ones miss the last votes. Then the links work again. Returns when it executes. */
+export function secretDecision(world: Script, replica: number, deaf: readonly number[], ...then: Deeds): number {
+  const decided = world.executes(replica);
+  world.at(decided - 15, world.deafen(deaf));
+  world.at(decided + 5, MEND, ...then);
+  return decided;
+}
+
+/**
+ * The primary executes a request as the only one, and by default dies. The others have voted for the request, but they have heard another one
+ * first. `deaf` replicas have heard nothing at all.
+ */
+export function lastWords(world: Script, faults: number, deaf: readonly number[], then: Deeds = [kill(0)]): number {
+  world.has({ faults, endsAt: 2_500 });
+  const [decided, others] = [unknownRequest(world), without(world.all, 0)];
+  world.has({ core: others });
+  for (const time of [0, 42]) world.at(time, world.deafen(deaf));
+  // The last message before the decision reaches only the primary.
+  world.at(decided - 15, world.deafen(others));
+  world.at(decided + 5, MEND, ...then);
+  return decided;
+}
+
+/** Only the first primary learns that its request was prepared, and then it is cut off. In the next view, the others execute another request. */
+export function lonelyPrimary(world: Script): void {
+  const decided = unknownRequest(world);
+  world.at(decided - 25, world.deafen(BACKUPS));
+  world.at(decided, MEND, cutClient(1, 0), part([0], BACKUPS));
+}
+
+/**
+ * Only replica 3 learns that a request was prepared. The next primary and replica 3 cannot hear each other, so the others decide another request in
+ * the next view, and replica 3 waits for it in vain. Returns when the first request would have been executed.
+ */
+export function rivals(world: Script, clockRate = HASTIER): number {
+  const decided = unknownRequest(world);
+  world.has({ clockRates: [1, 1, 1, clockRate] });
+  world.at(decided - 25, world.deafen([0, 1, 2]));
+  // Its vote reaches replica 1.
+  world.at(decided - 15, mendLink(3, 1));
+  world.at(decided, MEND, cutClient(1, 0), world.deafen([3]), cut([3], [1]));
+  world.at(12 + world.patience, MEND, cutClient(1, 0), part([1], [3]));
+  return decided;
+}
+
+/** After `rivals`: the second request is only prepared, and only at the old primary, which is cut off. The third view returns to the first one. */
+export function thirdView(world: Script): void {
+  const second = world.executes(0);
+  world.at(second - 25, world.deafen([1, 2]));
+  world.at(second + 5, MEND, part([0], BACKUPS));
+  world.has({ endsAt: second + world.viewChanged });
+}
+
+/** Two copies of the primary lead different replicas, and each hears another client. The first copy leads the `first` ones. */
+export function twoStories(world: Script, faults: number, first: readonly number[], primary = 0): void {
+  world.has({ faults, twins: [primary], endsAt: 900 });
+  const copy = world.all.length - 1;
+  const second = without(world.all, primary, copy, ...first);
+  world.at(0, part([primary], second), part([copy], first), cutClient(0, copy), cutClient(1, primary));
+  world.at(10, ask(0, "set a 1"), ask(1, "set a 2"));
+}
+
+/** As many replicas as allowed are cut off, or dead, while the others work. When they are back, they must execute what they have missed. */
+export function absence(world: Script, faults: number, isDead: boolean): void {
+  world.has({ faults, clients: 4, catchUp: true, requests: 24 });
+  const away = world.all.slice(-faults);
+  world.at(100, isDead ? away.map((id) => kill(id)) : part(away, without(world.all, ...away)));
+  world.at(900, isDead ? away.map(restart) : MEND);
+}
+
+/** Replica 1 is the first to tell the one that was away what it has missed, and lies. */
+export function falseHelp(world: Script, catchUp: boolean): void {
+  absence(world, 1, false);
+  world.at(900, lag([0, 2], [3], LATER_MS), lie(1, "rewrite"));
+  world.has({ endsAt: 3_000, catchUp });
+}
