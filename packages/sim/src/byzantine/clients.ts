@@ -1,6 +1,7 @@
 import type { ClientEffect, ClientId, ClientInput, ReplicaId, Request, Signed, Timestamp } from "@bft/core";
 import { clientCodec, clientPrincipal, WIRE_LIMITS } from "@bft/core";
 import { getOrCreate, LatestMap, sameItems } from "../collections.js";
+import { signAs } from "../world/keys.js";
 import { type BehaviourInfo, type LiarContext, type Lies, replicaIds } from "./lie.js";
 
 /** A lying client. It gets an honest client's input and effects, and returns its own effects instead. */
@@ -103,9 +104,7 @@ export function createClientBehaviour(name: string, context: ClientLiarContext):
 }
 
 function signRequest({ self, ports }: ClientLiarContext, message: Request): Signed<Request> {
-  const payload = clientCodec.encode(message);
-  const signature = ports.sign(payload);
-  return { kind: "request", signer: clientPrincipal(self), message, payload, signature, attachment: null };
+  return signAs(clientPrincipal(self), ports, message, clientCodec.encode(message));
 }
 
 function broken(truth: Signed<Request>): Signed<Request> {

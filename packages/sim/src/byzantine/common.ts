@@ -1,7 +1,7 @@
 import { type Effect, fromHex, type MessageBase, type Signed } from "@bft/core";
 import { fuzz } from "./fuzz.js";
 import { inGroup, type Lie, type Lies, leaves, withoutMessages } from "./lie.js";
-import { hasBatch, lastMoment, toSome } from "./partial.js";
+import { lastMoment, toSome } from "./partial.js";
 import { SUCCESSION_LIES } from "./succession.js";
 import { twin } from "./twin.js";
 
@@ -60,8 +60,7 @@ export const COMMON_LIES = {
         else if (random.chance(0.1)) kept[random.below(KEPT_MAX)] = signed;
       };
       return (input, honest) => {
-        if (input.kind === "message") keep(input.signed);
-        for (const own of honest.flatMap((effect) => liar.own(effect) ?? [])) keep(own);
+        liar.seen(input, honest).forEach(keep);
         if (kept.length === 0 || !random.chance(REPLAY_CHANCE)) return honest;
         return [...honest, ...liar.send([random.pick(others)], random.pick(kept))];
       };
@@ -109,16 +108,11 @@ export const COMMON_LIES = {
   },
   "show-to-few": {
     summary: "as leader shows each of its proposals to only some of the others",
-    create: (liar) => toSome(liar, hasBatch, (random, others) => random.sample(others, 1 + random.below(others.length))),
+    create: (liar) => toSome(liar, true, () => 1 + liar.random.below(liar.others.length)),
   },
   "vote-to-one": {
     summary: "sends each vote to only one of the others, often to another one",
-    create: (liar) =>
-      toSome(
-        liar,
-        (signed) => !hasBatch(signed),
-        (random, others) => [random.pick(others)],
-      ),
+    create: (liar) => toSome(liar, false, () => 1),
   },
   "last-moment": {
     summary: "holds its proposals and votes back until just before the others lose patience",

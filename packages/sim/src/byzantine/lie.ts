@@ -128,6 +128,17 @@ export function replicaIds(count: number): readonly ReplicaId[] {
   return Array.from({ length: count }, (_, id) => id as ReplicaId);
 }
 
+/** Returns a function that puts two old requests before the new ones: the first and the latest that it has got. At first, it returns null. */
+export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] | null {
+  let [first, last]: (T | undefined)[] = [];
+  return (requests) => {
+    const repeated = [first, last].filter((each) => each !== undefined);
+    first ??= requests.at(0);
+    last = requests.at(-1) ?? last;
+    return repeated.length === 0 ? null : [...repeated, ...requests];
+  };
+}
+
 export function inHalves(replicas: readonly ReplicaId[]): readonly [readonly ReplicaId[], readonly ReplicaId[]] {
   const middle = Math.ceil(replicas.length / 2);
   return [replicas.slice(0, middle), replicas.slice(middle)];

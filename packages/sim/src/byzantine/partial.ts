@@ -1,28 +1,18 @@
-import { type Effect, type MessageBase, messageIdOf, type ReplicaId, type Signed, type SignedOf } from "@bft/core";
+import { type Effect, type MessageBase, messageIdOf, type ReplicaId } from "@bft/core";
 import { getOrCreate, LatestMap } from "../collections.js";
 import type { Behaviour, Liar } from "./lie.js";
 
 /** The liar says only true things, but not to everybody. For each message, it chooses anew who hears it. */
-export function toSome(
-  liar: Liar,
-  chosen: (signed: SignedOf<MessageBase>) => boolean,
-  receivers: (random: Liar["random"], others: readonly ReplicaId[]) => readonly ReplicaId[],
-): Behaviour {
+export function toSome(liar: Liar, ofProposals: boolean, count: () => number): Behaviour {
   const told = new LatestMap<string, readonly ReplicaId[]>(256);
   return liar.replacing((signed, to) => {
-    if (!chosen(signed)) return null;
+    const { batches = [] } = signed.message as { readonly batches?: readonly unknown[] };
+    const isProposal = signed.attachment !== null || batches.length > 0;
+    if (isProposal !== ofProposals) return null;
     // Others might ask for the message again.
-    const some = getOrCreate(told, messageIdOf(signed), () => receivers(liar.random, liar.others));
-    return liar.send(
-      to.filter((each) => some.includes(each)),
-      signed,
-    );
+    const some = getOrCreate(told, messageIdOf(signed), () => liar.random.sample(liar.others, count()));
+    return to.flatMap((each) => (some.includes(each) ? liar.send([each], signed) : []));
   });
-}
-
-export function hasBatch({ message, attachment }: Signed<MessageBase>): boolean {
-  const { batches = [] } = message as { readonly batches?: readonly unknown[] };
-  return attachment !== null || batches.length > 0;
 }
 
 /** A message waits for this share of one of the liar's own timeouts, because the others probably wait as long. */

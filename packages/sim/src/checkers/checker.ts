@@ -1,5 +1,5 @@
 import { listed, type OperationResult, type TraceEvent } from "@bft/core";
-import { getOrCreate, LatestMap } from "../collections.js";
+import { ascending, getOrCreate, LatestMap } from "../collections.js";
 
 export interface Violation {
   readonly checker: string;
@@ -120,13 +120,12 @@ export class RequestMap<T> {
 
 /** For example `{0,1,2}`. */
 export function setOf(ids: readonly number[]): string {
-  return `{${[...ids].sort((a, b) => a - b).join(",")}}`;
+  return `{${ascending(ids).join(",")}}`;
 }
 
 /** For example `the liars 0 and 1` or `replica 2`. */
 export function named(one: string, ids: readonly number[]): string {
-  const sorted = [...ids].sort((a, b) => a - b);
-  return `${one}${sorted.length === 1 ? "" : "s"} ${listed(sorted)}`;
+  return `${one}${ids.length === 1 ? "" : "s"} ${listed(ascending(ids))}`;
 }
 
 /** Returns the first digits of a digest. They are enough to tell two digests apart. */

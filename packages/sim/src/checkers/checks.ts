@@ -9,6 +9,11 @@ import { answered, exactlyOnce, finalRefusals, validity } from "./requests.js";
 import { boundedMemory, broke, checkpointEquality, monotone, order, refusals } from "./state.js";
 import { boundedWait, needlessViewChange } from "./timing.js";
 
+const kinds = (...all: EventKind[]): ReadonlySet<EventKind> => new Set(all);
+const CAN_BE_UNDONE = kinds("executed", "checkpoint-stable", "state-installed", "view-change-started", "view-entered");
+const ENDS_LIFE = kinds("started", "crashed", "disk-lost", "cluster-entered");
+const EVEN_OF_LIARS = kinds("broke", "behaves", "client-behaves", "client-restarted");
+
 /**
  * Runs all checkers on one trace. In a live trace, each replica's events must be in the same order as that replica's effects.
  * Before each `sent` or `replied` event, the replica's earlier records must already be durable.
@@ -43,43 +48,17 @@ export class Checks {
 
   /** Returns the first rule that this event breaks, or null. Can still be called after a violation. */
   observe(event: TraceEvent): Violation | null {
-    switch (event.kind) {
-      case "broke":
-      case "client-behaves":
-      case "client-restarted":
-        return this.#show(event);
-      case "cluster-entered":
-        this.#held.delete(event.replica);
-        if (!event.isNew) break;
-        // The one that had this id before might have lied.
-        this.#replied.delete(event.replica);
-        return this.#show(event);
-      case "behaves":
-        if (event.behaviour !== null) this.#held.delete(event.replica);
-        return this.#show(event);
-      case "sent":
-      case "replied":
-        return this.#onLeft(event);
-      case "started":
-      case "crashed":
-        this.#held.delete(event.replica);
-        break;
-      case "disk-lost":
-        this.#held.delete(event.replica);
-        this.#replied.delete(event.replica);
-        break;
-      case "power-lost":
-        // The replica can execute again what it has replied to, and lose that again.
-        this.#replied.delete(event.replica);
-        break;
-      case "executed":
-      case "checkpoint-stable":
-      case "state-installed":
-      case "view-change-started":
-      case "view-entered":
-        if (this.#knowledge.lies(event.replica) || this.#holds(event)) return null;
+    const { kind } = event;
+    if (kind === "sent" || kind === "replied") return this.#onLeft(event);
+    // The one that had this id before might have lied.
+    const isNew = kind === "cluster-entered" && event.isNew;
+    if ("replica" in event) {
+      if (ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null)) this.#held.delete(event.replica);
+      // After a power failure, the replica can execute again what it has replied to, and lose that again.
+      if (isNew || kind === "disk-lost" || kind === "power-lost") this.#replied.delete(event.replica);
+      if (CAN_BE_UNDONE.has(kind) && (this.#knowledge.lies(event.replica) || this.#holds(event))) return null;
     }
-    return this.#showOfCorrect(event);
+    return isNew || EVEN_OF_LIARS.has(kind) ? this.#show(event) : this.#showOfCorrect(event);
   }
 
   /** If the event isn't durable yet, keeps it and returns true. */

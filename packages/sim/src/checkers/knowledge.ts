@@ -1,10 +1,13 @@
 import { epochOf, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { Checker, ClusterFacts, EventOf, Violation } from "./checker.js";
+import { range } from "../collections.js";
+import { type Checker, type ClusterFacts, checkerOf, type EventOf, type Violation } from "./checker.js";
 import { Acceptances, Votes, votesIn } from "./votes.js";
 
+type Size = Pick<ClusterFacts, "replicas" | "faults">;
+
 /** Sequence numbers continue from one cluster of a run to the next, and views grow (core/src/replication/succession.ts). */
-interface Cluster extends Pick<ClusterFacts, "replicas" | "faults"> {
+interface Cluster extends Size {
   /** The correct quorum, such as 2f+1 if n = 3f+1. A broken protocol might use another one. */
   readonly quorum: number;
   /** The last sequence number of the cluster before, and the first epoch of this one. */
@@ -43,12 +46,7 @@ export class Knowledge {
     this.acceptances = new Acceptances(this.votes, acknowledgesPrefix);
   }
 
-  #clusterOf(
-    { replicas, faults }: Pick<ClusterFacts, "replicas" | "faults">,
-    start: number,
-    epoch: number,
-    liars: Iterable<number>,
-  ): Cluster {
+  #clusterOf({ replicas, faults }: Size, start: number, epoch: number, liars: readonly number[]): Cluster {
     const { quorum } = protocolNamed(this.facts.protocol).quorums(replicas, faults);
     return { replicas, faults, quorum, start, epoch, liars: new Set(liars) };
   }
@@ -72,8 +70,7 @@ export class Knowledge {
 
   /** The cluster in which replicas vote in this view. */
   clusterIn(view: number): Cluster {
-    const [latest] = this.#clusters as readonly [Cluster];
-    return latest.epoch === 0 ? latest : (this.#clusters.find(({ epoch }) => epoch <= epochOf(view)) ?? latest);
+    return this.#clusters.find(({ epoch }) => epoch <= epochOf(view)) ?? this.cluster;
   }
 
   /** After the end of a cluster, the trace no longer shows what those say whose ids others have taken over. */
@@ -83,8 +80,7 @@ export class Knowledge {
 
   /** The cluster that decides this sequence number. */
   clusterAt(seq: number): Cluster {
-    const [latest] = this.#clusters as readonly [Cluster];
-    return latest.epoch === 0 ? latest : (this.#clusters.find(({ start }) => start < seq) ?? latest);
+    return this.#clusters.find(({ start }) => start < seq) ?? this.cluster;
   }
 
   get replicasMax(): number {
@@ -169,7 +165,7 @@ export class Knowledge {
     // A liar can vote for any number of slots. So ignore votes far outside the window, as correct replicas do (§4.2).
     const distanceMax = 4 * this.facts.checkpointInterval + 1_000;
     // Any replica can forward a new-view, so all replicas might have the new-view's pre-prepares.
-    const receivers = statement.kind === "new-view" ? [...Array(this.replicasMax).keys()] : to;
+    const receivers = statement.kind === "new-view" ? range(this.replicasMax) : to;
     for (const vote of votesIn(statement)) {
       if (lies && !(vote.seq > 0 && Math.abs(vote.seq - this.#highestExecuted) <= distanceMax)) continue;
       // In PBFT, only a view's primary sends pre-prepares, and its prepares don't count (§4.2).
@@ -181,7 +177,8 @@ export class Knowledge {
 }
 
 /** If there are too many liars, reports the first violation only at the end, because other checkers might find a worse one. */
-export function deferred(knowledge: Knowledge, checker: Checker): Checker {
+export function deferred(knowledge: Knowledge, ...rule: Parameters<typeof checkerOf>): Checker {
+  const checker = checkerOf(...rule);
   let first: Violation | null = null;
   return {
     ...checker,

@@ -122,7 +122,7 @@ export function answered(knowledge: Knowledge): Checker {
   const entryOf = (client: number, timestamp: number) =>
     getOrCreate(entries.of(client), timestamp, () => ({ readOnly: null, executed: null, replies: [], accepted: null }));
 
-  const checker = checkerOf("answered", {
+  return deferred(knowledge, "answered", {
     invoked({ client, timestamp, readOnly }) {
       entryOf(client, timestamp).readOnly = readOnly;
     },
@@ -165,7 +165,6 @@ export function answered(knowledge: Knowledge): Checker {
       return { what, replicas: [], seq };
     },
   });
-  return deferred(knowledge, checker);
 }
 
 function same(a: Claim, b: Claim): boolean {

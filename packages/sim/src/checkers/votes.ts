@@ -1,5 +1,5 @@
 import { epochOf, type Statement } from "@bft/core";
-import { getOrCreate, LatestMap } from "../collections.js";
+import { ascending, getOrCreate, LatestMap } from "../collections.js";
 import { slotMap } from "./checker.js";
 
 export type VoteKind = "pre-prepare" | "prepare" | "commit";
@@ -19,6 +19,11 @@ export function votesIn(statement: Statement): readonly VoteStatement[] {
     default:
       return [];
   }
+}
+
+/** True for an earlier view of the same epoch. The votes of one epoch decide nothing in another (docs/adr/0024). */
+export function isEarlier(view: number, other: number): boolean {
+  return view < other && epochOf(view) === epochOf(other);
 }
 
 /** The votes for one digest in one phase of a view and slot. */
@@ -130,7 +135,7 @@ export class Acceptances {
       if (proposal === null) return [];
       return [...proposal.signers, ...this.#storing(view, seq).filter((id) => signersSeenBy(proposal, id).length > 0)];
     });
-    return [...new Set(found)].sort((a, b) => a - b);
+    return ascending(new Set(found));
   }
 
   /** True if a quorum accepted `seq` in a single view. The view's leader counts as one of the replicas that accepted it. */
@@ -142,11 +147,7 @@ export class Acceptances {
    * Returns the proposal for `seq` that was chosen in an earlier view, from `epoch` on. The leader of `view` must propose the same
    * value.
    */
-  chosenBefore(
-    seq: number,
-    view: number,
-    { quorum, epoch }: { readonly quorum: number; readonly epoch: number },
-  ): { readonly view: number; readonly digest: string } | null {
+  chosenBefore(seq: number, view: number, { quorum, epoch }: { readonly quorum: number; readonly epoch: number }) {
     for (const [earlier, { "pre-prepare": proposals }] of this.#votes.views(seq)) {
       if (earlier >= view || epochOf(earlier) < epoch) continue;
       // In Raft, the majority must also have an entry from the leader's own term (§5.4.2, figure 8).

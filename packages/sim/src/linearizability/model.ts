@@ -4,7 +4,6 @@ import {
   callOrdered,
   callService,
   MerkleStore,
-  type OperationResult,
   PrefixStore,
   ReadOnlyStore,
   type SeqNum,
@@ -21,21 +20,15 @@ export type State = Snapshot;
 type Request = Pick<HistoryOperation, "client" | "operations"> & { readonly seq?: number };
 
 /** The sequential specification: how a request changes the state, and which answers are correct. */
-export interface Model {
-  readonly initial: State;
-  run(state: State, request: Request, readOnly?: boolean): Readonly<{ state: State; results: readonly OperationResult[] }>;
-  /** Returns the new state, or "illegal" if the request's answer is wrong in this state. */
-  step(state: State, request: Request & Pick<HistoryOperation, "readOnly" | "results">): State | "illegal";
-  valueAt(state: State, key: string): string | null;
-}
+export type Model = ReturnType<typeof modelOf>;
 
 /** The specification of a service is the service itself: an answer is correct if the service gives the same one in the same state. */
-export function modelOf(service: Service, initial: State = null): Model {
+export function modelOf(service: Service, initial: State = null) {
   const store = new MerkleStore();
   const ordered = new PrefixStore(store, "s/");
   const reading = new ReadOnlyStore(ordered);
 
-  const run: Model["run"] = (before, { client, seq = 0, operations }, readOnly = false) => {
+  const run = (before: State, { client, seq = 0, operations }: Request, readOnly = false) => {
     store.restore(before);
     const context = { client: client as ClientId, seq: seq as SeqNum };
     const results = (readOnly ? callService : callOrdered)({ service, store }, readOnly ? reading : ordered, context, operations);
@@ -45,7 +38,8 @@ export function modelOf(service: Service, initial: State = null): Model {
   return {
     initial,
     run,
-    step(before, request) {
+    /** Returns the new state, or "illegal" if the request's answer is wrong in this state. */
+    step(before: State, request: Request & Pick<HistoryOperation, "readOnly" | "results">): State | "illegal" {
       const { readOnly } = request;
       // bft itself asks for the version of the code. Releases word the answer differently, so don't compare it.
       const results = request.operations[0] === CODE_VERSION_OPERATION ? null : request.results;
@@ -54,7 +48,7 @@ export function modelOf(service: Service, initial: State = null): Model {
       const right = run(before, request);
       return results === null || sameResults(right.results, results) ? right.state : "illegal";
     },
-    valueAt(state, key) {
+    valueAt(state: State, key: string): string | null {
       store.restore(state);
       return ordered.get(key) ?? null;
     },

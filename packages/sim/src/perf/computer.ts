@@ -50,26 +50,18 @@ export class Cores {
   }
 }
 
-/** Adds up the processor time of the job that is running. */
-export interface Meter {
-  us: number;
-}
-
-/** Runs at once, and adds its cost to the meter. The function that it returns runs when the processor has finished the job. */
+/** Runs at once, and `spend`s its cost. The function that it returns runs when the processor has finished the job. */
 export type Job = () => () => void;
 
-/** Cores that only check signatures. */
-export interface Helpers {
-  readonly count: number;
-  /** The processor time that the program needs to give a helper a batch of signatures, and to take the answer. */
-  readonly handOverUs: number;
-}
-
-export interface ComputerOptions {
-  /** The index of its region. */
+export interface Hardware {
+  /** The place of the computer among all, and the index of its region. */
+  readonly index: number;
   readonly region: number;
   readonly cores: Cores;
-  readonly helpers: Helpers;
+  /** The number of further cores that only check signatures. */
+  readonly helpers: number;
+  /** The processor time that the program needs to give a helper a batch of signatures, and to take the answer. */
+  readonly handOverUs: number;
   /** What the network link carries in each direction, in milliseconds per byte. 0 means that it has no limit. */
   readonly msPerByte: number;
 }
@@ -79,10 +71,7 @@ const SLICE_MS = 3;
 
 /** One program on its computer. The program handles one job at a time, like a replica with one thread. */
 export class Computer {
-  readonly index: number;
-  readonly region: number;
-  readonly helpers: Helpers;
-  readonly msPerByte: number;
+  readonly hardware: Hardware;
   /** When the link will have carried everything that is on its way out or in. */
   outFree = 0;
   inFree = 0;
@@ -91,25 +80,23 @@ export class Computer {
   /** How long the helpers worked, all together. */
   helpersUs = 0;
   readonly #scheduler: Scheduler;
-  readonly #meter: Meter;
-  readonly #cores: Cores;
+  /** The processor time of the job that is running. */
+  #us = 0;
   readonly #jobs = new Queue<Job>();
   /** When each helper will be free. */
-  readonly #helpersFree: number[];
+  readonly #helpersFree: number[] = [];
   #isWorking = false;
   isPaused = false;
   /** When the program must let others use its core. */
   #sliceEnds = 0;
 
-  constructor(index: number, { region, cores, helpers, msPerByte }: ComputerOptions, scheduler: Scheduler, meter: Meter) {
-    this.index = index;
-    this.region = region;
-    this.msPerByte = msPerByte;
-    this.#cores = cores;
-    this.helpers = helpers;
-    this.#helpersFree = Array.from({ length: helpers.count }, () => 0);
+  constructor(hardware: Hardware, scheduler: Scheduler) {
+    this.hardware = hardware;
     this.#scheduler = scheduler;
-    this.#meter = meter;
+  }
+
+  spend(us: number): void {
+    this.#us += us;
   }
 
   run(job: Job): void {
@@ -119,7 +106,7 @@ export class Computer {
 
   /** Gives a helper work that takes this long. The helper begins it after all its earlier work. */
   help(helper: number, us: number, done: () => void): void {
-    const until = Math.max(this.#scheduler.now, this.#helpersFree[helper] as number) + us / 1000;
+    const until = Math.max(this.#scheduler.now, this.#helpersFree[helper] ?? 0) + us / 1000;
     this.#helpersFree[helper] = until;
     this.helpersUs += us;
     this.#scheduler.at(until, done);
@@ -141,40 +128,22 @@ export class Computer {
   #continue(): void {
     if (this.#isWorking || this.isPaused || this.#jobs.length === 0) return;
     this.#isWorking = true;
-    this.#cores.take(() => {
+    this.hardware.cores.take(() => {
       this.#sliceEnds = this.#scheduler.now + SLICE_MS;
       this.#work();
     });
   }
 
   #work(): void {
-    this.#meter.us = 0;
+    this.#us = 0;
     const finish = this.#jobs.shift()?.();
-    const { us } = this.#meter;
-    this.busyUs += us;
-    this.#scheduler.at(this.#scheduler.now + us / 1000, () => {
+    this.busyUs += this.#us;
+    this.#scheduler.at(this.#scheduler.now + this.#us / 1000, () => {
       finish?.();
       if (this.#jobs.length > 0 && !this.isPaused && this.#scheduler.now < this.#sliceEnds) return this.#work();
       this.#isWorking = false;
-      this.#cores.release();
+      this.hardware.cores.release();
       this.#continue();
     });
-  }
-}
-
-/** A disk that writes for `writeMs` at a time. Whatever arrives meanwhile shares the next write (group commit). */
-export class GroupCommit {
-  readonly #writeMs: number;
-  /** The beginning of the latest write, which can still be in the future. */
-  #begins = Number.NEGATIVE_INFINITY;
-
-  constructor(writeMs: number) {
-    this.#writeMs = writeMs;
-  }
-
-  /** Returns when a record that the disk gets now will be durable. */
-  write(now: number): number {
-    if (this.#begins < now) this.#begins = Math.max(now, this.#begins + this.#writeMs);
-    return this.#begins + this.#writeMs;
   }
 }

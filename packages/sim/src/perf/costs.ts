@@ -1,6 +1,7 @@
 import type { Digest, Ports, Principal } from "@bft/core";
+import { getOrCreate } from "../collections.js";
 import { simPorts } from "../world/keys.js";
-import type { Meter } from "./computer.js";
+import type { Computer } from "./computer.js";
 
 /** Processor time in microseconds. */
 export interface Costs {
@@ -32,23 +33,19 @@ export const COST_PROFILES = {
 const digests = new WeakMap<Uint8Array, Digest>();
 
 /** @param isTrusted if true, nobody lies, and all signatures count as valid */
-export function meteredPorts(self: Principal, costs: Costs, meter: Meter, isTrusted: boolean): Ports {
+export function meteredPorts(self: Principal, costs: Costs, computer: Computer, isTrusted: boolean): Ports {
   const real = simPorts(self);
   return {
     hash(bytes) {
-      meter.us += costs.hash + (bytes.length / 1024) * costs.hashKb;
-      const known = digests.get(bytes);
-      if (known !== undefined) return known;
-      const digest = real.hash(bytes);
-      digests.set(bytes, digest);
-      return digest;
+      computer.spend(costs.hash + (bytes.length / 1024) * costs.hashKb);
+      return getOrCreate(digests, bytes, () => real.hash(bytes));
     },
     sign(payload) {
-      meter.us += costs.sign;
+      computer.spend(costs.sign);
       return real.sign(payload);
     },
     verify(signer, payload, signature) {
-      meter.us += costs.verify;
+      computer.spend(costs.verify);
       return isTrusted || real.verify(signer, payload, signature);
     },
   };

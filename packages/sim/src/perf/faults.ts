@@ -82,18 +82,11 @@ export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<n
 /** Returns a function that causes a fault, given what the replicas say at the moment. If it is impossible now, the result says why. */
 export function faultsIn(replicas: readonly MeasuredReplica[], links: Links, onChange: (replica: number) => void) {
   const liars = new Set<number>();
-  const each = (change: (replica: MeasuredReplica) => void) => (deed: { readonly replica: number }) => {
-    const replica = replicas[deed.replica];
-    if (replica === undefined) return;
-    const was = replica.isUp;
-    change(replica);
-    if (replica.isUp !== was) onChange(deed.replica);
-  };
   const deeds: Partial<ByKind<Deed, [], void>> = {
-    crash: each((replica) => replica.kill()),
-    restart: each((replica) => replica.start()),
-    pause: each((replica) => replica.computer.pause()),
-    resume: each((replica) => replica.computer.resume()),
+    crash: ({ replica }) => replicas[replica]?.kill(),
+    restart: ({ replica }) => replicas[replica]?.start(),
+    pause: ({ replica }) => replicas[replica]?.computer.pause(),
+    resume: ({ replica }) => replicas[replica]?.computer.resume(),
     behave: ({ replica, behaviour, accomplices }) => replicas[replica]?.behave(behaviour, accomplices),
     cut: ({ from, to, partition }) => (partition === true ? links.cut(from, to) : links.impair(from, to, CUT)),
     impair: ({ from, to, impairment }) => links.impair(from, to, impairment),
@@ -101,7 +94,12 @@ export function faultsIn(replicas: readonly MeasuredReplica[], links: Links, onC
   };
   return (fault: Fault<Selector>, statuses: Statuses): Parsed<Fault> => {
     const chosen = faultAt(fault, statuses, liars);
-    if (chosen.ok) for (const deed of deedsOf(chosen.value, replicas.length)) byKind(deeds as ByKind<Deed, [], void>, deed);
+    for (const deed of chosen.ok ? deedsOf(chosen.value, replicas.length) : []) {
+      const id = "replica" in deed ? deed.replica : 0;
+      const wasUp = replicas[id]?.isUp();
+      byKind(deeds as ByKind<Deed, [], void>, deed);
+      if (replicas[id]?.isUp() !== wasUp) onChange(id);
+    }
     return chosen;
   };
 }

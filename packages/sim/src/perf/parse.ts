@@ -2,8 +2,9 @@ import { isOwnModule, SERVICES } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import * as v from "valibot";
 import { behavioursOf } from "../byzantine/index.js";
+import { ascending, isObject } from "../collections.js";
 import { accept, type Parsed, refuse } from "../faults.js";
-import { expected, fields, identifier, isObject, listOf, notOneOf, oneOf, reads, text } from "../scenario/parse/schemas.js";
+import { expected, fields, identifier, listOf, notOneOf, oneOf, reads, text } from "../scenario/parse/schemas.js";
 import { YamlFile } from "../scenario/parse/yaml-file.js";
 import { COST_PROFILES, type Costs } from "./costs.js";
 import { missingLies, parseTimedFault } from "./faults.js";
@@ -220,16 +221,17 @@ export function parseExperiment(source: string, readFile: ReadFile) {
 }
 
 function sizesIn({ replicas, f, protocols }: v.InferOutput<typeof EXPERIMENT>): Parsed<Sizes> {
-  const inOrder = (sizes: readonly number[]) => [...new Set(sizes)].sort((a, b) => a - b);
   if (replicas !== undefined)
-    return f === undefined ? accept({ replicas: inOrder(replicas) }) : refuse("an experiment has either replicas or f");
+    return f === undefined
+      ? accept({ replicas: ascending(new Set(replicas)) })
+      : refuse("an experiment has either replicas or f");
   if (f === undefined) return refuse("replicas is missing; add replicas: or f:");
   for (const protocol of protocols) {
     const most = faultsOf(protocol, REPLICAS_MAX);
     if (Math.max(...f) > most)
       return refuse(`${protocol} would need more than ${REPLICAS_MAX} replicas; for this protocol, f can be at most ${most}`);
   }
-  return accept({ faults: inOrder(f) });
+  return accept({ faults: ascending(new Set(f)) });
 }
 
 /** Returns why the fault is impossible with one of these numbers of replicas, or null. */

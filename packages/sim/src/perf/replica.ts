@@ -4,222 +4,170 @@ import {
   type Effect,
   type Input,
   type Machine,
-  type MachineStatus,
   type MessageBase,
   type Principal,
+  type Protocol,
   type ReplicaConfig,
-  type ReplicaId,
   replicaPrincipal,
+  type Service,
   type SessionId,
   type Signed,
 } from "@bft/core";
 import type { Behaviour } from "../byzantine/lie.js";
-import { getOrCreate, sameItems } from "../collections.js";
-import { behaviourOf } from "../protocols/registry.js";
-import { Random } from "../random.js";
+import { getOrCreate, range, sameItems, without } from "../collections.js";
+import { simulatedLiar } from "../protocols/registry.js";
 import { asReceived } from "../world/keys.js";
-import { type Timers, timersOf } from "../world/scheduler.js";
+import { type Scheduler, timersOf } from "../world/scheduler.js";
 import { SimLog } from "../world/sim-disk.js";
-import { type Computer, GroupCommit } from "./computer.js";
+import { whyDropped } from "../world/sim-replica.js";
+import type { Computer } from "./computer.js";
 import { meteredPorts } from "./costs.js";
 import { bytesOf } from "./links.js";
-import type { Surroundings } from "./surroundings.js";
+import type { Setting } from "./setting.js";
+
+/** The cluster as one of its replicas or clients sees it. */
+export interface Surroundings extends Pick<Setting, "costs" | "seed" | "diskMs"> {
+  readonly protocol: Protocol;
+  readonly service: Service;
+  readonly scheduler: Scheduler;
+  /** False if somebody might lie. Then every signature is checked. */
+  readonly isTrusted: boolean;
+  /** @param notBefore the time until which the sender must hold back the message */
+  send(from: Computer, via: Principal, to: { role: Principal["role"]; id: number }, signed: Signed, notBefore: number): void;
+}
 
 type MessageInput = Extract<Input<MessageBase>, { readonly kind: "message" }>;
 
 const NOTHING = () => {};
 
+export type MeasuredReplica = ReturnType<typeof measuredReplica>;
+
 /** The unmodified machine of a replica, on a computer that takes time for everything. */
-export class MeasuredReplica {
-  /** How often it lied. */
-  lies = 0;
-  readonly computer: Computer;
-  readonly principal: Principal;
-  readonly #world: Surroundings;
-  readonly #config: ReplicaConfig;
-  readonly #ports: ReturnType<typeof meteredPorts>;
-  readonly #timers: Timers;
-  readonly #log = new SimLog();
-  readonly #commits: GroupCommit;
-  #machine: Machine<MessageBase> | null = null;
-  #behaviour: Behaviour<MessageBase> | null = null;
+export function measuredReplica(config: ReplicaConfig, computer: Computer, world: Surroundings) {
+  const { protocol, service, scheduler, costs, seed, diskMs } = world;
+  const { helpers, handOverUs } = computer.hardware;
+  const principal = replicaPrincipal(config.self);
+  const others = without(range(config.replicas), config.self);
+  const ports = meteredPorts(principal, costs, computer, world.isTrusted);
+  const timers = timersOf(scheduler, 1, (timer) => take({ kind: "timer-fired", timer }));
+  const log = new SimLog();
+  let machine: Machine<MessageBase> | null = null;
+  let behaviour: Behaviour | null = null;
+  let lies = 0;
   /** Increases with each start and crash. A job from an earlier life has no effects. */
-  #life = 0;
+  let life = 0;
   /** Messages whose signatures other cores will check. */
-  #unchecked: MessageInput[] = [];
-  /** When everything that the replica has written will be durable. */
-  #durableAt = 0;
+  let unchecked: MessageInput[] = [];
+  /** The beginning of the latest write to the disk, which can still be in the future. Everything is durable when it ends. */
+  let writeBegins = Number.NEGATIVE_INFINITY;
 
-  constructor(config: ReplicaConfig, computer: Computer, writeMs: number, world: Surroundings) {
-    this.computer = computer;
-    this.#config = config;
-    this.#world = world;
-    this.principal = replicaPrincipal(config.self);
-    this.#ports = meteredPorts(this.principal, world.costs, world.meter, world.isTrusted);
-    this.#timers = timersOf(world.scheduler, 1, (timer) => this.take({ kind: "timer-fired", timer }));
-    this.#commits = new GroupCommit(writeMs);
+  const costOfBytes = (signed: Signed) => (bytesOf(signed) / 1024) * costs.kb;
+  const wants = (input: MessageInput) => machine !== null && whyDropped(machine, input) === null;
+
+  /** Returns a function that does nothing after a crash. */
+  function whileAlive(run: () => void): () => void {
+    const then = life;
+    return () => (then === life ? run() : undefined);
   }
 
-  get isUp(): boolean {
-    return this.#machine !== null;
-  }
-
-  /** Null if the replica is down or paused. */
-  status(): MachineStatus | null {
-    return this.computer.isPaused ? null : (this.#machine?.inspect() ?? null);
-  }
-
-  start(): void {
-    if (this.#machine !== null) return;
-    this.#life += 1;
-    this.computer.resume();
-    const { protocol, service } = this.#world;
-    const saved = { ...this.#log.content(), lost: false, session: this.#life as SessionId };
-    this.#machine = protocol.replica(this.#config, this.#ports, service, saved);
-    this.take({ kind: "start" });
-  }
-
-  kill(): void {
-    this.#life += 1;
-    this.#machine = null;
-    this.#behaviour = null;
-    this.#timers.clear();
-    this.computer.forgetJobs();
-    this.#unchecked = [];
-  }
-
-  /** Null makes the replica honest. @throws RangeError if there is no behaviour with this name */
-  behave(name: string | null, accomplices: readonly number[]): void {
-    const { protocol, service, seed } = this.#world;
-    const context = {
-      config: this.#config,
-      ports: this.#ports,
-      service,
-      state: this.#machine?.state() ?? null,
-      random: new Random(seed, `liar ${this.#config.self}`),
-      accomplices: accomplices.map((replica) => replica as ReplicaId),
-    };
-    this.#behaviour = name === null ? null : behaviourOf(protocol.name, name).create(context);
-  }
-
-  take(input: Input<MessageBase>): void {
-    if (this.#machine === null) return;
-    const { computer } = this;
-    if (input.kind !== "message") return computer.run(() => this.#step(input));
+  function take(input: Input<MessageBase>): void {
+    if (machine === null) return;
+    if (input.kind !== "message") return computer.run(() => step(input));
     computer.run(() => {
-      this.#world.meter.us += this.#costToReceive(input);
-      if (!this.#wants(input)) return NOTHING;
-      if (computer.helpers.count > 0) return this.#whileAlive(() => this.#leaveToHelpers(input));
-      this.#world.meter.us += this.#world.costs.verify;
-      return this.#step(input);
+      computer.spend(costs.receive + costOfBytes(input.signed));
+      if (!wants(input)) return NOTHING;
+      // Collects messages until the replica has time to hand them over, as in one turn of an event loop.
+      if (helpers > 0) return whileAlive(() => unchecked.push(input) === 1 && computer.run(handOver));
+      computer.spend(costs.verify);
+      return step(input);
     });
   }
 
-  /** Collects messages until the replica has time to hand them over, as in one turn of an event loop. */
-  #leaveToHelpers(input: MessageInput): void {
-    this.#unchecked.push(input);
-    if (this.#unchecked.length === 1) this.computer.run(() => this.#handOver());
-  }
-
   /** The same helper checks all messages of a peer, so they stay in order. */
-  #handOver(): () => void {
-    const { costs, meter } = this.#world;
-    const { computer } = this;
+  function handOver(): () => void {
     const batches = new Map<number, MessageInput[]>();
-    for (const input of this.#unchecked) getOrCreate(batches, input.via.id % computer.helpers.count, () => []).push(input);
-    this.#unchecked = [];
+    for (const input of unchecked.splice(0)) getOrCreate(batches, input.via.id % helpers, () => []).push(input);
     for (const batch of batches.values())
-      meter.us += computer.helpers.handOverUs + batch.reduce((sum, { signed }) => sum + (bytesOf(signed) / 1024) * costs.kb, 0);
-    return this.#whileAlive(() => {
+      computer.spend(handOverUs + batch.reduce((sum, each) => sum + costOfBytes(each.signed), 0));
+    return whileAlive(() => {
       for (const [helper, batch] of batches) {
-        const takeAll = this.#whileAlive(() => {
-          for (const input of batch) computer.run(() => (this.#wants(input) ? this.#step(input) : NOTHING));
+        const takeAll = whileAlive(() => {
+          for (const input of batch) computer.run(() => (wants(input) ? step(input) : NOTHING));
         });
         computer.help(helper, batch.length * costs.verify, takeAll);
       }
     });
   }
 
-  /** Returns a function that does nothing after a crash. */
-  #whileAlive(run: () => void): () => void {
-    const life = this.#life;
-    return () => {
-      if (life === this.#life) run();
-    };
-  }
-
-  /** As in a real replica, cheap checks come before signatures. */
-  #wants({ signed, via }: MessageInput): boolean {
-    const machine = this.#machine;
-    if (machine === null) return false;
-    const unread = machine.reasonToLeaveUnread?.(via, signed) ?? null;
-    return unread === null && machine.reasonToDrop(signed.signer, signed.message) === null;
-  }
-
-  #costToReceive({ signed }: MessageInput): number {
-    const { costs } = this.#world;
-    return costs.receive + (bytesOf(signed) / 1024) * costs.kb;
-  }
-
-  #step(input: Input<MessageBase>): () => void {
-    const machine = this.#machine;
+  function step(input: Input<MessageBase>): () => void {
     if (machine === null) return NOTHING;
-    const { costs, meter } = this.#world;
-    meter.us += costs.step;
+    computer.spend(costs.step);
     const honest = machine.step(input);
-    const effects = this.#behaviour === null ? honest : this.#behaviour(input, honest);
-    if (effects !== honest && !sameItems(effects, honest)) this.lies += 1;
-    for (const effect of effects) meter.us += this.#costOf(effect);
-    return this.#whileAlive(() => {
-      for (const effect of effects) this.#carryOut(effect);
-    });
+    const effects = behaviour?.(input, honest) ?? honest;
+    if (!sameItems(effects, honest)) lies += 1;
+    for (const effect of effects) computer.spend(costOf(effect));
+    return whileAlive(() => effects.forEach(carryOut));
   }
 
-  #costOf(effect: Effect<MessageBase>): number {
-    const { costs } = this.#world;
-    switch (effect.kind) {
-      case "send":
-      case "reply":
-        return costs.send + (bytesOf(effect.signed) / 1024) * costs.kb;
-      case "broadcast":
-        return (this.#config.replicas - 1) * (costs.send + (bytesOf(effect.signed) / 1024) * costs.kb);
-      case "executed":
-        return costs.execute * effect.requests.reduce((sum, { operations }) => sum + operations.length, 0);
-      default:
-        return 0;
-    }
+  function costOf(effect: Effect<MessageBase>): number {
+    if ("signed" in effect) return (effect.kind === "broadcast" ? others.length : 1) * (costs.send + costOfBytes(effect.signed));
+    if (effect.kind !== "executed") return 0;
+    return costs.execute * effect.requests.reduce((sum, { operations }) => sum + operations.length, 0);
   }
 
-  #carryOut(effect: Effect<MessageBase>): void {
+  function carryOut(effect: Effect<MessageBase>): void {
     switch (effect.kind) {
       case "persist":
-        this.#log.carryOut({ kind: "append", records: [effect.record], sync: effect.sync });
-        if (effect.sync) this.#durableAt = this.#commits.write(this.#world.scheduler.now);
+        log.carryOut({ kind: "append", records: [effect.record], sync: effect.sync });
+        // Whatever arrives during a write shares the next one (group commit).
+        if (effect.sync && writeBegins < scheduler.now) writeBegins = Math.max(scheduler.now, writeBegins + diskMs);
         return;
       case "checkpoint-stable":
-        for (const change of [...changesFor([effect]), ...changesToSave(effect)]) this.#log.carryOut(change);
+        for (const change of [...changesFor([effect]), ...changesToSave(effect)]) log.carryOut(change);
         return;
       case "send":
-        return this.#send([effect.to], effect.signed);
-      case "broadcast":
-        return this.#send(this.#others, effect.signed);
+      case "broadcast": {
+        const sent = behaviour === null ? effect.signed : asReceived(effect.signed, effect.signed.signer, protocol.codec);
+        // Everybody refuses a message that cannot be read or has a false signature.
+        if (typeof sent === "string") return;
+        for (const id of effect.kind === "send" ? [effect.to] : others)
+          world.send(computer, principal, { role: "replica", id }, sent, writeBegins + diskMs);
+        return;
+      }
       case "reply":
-        return this.#world.toClient(this, effect.to, effect.signed, this.#durableAt);
+        return world.send(computer, principal, { role: "client", id: effect.to }, effect.signed, writeBegins + diskMs);
       case "start-timer":
-        return this.#timers.start(effect.timer, effect.delayMs);
+        return timers.start(effect.timer, effect.delayMs);
       case "cancel-timer":
-        return this.#timers.cancel(effect.timer);
+        return timers.cancel(effect.timer);
     }
   }
 
-  get #others(): readonly number[] {
-    return Array.from({ length: this.#config.replicas - 1 }, (_, id) => (id < this.#config.self ? id : id + 1));
-  }
-
-  #send(to: readonly number[], signed: Signed): void {
-    const sent = this.#behaviour === null ? signed : asReceived(signed, signed.signer, this.#world.protocol.codec);
-    // Everybody refuses a message that cannot be read or has a false signature.
-    if (typeof sent === "string") return;
-    for (const replica of to) this.#world.toReplica(this, replica, sent, this.#durableAt);
-  }
+  return {
+    computer,
+    take,
+    lies: () => lies,
+    isUp: () => machine !== null,
+    /** Null if the replica is down or paused. */
+    status: () => (computer.isPaused ? null : (machine?.inspect() ?? null)),
+    start(): void {
+      if (machine !== null) return;
+      life += 1;
+      computer.resume();
+      machine = protocol.replica(config, ports, service, { ...log.content(), lost: false, session: life as SessionId });
+      take({ kind: "start" });
+    },
+    kill(): void {
+      life += 1;
+      machine = behaviour = null;
+      unchecked = [];
+      timers.clear();
+      computer.forgetJobs();
+    },
+    /** Null makes the replica honest. @throws RangeError if there is no behaviour with this name */
+    behave(name: string | null, accomplices: readonly number[]): void {
+      const run = { protocol: protocol.name, seed };
+      behaviour = name === null ? null : simulatedLiar(run, { name, accomplices }, machine, { config, ports, service });
+    },
+  };
 }

@@ -1,17 +1,18 @@
-import type { ClientId, ClientMessage, Protocol, ReplicaConfig, ReplicaId, SignedOf } from "@bft/core";
+import type { ClientConfig, ClientId, Protocol, ReplicaConfig, ReplicaId } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { replicaIds } from "../byzantine/lie.js";
+import { range } from "../collections.js";
 import { faultText } from "../faults.js";
 import { serviceNamed } from "../plan/service.js";
 import { Random } from "../random.js";
 import { Scheduler } from "../world/scheduler.js";
-import { MeasuredClient } from "./client.js";
-import { Computer, type ComputerOptions, Cores, type Meter } from "./computer.js";
+import { measuredClient } from "./client.js";
+import { Computer, Cores } from "./computer.js";
 import { faultsIn, plannedFaults, type TimedFault } from "./faults.js";
 import { type Figures, figuresOf, type MeasuredAnswer } from "./figures.js";
-import { bytesOf, Links } from "./links.js";
-import { MeasuredReplica } from "./replica.js";
+import { bytesOf, linksOf } from "./links.js";
+import { measuredReplica, type Surroundings } from "./replica.js";
 import { faultsOf, type Load, type Setting } from "./setting.js";
-import type { Surroundings } from "./surroundings.js";
 import { Turns } from "./turns.js";
 
 /** Generates the operations of each request. */
@@ -21,9 +22,8 @@ export interface PerfWorkload {
   next(): readonly string[];
 }
 
-const NO_HELPERS = { count: 0, handOverUs: 0 };
 /** The computer of a client. */
-const NO_LIMITS = { helpers: NO_HELPERS, msPerByte: 0 };
+const NO_LIMITS = { helpers: 0, handOverUs: 0, msPerByte: 0 };
 const PREPARED_AT_ONCE = 100;
 /** If a fault is impossible at the moment, because there is no primary, it happens as soon as there is one. */
 const RETRY_MS = 20;
@@ -39,63 +39,42 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   const quorums = protocol.quorums(n, faults);
   const planned = plannedFaults(setting);
   const scheduler = new Scheduler();
-  const meter: Meter = { us: 0 };
   const shared = "shared" in cores ? new Cores(cores.shared) : null;
-  const helpers = "each" in cores ? { count: cores.each - 1, handOverUs: cores.handOverUs ?? 0 } : NO_HELPERS;
-  const msPerByte = megabitsPerSecond === null ? 0 : 8 / (megabitsPerSecond * 1000);
-  const links = new Links(setting, n + load.clients, scheduler, new Random(seed, "links"));
-  const computer = (index: number, place: number, options: Pick<ComputerOptions, "helpers" | "msPerByte">) => {
-    const region = place % roundTripMs.length;
-    return new Computer(index, { region, cores: shared ?? new Cores(1), ...options }, scheduler, meter);
+  const ofReplica = {
+    ...("each" in cores ? { helpers: cores.each - 1, handOverUs: cores.handOverUs ?? 0 } : NO_LIMITS),
+    msPerByte: megabitsPerSecond === null ? 0 : 8 / (megabitsPerSecond * 1000),
   };
+  const links = linksOf(setting, scheduler);
+  const computer = (index: number, place: number, limits = NO_LIMITS) =>
+    new Computer({ index, region: place % roundTripMs.length, cores: shared ?? new Cores(1), ...limits }, scheduler);
   const world: Surroundings = {
+    ...setting,
     protocol,
     service: serviceNamed(setting.service),
     scheduler,
-    meter,
-    costs: setting.costs,
     isTrusted: !planned.some(({ fault }) => fault.kind === "byzantine"),
-    seed,
-    toReplica(from, to, signed, notBefore) {
-      const receiver = replicas[to];
-      if (receiver === undefined) return;
-      links.send(from.computer, receiver.computer, bytesOf(signed), Math.max(notBefore, scheduler.now), () =>
-        receiver.take({ kind: "message", signed, via: from.principal }),
-      );
-    },
-    toClient(from, to, signed, notBefore) {
-      const receiver = clients[to];
-      if (receiver === undefined) return;
-      links.send(from.computer, receiver.computer, bytesOf(signed), Math.max(notBefore, scheduler.now), () =>
-        receiver.take({ kind: "message", signed: signed as unknown as SignedOf<ClientMessage> }),
-      );
+    send(from, via, to, signed, notBefore) {
+      const receiver = (to.role === "replica" ? replicas : clients)[to.id];
+      // Replicas send clients only messages for clients, but the types of the protocol don't say so.
+      const arrive = () => receiver?.take({ kind: "message", signed: signed as never, via });
+      if (receiver !== undefined) links.send(from, receiver.computer, bytesOf(signed), notBefore, arrive);
     },
   };
 
   const common = replicaSettings(setting, protocol, faults);
-  const replicas = Array.from({ length: n }, (_, id) => {
-    const config = { ...common, self: id as ReplicaId };
-    return new MeasuredReplica(config, computer(id, id, { helpers, msPerByte }), setting.diskMs, world);
-  });
+  const replicas = replicaIds(n).map((self) => measuredReplica({ ...common, self }, computer(self, self, ofReplica), world));
 
   const answers: MeasuredAnswer[] = [];
   let newestMs = Number.NEGATIVE_INFINITY;
-  const workload = workloadWith(randomOf(seed, "operations"));
+  const random = new Random(seed, "operations");
+  const workload = workloadWith(() => random.next());
   const preparation = [...workload.preparation];
   const operations = () => (preparation.length > 0 ? preparation.splice(0, PREPARED_AT_ONCE) : workload.next());
-  const rules = protocol.clientRules(quorums, "ordered");
-  const oneComputer = shared === null ? null : computer(n, 0, NO_LIMITS);
-  const clients = Array.from({ length: load.clients }, (_, id) => {
-    const config = {
-      ...rules,
-      self: id as ClientId,
-      replicas: n,
-      window: common.clientWindow,
-      retryMs: setting.clientRetryMs,
-      reads: "ordered",
-    } as const;
-    const own = oneComputer ?? computer(n + id, id, NO_LIMITS);
-    return new MeasuredClient(config, own, world, operations, (answer) => {
+  const rules = { ...protocol.clientRules(quorums, "ordered"), replicas: n, reads: "ordered", session: 0, after: 0 };
+  const oneComputer = shared === null ? null : computer(n, 0);
+  const clients = range(load.clients).map((id) => {
+    const config = { ...rules, self: id as ClientId, window: common.clientWindow, retryMs: setting.clientRetryMs };
+    return measuredClient(config as ClientConfig, oneComputer ?? computer(n + id, id), world, operations, (answer) => {
       answers.push({ ...answer, atMs: scheduler.now, region: id % roundTripMs.length });
       newestMs = Math.max(newestMs, answer.dueMs);
       if ("outstanding" in load) clients[id]?.request();
@@ -103,9 +82,12 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   });
 
   for (const replica of replicas) replica.start();
-  for (const client of clients) for (let id = 0; id < n; id++) client.link(id, true);
+  /** Tells a client that its connection to a replica works or ends. */
+  const link = (client: (typeof clients)[number], id: number) =>
+    client.take({ kind: "link", replica: id as ReplicaId, up: replicas[id]?.isUp() === true, hint: null });
+  for (const client of clients) for (const id of range(n)) link(client, id);
   const cause = faultsIn(replicas, links, (id) => {
-    for (const client of clients) client.link(id, replicas[id]?.isUp === true);
+    for (const client of clients) link(client, id);
   });
   const statuses = () => replicas.map((replica) => replica.status());
   const turns = new Turns(setting);
@@ -128,7 +110,7 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   const computers = replicas.map((replica) => replica.computer);
   const figures = figuresOf(setting, { ...next.value, caused, answers, replicas: computers, messages: links.messages });
   const hasLiars = planned.some(({ fault }) => fault.kind === "byzantine" && fault.behaviour !== null);
-  return hasLiars ? { ...figures, lies: replicas.reduce((sum, { lies }) => sum + lies, 0) } : figures;
+  return hasLiars ? { ...figures, lies: replicas.reduce((sum, { lies }) => sum + lies(), 0) } : figures;
 }
 
 /** Sizes that a file does not set are those of `bft up`, except that a batch can have more bytes. */
@@ -151,7 +133,7 @@ function replicaSettings(setting: Setting, protocol: Protocol, faults: number): 
   };
 }
 
-function startLoad(load: Load, clients: readonly MeasuredClient[], scheduler: Scheduler, random: Random): void {
+function startLoad(load: Load, clients: readonly { request(): void }[], scheduler: Scheduler, random: Random): void {
   if ("outstanding" in load) {
     for (const client of clients) for (let i = 0; i < load.outstanding; i++) client.request();
     return;
@@ -171,9 +153,4 @@ function startLoad(load: Load, clients: readonly MeasuredClient[], scheduler: Sc
  */
 function* dueTimes(rate: number, random: Random): Generator<number, never> {
   for (let second = 0; ; second++) yield* Float64Array.from({ length: rate }, () => 1000 * (second + random.next())).sort();
-}
-
-function randomOf(seed: number, stream: string): () => number {
-  const random = new Random(seed, stream);
-  return () => random.next();
 }

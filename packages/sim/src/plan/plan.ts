@@ -93,6 +93,7 @@ export interface NetworkPlan {
 
 export type Action = { readonly at: number } & Deed;
 
+/** For a new kind, the compiler asks how the world carries it out and describes it (world.ts), and for its sentence in transcripts. */
 export type Deed = Readonly<
   | { kind: "submit"; client: number; operations: readonly string[]; readOnly: boolean }
   /** The replica stops after `effects` more effects, counted while it is up, and loses at most the newest `torn` records. */

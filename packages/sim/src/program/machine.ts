@@ -25,8 +25,7 @@ import { type Action, readActions } from "./actions.js";
 import type { Journal } from "./journal.js";
 import { idOf, type Json, type Line } from "./lines.js";
 import { codec, lineOf, type ProgramMessage, requestLine, type Said } from "./messages.js";
-import { type Program, ProgramError } from "./program.js";
-import { decodeRecord, type Executed, encodeRecord, type SavedRecord } from "./record.js";
+import { type Program, ProgramError, shown } from "./program.js";
 
 /** A program must not send itself messages forever. */
 const TURNS_MAX = 1_000;
@@ -41,7 +40,12 @@ export const NOTHING_RETAINED = { slots: 0, votes: 0, requests: 0, batches: 0, v
 
 type Reply = Extract<Effect<ProgramMessage>, { readonly kind: "reply" }>;
 
-const utf8 = new TextEncoder();
+type Executed = Extract<Action, { readonly do: "execute" }>;
+
+/** What the disk of a program contains, as JSON. It has one record for each of these actions. */
+type SavedRecord = { readonly save: Json } | { readonly append: Json } | { readonly execute: Executed };
+
+const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /** Runs a user's program as a replica. The program only decides the order of the requests. This class executes and answers them. */
 export class ProgramMachine implements Machine<ProgramMessage> {
@@ -73,7 +77,7 @@ export class ProgramMachine implements Machine<ProgramMessage> {
     this.#service = service;
     this.#seed = journal.seedOf(config.self, saved.session ?? 0);
     for (const record of saved.records) {
-      const read = decodeRecord(record);
+      const read = JSON.parse(decoder.decode(record)) as SavedRecord;
       if ("save" in read) [this.#saved, this.#appended] = [read.save, []];
       else if ("append" in read) this.#appended.push(read.append);
       else this.#execute(read.execute);
@@ -148,7 +152,7 @@ export class ProgramMachine implements Machine<ProgramMessage> {
   }
 
   #persist(record: SavedRecord, sync = true): void {
-    this.#effects.push({ kind: "persist", record: encodeRecord(record), sync });
+    this.#effects.push({ kind: "persist", record: utf8.encode(JSON.stringify(record)), sync });
   }
 
   /** A program that executes a request twice really does so. The checkers notice it. */
@@ -210,4 +214,16 @@ function signedBy(self: ReplicaId, body: Json, ports: Ports): SignedOf<Said> {
   } catch (error) {
     throw error instanceof RangeError ? new ProgramError(TOO_DEEP) : error;
   }
+}
+
+/** A program can save megabytes with each answer, but people see only the beginning. */
+const DESCRIBED_BYTES = 512;
+
+export function describeRecord(record: Uint8Array) {
+  const start = decoder.decode(record.subarray(0, DESCRIBED_BYTES));
+  const [before = "", action = ""] = /^\{"(\w+)":/.exec(start) ?? [];
+  if (action !== "execute")
+    return { action, value: shown(start.slice(before.length, record.length > DESCRIBED_BYTES ? undefined : -1)) };
+  const { client, number } = JSON.parse(decoder.decode(record)).execute as Executed;
+  return { action, value: idOf({ client, timestamp: number }) };
 }

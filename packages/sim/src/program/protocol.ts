@@ -7,10 +7,9 @@ import { FLOOD, flood, tooEarly } from "./checkers.js";
 import { Journal } from "./journal.js";
 import { liesFor } from "./lies/index.js";
 import type { Line } from "./lines.js";
-import { NOTHING_RETAINED, ProgramMachine } from "./machine.js";
+import { describeRecord, NOTHING_RETAINED, ProgramMachine } from "./machine.js";
 import { codec, type ProgramMessage, telling } from "./messages.js";
 import { type Program, ProgramError, shown } from "./program.js";
-import { describeRecord } from "./record.js";
 import { canHappen, programText } from "./trace.js";
 
 export const FIRST_LINE = JSON.stringify({ type: "init", id: 0, n: 1, f: 0, saved: null, executed: [] } satisfies Line);

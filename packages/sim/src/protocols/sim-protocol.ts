@@ -6,9 +6,6 @@ import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import type { Random } from "../random.js";
 
-/** What a program has answered, such as `append`, and with what. */
-export type RecordText = Readonly<Record<"action" | "value", string>>;
-
 /** Facts about a protocol that only the simulator and the checkers need. */
 export interface SimProtocol<M extends MessageBase = MessageBase> {
   readonly core: Protocol<M>;
@@ -23,8 +20,8 @@ export interface SimProtocol<M extends MessageBase = MessageBase> {
   readonly canStayBehind?: true;
   /** True if its checkers need the events that the simulator otherwise creates only for people. */
   readonly needsDetail?: true;
-  /** Describes a record on a replica's disk. With it, traces say what replicas write, and what a crash destroys. */
-  readonly describeRecord?: (record: Uint8Array) => RecordText;
+  /** Describes a record on a replica's disk, such as `append` and its value. With it, traces say what replicas write, and what a crash destroys. */
+  readonly describeRecord?: (record: Uint8Array) => Readonly<Record<"action" | "value", string>>;
   /** Describes an event in traces, or returns null if it says nothing about such a replica. Without it, all protocols share their sentences. */
   readonly textOf?: (happening: Happening) => string | null;
   /** False for faults without effect, which random plans then leave out. */

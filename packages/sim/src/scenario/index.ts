@@ -1,4 +1,3 @@
-export { addService } from "../plan/service.js";
 export { type ParsedScenario, parseScenario } from "./parse/scenario.js";
 export type { Problem } from "./parse/yaml-file.js";
 export { operationsText, resultText } from "./play/words.js";

@@ -634,7 +634,7 @@ export function settingsOf(
 }
 
 /** As in a real replica, the machine handles only the messages that pass its cheap checks (net/src/receive.ts). */
-function whyDropped(machine: Machine<MessageBase>, input: Input<MessageBase>): Effect<MessageBase> | null {
+export function whyDropped(machine: Machine<MessageBase>, input: Input<MessageBase>): Effect<MessageBase> | null {
   if (input.kind !== "message") return null;
   const { signed, via } = input;
   const { signer: from, kind: message } = signed;

@@ -2,14 +2,12 @@ import { type ClientId, clientPrincipal, type Input, type MessageBase, type Repl
 import { expect } from "chai";
 import { Computer, Cores } from "../../src/perf/computer.js";
 import { COST_PROFILES } from "../../src/perf/costs.js";
-import { MeasuredReplica } from "../../src/perf/replica.js";
-import type { Surroundings } from "../../src/perf/surroundings.js";
+import { measuredReplica, type Surroundings } from "../../src/perf/replica.js";
 import { Scheduler } from "../../src/world/scheduler.js";
 
 /** A replica with three helpers, whose machine only notes which messages it gets, and when. */
 function recordingReplica() {
   const scheduler = new Scheduler();
-  const meter = { us: 0 };
   const taken: { readonly client: number; readonly number: number; readonly atMs: number }[] = [];
   const machine = {
     reasonToDrop: () => null,
@@ -22,12 +20,12 @@ function recordingReplica() {
   const world = {
     protocol: { replica: () => machine },
     scheduler,
-    meter,
+    diskMs: 0,
     costs: { ...COST_PROFILES.free, verify: 1_000 },
     isTrusted: true,
   } as unknown as Surroundings;
-  const options = { region: 0, cores: new Cores(1), helpers: { count: 3, handOverUs: 0 }, msPerByte: 0 };
-  const replica = new MeasuredReplica({ self: 0 } as ReplicaConfig, new Computer(0, options, scheduler, meter), 0, world);
+  const hardware = { index: 0, region: 0, cores: new Cores(1), helpers: 3, handOverUs: 0, msPerByte: 0 };
+  const replica = measuredReplica({ self: 0, replicas: 1 } as ReplicaConfig, new Computer(hardware, scheduler), world);
   replica.start();
   const send = (client: number, number: number) => {
     const via = clientPrincipal(client as ClientId);

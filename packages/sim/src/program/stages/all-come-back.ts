@@ -1,7 +1,7 @@
 import { range, without } from "../../collections.js";
 import { ask, cutClient, kill, killAll, lag, MEND, part, restart } from "../../plan/deeds.js";
-import { IN_STEPS, rule, rules, type Script, STEADY, STEP_MS, test } from "./script.js";
-import { BACKUPS, FOUR, HASTIER, lastWords, SEVEN, secretDecision, unknownRequest } from "./situations.js";
+import { BACKUPS, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, test } from "./script.js";
+import { lastWords, secretDecision, unknownRequest } from "./situations.js";
 
 export const ALL_COME_BACK = [
   test("all at the same time", { points: 4 }, [

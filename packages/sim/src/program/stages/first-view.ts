@@ -1,8 +1,8 @@
 import { range, without } from "../../collections.js";
 import { ask, cutClient, delay, kill, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
 import { lying } from "../worlds.js";
-import { rule, rules, type Script, test } from "./script.js";
-import { BACKUPS, COPY, CROWD, FOUR, twoStories } from "./situations.js";
+import { BACKUPS, COPY, FOUR, rule, rules, type Script, test } from "./script.js";
+import { CROWD, twoStories } from "./situations.js";
 
 export const ONE_REPLICA = [
   test("it answers each request", { points: 4 }, [

@@ -1,18 +1,13 @@
 import { without } from "../../collections.js";
 import { ask, clog, cut, cutClient, kill, lag, lie, MEND, part, pause, restart, resume } from "../../plan/deeds.js";
 import { lying } from "../worlds.js";
-import { IN_STEPS, rule, rules, type Script, STEADY, STEP_MS, test } from "./script.js";
+import { BACKUPS, COPY, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, test } from "./script.js";
 import {
-  BACKUPS,
-  COPY,
-  FOUR,
   falseHelp,
-  HASTIER,
   LATER_MS,
   lastWords,
   lonelyPrimary,
   rivals,
-  SEVEN,
   secretDecision,
   thirdView,
   twoStories,

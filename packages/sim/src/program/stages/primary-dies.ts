@@ -1,19 +1,7 @@
 import { range, without } from "../../collections.js";
 import { ask, at, cut, cutClient, kill, lag, MEND, part, pause, resume } from "../../plan/deeds.js";
-import { IN_STEPS, rule, rules, type Script, STEADY, STEP_MS, test } from "./script.js";
-import {
-  BACKUPS,
-  CROWD,
-  FOUR,
-  HASTIER,
-  lastWords,
-  lonelyPrimary,
-  rivals,
-  SEVEN,
-  secretDecision,
-  thirdView,
-  unknownRequest,
-} from "./situations.js";
+import { BACKUPS, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, test } from "./script.js";
+import { CROWD, lastWords, lonelyPrimary, rivals, secretDecision, thirdView, unknownRequest } from "./situations.js";
 
 /** No client may wait longer (docs/course/protocol.md). */
 const WAIT_MS_MAX = 16_000;

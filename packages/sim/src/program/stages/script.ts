@@ -47,6 +47,14 @@ export interface Pace {
   readonly executes: (trouble: Trouble, replica: number) => number;
 }
 
+export const FOUR = range(4);
+export const SEVEN = range(7);
+export const BACKUPS = [1, 2, 3];
+/** If one of four replicas runs twice, this is its second copy. */
+export const COPY = 4;
+/** The speed of a clock that makes its replica lose patience a little earlier than the others. */
+export const HASTIER = 1.3;
+
 export const STEP_MS = 10;
 export const STEADY = { delayMsMin: STEP_MS, delayMsMax: STEP_MS } as const;
 /**

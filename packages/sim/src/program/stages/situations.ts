@@ -1,16 +1,9 @@
-import { range, without } from "../../collections.js";
+import { without } from "../../collections.js";
 import { ask, cut, cutClient, type Deeds, kill, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
-import { IN_STEPS, type Script } from "./script.js";
+import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
 
 /** The beginnings that the worlds of several stages share. */
 
-export const FOUR = range(4);
-export const SEVEN = range(7);
-export const BACKUPS = [1, 2, 3];
-/** If one of four replicas runs twice, this is its second copy. */
-export const COPY = 4;
-/** The speed of a clock that makes its replica lose patience a little earlier than the others. */
-export const HASTIER = 1.3;
 /** If the messages of a replica take this much longer, those of the others arrive first. */
 export const LATER_MS = 15;
 export const CROWD = { clients: 4, requests: 16, endsAt: 400 };

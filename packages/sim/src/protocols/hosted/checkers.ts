@@ -1,66 +1,61 @@
 import { epochOf, type Statement } from "@bft/core";
 import { type Checker, checkerOf, type Finding, finding, named, setOf, short, slotMap } from "../../checkers/checker.js";
 import { deferred, type Knowledge } from "../../checkers/knowledge.js";
-import { getOrCreate, LatestMap } from "../../collections.js";
+import { isEarlier, votesIn } from "../../checkers/votes.js";
+import { ascending, getOrCreate, LatestMap } from "../../collections.js";
 
-interface Vote {
-  readonly view: number;
-  readonly seq: number;
-  readonly digest: string;
+type Vote = Readonly<{ view: number; seq: number; digest: string }>;
+type Ballot = Vote & { readonly signers: Set<number> };
+
+/** The replicas that have voted for each batch in each view and number. */
+class Tally {
+  readonly #slots = slotMap<Map<string, Ballot>>();
+
+  add({ view, seq, digest }: Vote, replica: number): Ballot {
+    const ballots = getOrCreate(this.#slots, seq, () => new Map<string, Ballot>());
+    const ballot = getOrCreate(ballots, `${view} ${digest}`, () => ({ view, seq, digest, signers: new Set<number>() }));
+    ballot.signers.add(replica);
+    return ballot;
+  }
+
+  at(seq: number): readonly Ballot[] {
+    return [...(this.#slots.get(seq)?.values() ?? [])];
+  }
 }
 
-function votesIn(statement: Statement): readonly Vote[] {
-  switch (statement.kind) {
-    case "accept":
-      return statement.values.map((value) => ({ view: statement.view, ...value }));
-    case "accepted":
-    case "pre-prepare":
-    case "prepare":
-    case "commit":
-      return [statement];
-    default:
-      return [];
-  }
+/** How many more correct replicas would have to vote for a quorum, even if all liars do. */
+function missing(knowledge: Knowledge, view: number, correct: number): number {
+  return knowledge.clusterIn(view).quorum - knowledge.liars.size - correct;
+}
+
+function is<K extends Statement["kind"]>(statement: Statement, ...kinds: K[]): statement is Statement & { kind: K } {
+  return kinds.includes(statement.kind as K);
+}
+
+/** For example `1f3a9c02… in round 3 at number 7`. */
+function voteText({ viewWord }: Knowledge, { view, seq, digest }: Vote): string {
+  return `${short(digest)} in ${viewWord} ${view} at number ${seq}`;
 }
 
 /** In each phase, a correct replica proposes or votes for only one batch per view and number, even after a restart. */
 export function contradictions(knowledge: Knowledge): Checker {
-  const { viewWord } = knowledge;
   const said = new Map<string, LatestMap<string, string>>();
   return checkerOf("contradictions", {
     // Too few have heard this replica to decide anything with its earlier messages, so it begins as a new one (docs/adr/0024).
     "never-heard-of"({ replica }) {
       for (const key of said.keys()) if (key.startsWith(`${replica} `)) said.delete(key);
-      return null;
     },
     sent({ replica, statement }) {
       if (knowledge.lies(replica)) return null;
       const known = getOrCreate(said, `${replica} ${statement.kind}`, () => new LatestMap<string, string>(1_000));
-      return votesIn(statement).map(({ view, seq, digest }) => {
-        const before = getOrCreate(known, `${view} ${seq}`, () => digest);
-        if (before === digest) return null;
-        const what = statement.kind === "accept" || statement.kind === "pre-prepare" ? "proposed" : "voted for";
-        return finding(
-          replica,
-          `${what} both ${short(before)} and ${short(digest)} in ${viewWord} ${view} at number ${seq}`,
-          seq,
-        );
+      return (statement.kind === "accepted" ? [statement] : votesIn(statement)).map((vote) => {
+        const before = getOrCreate(known, `${vote.view} ${vote.seq}`, () => vote.digest);
+        const what = is(statement, "accept", "pre-prepare") ? "proposed" : "voted for";
+        const did = () => `${what} both ${short(before)} and ${voteText(knowledge, vote)}`;
+        return before === vote.digest ? null : finding(replica, did(), vote.seq);
       });
     },
   });
-}
-
-interface Ballot extends Vote {
-  /** The correct replicas with this vote. */
-  readonly signers: Set<number>;
-}
-
-/** What is known about one number. */
-interface Slot {
-  readonly first: Map<string, Ballot>;
-  readonly second: Map<string, Ballot>;
-  /** The batch that a correct replica has executed, and the latest view of any vote at that time. */
-  executed: Omit<Vote, "seq"> | null;
 }
 
 /**
@@ -68,46 +63,40 @@ interface Slot {
  * replica could execute that batch, even if this run ends before. An epoch's votes decide nothing in others (docs/adr/0024).
  */
 export function finality(knowledge: Knowledge): Checker {
-  const { viewWord } = knowledge;
-  const slots = slotMap<Slot>();
-  const slotAt = (seq: number) => getOrCreate(slots, seq, (): Slot => ({ first: new Map(), second: new Map(), executed: null }));
-  const isEnough = ({ signers, view }: Ballot) =>
-    signers.size >= Math.max(1, knowledge.clusterIn(view).quorum - knowledge.liars.size);
+  const [first, second] = [new Tally(), new Tally()];
+  /** The batch that a correct replica has executed, and the latest view of any vote at that time. */
+  const executed = slotMap<readonly Vote[]>();
+  const isEnough = ({ signers, view }: Ballot) => missing(knowledge, view, signers.size) <= 0;
   let latest = 0;
 
-  function judge({ first, second, executed }: Slot): Finding | null {
-    const decisions = [...[...second.values()].filter(isEnough), ...(executed === null ? [] : [executed])];
-    for (const { view, seq, digest, signers } of decisions.length === 0 ? [] : [...first.values()].filter(isEnough)) {
-      const overruled = decisions.find(
-        (decided) => decided.digest !== digest && decided.view < view && epochOf(decided.view) === epochOf(view),
-      );
+  function judge(seq: number): Finding | null {
+    const decisions = [...second.at(seq).filter(isEnough), ...(executed.get(seq) ?? [])];
+    for (const ballot of decisions.length === 0 ? [] : first.at(seq).filter(isEnough)) {
+      const overruled = decisions.find(({ view, digest }) => digest !== ballot.digest && isEarlier(view, ballot.view));
       if (overruled === undefined) continue;
-      const replicas = [...signers].sort((a, b) => a - b);
-      const before = `${short(overruled.digest)} had been decided by ${viewWord} ${overruled.view}`;
-      const what = `${named("replica", replicas)} voted for ${short(digest)} in ${viewWord} ${view} at number ${seq}, although ${before}.`;
-      return { what, replicas, seq };
+      const replicas = ascending(ballot.signers);
+      const before = `${short(overruled.digest)} had been decided by ${knowledge.viewWord} ${overruled.view}`;
+      return {
+        what: `${named("replica", replicas)} voted for ${voteText(knowledge, ballot)}, although ${before}.`,
+        replicas,
+        seq,
+      };
     }
     return null;
   }
 
-  const checker = checkerOf("finality", {
+  return deferred(knowledge, "finality", {
     executed({ seq, digest }) {
-      const slot = slotAt(seq);
-      slot.executed ??= { digest, view: latest };
-      return judge(slot);
+      getOrCreate(executed, seq, () => [{ seq, digest, view: latest }]);
+      return judge(seq);
     },
     sent({ replica, statement }) {
-      const { kind } = statement;
-      if (knowledge.lies(replica) || (kind !== "accepted" && kind !== "prepare" && kind !== "commit")) return null;
-      const { view, seq, digest } = statement;
-      latest = Math.max(latest, view);
-      const slot = slotAt(seq);
-      const ballots = kind === "commit" ? slot.second : slot.first;
-      getOrCreate(ballots, `${view} ${digest}`, () => ({ view, seq, digest, signers: new Set<number>() })).signers.add(replica);
-      return judge(slot);
+      if (knowledge.lies(replica) || !is(statement, "accepted", "prepare", "commit")) return null;
+      latest = Math.max(latest, statement.view);
+      (statement.kind === "commit" ? second : first).add(statement, replica);
+      return judge(statement.seq);
     },
   });
-  return deferred(knowledge, checker);
 }
 
 /**
@@ -116,23 +105,21 @@ export function finality(knowledge: Knowledge): Checker {
  */
 export function decisions(knowledge: Knowledge): Checker {
   const { viewWord } = knowledge;
-  const votes = slotMap<Map<string, Vote & { readonly signers: Set<number> }>>();
+  const votes = new Tally();
   /** What each replica has executed, if it has restarted. A crash can keep its votes for that from being sent. */
   const restarted = new Map<number, number>();
-  const checker = checkerOf("decisions", {
+  return deferred(knowledge, "decisions", {
     started: ({ replica, lastExecuted }) => void restarted.set(replica, lastExecuted),
     executed({ replica, seq, digest }) {
       if (restarted.has(replica)) restarted.set(replica, seq);
-      const ballots = votes.get(seq);
-      if (ballots === undefined || knowledge.lies(replica) || !knowledge.knowsWhatCameBefore) return null;
-      const heard = new Set([...ballots.values()].flatMap(({ signers }) => [...signers]));
+      const ballots = votes.at(seq);
+      if (ballots.length === 0 || knowledge.lies(replica) || !knowledge.knowsWhatCameBefore) return null;
+      const heard = new Set(ballots.flatMap(({ signers }) => [...signers]));
       const unsent = [...restarted].flatMap(([id, executed]) => (executed >= seq && !heard.has(id) ? [id] : []));
-      const missing = [...ballots.values()].map((ballot) => {
-        const signers = ballot.digest === digest ? [...new Set([...ballot.signers, ...unsent])] : [];
-        const correct = signers.filter((id) => !knowledge.lies(id)).length;
-        return knowledge.clusterIn(ballot.view).quorum - knowledge.liars.size - correct;
-      });
-      const fewest = Math.min(...missing);
+      const correct = (ballot: Ballot) => [...ballot.signers, ...unsent].filter((id) => !knowledge.lies(id)).length;
+      const fewest = Math.min(
+        ...ballots.map((each) => missing(knowledge, each.view, each.digest === digest ? correct(each) : 0)),
+      );
       if (fewest <= 0) return null;
       const lacking = `even if all liars have voted for it, ${fewest} more would be needed in one ${viewWord}`;
       return finding(replica, `executed ${short(digest)} at number ${seq} without a quorum: ${lacking}`, seq);
@@ -140,12 +127,10 @@ export function decisions(knowledge: Knowledge): Checker {
     sent({ replica, statement }) {
       if (statement.kind !== "commit" || !Number.isSafeInteger(statement.seq)) return null;
       const { view, seq, digest } = statement;
-      const ballots = getOrCreate(votes, seq, () => new Map<string, Vote & { readonly signers: Set<number> }>());
-      const ballot = getOrCreate(ballots, `${view} ${digest}`, () => ({ view, seq, digest, signers: new Set<number>() }));
-      ballot.signers.add(replica);
+      const ballot = votes.add(statement, replica);
       const { quorum } = knowledge.clusterIn(view);
       if (ballot.signers.size < quorum) return null;
-      for (const other of ballots.values()) {
+      for (const other of votes.at(seq)) {
         if (other.digest === digest || other.signers.size < quorum || epochOf(other.view) !== epochOf(view)) continue;
         const [one, two] = [other, ballot].map(
           (each) => `${short(each.digest)} in ${viewWord} ${each.view} with the votes of ${setOf([...each.signers])}`,
@@ -156,7 +141,6 @@ export function decisions(knowledge: Knowledge): Checker {
       return null;
     },
   });
-  return deferred(knowledge, checker);
 }
 
 /**
@@ -165,27 +149,43 @@ export function decisions(knowledge: Knowledge): Checker {
  */
 export function agreements(knowledge: Knowledge): Checker {
   if (!knowledge.knowsWhatCameBefore) return checkerOf("agreements", {});
-  const { viewWord } = knowledge;
-  /** By view and digest, the correct replicas that have proposed a batch or voted for it in the first round. */
-  const supporters = slotMap<Map<string, Set<number>>>();
-  const checker = checkerOf("agreements", {
+  /** The correct replicas that have proposed a batch or voted for it in the first round. */
+  const supporters = new Tally();
+  return deferred(knowledge, "agreements", {
     sent({ replica, statement }) {
-      const { kind } = statement;
-      if (knowledge.lies(replica) || (kind !== "pre-prepare" && kind !== "prepare" && kind !== "commit")) return null;
-      const { view, seq, digest } = statement;
-      const known = getOrCreate(supporters, seq, () => new Map<string, Set<number>>());
-      const signers = getOrCreate(known, `${view} ${digest}`, () => new Set<number>());
+      if (knowledge.lies(replica) || !is(statement, "pre-prepare", "prepare", "commit")) return null;
       // A replica can crash before its first vote leaves, and still count it after the restart.
-      signers.add(replica);
-      const missing = knowledge.clusterIn(view).quorum - knowledge.liars.size - signers.size;
-      if (kind !== "commit" || missing <= 0) return null;
-      const lacking = `even if all liars have agreed to it, ${missing} more would be needed`;
-      return finding(
-        replica,
-        `voted for ${short(digest)} in the last round of ${viewWord} ${view} at number ${seq}: ${lacking}`,
-        seq,
-      );
+      const { view, seq, digest, signers } = supporters.add(statement, replica);
+      const more = missing(knowledge, view, signers.size);
+      if (statement.kind !== "commit" || more <= 0) return null;
+      const did = `voted for ${short(digest)} in the last round of ${knowledge.viewWord} ${view} at number ${seq}`;
+      return finding(replica, `${did}: even if all liars have agreed to it, ${more} more would be needed`, seq);
     },
   });
-  return deferred(knowledge, checker);
+}
+
+/**
+ * Tendermint, L28: after a replica has precommitted a batch, it prevotes another one only if a quorum has prevoted that since. A replica that
+ * breaks this rule does harm only in rare situations, so the others would seldom notice.
+ */
+export function locks(knowledge: Knowledge): Checker {
+  if (!knowledge.knowsWhatCameBefore) return checkerOf("locks", {});
+  /** For each number, the latest precommit of each correct replica. */
+  const precommits = slotMap<Map<number, Vote>>();
+  const prevotes = new Tally();
+  return deferred(knowledge, "locks", {
+    sent({ replica, statement }) {
+      if (knowledge.lies(replica) || !is(statement, "prepare", "commit")) return null;
+      const { kind, view, seq, digest } = statement;
+      const locks = getOrCreate(precommits, seq, () => new Map<number, Vote>());
+      const lock = locks.get(replica);
+      if (kind === "commit") return lock && lock.view >= view ? null : void locks.set(replica, statement);
+      prevotes.add(statement, replica);
+      if (lock === undefined || lock.digest === digest || !isEarlier(lock.view, view)) return null;
+      const since = prevotes.at(seq).filter((each) => each.digest === digest && each.view >= lock.view && each.view < view);
+      if (missing(knowledge, view, Math.max(0, ...since.map(({ signers }) => signers.size))) <= 0) return null;
+      const locked = `it had precommitted ${short(lock.digest)} in ${knowledge.viewWord} ${lock.view}`;
+      return finding(replica, `prevoted ${voteText(knowledge, statement)}, although ${locked}`, seq);
+    },
+  });
 }

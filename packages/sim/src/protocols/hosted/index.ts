@@ -1,15 +1,14 @@
 import type { Protocol, Retained } from "@bft/core";
 import { LIES_OF_ANY } from "../../byzantine/common.js";
-import { inGroup, type Lie } from "../../byzantine/lie.js";
+import type { Lie } from "../../byzantine/lie.js";
 import type { ClusterFacts } from "../../checkers/checker.js";
 import { lostDisk } from "../../checkers/lost-disk.js";
 import { failed } from "../../checkers/state.js";
 import type { SimProtocol } from "../sim-protocol.js";
-import { agreements, contradictions, decisions, finality } from "./checkers.js";
+import { agreements, contradictions, decisions, finality, locks } from "./checkers.js";
 import { CONTENT_LIES } from "./lies/content.js";
-import { locks } from "./locks.js";
 
-const LIES: readonly Lie[] = [...inGroup("leaders, votes and certificates", CONTENT_LIES), ...LIES_OF_ANY];
+const LIES: readonly Lie[] = [...CONTENT_LIES, ...LIES_OF_ANY];
 
 /** HotStuff, Tendermint, and users' own protocols with certificates: `core/src/own/host` runs them all. */
 export function hostedProtocol(core: Protocol): SimProtocol {

@@ -2,12 +2,13 @@ import { isOwnModule, type ProtocolName, SERVICES } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import * as v from "valibot";
 import { behavioursOf } from "../../byzantine/index.js";
+import { isObject } from "../../collections.js";
 import { accept, FAULT_WORDS, type Fault, type Parsed, parseDuration, parseFaultWith, refuse } from "../../faults.js";
 import { CLIENTS_MAX } from "../../plan/plan.js";
 import { type Selector, selectorsFor } from "../../selector.js";
 import { type Action, PHASES, type Scenario, type Step, type Submission } from "../scenario.js";
 import { inPresentWords } from "./earlier-words.js";
-import { expected, fields, identifier, isIdentifier, isObject, listOf, notOneOf, oneOf, quoted, reads, text } from "./schemas.js";
+import { expected, fields, identifier, isIdentifier, listOf, notOneOf, oneOf, quoted, reads, text } from "./schemas.js";
 import { type Path, type Problem, YamlFile } from "./yaml-file.js";
 
 export type ParsedScenario =

@@ -1,5 +1,6 @@
 import { nearest } from "@bft/core";
 import * as v from "valibot";
+import { isObject } from "../../collections.js";
 import { accept, type Parsed, refuse } from "../../faults.js";
 
 /** Creates a schema from `parse`, which returns either the value or an error message for the author of the file. */
@@ -23,10 +24,6 @@ function described(value: unknown): string {
   if (value === null || value === undefined) return "nothing";
   if (typeof value === "string") return quoted(value);
   return isObject(value) ? `fields (${Object.keys(value).join(", ").slice(0, 60)})` : "a list";
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 export function quoted(text: string): string {

@@ -1,5 +1,5 @@
 import { type Command, makeValue, type ReplicaId, type Reply, type Request, type SeqNum, type View } from "@bft/core";
-import { type Behaviour, type Liar, withoutMessages } from "../../../byzantine/lie.js";
+import { type Behaviour, type Liar, withOldRequests, withoutMessages } from "../../../byzantine/lie.js";
 import { getOrCreate, LatestMap } from "../../../collections.js";
 import { modelOf } from "../../../linearizability/model.js";
 import { type CrashEffect, type CrashInput, type CrashLiar, type CrashLies, clientRequest, replicaMessage } from "./messages.js";
@@ -91,20 +91,12 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
   };
 }
 
-/** Puts two old commands before the new ones: the first and the latest that this leader has proposed. */
 const repeatRequest: CrashLies[string] = {
   summary: "as leader orders old, executed commands again",
   holds: "nothing: the client table prevents a second execution on every replica, as in PBFT",
   create(liar) {
-    let first: Command | null = null;
-    let last: Command | null = null;
-    return replacingCommands(liar, (commands) => {
-      if (commands.length === 0) return commands;
-      const repeated = [first, last].filter((each) => each !== null);
-      first ??= commands.at(0) ?? null;
-      last = commands.at(-1) ?? last;
-      return repeated.length === 0 ? commands : [...repeated, ...commands];
-    });
+    const withOld = withOldRequests<Command>();
+    return replacingCommands(liar, (commands) => (commands.length === 0 ? null : withOld(commands)) ?? commands);
   },
 };
 

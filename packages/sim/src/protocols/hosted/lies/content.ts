@@ -1,21 +1,44 @@
 import type { ReplicaId } from "@bft/core";
-import type { Liar, Lies } from "../../../byzantine/lie.js";
-import { LatestMap } from "../../../collections.js";
-import { HABITS } from "./habits.js";
+import { type Behaviour, inGroup, type Liar, type Lies } from "../../../byzantine/lie.js";
+import { getOrCreate, LatestMap } from "../../../collections.js";
 import { hasty } from "./hasty.js";
 import { forgetting, isReport, numbersIn, otherProof, proofFor, withPadding } from "./proofs.js";
-import { Certificate, type ContentLie, type Deceit, isHash, Proposed, type Said, Speaker } from "./speaker.js";
+import { Certificate, type Deceit, fieldsWith, isHash, Proposed, type Said, Speaker, say, withFields } from "./speaker.js";
 
 /** How often a liar lies that changes single messages. If all were false, the others would soon do without it. */
 const OFTEN = 0.5;
 const FAR_AHEAD = 1_000;
 
-const DECEITS: Readonly<Record<string, ContentLie>> = {
-  habits: HABITS,
+type ContentLies = Lies<(liar: Liar, speaker: Speaker) => Deceit>;
+
+const DECEITS: ContentLies = {
+  /** Some attacks stop a cluster only if the liar does the same in each round. Lies that are drawn anew for each message hardly ever do that. */
+  habits: {
+    summary: "always hides the same kinds of messages from the same replicas, and gives up on some views before they begin",
+    holds: "each attempt ends after a while, and soon a correct replica leads that hears all others",
+    create({ random, others, config }, speaker) {
+      const view = speaker.word("view");
+      const favourite = random.pick(others);
+      const rest = others.filter((id) => id !== favourite);
+      const onlyAsLeader = random.chance(0.5);
+      const habits = new Map<string, Readonly<{ hear: readonly ReplicaId[]; isEarly: boolean }>>();
+      return (truth, toAll) => {
+        const leads = speaker.leaders.at(-1) === config.self;
+        if (onlyAsLeader && !leads) return null;
+        const { hear, isEarly } = getOrCreate(habits, `${truth.name} ${toAll} ${leads}`, () => {
+          return { hear: random.pick([others, rest, [favourite]]), isEarly: random.chance(0.5) };
+        });
+        const number = truth.fields[view];
+        const next: readonly Said[] =
+          isEarly && typeof number === "number" && saysOnlyNumbers(truth) ? [speaker.changed(truth, { [view]: number + 1 })] : [];
+        return (to) => (hear.includes(to) ? [truth, ...next] : []);
+      };
+    },
+  },
   equivocate: {
     summary: "as leader sends different proposals to two parts of the cluster, and votes for both",
     holds: "two batches for one number cannot both be decided, because every two quorums share a correct replica",
-    deceit(liar, speaker) {
+    create(liar, speaker) {
       const { random, others } = liar;
       const deceived = random.sample(others, 1 + random.below(Math.max(1, others.length - 1)));
       let proposals: readonly Said[] = [];
@@ -42,13 +65,13 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
   "two-faced-votes": {
     summary: "votes for a proposal, but tells some of the others that it votes for nothing",
     holds: "replicas that saw a quorum keep their lock, so the others cannot decide anything else",
-    deceit: twoFaced,
+    create: twoFaced,
   },
   "ignore-locks": {
     summary:
       "as leader proposes new requests where it must repeat earlier ones, with an old certificate or none, and votes for them",
     holds: "correct replicas refuse what could replace a decided batch, whoever proposes it",
-    deceit(liar, speaker) {
+    create(liar, speaker) {
       const divide = twoFaced(liar);
       const leader = hasty(liar, speaker);
       return (truth, toAll) => {
@@ -59,11 +82,10 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
           const hides = speaker.provesVotes(truth) && liar.random.chance(0.7);
           const claim = isReport(speaker, truth) ? speaker.changed(truth, otherProof(liar, speaker, truth)) : null;
           const said = vote ?? claim;
-          const instead = said ? () => [said] : hides ? () => [] : divide(truth, toAll);
+          const instead = said ? say(said) : hides ? say() : divide(truth, toAll);
           return proposals.length === 0 ? instead : (to) => [...proposals, ...(instead?.(to) ?? [truth])];
         }
-        const lie = leader.instead(truth) ?? speaker.withOtherRequests(truth, otherProof(liar, speaker, truth));
-        return () => [lie];
+        return say(leader.instead(truth) ?? speaker.withOtherRequests(truth, otherProof(liar, speaker, truth)));
       };
     },
   },
@@ -71,18 +93,18 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
     summary:
       "votes for every proposal, but only its leader or the one before hears it, so the next leaders do not know what that has locked",
     holds: "replicas tell the next leader what they have locked",
-    deceit(liar, speaker) {
+    create(liar, speaker) {
       const leader = hasty(liar, speaker);
       // A liar that repeats what it has heard would tell the others about locks.
       const isQuiet = liar.random.chance(0.7);
       const back = liar.random.pick([-1, -2]);
       return (truth, toAll) => {
         if (speaker.isProposal(truth, toAll)) {
-          if (isQuiet) return () => [];
+          if (isQuiet) return say();
           const lie = leader.instead(truth);
-          return lie && (() => [lie]);
+          return lie && say(lie);
         }
-        if (speaker.provesVotes(truth)) return () => [];
+        if (speaker.provesVotes(truth)) return say();
         if (isReport(speaker, truth)) return null;
         const vote = speaker.agreeing(truth);
         if (vote === null) return null;
@@ -96,33 +118,29 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
     summary:
       "replaces the certificates in its messages by earlier ones, by those of other replicas or for other batches, or by none",
     holds: "replicas check what a certificate is about, and the latest one wins",
-    deceit(liar, speaker) {
+    create(liar, speaker) {
       return (truth) => {
         const changes = liar.random.chance(isReport(speaker, truth) ? 0.9 : OFTEN) ? otherProof(liar, speaker, truth) : {};
-        if (Object.keys(changes).length === 0) return null;
-        const lie = speaker.changed(truth, changes);
-        return () => [lie];
+        return Object.keys(changes).length === 0 ? null : say(speaker.changed(truth, changes));
       };
     },
   },
   "padded-certificates": {
     summary: "counts votes twice: its certificates repeat votes until they look like a quorum, or it votes under all names",
     holds: "a certificate needs valid votes of different replicas, so the others refuse the message",
-    deceit(liar) {
-      return ({ name, fields }) => {
-        const padded = Object.entries(fields).flatMap(([field, value]) =>
-          value instanceof Certificate ? [[field, withPadding(liar, value)] as const] : [],
-        );
-        if (padded.length === 0) return null;
-        const lie = { name, fields: { ...fields, ...Object.fromEntries(padded) } };
-        return () => [lie];
+    create(liar) {
+      return (truth) => {
+        const names = fieldsWith(truth, (value) => value instanceof Certificate);
+        return names.length === 0
+          ? null
+          : say(withFields(truth, names, (name) => withPadding(liar, truth.fields[name] as Certificate)));
       };
     },
   },
   "wrong-requests": {
     summary: "sends some of the others proposals and decisions with other requests than those that were proposed or decided",
     holds: "replicas check that a batch has the right digest, and that a proof is about this batch",
-    deceit(liar, speaker) {
+    create(liar, speaker) {
       const { random, others } = liar;
       return (truth) => {
         const { batch } = truth.fields;
@@ -137,7 +155,7 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
   relabel: {
     summary: "repeats earlier messages, its own and those of others, as if they were about the present",
     holds: "what a message proves is about its own view and number only",
-    deceit({ random, others }, speaker) {
+    create({ random, others }, speaker) {
       return (truth) => {
         if (!random.chance(OFTEN)) return null;
         const same = speaker.heard.get(truth.name) ?? [];
@@ -159,10 +177,10 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
   "off-by-one": {
     summary: "changes a number in its messages by one, such as the height of a block, or sends something else",
     holds: "replicas check that a number follows from what the message proves",
-    deceit({ random }, speaker) {
+    create({ random }, speaker) {
       return (truth, toAll) => {
         const vote = speaker.supporting(truth);
-        if (vote !== null) return () => [vote];
+        if (vote !== null) return say(vote);
         const numbers = numbersIn(truth);
         // A replica that has missed something would not ask again after a true answer.
         const isAnswer = !toAll && truth.fields["batch"] instanceof Proposed;
@@ -174,22 +192,19 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
         };
         const lie = speaker.changed(truth, changes);
         if (speaker.isProposal(truth, toAll)) speaker.insisting(truth, lie);
-        return () => [lie];
+        return say(lie);
       };
     },
   },
   "hasty-votes": {
     summary: "votes in all rounds as soon as it knows a proposal, and often only some of the others hear it",
     holds: "replicas count only the votes for one batch in one view and one round",
-    deceit({ random, others }, speaker) {
-      const known = new LatestMap<string, true>(256);
+    create({ random, others }, speaker) {
+      const isNew = novelty();
       const some = random.chance(0.5) ? others : random.sample(others, 1 + random.below(others.length));
       return (truth) => {
         const votes = (speaker.heard.get(speaker.proposal) ?? []).slice(-3).flatMap((proposal) => {
-          const text = JSON.stringify(numbersIn(proposal).map((name) => proposal.fields[name]));
-          if (known.has(text)) return [];
-          known.set(text, true);
-          return speaker.votesFor(proposal);
+          return isNew(numbersIn(proposal).map((name) => proposal.fields[name])) ? speaker.votesFor(proposal) : [];
         });
         return votes.length === 0 ? null : (to) => (some.includes(to) ? [truth, ...votes] : [truth]);
       };
@@ -199,12 +214,12 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
     summary: "as leader leaves out the requests of one client, and proposes empty batches if there are no others",
     holds: "the others replace a leader if any request waits too long, even if it decides others",
     occasion: { seat: 0 },
-    deceit({ random, config }, speaker) {
+    create({ random, config }, speaker) {
       const victim = random.below(config.clients);
       return (truth, toAll) => {
         const { batch } = truth.fields;
         const vote = speaker.supporting(truth);
-        if (vote !== null) return () => [vote];
+        if (vote !== null) return say(vote);
         if (!speaker.isProposal(truth, toAll) || !(batch instanceof Proposed)) return null;
         const others = batch.requests.filter(({ message }) => message.client !== victim);
         if (others.length === batch.requests.length) return null;
@@ -216,35 +231,25 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
   "run-ahead": {
     summary: "votes for nothing and gives up in each view as soon as it begins, or even before",
     holds: "others give up on a view, or follow to a later one, only if a correct replica does so, too",
-    deceit({ random }, speaker) {
+    create({ random }, speaker) {
       const view = speaker.word("view");
       const ahead = random.pick([0, 0, 1, 1, 1, 2, FAR_AHEAD, Number.MAX_SAFE_INTEGER]);
       const [votesForNothing, isSilent] = [random.chance(0.7), random.chance(0.5)];
-      const known = new LatestMap<string, true>(256);
+      const isNew = novelty();
       return (truth) => {
         const now = truth.fields[view];
         if (typeof now !== "number" || truth.fields["batch"] instanceof Proposed) return null;
         const lies = [...speaker.heard.values()].flatMap((same): readonly Said[] => {
           const earlier = same.at(-1);
-          if (
-            earlier === undefined ||
-            !(view in earlier.fields) ||
-            speaker.provesVotes(earlier) ||
-            earlier.name === speaker.proposal
-          )
-            return [];
+          if (earlier === undefined || !(view in earlier.fields)) return [];
+          if (speaker.provesVotes(earlier) || earlier.name === speaker.proposal) return [];
           const numbers = numbersIn(earlier).map((name) => [name, truth.fields[name] ?? speaker.highest.get(name)] as const);
-          const nothing = Object.entries(earlier.fields).flatMap(([name, value]) =>
-            votesForNothing && isHash(value) ? [[name, null] as const] : [],
-          );
+          const nothing = votesForNothing ? fieldsWith(earlier, isHash).map((name) => [name, null] as const) : [];
           const lie = speaker.changed(earlier, {
             ...Object.fromEntries([...numbers, ...nothing]),
             [view]: Math.min(now + ahead, Number.MAX_SAFE_INTEGER),
           });
-          const text = JSON.stringify(lie);
-          if (known.has(text)) return [];
-          known.set(text, true);
-          return [lie];
+          return isNew(lie) ? [lie] : [];
         });
         return lies.length === 0 ? null : () => (isSilent ? lies : [...lies, truth]);
       };
@@ -252,55 +257,50 @@ const DECEITS: Readonly<Record<string, ContentLie>> = {
   },
 };
 
-/**
- * Lies about what messages say. They work with every protocol that declares its certificates. Most of these liars also hide what they know
- * from the next leader, because other lies do more harm then.
- */
-export const CONTENT_LIES: Lies = Object.fromEntries(
-  Object.entries<ContentLie>({
-    ...DECEITS,
-    versatile: {
-      summary: "tells several of these lies about proposals, votes and certificates, each time another one",
-      holds: "what holds despite each of these lies also holds despite all of them",
-      deceit(liar, speaker) {
-        // With all of them in one run, each would be too rare.
-        const some = liar.random.sample(Object.values(DECEITS), liar.random.pick([2, 3, 4, 16]));
-        const all = some.map((each) => each.deceit(liar, speaker));
-        return (truth, toAll) => {
-          const vote = speaker.supporting(truth);
-          if (vote !== null && liar.random.chance(0.6)) return () => [truth, vote];
-          if (liar.random.chance(0.3)) return null;
-          // Some of them have nothing to say about this message.
-          for (const lie of liar.random.sample(all, all.length)) {
-            const instead = lie(truth, toAll);
-            if (instead !== null) return instead;
-          }
-          return null;
-        };
-      },
-    },
-  }).map(([name, { summary, holds, occasion = {}, deceit }]) => [
-    name,
-    {
-      summary,
-      holds,
-      occasion,
-      create(liar: Liar) {
-        const speaker = Speaker.of(liar);
-        const lie = deceit(liar, speaker);
-        let forgets: boolean | null = null;
-        return speaker.saying((truth, toAll) => {
-          const instead = lie(truth, toAll);
-          if (instead !== null || !isReport(speaker, truth)) return instead;
-          forgets ??= liar.random.chance(0.6);
-          if (!forgets) return null;
-          const report = forgetting(speaker, truth);
-          return () => [report];
-        });
-      },
-    },
-  ]),
-);
+const versatile: ContentLies[string] = {
+  summary: "tells several of these lies about proposals, votes and certificates, each time another one",
+  holds: "what holds despite each of these lies also holds despite all of them",
+  create(liar, speaker) {
+    // With all of them in one run, each would be too rare.
+    const some = liar.random.sample(Object.values(DECEITS), liar.random.pick([2, 3, 4, 16]));
+    const all = some.map((each) => each.create(liar, speaker));
+    return (truth, toAll) => {
+      const vote = speaker.supporting(truth);
+      if (vote !== null && liar.random.chance(0.6)) return say(truth, vote);
+      if (liar.random.chance(0.3)) return null;
+      // Some of them have nothing to say about this message.
+      for (const lie of liar.random.sample(all, all.length)) {
+        const instead = lie(truth, toAll);
+        if (instead !== null) return instead;
+      }
+      return null;
+    };
+  },
+};
+
+/** Lies about what messages say. They work with every protocol that declares its certificates. */
+export const CONTENT_LIES = inGroup("leaders, votes and certificates", { ...DECEITS, versatile }).map((each) => ({
+  ...each,
+  create: (liar: Liar) => forgetful(liar, Speaker.of(liar), each.create),
+}));
+
+/** Most of these liars also hide what they know from the next leader, because other lies do more harm then. */
+function forgetful(liar: Liar, speaker: Speaker, create: ContentLies[string]["create"]): Behaviour {
+  const lie = create(liar, speaker);
+  let forgets: boolean | null = null;
+  return speaker.saying((truth, toAll) => {
+    const instead = lie(truth, toAll);
+    if (instead !== null || !isReport(speaker, truth)) return instead;
+    forgets ??= liar.random.chance(0.6);
+    return forgets ? say(forgetting(speaker, truth)) : null;
+  });
+}
+
+/** Returns a function that says whether it gets this value for the first time. */
+function novelty(): (value: unknown) => boolean {
+  const known = new LatestMap<string, true>(256);
+  return (value) => !known.has(JSON.stringify(value)) && Boolean(known.set(JSON.stringify(value), true));
+}
 
 function twoFaced({ random, others }: Liar): Deceit {
   return (truth) => {
@@ -311,9 +311,9 @@ function twoFaced({ random, others }: Liar): Deceit {
   };
 }
 
-function forNothing({ name, fields }: Said): Said {
-  return {
-    name,
-    fields: Object.fromEntries(Object.entries(fields).map(([field, value]) => [field, isHash(value) ? null : value])),
-  };
+const forNothing = (said: Said) => withFields(said, fieldsWith(said, isHash), () => null);
+
+/** True if the message neither names nor proves anything, for example if it only says that its sender gives up on a view. */
+function saysOnlyNumbers({ fields }: Said): boolean {
+  return !Object.values(fields).some((value) => isHash(value) || (typeof value === "object" && value !== null));
 }

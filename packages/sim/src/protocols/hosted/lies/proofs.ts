@@ -1,15 +1,12 @@
-import type { MessageBase } from "@bft/core";
 import type { Liar } from "../../../byzantine/lie.js";
-import { getOrCreate } from "../../../collections.js";
-import { Certificate, type Fields, isHash, isObject, type Said, type Speaker } from "./speaker.js";
-
-function isProof({ fields }: Said): boolean {
-  return Object.values(fields).some((value) => value instanceof Certificate);
-}
+import { getOrCreate, isObject } from "../../../collections.js";
+import { Certificate, type Fields, fieldsWith, isHash, type Said, type Speaker, withFields } from "./speaker.js";
 
 /** True if the message says what replicas know, and proves no votes directly. The next leader begins with such messages. */
 export function isReport(speaker: Speaker, said: Said): boolean {
-  return (listsIn(said).length > 0 || isProof(said)) && !speaker.provesVotes(said);
+  return (
+    fieldsWith(said, (value) => Array.isArray(value) || value instanceof Certificate).length > 0 && !speaker.provesVotes(said)
+  );
 }
 
 /** What a replica would report that knows of no votes, or has heard the reports of others. */
@@ -18,16 +15,11 @@ export function forgetting(speaker: Speaker, truth: Said): Said {
     if (Array.isArray(value)) return [];
     return value instanceof Certificate ? (speaker.recounted(value) ?? value) : value;
   };
-  return { ...truth, fields: Object.fromEntries(Object.entries(truth.fields).map(([name, value]) => [name, forget(value)])) };
+  return withFields(truth, Object.keys(truth.fields), (name) => forget(truth.fields[name]));
 }
 
-export function listsIn({ fields }: Said): readonly string[] {
-  return Object.keys(fields).filter((name) => Array.isArray(fields[name]));
-}
-
-export function numbersIn({ fields }: Said): readonly string[] {
-  return Object.keys(fields).filter((name) => typeof fields[name] === "number");
-}
+export const listsIn = (said: Said) => fieldsWith(said, Array.isArray);
+export const numbersIn = (said: Said) => fieldsWith(said, (value) => typeof value === "number");
 
 /** The latest certificate that is about the same batch as this message. */
 export function proofFor(speaker: Speaker, { fields }: Said): Fields {
@@ -42,15 +34,14 @@ export function proofFor(speaker: Speaker, { fields }: Said): Fields {
  * Chooses other certificates for a message: any that are known, or none. Often the message stays plausible: its number follows from the
  * certificate, as the height of a block does, or both are about the same number.
  */
-export function otherProof({ random, protocol }: Liar, speaker: Speaker, { name, fields }: Said): Fields {
+export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: Said): Fields {
+  const { name, fields } = said;
   const declared = protocol.plain?.certificates ?? {};
   const places = Object.keys(fields).filter((place) => place in declared || fields[place] instanceof Certificate);
   const seq = speaker.word("seq");
   const earlier = speaker.heard.get(name) ?? [];
-  const lists = listsIn({ name, fields }).map(
-    (list) => [list, otherProofs({ random }, speaker, { name, fields }, list)] as const,
-  );
-  const changes: Record<string, unknown> = Object.fromEntries(lists);
+  const changes: Record<string, unknown> = {};
+  for (const list of listsIn(said)) changes[list] = otherProofs(random, speaker, said, list);
   for (const place of places) {
     const distances = earlier.flatMap((each) => {
       const [number, about] = [each.fields[seq], numberIn(each.fields[place], seq)];
@@ -76,12 +67,7 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, { name,
 }
 
 /** A list of what the liar could have proofs of if it had heard less: for each number, any certificate about it, or none. */
-function otherProofs(
-  { random }: Pick<Liar, "random">,
-  speaker: Speaker,
-  { name, fields }: Said,
-  list: string,
-): readonly unknown[] {
+function otherProofs(random: Liar["random"], speaker: Speaker, { name, fields }: Said, list: string): readonly unknown[] {
   const seq = speaker.word("seq");
   const like = (speaker.heard.get(name) ?? []).flatMap((each) => each.fields[list]).findLast(isObject);
   const place = Object.keys(like ?? {}).find((field) => like?.[field] instanceof Certificate);
@@ -107,7 +93,7 @@ function numberIn(certificate: unknown, seq: string): number | null {
   return typeof number === "number" ? number : null;
 }
 
-export function withPadding(liar: Liar<MessageBase>, { proof, common }: Certificate): Certificate {
+export function withPadding(liar: Liar, { proof, common }: Certificate): Certificate {
   const { quorum } = liar.quorums;
   const [payload] = proof.payloads;
   const isOwn = payload !== undefined && liar.random.chance(0.5);

@@ -10,8 +10,8 @@ import {
   votesNeeded,
 } from "@bft/core";
 import { type Claimed, claimOf, makeBatch, type Request, readBatch } from "@bft/core/pbft";
-import type { Behaviour, Liar, Occasion } from "../../../byzantine/lie.js";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { type Behaviour, Liar } from "../../../byzantine/lie.js";
+import { getOrCreate, isObject, LatestMap } from "../../../collections.js";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -74,13 +74,6 @@ const REQUESTS_MAX = 16;
 const HASHED_FIELDS_MAX = 8;
 const GUESSES_MAX = 4;
 
-/** As in core/src/own/interface.ts. */
-interface CertificateRule {
-  readonly of: string;
-  readonly same: readonly string[];
-  readonly fewer?: number;
-}
-
 interface Vote {
   readonly payload: Uint8Array;
   readonly signature: Uint8Array;
@@ -89,15 +82,14 @@ interface Vote {
 /** What to say to each replica instead of a message. Undefined stands for the truth. */
 export type Instead = (to: ReplicaId) => readonly Said[] | undefined;
 
+/** Tells everybody the same. */
+export const say =
+  (...said: readonly Said[]): Instead =>
+  () =>
+    said;
+
 /** Chooses what to say instead of each message. Null tells the truth. */
 export type Deceit = (truth: Said, toAll: boolean) => Instead | null;
-
-export interface ContentLie {
-  readonly summary: string;
-  readonly holds: string;
-  readonly occasion?: Partial<Occasion>;
-  deceit(liar: Liar, speaker: Speaker): Deceit;
-}
 
 const SPEAKERS = new WeakMap<Liar["config"], Speaker>();
 
@@ -107,8 +99,7 @@ const SPEAKERS = new WeakMap<Liar["config"], Speaker>();
  * certificate that nobody else knows, and show it much later. If a message contains a hash of its other fields, such as the
  * id of a block, the liar finds out how it is computed, so its own messages have the right one.
  */
-export class Speaker {
-  readonly #liar: Liar;
+export class Speaker extends Liar {
   /** The latest different messages of each kind, whoever sent them. */
   readonly heard = new Map<string, Said[]>();
   readonly leaders: number[] = [];
@@ -132,24 +123,20 @@ export class Speaker {
   #isBehind = false;
   #questions = 0;
 
-  private constructor(liar: Liar) {
-    this.#liar = liar;
-  }
-
   /** A liar that changes its behaviour still knows what it has heard. */
   static of(liar: Liar): Speaker {
-    return getOrCreate(SPEAKERS, liar.config, () => new Speaker(liar));
+    return getOrCreate(SPEAKERS, liar.config, () => new Speaker(liar.protocol, liar.context));
   }
 
   /** The protocol's name for this field, such as `height`. If it has none, its word for people is longer than the field's name. */
   word(name: "view" | "seq"): string {
-    const word = this.#liar.protocol.words[name];
+    const word = this.protocol.words[name];
     return word.includes(" ") ? name : word;
   }
 
   /** The name of the messages with which leaders propose something. */
   get proposal(): string {
-    return this.#liar.protocol.words.phases[0]?.name ?? "";
+    return this.protocol.words.phases[0]?.name ?? "";
   }
 
   /** Some proposals only name a batch that the others already have. */
@@ -159,31 +146,27 @@ export class Speaker {
 
   /** True if the message contains a certificate of votes for a proposal, and not only of checkpoints or of reports to a leader. */
   provesVotes({ fields }: Said): boolean {
-    const { phases } = this.#liar.protocol.words;
+    const { phases } = this.protocol.words;
     const isOfVotes = (name: string) => phases.some((phase) => phase.name === this.#rules[name]?.of);
     return Object.values(fields).some((value) => value instanceof Certificate && isOfVotes(value.proof.name));
   }
 
   /** `lie` is called once for each of the liar's messages, because repeating it must repeat the lie. Null tells the truth. */
   saying(lie: Deceit): Behaviour {
-    const lies = new LatestMap<string, { readonly instead: Instead | null }>(256);
-    const replaceOwn = this.#liar.replacing((signed, to, toAll) => {
+    const lies = new LatestMap<string, Instead | null>(256);
+    const replaceOwn = this.replacing((signed, to, toAll) => {
       const own = signed.message as MessageBase;
       if (!isOwn(own)) return null;
-      const { instead } = getOrCreate(lies, messageIdOf(signed), () => ({ instead: lie(this.#read(own), toAll) }));
+      const instead = getOrCreate(lies, messageIdOf(signed), () => lie(this.#read(own), toAll));
       if (instead === null) return null;
       return to.flatMap((id) => {
         const said = instead(id)?.map((each) => this.#signed(each, own));
-        return this.#liar.send([id], ...(said ?? [signed]));
+        return this.send([id], ...(said ?? [signed]));
       });
     });
     return (input, honest) => {
-      if (input.kind === "message") this.#note(input.signed);
-      for (const effect of honest) {
-        const own = this.#liar.own(effect);
-        if (own !== null) this.#note(own);
-      }
-      const isCurious = this.decisions.length === 0 && honest.some((effect) => this.#liar.own(effect)?.kind === "status");
+      for (const signed of this.seen(input, honest)) this.#note(signed);
+      const isCurious = this.decisions.length === 0 && honest.some((effect) => this.own(effect)?.kind === "status");
       const asks = isCurious || this.#isBehind;
       this.#isBehind = false;
       return asks ? [...replaceOwn(input, honest), ...this.#ask()] : replaceOwn(input, honest);
@@ -192,10 +175,10 @@ export class Speaker {
 
   /** Asks for the latest decisions: to learn how they are proved, or because the liar's own rules do not know what it has proposed. */
   #ask(): readonly Effect<MessageBase>[] {
-    const { others } = this.#liar;
+    const { others } = this;
     const next = others[this.#questions++ % others.length] as ReplicaId;
     const question = { kind: "fetch-decisions", after: Math.max(0, (this.highest.get(this.word("seq")) ?? 0) - 4) };
-    return this.#liar.send([next], this.#liar.sign<MessageBase>(question));
+    return this.send([next], this.sign<MessageBase>(question));
   }
 
   /** Messages that prove a decision, and contain its batch. */
@@ -207,7 +190,7 @@ export class Speaker {
   }
 
   #signed(said: Said, truth: Own): Signed {
-    const signed = this.#liar.sign<MessageBase>(this.#write(said, truth));
+    const signed = this.sign<MessageBase>(this.#write(said, truth));
     // Its own certificates can contain this vote.
     this.#count(said, signed as SignedOf<MessageBase>);
     return signed;
@@ -225,7 +208,7 @@ export class Speaker {
       for (const request of part.requests) this.#keep(request);
     }
     this.#count(said, signed);
-    const isLastVote = said.name === this.#liar.protocol.words.phases.at(-1)?.name;
+    const isLastVote = said.name === this.protocol.words.phases.at(-1)?.name;
     this.#isBehind ||= isLastVote && Object.values(said.fields).some((value) => isHash(value) && this.#insisted.has(value));
     const { batch } = said.fields;
     if (batch instanceof Proposed)
@@ -240,11 +223,11 @@ export class Speaker {
     const same = getOrCreate(this.heard, said.name, () => []);
     same.push(said);
     // Keep some old ones, too.
-    if (same.length > HEARD_MAX) same.splice(this.#liar.random.below(HEARD_MAX), 1);
+    if (same.length > HEARD_MAX) same.splice(this.random.below(HEARD_MAX), 1);
   }
 
   #remember(certificate: Certificate): void {
-    const { random } = this.#liar;
+    const { random } = this;
     if (this.certificates.some(({ topic }) => topic === certificate.topic)) return;
     this.certificates.push(certificate);
     if (this.certificates.length > CERTIFICATES_MAX) this.certificates.splice(random.below(CERTIFICATES_MAX), 1);
@@ -252,7 +235,7 @@ export class Speaker {
 
   /** The votes of a quorum make a certificate. The liar adds its own to the first one. */
   #count({ name, fields }: Said, { signer, payload, signature }: SignedOf<MessageBase>): void {
-    const { ports, config } = this.#liar;
+    const { ports, config } = this;
     for (const [place, { of, same }] of Object.entries(this.#rules)) {
       if (of !== name) continue;
       const common = Object.fromEntries(same.map((field) => [field, fields[field]]));
@@ -263,12 +246,12 @@ export class Speaker {
     }
   }
 
-  get #rules(): Readonly<Record<string, CertificateRule>> {
-    return this.#liar.protocol.plain?.certificates ?? {};
+  get #rules() {
+    return this.protocol.plain?.certificates ?? {};
   }
 
   #neededFor(place: string): number {
-    return votesNeeded(this.#rules[place] ?? {}, this.#liar.quorums);
+    return votesNeeded(this.#rules[place] ?? {}, this.quorums);
   }
 
   /** The same certificate, but with the votes of others. If votes say what their senders know, it then proves something else. */
@@ -276,7 +259,7 @@ export class Speaker {
     const votes = this.#ballots.get(topic);
     const needed = this.#neededFor(name);
     if (votes === undefined || votes.size < needed) return null;
-    return certificateOf(name, common, this.#liar.random.sample([...votes], needed));
+    return certificateOf(name, common, this.random.sample([...votes], needed));
   }
 
   #keep(request: Claimed<Request>): void {
@@ -318,31 +301,26 @@ export class Speaker {
   }
 
   /** Returns the message as if the latest lie were true, or null if it says nothing about that. */
-  supporting({ name, fields }: Said): Said | null {
+  supporting(said: Said): Said | null {
     // Whoever gets a copy of the true proposal has asked for it.
-    if ("batch" in fields) return null;
-    const changes = Object.entries(fields).flatMap(([field, value]) => {
-      const instead = isHash(value) ? this.#falsified.get(value) : undefined;
-      return instead === undefined ? [] : [[field, instead] as const];
-    });
-    return changes.length === 0 ? null : { name, fields: { ...fields, ...Object.fromEntries(changes) } };
+    if ("batch" in said.fields) return null;
+    const names = fieldsWith(said, (value) => isHash(value) && this.#falsified.has(value));
+    return names.length === 0 ? null : withFields(said, names, (name) => this.#falsified.get(String(said.fields[name])));
   }
 
   /** Returns a vote for what has been proposed, whatever the liar's own rules say. Null if this is no vote, or if nothing has been proposed. */
-  agreeing({ name, fields }: Said): Said | null {
+  agreeing(said: Said): Said | null {
+    const { fields } = said;
     const [view, seq] = [this.word("view"), this.word("seq")];
     const isAbout = (proposal: Said) => proposal.fields[view] === fields[view] && proposal.fields[seq] === fields[seq];
     const proposed = fields["batch"] === undefined ? this.heard.get(this.proposal)?.findLast(isAbout) : undefined;
-    const names = Object.keys(fields).filter(
-      (field) => (fields[field] === null || isHash(fields[field])) && isHash(proposed?.fields[field]),
-    );
-    if (names.length === 0) return null;
-    return { name, fields: { ...fields, ...Object.fromEntries(names.map((field) => [field, proposed?.fields[field]])) } };
+    const names = fieldsWith(said, (value, name) => (value === null || isHash(value)) && isHash(proposed?.fields[name]));
+    return names.length === 0 ? null : withFields(said, names, (name) => proposed?.fields[name]);
   }
 
   /** Takes another request that is still known, or changes the order. Clients have signed all of them. */
   otherBatch(batch: unknown): Proposed {
-    const { random } = this.#liar;
+    const { random } = this;
     const requests = batch instanceof Proposed ? batch.requests : [];
     const signatures = new Set(requests.map(({ signature }) => String(signature)));
     const others = [...this.#requests.values()].filter(({ signature }) => !signatures.has(String(signature)));
@@ -353,7 +331,7 @@ export class Speaker {
   }
 
   batchOf(requests: readonly Claimed<Request>[]): Proposed {
-    const { bytes, digest } = makeBatch(requests, this.#liar.ports);
+    const { bytes, digest } = makeBatch(requests, this.ports);
     return new Proposed(requests, bytes, digest);
   }
 
@@ -365,16 +343,16 @@ export class Speaker {
 
   /** The votes of all rounds for a proposal. They look like the latest ones of anybody. */
   votesFor({ fields }: Said): readonly Said[] {
-    return this.#liar.protocol.words.phases.slice(1).flatMap(({ name }): readonly Said[] => {
+    return this.protocol.words.phases.slice(1).flatMap(({ name }): readonly Said[] => {
       const like = this.heard.get(name)?.at(-1);
       if (like === undefined) return [];
-      const about = Object.keys(like.fields).filter((field) => typeof fields[field] === "number" || isHash(fields[field]));
-      return [{ name, fields: { ...like.fields, ...Object.fromEntries(about.map((field) => [field, fields[field]])) } }];
+      const about = fieldsWith(like, (_, field) => typeof fields[field] === "number" || isHash(fields[field]));
+      return [withFields(like, about, (field) => fields[field])];
     });
   }
 
   #read(own: Own): Said {
-    const { ports, protocol } = this.#liar;
+    const { ports, protocol } = this;
     const batches = new Map<unknown, Proposed>();
     for (const bytes of own.batches) {
       const digest = ports.hash(bytes);
@@ -396,7 +374,7 @@ export class Speaker {
 
   /** The protocol does not declare the certificates of checkpoints. Their votes have the same payload. */
   #topicOf({ payloads: [payload] }: Votes): Fields {
-    const vote = payload === undefined ? null : this.#liar.protocol.codec.decode(payload);
+    const vote = payload === undefined ? null : this.protocol.codec.decode(payload);
     return vote?.ok ? { ...vote.message } : {};
   }
 
@@ -444,7 +422,7 @@ export class Speaker {
       const plain = part instanceof Certificate ? { [CERTIFICATE]: part.proof.name, ...part.common } : part;
       return isObject(plain) ? Object.fromEntries(Object.entries(plain).sort(([a], [b]) => (a < b ? -1 : 1))) : plain;
     });
-    return this.#liar.ports.hash(encodeWire(text));
+    return this.ports.hash(encodeWire(text));
   }
 }
 
@@ -467,10 +445,15 @@ function isOwn(message: MessageBase): message is Own {
   return message.kind === "own" && "certificates" in message;
 }
 
-export function isObject(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 export function isHash(value: unknown): value is string {
   return typeof value === "string" && HASH.test(value);
+}
+
+/** Returns the message with another value in each of these fields. */
+export function withFields({ name, fields }: Said, names: readonly string[], change: (name: string) => unknown): Said {
+  return { name, fields: { ...fields, ...Object.fromEntries(names.map((each) => [each, change(each)])) } };
+}
+
+export function fieldsWith({ fields }: Said, isWanted: (value: unknown, name: string) => boolean): readonly string[] {
+  return Object.keys(fields).filter((name) => isWanted(fields[name], name));
 }

@@ -2,7 +2,7 @@ import { epochOf } from "@bft/core";
 import { intersection } from "../../../checkers/agreement.js";
 import { type Checker, checkerOf, type EventOf, type Finding, finding, setOf, short } from "../../../checkers/checker.js";
 import { deferred, type Knowledge } from "../../../checkers/knowledge.js";
-import { signersSeenBy, type VoteStatement, votesIn } from "../../../checkers/votes.js";
+import { isEarlier, signersSeenBy, type VoteStatement, votesIn } from "../../../checkers/votes.js";
 import { getOrCreate, LatestMap } from "../../../collections.js";
 
 interface Certificate {
@@ -17,7 +17,7 @@ interface Certificate {
  */
 export function certificates(knowledge: Knowledge): Checker {
   const judge = (vote: VoteStatement) => (vote.kind === "commit" ? committedTwice : preparedTwice)(knowledge, vote);
-  return deferred(knowledge, checkerOf("certificates", { sent: ({ statement }) => votesIn(statement).map(judge) }));
+  return deferred(knowledge, "certificates", { sent: ({ statement }) => votesIn(statement).map(judge) });
 }
 
 /** After a batch is committed, no correct replica votes for another digest at that sequence number in a later view (§4.5.1). */
@@ -29,21 +29,18 @@ export function carryOver(knowledge: Knowledge): Checker {
     const own = committed.find(({ view, digest }) => view === vote.view && digest === vote.digest);
     const later = vote.kind === "commit" && own ? laterVote(knowledge, own, vote.seq) : null;
     if (later !== null) return later;
-    const earlier = committed.find(
-      ({ view, digest }) => view < vote.view && epochOf(view) === epochOf(vote.view) && digest !== vote.digest,
-    );
+    const earlier = committed.find(({ view, digest }) => isEarlier(view, vote.view) && digest !== vote.digest);
     return earlier === undefined || knowledge.lies(replica) ? null : notKept(earlier, vote, replica);
   };
-  const checker = checkerOf("carry-over", {
+  return deferred(knowledge, "carry-over", {
     sent: ({ replica, statement }) => votesIn(statement).map((vote) => judge(vote, replica)),
   });
-  return deferred(knowledge, checker);
 }
 
 /** Finds a correct replica's vote in a later view that contradicts this certificate. */
 function laterVote(knowledge: Knowledge, certificate: Certificate, seq: number): Finding | null {
   for (const [view, votes] of knowledge.votes.views(seq)) {
-    if (view <= certificate.view || epochOf(view) !== epochOf(certificate.view)) continue;
+    if (!isEarlier(certificate.view, view)) continue;
     for (const kind of ["pre-prepare", "prepare", "commit"] as const)
       for (const { digest, signers } of votes[kind]) {
         const correct = signers.find((id) => !knowledge.lies(id));
@@ -79,12 +76,8 @@ export function carryOverInViewChanges(knowledge: Knowledge): Checker {
       const carried = new Map(prepared.map((each) => [each.seq, each]));
       for (const { seq, view, digest } of commits.get(replica)?.values() ?? []) {
         const entry = carried.get(seq);
-        if (
-          epochOf(view) !== epochOf(newView) ||
-          seq <= stableSeq ||
-          (entry !== undefined && (entry.view > view || (entry.view === view && entry.digest === digest)))
-        )
-          continue;
+        const isCarried = entry !== undefined && (entry.view > view || (entry.view === view && entry.digest === digest));
+        if (isCarried || seq <= stableSeq || epochOf(view) !== epochOf(newView)) continue;
         const instead = entry === undefined ? "nothing" : `${short(entry.digest)} of view ${entry.view}`;
         const did = `sent a commit for ${short(digest)} in view ${view} at sequence number ${seq}, but its view-change for view ${newView}, with the stable checkpoint ${stableSeq}, carries ${instead} there`;
         return finding(replica, did, seq);
@@ -96,13 +89,9 @@ export function carryOverInViewChanges(knowledge: Knowledge): Checker {
 
 function preparedTwice(knowledge: Knowledge, { view, seq, digest }: VoteStatement): Finding | null {
   const ballots = knowledge.votes.ballots("prepare", view, seq);
-  const own = ballots.length < 2 ? null : preparedBy(knowledge, view, seq, digest);
-  if (own === null) return null;
-  for (const ballot of ballots) {
-    const other = ballot.digest === digest ? null : preparedBy(knowledge, view, seq, ballot.digest);
-    if (other !== null) return conflict(knowledge, "prepared", other, own, seq);
-  }
-  return null;
+  const prepared = ballots.length < 2 ? [] : ballots.flatMap((ballot) => preparedBy(knowledge, view, seq, ballot.digest) ?? []);
+  const [own, other] = [prepared.find((each) => each.digest === digest), prepared.find((each) => each.digest !== digest)];
+  return own && other ? conflict(knowledge, "prepared", other, own, seq) : null;
 }
 
 /** The primary's pre-prepare and the backups' prepares must form a quorum. */
@@ -153,11 +142,7 @@ export function proof(knowledge: Knowledge): Checker {
   const started = new Map<number, EventOf<"started">>();
 
   /** Counts the signers and the liars, and if necessary the replicas that took this step before their latest start. */
-  function isQuorum(
-    signers: Set<number>,
-    { quorum, liars }: Knowledge["cluster"],
-    done: (event: EventOf<"started">) => boolean,
-  ): boolean {
+  function isQuorum(signers: Set<number>, { quorum, liars }: Knowledge["cluster"], done: (start: EventOf<"started">) => boolean) {
     for (const liar of liars) signers.add(liar);
     if (signers.size >= quorum) return true;
     for (const event of started.values()) if (done(event)) signers.add(event.replica);

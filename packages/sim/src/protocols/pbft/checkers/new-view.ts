@@ -1,7 +1,7 @@
 import { epochOf, type Statement, type ViewChangeClaim } from "@bft/core";
 import { type Checker, checkerOf, finding, short } from "../../../checkers/checker.js";
 import type { Knowledge } from "../../../checkers/knowledge.js";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { getOrCreate, LatestMap, range } from "../../../collections.js";
 import { isSame } from "./equivocation.js";
 
 const VIEWS_KEPT = 1_000;
@@ -70,8 +70,6 @@ function whyWrong(
       return `whose V contains a view-change that replica ${replica} never sent`;
   }
 
-  // For each sequence number, O contains the batch that was prepared in the highest view, or a null request if none was prepared
-  // (§4.4). This doesn't call the protocol's `computeO`, because that is the function we check.
   // The trace does not show where this epoch began.
   if (start === null) return null;
   const prepared = viewChanges.flatMap((each) => each.prepared);
@@ -80,12 +78,26 @@ function whyWrong(
   if (high - low > PLAN_LENGTH_MAX)
     return `whose V names sequence number ${high}, which is too far after the stable checkpoint ${low}`;
   if (prePrepares.length !== high - low) return `whose O has ${prePrepares.length} pre-prepares, but V requires ${high - low}`;
-  const latest = new Map<number, (typeof prepared)[number]>();
-  for (const each of prepared) if (each.view > (latest.get(each.seq)?.view ?? -1)) latest.set(each.seq, each);
-  for (const [index, { seq, digest }] of prePrepares.entries()) {
-    const wanted = { seq: low + 1 + index, digest: latest.get(low + 1 + index)?.digest ?? knowledge.facts.nullDigest };
+  const required = orderFrom(prepared, low, knowledge.facts.nullDigest);
+  for (const [index, wanted] of required.entries()) {
+    const { seq, digest } = prePrepares[index] ?? wanted;
     if (seq !== wanted.seq || digest !== wanted.digest)
       return `whose O has ${short(digest)} at sequence number ${seq}, but V requires ${short(wanted.digest)} at ${wanted.seq}`;
   }
   return null;
+}
+
+/**
+ * O has for each sequence number above `low` the batch that was prepared in the highest view, or else a null request (§4.4). This is the only
+ * copy of `computeO` in core/src/pbft/new-view.ts, and liars use it, too. The checker must not call the function that it checks.
+ */
+export function orderFrom<D>(
+  prepared: readonly Readonly<{ view: number; seq: number; digest: D }>[],
+  low: number,
+  nullDigest: D,
+) {
+  const latest = new Map<number, (typeof prepared)[number]>();
+  for (const each of prepared) if (each.view > (latest.get(each.seq)?.view ?? -1)) latest.set(each.seq, each);
+  const high = prepared.reduce((most, { seq }) => Math.max(most, seq), low);
+  return range(high - low).map((index) => ({ seq: low + 1 + index, digest: latest.get(low + 1 + index)?.digest ?? nullDigest }));
 }

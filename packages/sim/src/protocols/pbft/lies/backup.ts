@@ -94,10 +94,7 @@ export const BACKUP: PbftLies = {
         return committed.length > 0 && liar.random.chance(0.5) ? liar.random.pick(committed) : null;
       };
       return (input, honest) => {
-        for (const effect of honest) {
-          const own = liar.own(effect);
-          if (own !== null) note(own);
-        }
+        for (const own of honest.flatMap((effect) => liar.own(effect) ?? [])) note(own);
         if (input.kind !== "message") return honest;
         note(input.signed);
         if (input.signed.kind !== "status" || input.via.role !== "replica") return honest;

@@ -99,8 +99,7 @@ export const misplacedVotes: PbftLie = {
     });
     return (input, honest) => {
       const proposed = propose?.(input, honest) ?? honest;
-      if (input.kind === "message") seen.note(input.signed);
-      for (const own of proposed.flatMap((effect) => liar.own(effect) ?? [])) seen.note(own);
+      for (const signed of liar.seen(input, proposed)) seen.note(signed);
       const effects = replaceOwn(input, proposed);
       if (input.kind !== "message" || input.signed.kind !== "status") return effects;
       const { via } = input;

@@ -1,5 +1,6 @@
 import { type ClientId, INTEGER_MAX, type ReplicaId, type Signed, type Timestamp, type View } from "@bft/core";
 import { type Claimed, makeBatch, type PrePrepare, pbftCodec, type Request, type Vote } from "@bft/core/pbft";
+import { withOldRequests } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import { SecondBatches } from "./equivocate.js";
 import { batchOf, later, otherDigest, type PbftEffect, type PbftLiar, type PbftLie, type PbftLies, slotName } from "./tools.js";
@@ -134,16 +135,11 @@ export const PRIMARY: PbftLies = {
   "repeat-request": {
     summary: "as primary proposes old, executed requests again",
     holds: "each request executes once, because every replica has the same client table",
-    /** After the first batch, each batch starts with two old requests: the first and the most recent one that this primary has proposed. */
     create(liar) {
-      let first: Claimed<Request> | null = null;
-      let last: Claimed<Request> | null = null;
+      const withOld = withOldRequests<Claimed<Request>>();
       return proposing(liar, (truth) => {
-        const requests = batchOf(truth)?.requests ?? [];
-        const repeated = [first, last].filter((each) => each !== null);
-        first ??= requests.at(0) ?? null;
-        last = requests.at(-1) ?? last;
-        return repeated.length === 0 ? null : liar.rebatched(truth, [...repeated, ...requests]);
+        const requests = withOld(batchOf(truth)?.requests ?? []);
+        return requests && liar.rebatched(truth, requests);
       });
     },
   },

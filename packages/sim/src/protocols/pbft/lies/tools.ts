@@ -2,6 +2,7 @@ import { type Digest, type Effect, INTEGER_MAX, type Input, type SeqNum, type Si
 import type { Batch, Claimed, NewView, PbftMessage, PrePrepare, Request, ViewChange, Vote } from "@bft/core/pbft";
 import { claimOf, makeBatch, readBatch } from "@bft/core/pbft";
 import { type Behaviour, Liar, type Lies } from "../../../byzantine/lie.js";
+import { orderFrom } from "../checkers/new-view.js";
 
 export type PbftBehaviour = Behaviour<PbftMessage>;
 export type PbftLies = Lies<(liar: PbftLiar) => PbftBehaviour>;
@@ -38,14 +39,11 @@ export class PbftLiar extends Liar<PbftMessage> {
   newViewOf(view: View, viewChanges: readonly Claimed<ViewChange>[]): NewView {
     const low = Math.max(0, ...viewChanges.map(({ message }) => message.stableSeq));
     const high = low + 2 * this.config.checkpointInterval;
-    const latest = new Map<number, Vote>();
-    for (const { message } of viewChanges.flatMap((each) => each.message.prepared.map(({ prePrepare }) => prePrepare)))
-      if (message.seq > low && message.seq <= high && message.view > (latest.get(message.seq)?.view ?? -1))
-        latest.set(message.seq, message);
-    const prePrepares = Array.from({ length: Math.max(low, ...latest.keys()) - low }, (_, index) => {
-      const seq = (low + 1 + index) as SeqNum;
-      return this.proposal(view, seq, latest.get(seq)?.digest ?? this.nullDigest);
-    });
+    const prepared = viewChanges.flatMap((each) => each.message.prepared.map(({ prePrepare }) => prePrepare.message));
+    const inWindow = prepared.filter(({ seq }) => seq <= high);
+    const prePrepares = orderFrom(inWindow, low, this.nullDigest).map(({ seq, digest }) =>
+      this.proposal(view, seq as SeqNum, digest),
+    );
     return { kind: "new-view", view, viewChanges, prePrepares };
   }
 

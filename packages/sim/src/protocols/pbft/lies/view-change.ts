@@ -5,6 +5,8 @@ import { LatestMap } from "../../../collections.js";
 import { misplacedVotes } from "./misplaced-votes.js";
 import { later, otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.js";
 
+type Proposals = readonly Claimed<PrePrepare>[];
+
 const ENORMOUS = [2 ** 32, 2 ** 40, Number.MAX_SAFE_INTEGER];
 
 /** The last view that can follow this one without a new epoch (docs/adr/0024). */
@@ -57,34 +59,23 @@ export const VIEW_CHANGE: PbftLies = {
     holds: "a certificate needs distinct signers, so the others refuse the view-change and continue without it",
     /** Claims that proposals are prepared (P), either its own or all that it received, or that the next checkpoint is stable (C). */
     create: (liar) =>
-      withoutOwnViews(
-        liar,
-        falsifying(liar, (truth, proposals) => {
-          const quorum = new Array<number>(liar.quorums.quorum).fill(liar.config.self);
-          const own = liar.random.chance(0.5) ? ownProposals(liar, truth) : [];
-          const claimed = own.length > 0 ? own : proposals;
-          if (claimed.length > 0 && (own.length > 0 || liar.random.chance(0.5)))
-            return { ...truth, prepared: claimed.map((each) => certificate(liar, each, quorum.slice(1))) };
-          return withoutPrepared(withLaterCheckpoint(liar, truth, quorum));
-        }),
-      ),
+      claimingPrepared(liar, (truth, own, proposals) => {
+        const quorum = new Array<number>(liar.quorums.quorum).fill(liar.config.self);
+        const claimed = own.length > 0 ? own : proposals;
+        if (claimed.length > 0 && (own.length > 0 || liar.random.chance(0.5)))
+          return { ...truth, prepared: claimed.map((each) => certificate(liar, each, quorum.slice(1))) };
+        return withoutPrepared(withLaterCheckpoint(liar, truth, quorum));
+      }),
   },
   "thin-certificates": {
     summary: "sends view-changes whose certificates have too few votes, so proposed batches look prepared",
     holds: "a certificate needs a quorum, so the others refuse the view-change and continue without it",
     /** A certificate has only the liar's prepare, or no prepare at all if the pre-prepare is the liar's own (§4.4). */
     create: (liar) =>
-      withoutOwnViews(
-        liar,
-        falsifying(liar, (truth, proposals) => {
-          const own = liar.random.chance(0.5) ? ownProposals(liar, truth) : [];
-          const prepared =
-            own.length > 0
-              ? own.map((each) => certificate(liar, each, []))
-              : proposals.map((each) => certificate(liar, each, [liar.config.self]));
-          return { ...truth, prepared };
-        }),
-      ),
+      claimingPrepared(liar, (truth, own, proposals) => {
+        const [claimed, signers] = own.length > 0 ? [own, []] : [proposals, [liar.config.self]];
+        return { ...truth, prepared: claimed.map((each) => certificate(liar, each, signers)) };
+      }),
   },
   "huge-view": {
     summary: "asks again and again for a view with an enormous number, and never starts a view itself",
@@ -92,10 +83,9 @@ export const VIEW_CHANGE: PbftLies = {
     // The worst liar is the primary of the last view, which can be any replica.
     occasion: { seat: null },
     create(liar) {
-      const ask = askingFor(liar, (view) =>
-        Math.max(view, liar.random.chance(0.5) ? lastOfEpoch(view) : liar.random.pick(ENORMOUS)),
-      );
-      return (input, honest) => ask(input, honest).filter((effect) => liar.own(effect)?.kind !== "new-view");
+      const huge = (view: View) => (liar.random.chance(0.5) ? lastOfEpoch(view) : liar.random.pick(ENORMOUS));
+      const ask = askingFor(liar, (view) => Math.max(view, huge(view)));
+      return withoutNewViews(liar, ask);
     },
   },
   "endless-view-changes": {
@@ -191,8 +181,7 @@ export const VIEW_CHANGE: PbftLies = {
       let begun: View | null = null;
 
       return (input, honest) => {
-        const received = input.kind === "message" ? [input.signed] : [];
-        for (const signed of [...received, ...honest.flatMap((effect) => liar.own(effect) ?? [])]) {
+        for (const signed of liar.seen(input, honest)) {
           if (signed.kind !== "view-change" || signed.signer.role !== "replica") continue;
           if (signed.message.newView % replicas !== self) continue;
           wanted = signed.message.newView;
@@ -226,10 +215,7 @@ function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour
 }
 
 /** Lies in view-changes, and so in a new primary's V, from which O follows (§4.4). `falsify` returns null to tell the truth. */
-function falsifying(
-  liar: PbftLiar,
-  falsify: (truth: ViewChange, proposals: readonly Claimed<PrePrepare>[]) => ViewChange | null,
-): PbftBehaviour {
+function falsifying(liar: PbftLiar, falsify: (truth: ViewChange, proposals: Proposals) => ViewChange | null): PbftBehaviour {
   const received = new LatestMap<number, Claimed<PrePrepare>>(2 * liar.config.checkpointInterval);
   const lieAbout = (truth: ViewChange): ViewChange | null => {
     const proposals = [...received.values()]
@@ -252,13 +238,19 @@ function falsifying(
  * In half of the runs, the liar never starts the views in which it is the primary. Then no correct replica has certificates of these
  * views, and those that the liar claims to have would win (§4.4, case 1 for O).
  */
-function withoutOwnViews(liar: PbftLiar, behaviour: PbftBehaviour): PbftBehaviour {
-  if (liar.random.chance(0.5)) return behaviour;
+function claimingPrepared(liar: PbftLiar, claim: (truth: ViewChange, own: Proposals, received: Proposals) => ViewChange) {
+  const lie = falsifying(liar, (truth, received) =>
+    claim(truth, liar.random.chance(0.5) ? ownProposals(liar, truth) : [], received),
+  );
+  return liar.random.chance(0.5) ? lie : withoutNewViews(liar, lie);
+}
+
+function withoutNewViews(liar: PbftLiar, behaviour: PbftBehaviour): PbftBehaviour {
   return (input, honest) => behaviour(input, honest).filter((effect) => liar.own(effect)?.kind !== "new-view");
 }
 
 /** Null requests that the liar could have proposed in the latest earlier view in which it was the primary, if there is one. */
-function ownProposals(liar: PbftLiar, truth: ViewChange): readonly Claimed<PrePrepare>[] {
+function ownProposals(liar: PbftLiar, truth: ViewChange): Proposals {
   const { self, replicas } = liar.config;
   const view = truth.newView - 1 - ((truth.newView - 1 - self + replicas) % replicas);
   return view < 0 ? [] : seqsIn(truth, 2).map((seq) => liar.proposal(view as View, seq, liar.nullDigest));
