@@ -74,8 +74,8 @@ test("only one of four replicas proposes the waiting requests", () => {
     const told = [];
     const tell = (message) => told.push(message);
     const replica = {
-      ...{ id, replicas: 4, faults: 1, quorum: 3, executed: 0, origin: 0, waiting: 1, leader: null, view: 0 },
-      ...{ timeout: 1000, patience: 5, hasLostDisk: false },
+      ...{ id, replicas: 4, faults: 1, quorum: 3, executed: 0, origin: 0, waiting: 1, isBusy: true },
+      ...{ leader: null, view: 0, timeout: 1000, patience: 5, hasLostDisk: false },
       remember: (fields) => ({ ...fields }),
       rememberEach: (fields) => () => ({ ...fields }),
       heard: () => new Map(),

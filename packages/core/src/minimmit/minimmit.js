@@ -42,7 +42,7 @@ export default {
       blocks: [],
     });
     const viewAfter = (parent, skipped) => viewOf(parent) + skipped.length + 1;
-    /** The paper's 2Δ. Unlike there, Δ is not known, so it doubles whenever f+1 leaders in turn have made nothing final. */
+    /** The paper's 2Δ. Unlike there, Δ is not known, so it doubles whenever 2f+2 views in a row have made nothing final. */
     const patience = () =>
       (replica.timeout / 4) * 2 ** Math.min(8, Math.floor(Math.max(0, replica.view - my.finalView - 1) / (2 * faults + 2)));
 

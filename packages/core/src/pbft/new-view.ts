@@ -24,7 +24,10 @@ export function minSeq(r: ReplicaState, V: ViewChanges): SeqNum {
   return Math.max(proofOfMin(V).stableSeq, r.state.epoch.start) as SeqNum;
 }
 
-/** Computes O from V, whose view-changes must be valid (§4.4). Every replica computes the same O. */
+/**
+ * Computes O from V, whose view-changes must be valid (§4.4). Every replica computes the same O. If you change this rule, also change `beginningOf` in
+ * pbft.js, and `orderFrom` in sim/src/protocols/pbft/checkers/new-view.ts, which must not trust this code.
+ */
 export function computeO(r: ReplicaState, view: View, V: ViewChanges): readonly PrePrepare[] {
   const min = minSeq(r, V);
   /** For each sequence number, the pre-prepare in the certificate from the highest view (§4.4, case 1 for O). */

@@ -13,7 +13,7 @@ const BYTES_KEPT = 32 << 20;
 
 /**
  * A replica that is behind asks another one for the batches that it has missed (TOCS '02 §5.2), and asks for more as soon as it has
- * executed them. Unlike in the paper, only one replica sends them, because on a slow network all of them would delay everything else.
+ * executed them. Unlike in the paper, only one replica sends the batches, because copies from all replicas would clog a slow network.
  */
 export function driveCatchUp(r: Checkpointing): void {
   const { catchUp } = r;
@@ -33,7 +33,7 @@ export function noteReport(r: Checkpointing, from: ReplicaId, lastExecuted: SeqN
   if (lastExecuted > r.lastExecuted && !isOnItsWay && !isAsking && patienceWith(r, from) === 1) pullFrom(r, from);
 }
 
-/** This replica can execute nothing more until it has the digest of a checkpoint. */
+/** True at the high water mark. This replica then executes nothing more until a later checkpoint is stable. */
 function isAtWindowEnd({ lastExecuted, high }: Checkpointing): boolean {
   return lastExecuted >= high;
 }
@@ -62,7 +62,7 @@ export function keepLatest(r: Checkpointing, { seq, certificate }: StableCheckpo
   for (const map of [kept, keptProofs]) for (const each of map.keys()) if (each <= low) map.delete(each);
 }
 
-/** The proof of a stable checkpoint that a replica with this status needs. Null if it first needs the batches that are still here. */
+/** The proof of a stable checkpoint for another replica. Null if that replica needs no proof, or should first fetch batches that are still kept. */
 export function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes | null {
   if (stableSeq >= stable.seq || stable.certificate.length === 0) return null;
   const reached = [...catchUp.keptProofs].findLast(([seq]) => seq <= lastExecuted);
@@ -78,7 +78,7 @@ export function answerPull<D extends Decided>(
   decidedAt: (seq: SeqNum) => D | null | undefined,
   send: (decided: D, seq: SeqNum, last: boolean) => void,
 ): void {
-  // If the batches are gone, the other replica gets only this proof, and then fetches the state.
+  // Prove the stable checkpoint first. If the batches are gone, the asker uses that proof to fetch the state.
   if (from <= r.stable.seq) prove(r, asker);
   let bytes = 0;
   let hasProven = false;
@@ -86,8 +86,8 @@ export function answerPull<D extends Decided>(
     const decided = decidedAt(seq);
     if (!decided) return;
     bytes += decided.batch.bytes.length;
-    // The other replica needs this proof to move its window. The answer continues until the second proof. With only one checkpoint in each
-    // answer, the replica might never catch up if checkpoints are frequent.
+    // The asker needs a checkpoint's proof to move its window. One answer covers up to two checkpoints. With only one in each answer, the
+    // asker might never catch up if checkpoints are frequent.
     const proof = r.catchUp.keptProofs.get(seq);
     const isFull = seq + 1 >= from + ANSWER_SLOTS_MAX || bytes > answerBytes(r.config);
     const last = seq === r.lastExecuted || isFull || (proof !== undefined && hasProven);

@@ -4,7 +4,7 @@ import { offeredFileSchema } from "../collection/offered-files.js";
 
 /**
  * What replicas answer (protocol.ts). A replica on another machine might lie, and one here can run another release, so answers are checked before
- * anything uses them. replica-process.ts fills in the status. A value that earlier releases don't report must be optional.
+ * anything uses them. replica-process.ts fills in the status, and cli/src/status shows it. A value that earlier releases don't report must be optional.
  */
 
 const number = v.pipe(v.number(), v.finite());
