@@ -1,4 +1,6 @@
 import type { TopLevelSpec } from "vega-lite";
+import { runsOf } from "../terminal/text.js";
+import { pointsIn } from "./size.js";
 import { LETTER } from "./vega.js";
 
 /** All sizes are in points, like the font sizes of a paper. */
@@ -6,8 +8,9 @@ export const FONT = 7.5;
 /** The width of the labels next to the vertical axis. */
 const AXIS = 24;
 /** What a plot needs beside its axes, on both sides. */
-export const LEFT = 38;
+const LEFT = 38;
 export const RIGHT = 5;
+export const panelWidth = (widthMm: number) => pointsIn(widthMm) - LEFT - RIGHT;
 
 export const INK = "#1c2530";
 const GRID = "#d5dade";
@@ -51,9 +54,13 @@ export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
   legend: { labelFontSize: FONT, labelColor: INK, orient: "top", direction: "horizontal", symbolType: "stroke", offset: 5 },
 };
 
-export function look<T>(series: readonly string[], of: (look: (typeof LOOKS)[number]) => T) {
-  const range = series.map((_, index) => of(LOOKS[index % LOOKS.length] as (typeof LOOKS)[number]));
-  return { field: "series", type: "nominal", title: null, scale: { domain: series, range } };
+/** Returns the channels that give each series its colour and its dashes. @param others further properties of both */
+export function seriesLooks(series: readonly string[], others: object = {}) {
+  const channel = (look: "colour" | "dashes") => {
+    const range = series.map((_, index) => LOOKS[index % LOOKS.length]?.[look]);
+    return { field: "series", type: "nominal", title: null, scale: { domain: series, range }, ...others };
+  };
+  return { color: channel("colour"), strokeDash: channel("dashes") };
 }
 
 /** Labels such as 2,000 and 20k. */
@@ -84,13 +91,8 @@ export function axisFor(title: string, values: readonly number[], intervals = va
 
 /** The title of an axis, and below it what readers must know about the plot. Several notes share a line if there is room. */
 export function titled(title: string, notes: readonly string[], width: number): readonly string[] {
-  const lines: string[] = [];
-  for (const note of notes) {
-    const both = `${lines.at(-1)}; ${note}`;
-    if (lines.length > 0 && both.length * LETTER * FONT <= width) lines[lines.length - 1] = both;
-    else lines.push(note);
-  }
-  return [title, ...lines];
+  const lines = runsOf(notes, (line, note) => [...line, note].join("; ").length * LETTER * FONT <= width);
+  return [title, ...lines.map((line) => line.join("; "))];
 }
 
 interface View {
@@ -116,4 +118,45 @@ export function stacked(views: readonly View[], x: object, width: number): objec
       layer: layers(index === views.length - 1 ? x : { ...x, axis: { labels: false, ticks: false, title: null } }),
     })),
   };
+}
+
+/** The height of a row of labels. */
+const LABEL_ROW = 9.5;
+
+/** Returns what a plot over time needs to show faults: its axis from 0 to `end`, its dataset, and the layers for each of its panels. */
+export function faultsOverTime(faults: readonly Marked[], end: number, width: number) {
+  const time = { type: "quantitative", scale: { domain: [0, end], nice: false } };
+  const [data, x] = [{ name: "faults" }, { field: "at", ...time }];
+  const rule = { data, mark: { type: "rule", color: INK, strokeWidth: 0.6, strokeDash: [2, 1.5] }, encoding: { x } };
+  const above = (points: number) => ({ value: { expr: `-${points} - ${LABEL_ROW} * datum.row` } });
+  const names = ["left", "right"].map((align) => ({
+    data,
+    transform: [{ filter: { field: "align", equal: align } }],
+    mark: { type: "text", baseline: "bottom", color: INK, fontSize: FONT, align, dx: align === "left" ? 2 : -2 },
+    encoding: { x, y: above(1), text: { field: "text" } },
+  }));
+  /** Each fault is a dashed line. Its name is above the first panel. */
+  const named = [{ ...rule, encoding: { x, y: above(2), y2: { value: "height" } } }, ...names];
+  return { time, placed: placedFaults(faults, end, width), layersOf: (panel: number) => (panel === 0 ? named : [rule]) };
+}
+
+type Marked = Readonly<{ text: string; at: number }>;
+
+/** Gives each label the lowest row in which it covers neither a later one nor the line above it. */
+function placedFaults(faults: readonly Marked[], end: number, width: number) {
+  const taken: { readonly row: number; readonly x: number; readonly from: number; readonly to: number }[] = [];
+  const placed = faults
+    .toSorted((a, b) => b.at - a.at)
+    .map(({ text, at }) => {
+      const [x, length] = [(at / end) * width, LETTER * FONT * text.length + 5];
+      const align = x + length > width && x > width / 2 ? "right" : "left";
+      const [from, to] = align === "left" ? [x, x + length] : [x - length, x];
+      let row = 0;
+      const isCovered = (other: (typeof taken)[number]) =>
+        other.row === row ? other.from < to && from < other.to : other.row > row && from < other.x && other.x < to;
+      while (taken.some(isCovered)) row += 1;
+      taken.push({ row, x, from, to });
+      return { at, text, row, align };
+    });
+  return placed.reverse();
 }

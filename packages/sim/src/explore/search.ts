@@ -24,7 +24,7 @@ export interface Cluster {
 }
 
 /** After each sampled state, the next one is so many times as far from the beginning. */
-const SAMPLED_EVERY = 1.3;
+const SAMPLED_EVERY = 1.5;
 /** A checker can find fault with the signers of a certificate, which the search does not keep apart. So many refutations show that. */
 const REFUTATIONS_MAX = 5;
 

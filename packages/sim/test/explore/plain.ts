@@ -46,9 +46,7 @@ export function searchPlainly({ heal: { core } }: Plan, replicas: Replicas) {
     const said: Said[] = [];
     for (const cause of causes) {
       if (cause === RESTART) live = replicas.start(replica, live.records);
-      for (const effect of [cause, ...(cause.input.kind === "start" ? replicas.requests : [])].flatMap((each) =>
-        replicas.run(live, each),
-      )) {
+      for (const effect of replicas.run(live, cause)) {
         if (effect.kind === "executed") executed += `${effect.digest} `;
         const words = replicas.saidIn(replica, effect);
         if (words !== null && replicas.topicOf(words.signed).topic.startsWith("0 1")) said.push(...replicas.messages.say(words));
@@ -56,16 +54,8 @@ export function searchPlainly({ heal: { core } }: Plan, replicas: Replicas) {
     }
     const [timers, { view }] = [[...live.timers].sort(), live.machine.inspect()];
     const content = [replica, visibleOf({ executed, said }), contentOf(live.machine.memory?.()), timers].join(" ");
-    return getOrCreate(known, content, () => ({
-      id: known.size,
-      replica,
-      executed,
-      said,
-      causes,
-      timers,
-      view,
-      next: new Map(),
-    }));
+    const fields = { replica, executed, said, causes, timers, view };
+    return getOrCreate(known, content, () => ({ ...fields, id: known.size, next: new Map() }));
   };
   const lies = replicas.messages.all.filter(({ signer, content }) => content.isSent && !core.includes(signer));
   const next = (cluster: readonly Process[]) =>
@@ -73,14 +63,16 @@ export function searchPlainly({ heal: { core } }: Plan, replicas: Replicas) {
       const said = cluster.flatMap((other) => (other.replica === replica ? [] : other.said));
       const messages: Message[] = said.flatMap(({ message, receivers }) => ((receivers >> replica) & 1 ? message : []));
       return [...messages, ...lies, ...timers.map((timer) => replicas.timer(timer)), RESTART]
-        .map((cause) => getOrCreate(tried, cause, () => after(replica, [...causes, cause])))
+        .map((cause) =>
+          getOrCreate(tried, cause, () => after(replica, [...causes, cause, ...(cause === RESTART ? replicas.requests : [])])),
+        )
         .flatMap((later) => (later.view === 0 ? [cluster.with(place, later)] : []));
     });
-  const clusters = reachable(
-    [core.map((replica) => after(replica, [START]))],
-    (cluster) => cluster.map(({ id }) => id).join(),
-    next,
+  // The order of the requests matters for the first leader.
+  const first = [replicas.requests, replicas.requests.toReversed()].map((order) =>
+    core.map((replica) => after(replica, [START, ...(replica === 0 ? order : replicas.requests)])),
   );
+  const clusters = reachable(first, (cluster) => cluster.map(({ id }) => id).join(), next);
   return { visible: new Set(clusters.map((cluster) => cluster.map(visibleOf).join("\n"))), states: clusters.length };
 }
 
