@@ -1,5 +1,5 @@
 import { getOrCreate } from "../collections.js";
-import { Lies } from "./liar.js";
+import { type Choices, Lies } from "./liar.js";
 import { isPublic, type Message, type Said } from "./messages.js";
 import type { Cause } from "./processes.js";
 import type { Replicas, State, Step } from "./replicas.js";
@@ -12,7 +12,8 @@ interface Condition {
   readonly bits: bigint;
 }
 
-export interface Move {
+/** A step, what it needs, and those of its messages that any step needs, as bits. */
+interface Move {
   readonly step: Step;
   readonly needs: Condition;
   readonly says: bigint;
@@ -35,6 +36,7 @@ export class Graph {
   readonly #lies: Lies;
   /** To whom correct replicas can send each message with these liars. */
   readonly #sent = new Map<Message, number>();
+  /** A bit stands for a message that a replica can get. Only those that any step needs have one. */
   #bits = new Map<string, bigint>();
   #conditions = new Map<string, Condition>();
   #ofLies = new Map<Message, Condition>();
@@ -44,12 +46,8 @@ export class Graph {
     this.#correct = correct;
     this.#lies = new Lies(replicas);
     this.unborn = replicas.unborn.filter(({ replica }) => correct.includes(replica));
-    const possible = this.#possibleSteps();
-    for (const [state, steps] of possible)
-      this.moves.set(
-        state,
-        steps.map(([step, needs]) => ({ step, needs, says: this.#bitsOf(step.said) })),
-      );
+    const moveOf = ([step, needs]: readonly [Step, Condition]): Move => ({ step, needs, says: this.#bitsOf(step.said) });
+    for (const [state, steps] of this.#possibleSteps()) this.moves.set(state, steps.map(moveOf));
     this.#findRoles();
   }
 
@@ -83,7 +81,7 @@ export class Graph {
   #conditionOf(message: Message, receiver: number | null): Condition {
     if (!this.#correct.includes(message.signer))
       return getOrCreate(this.#ofLies, message, () => {
-        const ofProof = (choices: readonly (readonly Message[])[]) =>
+        const ofProof = (choices: Choices) =>
           this.#anyOf(choices.map((votes) => votes.map((vote) => this.#conditionOf(vote, null))));
         return this.#anyOf(this.#lies.partsOf(message).map((proofs) => proofs.map(ofProof)));
       });
@@ -107,9 +105,8 @@ export class Graph {
       if (!ways.some((other) => needsLess(other, way))) ways = [...ways.filter((other) => !needsLess(way, other)), way];
     }
     const name = ways.map(({ bits, parts }) => `${bits.toString(32)}+${parts.map(({ id }) => id)}`).sort();
-    return getOrCreate(this.#conditions, name.join("|"), () => {
-      return { id: this.#conditions.size, ways, bits: union([...ways, ...ways.flatMap(({ parts }) => parts)]) };
-    });
+    const bits = union([...ways, ...ways.flatMap(({ parts }) => parts)]);
+    return getOrCreate(this.#conditions, name.join("|"), () => ({ id: this.#conditions.size, ways, bits }));
   }
 
   #bitsOf(said: readonly Said[]): bigint {
@@ -128,21 +125,18 @@ export class Graph {
       for (const [state, moves] of this.moves) {
         const all = new Set(moves.map(({ step, needs, says }) => `${needs.id} ${says.toString(32)} ${ids.get(step.after)}`));
         const text = [state.replica, state.executed, state.broke, ...[...all].sort()].join();
-        next.set(
-          state,
-          getOrCreate(known, text, () => known.size),
-        );
+        const id = getOrCreate(known, text, () => known.size);
+        next.set(state, id);
       }
       ids = next;
       if (known.size === count) break;
       count = known.size;
     }
-    const roles = new Map<number, Role>();
-    for (const [state, id] of ids)
-      this.roles.set(
-        state,
-        getOrCreate(roles, id, () => this.#roleOf(state, id)),
-      );
+    const roles: Role[] = [];
+    for (const [state, id] of ids) {
+      roles[id] ??= this.#roleOf(state, id);
+      this.roles.set(state, roles[id]);
+    }
   }
 
   #roleOf(state: State, id: number): Role {

@@ -5,28 +5,31 @@ import type { Message } from "./messages.js";
 import { signedBy } from "./processes.js";
 import type { Replicas } from "./replicas.js";
 
+/** The lists of votes from which a proof can be made. */
+export type Choices = readonly (readonly Message[])[];
+
 /**
  * A liar hears everything, and signs whatever any replica says in any run: so it votes for both sides, shows each replica another proposal, and hides
- * or shows old certificates. It only can't forge the votes of others. So it needs no state: a lie is possible once the votes in it have been signed.
+ * or shows old certificates. But it can't forge the votes of others. So it needs no state: a lie is possible once the votes in it have been signed.
  */
 export class Lies {
   readonly #replicas: Replicas;
-  readonly #choices = new Map<Proof, readonly (readonly Message[])[]>();
+  readonly #choices = new Map<Proof, Choices>();
 
   constructor(replicas: Replicas) {
     this.#replicas = replicas;
   }
 
-  /** For each form of this lie, and for each proof in that: the lists of votes from which it can be made. */
-  partsOf({ content }: Message): readonly (readonly (readonly (readonly Message[])[])[])[] {
+  /** For each form of this lie, the choices for each of its proofs. */
+  partsOf({ content }: Message): readonly (readonly Choices[])[] {
     const forms = [...content.forms.values()].map(({ proofs }) => proofs.map((proof) => this.#choicesFor(proof)));
     return content.isSent ? forms : [[]];
   }
 
   /** Other replicas can sign the votes of a quorum, if they would ever say the same. */
-  #choicesFor(proof: Proof): readonly (readonly Message[])[] {
+  #choicesFor(proof: Proof): Choices {
     return getOrCreate(this.#choices, proof, () => {
-      let choices: readonly (readonly Message[])[] = [[]];
+      let choices: Choices = [[]];
       for (const vote of proof.votes) {
         const { bySigner } = this.#replicas.messages.contentIn(vote);
         const alike = bySigner.filter(({ isHonest }, signer) => signer === vote.signerId || (proof.isQuorum && isHonest));

@@ -26,6 +26,7 @@ export interface Content {
   readonly forms: Map<string, { readonly signed: Signed; readonly proofs: readonly Proof[] }>;
   /** False if it appears only inside other messages. */
   isSent: boolean;
+  /** True if any replica sends it to a single other one, not to all. */
   isSentToOne: boolean;
 }
 

@@ -112,7 +112,7 @@ export class Processes {
     const { plain, words } = this.protocol;
     const fields = (plain?.read(message) ?? message) as unknown as Readonly<Record<string, unknown>>;
     const view = fields[words.view] ?? fields["view"] ?? 0;
-    return { ...fields, oldView: view, view: fields["newView"] ?? view, seq: fields[words.seq] ?? fields["seq"] };
+    return { ...fields, view: fields["newView"] ?? view, seq: fields[words.seq] ?? fields["seq"] };
   }
 
   eventsOf(replica: number, { name, input }: Cause, effects: Effects): readonly Happening[] {

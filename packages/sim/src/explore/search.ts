@@ -25,7 +25,7 @@ export interface Cluster {
 
 /** After each sampled state, the next one is so many times as far from the beginning. */
 const SAMPLED_EVERY = 1.5;
-/** A checker can find fault with the signers of a certificate, which the search does not keep apart. So many refutations show that. */
+/** A checker can find fault with the signers of a certificate, which the search does not keep apart. After so many false alarms, a finding is ignored. */
 const REFUTATIONS_MAX = 5;
 
 /** Combines the steps of single replicas into runs of the cluster, the shortest first. Returns the first one that breaks a rule, or null. */

@@ -26,7 +26,7 @@ class Attempts {
   readonly #state: State;
   /** For each sequence of messages, the timers that it starts. Null if no more messages can follow. */
   readonly #timers = new Map<string, readonly string[] | null>();
-  /** The same for sequences that differ only in their signers. */
+  /** The results of the real code. Sequences that differ only in their signers can share one. */
   readonly #outcomes = new Map<string, Outcome>();
   /** For each topic, how many messages there were when it was last tried. */
   readonly #tried = new Map<string, number>();

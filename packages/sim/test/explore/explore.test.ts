@@ -47,7 +47,7 @@ describe("a search through everything within a bound", function () {
     it(`reaches the same visible states as a search with single messages: ${protocol} with ${liars.length} of 3 replicas lying`, () => {
       const { plan, replicas, graph } = small(protocol, 1, liars);
       const plain = searchPlainly(plan, replicas);
-      const { visible, states } = combinePlainly(graph);
+      const { visible, states } = combinePlainly(graph, replicas.requests);
       expect(plain.states).to.be.greaterThan(10 * states);
       expect([...visible].sort()).to.deep.equal([...plain.visible].sort());
     });

@@ -28,8 +28,8 @@ function visibleOf({ executed, said }: Visible): string {
 }
 
 /** Visits everything that `next` leads to, once for each key. */
-function reachable<T>(first: readonly T[], keyOf: (each: T) => string, next: (each: T) => readonly T[]): readonly T[] {
-  const all = new Map(first.map((each) => [keyOf(each), each]));
+function reachable<T>(first: T, keyOf: (each: T) => string, next: (each: T) => readonly T[]): readonly T[] {
+  const all = new Map([[keyOf(first), first]]);
   for (const each of all.values()) for (const later of next(each)) getOrCreate(all, keyOf(later), () => later);
   return [...all.values()];
 }
@@ -68,10 +68,7 @@ export function searchPlainly({ heal: { core } }: Plan, replicas: Replicas) {
         )
         .flatMap((later) => (later.view === 0 ? [cluster.with(place, later)] : []));
     });
-  // The order of the requests matters for the first leader.
-  const first = [replicas.requests, replicas.requests.toReversed()].map((order) =>
-    core.map((replica) => after(replica, [START, ...(replica === 0 ? order : replicas.requests)])),
-  );
+  const first = core.map((replica) => after(replica, [START, ...replicas.requests]));
   const clusters = reachable(first, (cluster) => cluster.map(({ id }) => id).join(), next);
   return { visible: new Set(clusters.map((cluster) => cluster.map(visibleOf).join("\n"))), states: clusters.length };
 }
@@ -80,14 +77,17 @@ export function rolesOf(graph: Graph, states: readonly State[]): string {
   return states.map((state) => graph.roles.get(state)?.id).join();
 }
 
-/** Combines the steps of the graph in all ways, and keeps all states apart that differ in a disk or in anything that was said. */
-export function combinePlainly(graph: Graph) {
+/**
+ * Combines the steps of the graph in all ways, and keeps all states apart that differ in a disk or in anything that was said.
+ * @param order if given, leaders get the requests only in this order
+ */
+export function combinePlainly(graph: Graph, order?: readonly Cause[]) {
   type Past = Visible & { readonly state: State; readonly bits: bigint };
   const next = (cluster: readonly Past[]) => {
     const said = cluster.reduce((sum, { bits }) => sum | bits, 0n);
     return cluster.flatMap((past, place) =>
       (graph.moves.get(past.state) ?? [])
-        .filter(({ needs }) => holds(needs, said))
+        .filter(({ step, needs }) => holds(needs, said) && step.requests === (order ?? step.requests))
         .map(({ step: { after: state, said: more }, says }) =>
           cluster.with(place, { state, executed: state.executed, said: [...past.said, ...more], bits: past.bits | says }),
         ),
@@ -95,9 +95,7 @@ export function combinePlainly(graph: Graph) {
   };
   const first = graph.unborn.map((state): Past => ({ state, executed: "", said: [], bits: 0n }));
   const keyOf = (cluster: readonly Past[]) => cluster.map((past) => `${past.state.id} ${past.bits} ${visibleOf(past)}`).join();
-  const clusters = reachable([first], keyOf, next).filter((cluster) =>
-    cluster.every(({ state }) => !graph.unborn.includes(state)),
-  );
+  const clusters = reachable(first, keyOf, next).filter((cluster) => cluster.every(({ state }) => !graph.unborn.includes(state)));
   return {
     visible: new Set(clusters.map((cluster) => cluster.map(visibleOf).join("\n"))),
     roles: new Set(
