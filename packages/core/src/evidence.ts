@@ -85,9 +85,9 @@ function hiddenCertificate(a: Statement, b: Statement): Contradiction | null {
   return { rule: "hidden-certificate", view: newView, seq };
 }
 
-/** Limits for the memory of each signer. Under full load, a subject is forgotten after a few seconds or minutes. */
+/** The number of subjects that are remembered for each signer. Under full load, a subject is forgotten after a few seconds or minutes. */
 const SUBJECTS_MAX = 20_000;
-/** Once there are too many subjects, this part of the limit is kept. */
+/** When there are too many subjects, the oldest are deleted until this fraction of the limit is left. */
 const KEPT_PART = 0.9;
 const VIEW_CHANGES_MAX = 100;
 
@@ -140,7 +140,7 @@ export class EvidenceBook<Tag> {
       for (const oldest of messages.keys()) {
         if (messages.size <= KEPT_PART * this.#subjectsMax) break;
         messages.delete(oldest);
-        // Otherwise, a liar that contradicts itself again and again could fill the memory.
+        // Also shrink `found`, or a liar that contradicts itself again and again could fill the memory.
         found.delete(oldest);
       }
     }
@@ -153,7 +153,7 @@ export class EvidenceBook<Tag> {
     const { statement } = deposition;
     const { kind } = statement;
     if (kind !== "commit" && kind !== "view-change") return null;
-    // A view-change says nothing about commits in the new view or later ones. This is true for almost all commits.
+    // A view-change says nothing about commits in the new view or later views. So almost all commits need no check.
     if (kind === "commit" && statement.view >= signer.highestWanted) return null;
     if (kind === "view-change") signer.highestWanted = Math.max(signer.highestWanted, statement.newView);
     for (const before of kind === "commit" ? viewChanges : messages.values()) {
@@ -177,7 +177,7 @@ function findingOf<Tag>(found: Contradiction, first: Deposition<Tag>, second: De
 /** Finds the signed messages inside a message, such as the votes in certificates. Does not check their signatures. */
 export function* claimsIn(value: unknown): Generator<Claimed<MessageBase>> {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
-  // Nothing else has a signature next to a message.
+  // Only signed messages have both of these fields.
   if ("signature" in value && "message" in value) yield value as Claimed<MessageBase>;
   for (const each of Object.values(value)) yield* claimsIn(each);
 }

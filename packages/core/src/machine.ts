@@ -67,7 +67,7 @@ export const HAND_OVER_TIMER = "hand-over";
 
 /** The host follows these instructions in order. Some only provide information for people, traces and checkers. */
 export type Effect<M extends MessageBase> = Readonly<
-  /** Must be on disk before any later message leaves. If `sync` is false, a power failure can erase it, but a quorum has it. */
+  /** The record must be on disk before any later message is sent. If `sync` is false, a power failure may erase it, because a quorum has the data. */
   | { kind: "persist"; record: Uint8Array; sync: boolean }
   | { kind: "send"; to: ReplicaId; signed: SignedOf<M> }
   | { kind: "broadcast"; signed: SignedOf<M> }
@@ -90,7 +90,7 @@ export interface SavedCheckpoint {
   readonly stateDigest: Digest;
   readonly state: Snapshot;
   readonly records: readonly Uint8Array[];
-  /** True if the earlier records don't lead to this state. Then it must be durable before any later message leaves. */
+  /** True if the state can't be computed from the earlier records. Then the state must be durable before any later message is sent. */
   readonly isFetched?: boolean;
 }
 

@@ -17,7 +17,7 @@ const BUILT_IN = [PBFT, MULTIPAXOS, RAFT] as unknown as readonly Protocol<Messag
 /** Written against the same interface as users' own protocols. */
 const MODERN = [ownProtocol("hotstuff", hotstuff), ownProtocol("tendermint", tendermint)] as unknown as typeof BUILT_IN;
 
-/** What scenarios and `bft compare` run unless a scenario names its protocols. */
+/** The protocols that `bft compare` runs, and that a scenario runs unless it names its own. */
 export const PROTOCOL_NAMES: readonly ProtocolName[] = BUILT_IN.map(({ name }) => name);
 export const ALL_PROTOCOL_NAMES: readonly ProtocolName[] = [...BUILT_IN, ...MODERN].map(({ name }) => name);
 
@@ -54,7 +54,7 @@ export function protocolNamed(name: string): Protocol {
   return protocol;
 }
 
-/** Returns the protocol's names for things such as the view. If another version of bft added the protocol, returns PBFT's names. */
+/** Returns the protocol's words for things such as the view. For a protocol that this version of bft does not know, returns PBFT's words. */
 export function wordsOf(protocol: string): ProtocolWords {
   return protocolNamed(isProtocol(protocol) ? protocol : DEFAULT_PROTOCOL).words;
 }

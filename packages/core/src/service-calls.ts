@@ -86,7 +86,7 @@ function whyNoResult(value: unknown, bytesMax: number): string | null {
 /** Marks the first operation of a request that has an idempotency key. The state stores the results for the latest keys. */
 const MARK = "\0once ";
 
-/** A request that only contains this operation is ordered, but the service never sees it. It has no valid key, so it is refused. */
+/** A request that contains only this operation is ordered, but the service never sees it: the operation has no valid key, so it is refused. */
 export const NO_OPERATION = MARK;
 
 /** After this many keys, each new key replaces the oldest one. */
@@ -142,7 +142,7 @@ export const callOrdered: Call = (host, store, { client, seq, steps = new StepBu
   return [succeeded("executed"), ...results];
 };
 
-/** True if `callOrdered` can use this entry for an idempotency key. */
+/** True if `text` is a valid stored result for an idempotency key, which `callOrdered` can read. */
 export function isRemembered(text: string): boolean {
   const value = jsonIn(text);
   if (!Array.isArray(value) || typeof value[0] !== "string" || !Array.isArray(value[1])) return false;

@@ -21,8 +21,8 @@ import { jsonIn } from "./wire/text.js";
 const MARK = "\0code ";
 
 /**
- * A piece has up to 8192 code points. So it fits into a request and into a leaf of the state tree, and it never ends between the two
- * halves of a character, which the store would refuse.
+ * A piece has up to 8192 code points, so that it fits into a request and into a leaf of the state tree. A piece never ends between the two
+ * halves of a surrogate pair, because the store would refuse it.
  */
 const PIECE = /.{1,8192}/gsu;
 const PIECES_MAX = 2_000;
@@ -33,14 +33,14 @@ type Command =
   | readonly ["piece", version: number, index: number | typeof FINAL, text: string]
   | readonly ["start", version: number, pieces: number, digest: string];
 
-/** The name of the version that is in use. Missing until the code changes for the first time. */
+/** The key of the name of the version that is in use. Missing until the code changes for the first time. */
 const NOW = "now";
 /**
- * If an order has this piece, a refusal is final: its number is used up, so nobody can repeat the order once the data allows it. Earlier
- * releases neither send the piece nor know the rule.
+ * If an order has this piece, a refusal is final: the order's version number is used up, so nobody can replay the order later, when the data
+ * would allow it. Earlier releases neither send the piece nor know the rule.
  */
 const FINAL = "final";
-/** The latest number that was used, and how many were refused. Missing until the first final refusal. */
+/** The key of the latest version number that was used, and of the count of refused orders. Missing until the first final refusal. */
 const REFUSED = "refused";
 
 function codeStore(tree: MerkleStore): Store {
@@ -48,8 +48,8 @@ function codeStore(tree: MerkleStore): Store {
 }
 
 /**
- * Returns the latest number that was used, a space, and the digest of the code if the operator's signature is known. If orders were refused for
- * good, their count follows.
+ * The result of this operation is the latest version number that was used, a space, and the code's digest if the operator's signature is known.
+ * If there were final refusals, their count follows.
  */
 export const CODE_VERSION_OPERATION = MARK;
 
@@ -93,7 +93,7 @@ export function codeIn(tree: MerkleStore): string | null {
   return now === undefined ? null : assembled(store, now);
 }
 
-/** Removes all versions of the code but `kept`. Without `kept`, also forgets which version was in use. */
+/** Removes all versions of the code except `kept`. Without `kept`, also forgets which version was in use. */
 export function forgetCode(tree: MerkleStore, kept: number | null = null): void {
   const store = codeStore(tree);
   for (const [key] of store.scan("", null, Number.POSITIVE_INFINITY))
@@ -102,7 +102,7 @@ export function forgetCode(tree: MerkleStore, kept: number | null = null): void 
 
 /**
  * Returns the service with the code that this state uses. The state can come from another machine, so the code runs only if the operator
- * has started it. @throws OperationError if it must not run, or cannot be loaded
+ * has started it. @throws OperationError if the code must not run, or cannot be loaded
  */
 export function serviceNow({ service, store: tree }: ServiceHost): Service {
   const { builder } = service;
@@ -113,8 +113,8 @@ export function serviceNow({ service, store: tree }: ServiceHost): Service {
 }
 
 /**
- * False for names that an earlier release wrote. Replicas still execute such code, but they don't accept it in a state that comes from a
- * single replica.
+ * Whether `name` contains the operator's signature, which earlier releases omitted. Replicas still execute unsigned code, but they don't accept it
+ * in a state that comes from a single replica.
  */
 function isSigned(name: string): boolean {
   return name.split(" ").length > 3;
@@ -142,7 +142,7 @@ function provenCode(builder: ServiceBuilder, tree: MerkleStore, name: string): s
   return codeNamed(builder, tree, name);
 }
 
-/** @throws OperationError if the pieces are not those that `name` means */
+/** @throws OperationError if the pieces don't have the digest in `name` */
 function codeNamed({ digestOf }: ServiceBuilder, tree: MerkleStore, name: string): string {
   const code = assembled(codeStore(tree), name);
   // Some pieces can come from another attempt to change the code.
@@ -151,13 +151,13 @@ function codeNamed({ digestOf }: ServiceBuilder, tree: MerkleStore, name: string
   return code;
 }
 
-/** `name` begins with the number of the version and the number of its pieces. Its digest and the operator's signature follow. */
+/** `name` consists of the version's number, its number of pieces, its digest and the operator's signature. */
 function assembled(store: Store, name: string): string {
   const [version = "", pieces = ""] = name.split(" ");
   return Array.from({ length: Number(pieces) }, (_, index) => store.get(`${version}/${index}`) ?? "").join("");
 }
 
-/** Executes an operation that changes the code. `data` is the service's part of the store. If it fails, the code stays. */
+/** Executes an operation that changes the code. `data` is the service's part of the store. If the operation fails, the old code stays. */
 export function changeCode(host: ServiceHost, data: Store, steps: StepBudget, operation: string): OperationResult {
   return orUndone(host.store, () => orderedCode(host, data, steps, operation));
 }
@@ -188,16 +188,16 @@ function orderedCode(host: ServiceHost, data: Store, steps: StepBudget, operatio
   const [, , pieces, digest] = command;
   const name = `${version} ${pieces} ${digest} ${signature}`;
   const result = orUndone(host.store, () => {
-    // Always check the pieces. If the builder's cache could replace the check, replicas with and without this version in it would disagree.
+    // Check the pieces even if the builder has cached this version. Otherwise, replicas with different caches could disagree.
     const code = provenCode(builder, host.store, name);
     const next = builder.serviceOf(name, () => code);
-    // If the operator only starts the same code again, the data has the new form already.
+    // Don't migrate if the operator starts the same code again, because the data already has the new form.
     if (digest !== now.split(" ")[2]) next.migrate?.(data, steps);
     store.put(NOW, name);
     return succeeded(`version ${version - refusals}`);
   });
   if (!result.ok && store.get(`${version}/${FINAL}`) === undefined) return result;
-  // Nobody needs the other versions: a replica that replays its log begins with a state that contains the code for it.
+  // Remove the other versions. A replica that replays its log begins with a state that contains the code that it needs.
   forgetCode(host.store, result.ok ? version : current);
   if (!result.ok || refusals > 0) store.put(REFUSED, `${version} ${refusals + (result.ok ? 0 : 1)}`);
   return result;

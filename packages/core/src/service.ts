@@ -18,7 +18,7 @@ export interface Service {
   /** Operations for tests and measurements. Built-in services have workloads instead. */
   readonly examples?: readonly string[];
   execute(store: Store, operation: string, context: OperationContext): OperationResult;
-  /** Called once when this code replaces other code, to convert its data. @throws OperationError if the old code should stay */
+  /** Called once when this code replaces older code, to convert the older code's data. @throws OperationError if the older code should stay */
   migrate?(store: Store, steps: StepBudget): void;
   readonly builder?: ServiceBuilder | undefined;
 }
@@ -34,12 +34,12 @@ export const ENGINE_ERROR = /^(?:Type|Range|Reference|Syntax|URI|Eval)Error$/;
 export const succeeded = (value: string | null): OperationResult => ({ ok: true, value });
 export const refused = (reason: string): OperationResult => ({ ok: false, value: reason });
 
-/** The limit for one request: 2 to 50 ms. It is not a time, because each replica would then stop at a different point. */
+/** The limit for one request, about 2 to 50 ms of work. It counts steps, because with a time limit, each replica would stop at a different point. */
 export const REQUEST_STEPS_MAX = 1_000_000;
 /** The cost of each call to the store, and the extra cost of each entry that a scan returns. */
 export const STORE_CALL_STEPS = 100;
 export const STORE_ENTRY_STEPS = 10;
-/** Applies to the text of operations, and to what the built-in services read and write in the store. */
+/** This many characters cost one step: in the text of operations, and in what the built-in services read and write in the store. */
 export const CHARACTERS_PER_STEP = 4;
 
 /** Formats a number with commas, like `1,000,000`. `toLocaleString` would depend on the machine and slow down startup. */
@@ -79,7 +79,7 @@ export class OutOfStepsError extends OperationError {
   }
 }
 
-/** Each call to the store uses up steps, because nearly all of a built-in service's work happens in these calls. */
+/** Makes each call to the store use up steps, because nearly all of a built-in service's work happens in these calls. */
 export function metered(service: Service): Service {
   return {
     ...service,
@@ -116,7 +116,7 @@ function chargingStore(store: Store, steps: StepBudget): Store {
   };
 }
 
-/** Builds services from code, and knows the operator. Without it, a service keeps its code forever. */
+/** Builds services from code, and checks the operator's signatures. A service without a builder keeps its code forever. */
 export interface ServiceBuilder {
   /** The answer must be the same on every replica. */
   isFromOperator(command: string, signature: string): boolean;
@@ -125,7 +125,7 @@ export interface ServiceBuilder {
   /** Returns the digest with which the operator names this code. */
   digestOf(code: string): string;
   /**
-   * Returns the service of a version, and remembers it by its name. @param code reads the code, which takes time
+   * Returns the service of `version`, and caches it under that name. @param code reads the code, which takes time
    * @throws Error with a reason that is the same on every replica
    */
   serviceOf(version: string, code: () => string): Service;

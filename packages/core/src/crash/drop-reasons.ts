@@ -1,7 +1,7 @@
 import { bound, fault, repeat, timing } from "../replication/explanations.js";
 
 /**
- * The reasons that Raft and Multi-Paxos share. For a new one, follow the comment in their own drop-reasons.ts.
+ * The drop reasons that Raft and Multi-Paxos share. To add one, follow the comment in raft/drop-reasons.ts or multipaxos/drop-reasons.ts.
  */
 export const SHARED_REASONS = {
   "not-from-the-client": fault("its signer is not the client that it names"),

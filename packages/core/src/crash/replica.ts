@@ -18,9 +18,9 @@ interface Rules<M extends MessageBase, R extends MessageBase> {
   onTimer(timer: string | null): void;
   /** Takes every step that has become possible. */
   advance(): void;
-  /** The replica had lost its disk. It votes again, but only in `view` and later ones. Without this rule, it never votes again. */
+  /** Lets a replica that lost its disk vote again, but only in `view` and later views. If a protocol omits `join`, the replica never votes again. */
   join?(view: View): void;
-  /** Returns the records that are still needed. Together with the snapshot, they replace all others (Raft §7). */
+  /** Returns the records that are still needed. These records and the snapshot replace everything that was saved before (Raft §7). */
   restate(): readonly R[];
   inspect(): ProtocolStatus;
 }
@@ -50,7 +50,7 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
     return rules.onMessage(via.id, signed as Signed<M>);
   }
 
-  /** A replica that lost its disk asks until the cluster has executed its request. */
+  /** A replica that lost its disk repeats its request to join until the cluster has executed that request. */
   function onTimer(timer: string | null): void {
     if (r.lostDisk && (timer === null || timer === JOIN_TIMER)) {
       r.broadcast(r.sign(joinRequest(r)));

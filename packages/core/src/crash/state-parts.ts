@@ -15,8 +15,8 @@ export interface StatePart {
 }
 
 /**
- * Encodes a state part by part, because a large state takes seconds, and the replica must answer others in the meantime. Never ends,
- * so the caller must stop after the part whose `last` is true.
+ * Encodes a state part by part, because a large state takes seconds, and the replica must answer messages in the meantime. The generator
+ * never ends, so the caller must stop after the part whose `last` is true.
  */
 export function* partsOf(root: Snapshot, bytesMax: number): Generator<StatePart, never> {
   const groups = leafGroups(root, bytesMax);
@@ -38,7 +38,7 @@ export class ArrivingState {
     return this.#parts.length;
   }
 
-  /** Returns false if the leaves cannot be read. Also computes their digests, which would take seconds for the whole state. */
+  /** Returns false if the leaves cannot be read. Computes their digests now, because hashing the whole state at the end would take seconds. */
   add(leaves: readonly Uint8Array[], hash: Hash): boolean {
     const grown = withLeaves(this.#root, leaves);
     if (grown === null) return false;

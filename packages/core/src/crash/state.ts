@@ -4,13 +4,13 @@ import { makeValue, type Value } from "../replication/batch.js";
 import { ReplicaBase, type StateAt } from "../replication/replica-base.js";
 import { encodeWire, wireInteger } from "../wire/cbor.js";
 
-/** Returns whether to resend a message this many ticks after it was first sent. The intervals grow, because links can be slow. */
+/** Returns whether to resend a message that was first sent `ticks` ticks ago. The intervals grow, because links can be slow. */
 export function due(ticks: number): boolean {
   const waited = ticks - 1;
   return waited > 0 && (waited % 16 === 0 || (waited & (waited - 1)) === 0);
 }
 
-/** Returns the first items, at `most` this many, that fit into `bytesMax`. The first one is always included. */
+/** Returns the first items that fit into `bytesMax`, but no more than `most` items. The first item is always included. */
 export function fitting<T>(items: Iterable<T>, most: number, bytesMax: number, bytesOf: (item: T) => Uint8Array): T[] {
   const taken: T[] = [];
   let bytes = 0;
@@ -25,7 +25,7 @@ export function fitting<T>(items: Iterable<T>, most: number, bytesMax: number, b
 const DOUBLINGS_MAX = 6;
 const CALM_HEARTBEATS = 32;
 const CALM_DOUBLINGS_MAX = 4;
-/** A leader without a majority next speaks after this many heartbeats, and then after twice as many each time. */
+/** A leader without a majority pauses for this many heartbeat intervals before its next heartbeat. Later pauses double. */
 const ALONE_HEARTBEATS = 16;
 
 /**
@@ -37,7 +37,7 @@ export class Patience {
   /** Attempts to lead, minus one per `CALM_HEARTBEATS` heartbeats. Limited, so that the timeout recovers soon after an outage. */
   #attempts = 0;
   #calm = 0;
-  /** How often a leader was replaced although it was only slow. The more often, the later the timeout shrinks again. */
+  /** How often a leader was replaced although it was only slow. After each such mistake, the timeout takes longer to shrink. */
   #mistakes = 0;
   #isMistaken = false;
   #draws = 0;
@@ -46,7 +46,7 @@ export class Patience {
     this.#attempts = Math.min(this.#attempts + 1, DOUBLINGS_MAX);
   }
 
-  /** Called when the leader of an earlier ballot or term still speaks. */
+  /** Called when a heartbeat arrives from the leader of an earlier ballot or term. */
   hearOldLeader(): void {
     if (!this.#isMistaken) this.#mistakes = Math.min(this.#mistakes + 1, CALM_DOUBLINGS_MAX);
     this.#isMistaken = true;
@@ -83,8 +83,8 @@ export class Patience {
 export const INTERVALS_KEPT = 16;
 const KEPT = { intervals: INTERVALS_KEPT, bytes: 32 << 20 };
 /**
- * More are kept for a replica that fetches the state. If the entries after that state were gone before it has arrived, the replica
- * would have to fetch it again and again, as long as clients are busy.
+ * The higher limit for a replica that fetches the state. That replica needs the entries after the state. If they were discarded during the
+ * transfer, it would have to fetch a newer state again and again, as long as clients are busy.
  */
 const FETCH_INTERVALS_KEPT = 512;
 const KEPT_AFTER_FETCH = { intervals: FETCH_INTERVALS_KEPT, bytes: 256 << 20 };
@@ -95,9 +95,9 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   /** The newest snapshot that this replica has taken or received; at first, the initial state. */
   snapshot = this.stateNow();
   readonly patience = new Patience();
-  /** In how many heartbeats in a row this leader has had no majority. */
+  /** The number of heartbeat intervals in a row in which this leader has had no majority. */
   #alone = 0;
-  /** Entries up to this one are kept only for replicas that fetch the state. */
+  /** Entries up to this sequence number are kept only for replicas that fetch the state. */
   keptForFetching = 0;
 
   /** The last sequence number that this replica can order. This limit bounds its memory use. */
@@ -115,8 +115,8 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   }
 
   /**
-   * Without a majority, a leader's heartbeats would only prevent the election of another. But if two replicas lead, and the others have
-   * lost their disks, neither would ever hear of the other. So such a leader speaks now and then.
+   * Returns whether to send a heartbeat. A leader without a majority rarely does, because its heartbeats would prevent an election. It does not
+   * stop completely: if two replicas lead and all others have lost their disks, the two leaders would never hear of each other.
    */
   speaksAsLeader(hasMajority: boolean): boolean {
     this.#alone = hasMajority ? 0 : this.#alone + 1;

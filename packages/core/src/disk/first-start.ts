@@ -3,21 +3,21 @@ import type { QuorumSystem } from "../quorum.js";
 import type { ReplicaRecord } from "./record.js";
 
 /**
- * On several machines, a replica without a record first asks the others whether it is new (docs/adr/0024). Each answers with a number.
+ * On several machines, a replica without a record first asks the other replicas whether it is new (docs/adr/0024). Each answers with a number.
  *
- * - 0: this replica has executed nothing, and has never heard of the one that asks. It keeps in its record of whom it has heard.
- * - `ASKS_TOO`: it has no record itself, and has not heard enough answers yet.
- * - anything else: it has executed something, or has heard of the one that asks.
+ * - 0: the answering replica has executed nothing, and has never heard of the asker. Its record lists the replicas that it has heard of.
+ * - `ASKS_TOO`: the answering replica has no record either, and has not received enough answers yet.
+ * - anything else: the answering replica has executed something, or has heard of the asker.
  */
 export const ASKS_TOO = INTEGER_MAX;
 
 /**
  * Returns the answer of a replica that has a record.
- * @param key the public key of the one that asks
+ * @param key the public key of the replica that asks
  * @param executed how much this replica has executed since the cluster began
  */
 export function answerTo(key: string, record: ReplicaRecord | null, executed: number): number {
-  // Whoever has forgotten of whom it has heard must not say "never".
+  // A replica that has lost its `heard` list might have heard of the asker, so it must not answer 0.
   const mightHaveHeard = record === null || record.heard === null || record.heard.includes(key);
   return Math.max(mightHaveHeard ? 1 : 0, executed);
 }
@@ -25,7 +25,7 @@ export function answerTo(key: string, record: ReplicaRecord | null, executed: nu
 /** `isNew` is null until the answers suffice. */
 export interface Verdict {
   readonly isNew: boolean | null;
-  /** The number with which the replica itself now answers others that ask. */
+  /** The answer that this replica now gives when other replicas ask. */
   readonly answer: 0 | typeof ASKS_TOO;
 }
 

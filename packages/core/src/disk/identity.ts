@@ -18,18 +18,18 @@ export class DamageError extends Error {
   override readonly name = "DamageError";
 }
 
-/** The files of one replica. The real ones are in its folder, and the simulator has its own. */
+/** The files of one replica. A real replica keeps them in its folder, and the simulator has its own implementation. */
 export interface Disk {
-  /** Null if it is missing or damaged. */
+  /** Returns null if the record is missing or damaged. */
   readRecord(): ReplicaRecord | null;
-  /** The names of the folders with logs, and the public keys whose secret parts are here. */
+  /** `logs` returns the names of the log folders. `keys` returns the public keys whose secret keys are on this disk. */
   logs(): readonly string[];
   keys(): readonly string[];
-  /** A crash can come before each change. */
+  /** The replica can crash before any change. */
   carryOut(change: Change): void;
   /**
    * Repeats what the replica did with this log in an earlier cluster.
-   * @param beginning the state with which the log begins if it has none @throws DamageError or RecoveryError
+   * @param beginning returns the state to start from if the log has no saved state @throws DamageError or RecoveryError
    */
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase>;
   /** The state with which the first cluster began. */
@@ -45,14 +45,14 @@ export type ClusterHere = Found["cluster"];
 /** What a replica brings into the next cluster. */
 export type Heritage = Pick<ReturnType<typeof heritageOf>, "state" | "hasLostDisk">;
 
-/** Finds out at each start, and after each change of the members, what the replica is (record.ts). */
+/** Decides the replica's role (record.ts) at each start, and after each change of the members. */
 export class Identity {
   readonly #disk: Disk;
   readonly #isSpread: boolean;
   #cluster: ClusterHere = { id: "", earlier: [], key: null };
   #record: ReplicaRecord | null = null;
   #hadRecord = true;
-  /** What the logs lead to, or why they can't be read. Reading them takes time. */
+  /** For each log, the result of replaying it, or the error. The results are cached, because replaying takes time. */
   readonly #read = new Map<string, Heritage | Error>();
 
   /** @param isSpread true if the replicas run on several machines */
@@ -67,7 +67,7 @@ export class Identity {
 
   /**
    * Call this at each start, after each change of the members, and after `note`.
-   * @param isNew whether the others say that this replica has never voted; null if nobody knows yet
+   * @param isNew whether the other replicas say that this replica has never voted; null if nobody knows yet
    */
   enter(cluster: ClusterHere, isNew: boolean | null = null): Decision {
     this.#cluster = cluster;
@@ -107,7 +107,7 @@ export class Identity {
 
   /**
    * Call this if the replica has left, its key is gone, and nobody on this machine takes its place.
-   * @param cluster the one in which it has no place, which can be later than the one that it has entered
+   * @param cluster the cluster in which the replica has no place. It can be later than the cluster that was passed to `enter`.
    */
   vacate(cluster: ClusterHere): void {
     this.#cluster = cluster;
@@ -117,20 +117,20 @@ export class Identity {
     for (const name of this.#disk.logs()) this.#disk.carryOut({ kind: "remove-log", name });
   }
 
-  /** Call this with the error if a log can't be read, or with what it leads to if that is known without reading it. */
+  /** Notes the error if a log can't be read, or the result of replaying the log if the caller already knows that result. */
   note({ name }: NamedLog, what: Heritage | Error): void {
     this.#read.set(name, what);
   }
 
-  /** Why the replica doesn't know its earlier votes. Null if that has been the case for longer. */
+  /** Why the replica doesn't know its earlier votes. Null if the loss was already known before this start. */
   get whyLost(): string | null {
     const errors = [...this.#read.values()].filter((each) => each instanceof Error);
     return errors.at(-1)?.message ?? (this.#hadRecord ? null : "its record.json is missing or damaged");
   }
 
   /**
-   * Returns the state with which this log began, or an earlier one. The replica then fetches what has changed since.
-   * @throws DamageError if an earlier log leads to this state, and can't be read
+   * Returns the state with which `log` began, or an earlier state. The replica then fetches what has changed since.
+   * @throws DamageError if the state must be computed from an earlier log that can't be read
    */
   beginningOf(log: NamedLog): SavedState["state"] {
     const { id, earlier } = this.#cluster;
@@ -144,13 +144,13 @@ export class Identity {
       return heritage.state;
     }
     const copy = this.#disk.copiedState();
-    // It proves nothing, and only makes the transfer of the first state shorter (ReplicaBase.provenState).
+    // The copied state is not trusted. It only shortens the first state transfer (ReplicaBase.provenState).
     return copy !== null && isUsable(copy.root) && endOf(copy.root) === null ? copy : null;
   }
 
   #stateOf(log: NamedLog): ReturnType<Found["read"]> {
     if (!this.#disk.logs().includes(log.name)) this.note(log, new DamageError("its log is missing"));
-    // Whoever opens the newest log finds out whether it is damaged, and then calls `note`.
+    // The newest log is not read yet. The caller opens it later, and calls `note` if it is damaged.
     if (log.cluster === this.#cluster.id && !this.#read.has(log.name)) return "knows-votes";
     const heritage = this.#heritageOf(log);
     if (heritage instanceof Error) return "damaged";
@@ -169,7 +169,7 @@ export class Identity {
       return heritageOf(this.#disk.replay(log, () => this.beginningOf(log)));
     } catch (error) {
       if (error instanceof DamageError || error instanceof RecoveryError) return error;
-      // If the record is lost, the logs before this one can be lost, too. Then it is replayed from a wrong state, which its records don't fit.
+      // If the record is lost, earlier logs can be lost, too. Then `log` is replayed from a wrong state, which can cause a RangeError.
       if (log.lost && error instanceof RangeError) return error;
       throw error;
     }

@@ -7,21 +7,21 @@ export type LogEntry = Extract<Effect<MessageBase>, { kind: "persist" | "checkpo
 
 /**
  * A replica's log consists of the state at a stable checkpoint, and of segments. Each stable checkpoint begins a new segment, which repeats
- * the records that still matter. Older segments go after a newer state has been saved. So a crash before any of these changes leaves a saved
+ * the records that still matter. Older segments are removed only after a newer state has been saved. So a crash at any point leaves a saved
  * state and all records since that state.
  */
 export type LogChange = Readonly<
   | { kind: "append"; records: readonly Uint8Array[]; sync: boolean }
   | { kind: "begin-segment"; seq: SeqNum; records: readonly Uint8Array[] }
-  /** Replaces the state atomically. `isFetched` puts it next to the old one, until `use-fetched` follows. */
+  /** Replaces the saved state atomically. With `isFetched`, the old state also stays on disk, until `use-fetched` follows. */
   | { kind: "save-state"; seq: SeqNum; root: Snapshot; isFetched: boolean }
   | { kind: "use-fetched"; seq: SeqNum }
   | { kind: "remove-segments"; before: SeqNum }
 >;
 
 /**
- * Returns the changes that make these entries durable. Messages that depend on them leave only after all of the changes. The earlier records don't
- * lead to a fetched state, so that state is saved before its segment begins.
+ * Returns the changes that make `entries` durable. Messages that depend on the entries are sent only after all of the changes. A fetched state
+ * can't be computed from the earlier records, so it is saved before its segment begins.
  */
 export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
   const at = entries.findLastIndex(({ kind }) => kind === "checkpoint-stable");
@@ -31,7 +31,7 @@ export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
       { kind: "append", records: recordsIn(entries), sync: entries.some((entry) => entry.kind === "persist" && entry.sync) },
     ];
   const { seq, state: root, records } = checkpoint;
-  // Leave out the records after a fetched state: they don't follow from the earlier ones, and the checkpoint repeats what is still needed.
+  // Leave out the records between a fetched state and the last checkpoint. They don't fit the old segment, and the checkpoint repeats what is needed.
   const fetchedAt = entries.findIndex((entry) => entry.kind === "checkpoint-stable" && entry.isFetched === true);
   const isFetched = fetchedAt >= 0;
   const before = recordsIn(entries.slice(0, isFetched ? fetchedAt : at));

@@ -1,15 +1,15 @@
 /**
- * What a replica is: a new member, one that knows its votes, or one that has lost them (docs/adr/0024). One small record per replica decides
- * that. A replica prepares a log, and names it in the record before its first vote there. So an intact record that doesn't name a cluster
- * proves that this replica has never voted in it, and a log that is named but missing is lost. What the record doesn't name doesn't count.
+ * One small record per replica says whether the replica is new, knows its votes, or has lost them (docs/adr/0024). A replica creates a log for a
+ * cluster, and names the log in the record before it first votes in that cluster. So an intact record that doesn't name a cluster proves that the
+ * replica has never voted in that cluster. A log that is named but missing is lost. A log that is not named is ignored.
  */
 export interface ReplicaRecord {
   /** The public key with which this replica has voted, or null if it never has. */
   readonly key: string | null;
-  /** The last log gets all new records. Earlier ones only compute the state with which it begins, until a state is saved there. */
+  /** The last log gets all new records. Earlier logs are kept only to compute its first state, until a state is saved in the last log. */
   readonly logs: readonly NamedLog[];
   /**
-   * On several machines: the public keys of the members that have ever sent this replica a message. Null if it has forgotten some of them.
+   * On several machines: the public keys of the members that have ever sent this replica a message. Null if the list was lost.
    */
   readonly heard: readonly string[] | null;
 }
@@ -23,51 +23,51 @@ export interface NamedLog {
   readonly lost: boolean;
 }
 
-/** The record of a place that has never voted. */
+/** The record of a replica that has never voted. */
 export const NEVER_VOTED: ReplicaRecord = { key: null, logs: [], heard: [] };
 
 /** What a replica finds when it starts, or when its cluster has ended and another one continues. */
 export interface Found {
-  /** True if the replicas run on several machines. Then nobody else knows which of them are new. */
+  /** True if the replicas run on several machines. Then a new replica has no record yet, so it must ask whether it is new. */
   readonly isSpread: boolean;
   /** From `cluster.json`. `key` is the public key of the member with this replica's id, or null if there is none. */
   readonly cluster: { readonly id: string; readonly earlier: readonly string[]; readonly key: string | null };
-  /** The public keys whose secret parts are here. */
+  /** The public keys whose secret keys are on this disk. */
   readonly keys: readonly string[];
-  /** Null if it is missing or damaged. */
+  /** Null if the record is missing or damaged. */
   readonly record: ReplicaRecord | null;
   /** The names of the folders with logs. */
   readonly logs: readonly string[];
-  /** Reads a log: it can know all votes, or say that some are lost. */
+  /** Reads a log, and returns whether it has all of the replica's votes, says that some are lost, or is damaged. */
   readonly read: (log: NamedLog) => "knows-votes" | "lost-votes" | "damaged";
 }
 
-/** A change to the replica's folder. A crash can come before each of them. */
+/** A change to the replica's folder. The replica can crash before any change. */
 export type Change =
   | { readonly kind: "create-log" | "remove-log" | "set-aside"; readonly name: string }
   /** Replaces the record atomically. */
   | { readonly kind: "write-record"; readonly record: ReplicaRecord }
-  /** Without it, a power failure can undo the changes before. */
+  /** Makes the earlier changes durable, so that a power failure can't undo them. */
   | { readonly kind: "sync" };
 
 export type Decision = Readonly<{
-  /** These changes come first, in this order. */
+  /** The caller must make these changes, in order, before the replica takes its role. */
   changes: readonly Change[];
 }> &
   Readonly<
     | { role: "member"; record: ReplicaRecord }
-    /** Others must first say whether they have heard of this replica (first-start.ts). */
+    /** The replica must first ask the other replicas whether they have heard of it (first-start.ts). */
     | { role: "asks" }
-    /** It is a client until the members change. */
+    /** The replica acts as a client until the members change. */
     | { role: "waits" }
-    /** It was a member, but is none any more. */
+    /** The replica is no longer a member. */
     | { role: "leaves" }
     | { role: "needs-key" }
     /** `cluster.json` is older than the record, so somebody has restored an old copy. */
     | { role: "outdated"; cluster: string }
   >;
 
-/** @param isNew whether the others say that this replica has never voted; null if nobody knows yet */
+/** @param isNew whether the other replicas say that this replica has never voted; null if nobody knows yet */
 export function decide(found: Found, isNew: boolean | null = null): Decision {
   const { isSpread, cluster, keys, record, read } = found;
   const logs = record?.logs ?? logsWithoutRecord(found);
@@ -81,13 +81,13 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
     // On one machine, the folder has the keys of all members.
     const isOwnKey = cluster.key !== null && (!isSpread || keys.length === 0 || votedAs === cluster.key);
     if (isOwnKey) return { role: "needs-key", changes: [] };
-    // After it has left, a new replica can have the same folder.
+    // After a replica has left, a new replica with another key can use the same folder.
     const isAnother = hasLeft && !keys.every((key) => key === votedAs);
     if (votedAs !== null && !isAnother) return { role: "leaves", changes: [] };
     return { role: "waits", changes: record === null && isNew === true ? writing(NEVER_VOTED) : [] };
   }
 
-  // After a crash, the record can be visible, but not durable yet. What it doesn't name can go only after that.
+  // After a crash, the record can be visible, but not durable yet. So sync before removing the logs that the record doesn't name.
   const begin: readonly Change[] = record === null ? [] : [{ kind: "sync" }, ...removing(found.logs, record)];
   const isOwn = last?.cluster === cluster.id && !hasLeft;
   if (record !== null && isOwn && votedAs === cluster.key && read(last) !== "damaged")
@@ -95,7 +95,7 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
 
   const knowsVotes = record === null ? knowsWithoutRecord(isSpread, last, isNew) : knowsVotesFrom(last, cluster.id, read);
   if (knowsVotes === null) return { role: "asks", changes: [] };
-  // Reading a log takes time. Those before the last one matter only if their state was needed, and could not be read.
+  // Reading a log takes time, so logs before the last one are checked only if this cluster's log has to be replaced.
   const isLegible = (log: NamedLog) => log.name !== "" && (isOwn || log === last ? read(log) !== "damaged" : true);
   const earlier = logs.filter((log) => log.cluster !== cluster.id && isLegible(log));
   const log = { cluster: cluster.id, name: newName(cluster.id, record === null ? undefined : last), lost: !knowsVotes };
@@ -103,22 +103,22 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   const next: ReplicaRecord = { key: cluster.key, logs: [...earlier, log], heard };
   const changes: Change[] = [...begin];
   const aside: readonly Change[] = isOwn && found.logs.includes(last.name) ? [{ kind: "set-aside", name: last.name }] : [];
-  // Without a record, the new log can have the name of an old one.
+  // Without a record, the new log can get the name of the old log, so set the old log aside first.
   if (record === null) changes.push(...aside);
-  // Otherwise, a crash would leave a log without a record, which looks like a lost one.
+  // Write a record before creating the log. Otherwise, a crash could leave a log without a record, which looks like lost votes.
   if (record === null && knowsVotes) changes.push(...writing(NEVER_VOTED));
   changes.push({ kind: "create-log", name: log.name }, { kind: "sync" }, ...writing(next));
   if (record !== null) changes.push(...aside);
   return { role: "member", record: next, changes };
 }
 
-/** Whoever doesn't know its votes in an earlier cluster could also have voted in this one, before it lost its disk. */
+/** A replica that has lost its votes in an earlier cluster might also have voted in `cluster` before it lost its disk. */
 function knowsVotesFrom(last: NamedLog | undefined, cluster: string, read: Found["read"]): boolean {
   if (last === undefined || last.name === "") return last?.lost !== true;
   return last.cluster !== cluster && !last.lost && read(last) === "knows-votes";
 }
 
-/** On one machine, each new member gets a record. On several, somebody can have copied the first folder again. */
+/** On one machine, each new member gets a record, so a missing record is a loss. On several, the folder can be a fresh copy, so `isNew` decides. */
 function knowsWithoutRecord(isSpread: boolean, last: NamedLog | undefined, isNew: boolean | null): boolean | null {
   return isSpread && last === undefined ? isNew : false;
 }
@@ -160,14 +160,14 @@ function logsWithoutRecord({ cluster, logs }: Found): readonly NamedLog[] {
 }
 
 /**
- * The replica has no place in this cluster, so its logs can go. The record goes on naming the cluster, because somebody could copy the replica's
- * first files to this machine again. Then it must not vote in an earlier cluster as if it were new.
+ * Returns the record of a replica that has no place in `cluster`, and so needs no logs. The record still names the cluster, because somebody could
+ * copy the replica's first files to this machine again. The replica must not then vote in an earlier cluster as if it were new.
  */
 export function withoutPlace({ key, logs }: ReplicaRecord, cluster: string, read: Found["read"]): ReplicaRecord {
   return { key, logs: [{ cluster, name: "", lost: !knowsVotesFrom(logs.at(-1), cluster, read) }], heard: [] };
 }
 
-/** Once the newest log itself says that votes are lost, or the replica has all of them again, the record needn't say so. */
+/** Clears `lost` in the record. Call this once the newest log itself says that votes are lost, or the replica has joined again. */
 export function withLossInLog(record: ReplicaRecord): ReplicaRecord {
   return { ...record, logs: record.logs.map((log) => ({ ...log, lost: false })) };
 }
@@ -177,7 +177,7 @@ export function withoutEarlierLogs(record: ReplicaRecord): ReplicaRecord {
   return { ...record, logs: record.logs.slice(-1) };
 }
 
-/** Call this before the first message of a member has an effect. Returns null if the record already says so. */
+/** Adds `member` to `heard`. Call this before the member's first message has an effect. Returns null if the record needs no change. */
 export function withHeard(record: ReplicaRecord, member: string, members: readonly string[]): ReplicaRecord | null {
   if (record.heard === null || record.heard.includes(member)) return null;
   return { ...record, heard: [...record.heard.filter((key) => members.includes(key)), member] };

@@ -25,11 +25,11 @@ export default {
     /** A block names its parent through the certificate that it extends. */
     const idOf = ({ view, height, digest, qc }) => replica.hash({ view, height, digest, qc });
 
-    /** `qc` is the highest certificate that this replica knows. `blocks` are those that it has voted for, and those that it had missed. */
+    /** `qc` is the highest certificate that this replica knows. `blocks` has the blocks that it has voted for, and copies of blocks that it missed. */
     const my = replica.remember({ qc: null, tc: null, lock: null, voted: 0, vote: null, timedOut: 0, blocks: [] });
     /**
      * Unlike in the paper, the timeout is not known in advance, because links can be slow. It grows with each failed view, and shrinks
-     * whenever two views in a row succeed. So it stays short if only f leaders fail. All agree on it: certificates count the failures.
+     * whenever two views in a row succeed. So it stays short if only f leaders fail. Certificates count the failures, so all replicas agree on it.
      */
     const failuresBefore = (view, qc) => Math.min((qc?.failures ?? 0) + view - 1 - viewOf(qc), 4 * (faults + 1));
     const patience = () => (replica.timeout / 4) * 2 ** ((2 * failuresBefore(replica.view, my.qc)) / (faults + 1));
@@ -39,7 +39,7 @@ export default {
       if (viewOf(tc) > viewOf(my.tc)) my.tc = tc;
     }
 
-    /** All replicas get the vote for a view that fails, as in DiemBFT, because the leader that should collect it might be faulty. */
+    /** If a view fails, this replica sends its vote to all replicas, as in DiemBFT, because the leader that collects the votes might be faulty. */
     const publish = () => replica.tell(my.vote);
 
     /** Enter: a certificate for a view, or a quorum of timeouts, ends the view. */
@@ -48,13 +48,13 @@ export default {
       const leader = leaderOf(view);
       Object.assign(replica, { view, leader });
       if (my.vote && viewOf(my.qc) < my.vote.view && my.vote.view < view) publish();
-      // The new leader needs to know the highest certificate. After a timeout, it waits for that.
+      // Send the highest certificate to the new leader if the leader might lack it. After a timeout, the leader waits for these messages.
       const shown = ["block", "new-view"].map((kind) => viewOf(replica.heard({ kind, view }).get(leader)?.qc));
       const isUnaware = self !== leader && Math.max(...shown) < viewOf(my.qc);
       if (isUnaware || viewOf(my.qc) < view - 1) replica.tell({ kind: "new-view", view, qc: my.qc, tc: my.tc }, leader);
     }
 
-    /** Finds the block that a certificate names. If it does not arrive, those who have voted for it send a copy (HotStuff, §6). */
+    /** Finds the block that a certificate names. If the block does not arrive, asks the other replicas for a copy (HotStuff, §6). */
     function find({ view, id }) {
       const block = my.blocks.find((each) => each.id === id) ?? [...replica.heard({ kind: "block", id }).values()][0];
       if (block !== undefined) return block;
@@ -65,7 +65,7 @@ export default {
     }
 
     /**
-     * Unlike in the paper, a block is empty if the oldest undecided one is from many views ago, because replicas keep all undecided blocks.
+     * Unlike in the paper, new blocks must be empty while a block is undecided after `viewsMax` views, because replicas keep all undecided blocks.
      * Empty blocks are small, and still make earlier ones final.
      */
     const mustBeEmpty = (viewsMax) =>
@@ -82,10 +82,10 @@ export default {
       return blocks;
     }
 
-    /** Whether requests wait here, or in a block that is not final yet. */
+    /** Whether requests wait at this replica, or in a block that is not final yet. */
     const isBusy = () => replica.isBusy || (chain() ?? []).some(({ batch }) => batch !== null);
 
-    /** Commit: a block is final, with all before it, once its child from the very next view has a certificate. */
+    /** Commit: a block and all blocks before it are final once its child from the very next view has a certificate. */
     function commit() {
       const blocks = chain() ?? [];
       const last = blocks.findLastIndex(({ view }, i) => blocks[i + 1]?.view === view + 1);
@@ -104,10 +104,10 @@ export default {
       const { view } = replica;
       if (self !== leaderOf(view) || my.voted >= view) return;
       if (viewOf(my.qc) < view - 1 && !replica.waited("locks", patience() / 4, `${view} ${viewOf(my.qc)}`)) return;
-      // Without requests, the others still need the certificate, because it can make a block final.
+      // Without requests, the leader sends only the certificate, because the other replicas might need it to make a block final.
       if (!isBusy()) return my.qc && replica.tell({ kind: "new-view", view, qc: my.qc, tc: my.tc });
       const taken = () => replica.take({ except: (chain() ?? []).map((block) => block.batch) });
-      // The limit is lower than in `vote`, because others might know an older block.
+      // The limit is lower than in `vote`, because a voter might know an older undecided block than the leader does.
       const batch = mustBeEmpty(32) ? null : taken();
       const block = { view, height: heightOf(my.qc) + 1, digest: batch?.digest ?? null, qc: my.qc };
       replica.tell({ kind: "block", ...block, id: idOf(block), batch, tc: viewOf(my.qc) < view - 1 ? my.tc : null });
@@ -132,12 +132,12 @@ export default {
     }
 
     /**
-     * Pacemaker: give up on a view if requests wait too long. Unlike in the paper, also if a correct replica has given up, because views end
+     * Pacemaker: give up on a view if requests wait too long. Unlike in the paper, a replica also gives up once f+1 replicas have, because views end
      * only with a quorum of timeouts.
      */
     function watch() {
       const { view } = replica;
-      // This view's leader should have collected the votes for the last one. If all had to send them to all, it has probably crashed.
+      // This view's leader should have collected the last view's votes. If that view timed out despite a quorum of votes, the leader probably crashed.
       const hasCollected = my.timedOut < view - 1 || viewOf(my.qc) < view - 1 || replica.heard({ kind: "block", view }).size > 0;
       const isAbsent = () => !hasCollected && replica.waited("absent", patience() / 4, view);
       const isLate = isBusy() && (isAbsent() || replica.waited("view", patience(), view));
@@ -147,7 +147,7 @@ export default {
       if (hasGivenUp) return;
       my.timedOut = view;
       replica.tell({ kind: "timeout", view });
-      // Others might still be in an earlier view.
+      // Send the certificates too, because other replicas might still be in an earlier view.
       replica.tell({ kind: "new-view", view, qc: my.qc, tc: my.tc });
     }
 
@@ -185,7 +185,7 @@ export default {
 
       advance() {
         enter();
-        // This replica has missed a decision.
+        // If this replica has missed a decision, it executes the batch from another replica's proof.
         const [decided] = replica.heard({ kind: "decided", height: replica.executed + 1 }).values();
         if (decided !== undefined) return replica.execute(decided.batch, decided);
         commit();

@@ -19,7 +19,7 @@ export function onPrepare(
   { message }: Pick<Signed<Prepare>, "message">,
 ): PaxosDropReason | null {
   const { ballot, from } = message;
-  // A replica that has no state yet (succession.ts) has accepted nothing. Without its promise, there might never be a leader that sends it.
+  // A replica without a state (succession.ts) still promises, because it has accepted nothing. Otherwise, no leader might arise to send it the state.
   if (r.lostDisk) return "abstaining";
   if (ballot < r.promised) return refuse(r, sender, ballot);
   // The owner of this ballot has already finished phase 1.
@@ -39,7 +39,7 @@ export function onPrepare(
 
 /**
  * §2.2: tells the proposer about the higher ballot, so that the proposer abandons its own. A replica that lost its disk stays silent,
- * unless it lost its disk again after it had joined: then nobody else might know of the ballots of that epoch (epochs.ts).
+ * unless it has promised a ballot of a later epoch. It might then be the only replica that knows of that epoch's ballots (epochs.ts).
  */
 function refuse(r: PaxosState, to: ReplicaId, ballot: Ballot, reason: PaxosDropReason = "ballot-old"): PaxosDropReason {
   if (!r.lostDisk || epochOf(r.promised) > epochOf(ballot))

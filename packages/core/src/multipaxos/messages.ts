@@ -13,10 +13,10 @@ const SHAPES = {
   promise: shape(33, {
     ballot,
     from: seq,
-    /** The acceptor has executed and discarded the instances up to this one. They are chosen, but the promise omits them. */
+    /** The acceptor has executed and discarded the instances up to `low`. They are chosen, but the promise omits them. */
     low: seq,
     executed: seq,
-    /** The chosen or last accepted value of each instance, in order of `seq`. Correct acceptors stay below the limit. */
+    /** The chosen or last accepted value of each instance, in order of `seq`. A correct acceptor never reaches the list's size limit. */
     accepted: list(struct({ seq, ballot, digest, bytes: bytes(WIRE_LIMITS.nodeBytesMax) }), 1.5 * WIRE_LIMITS.slotsMax),
     complete: boolean,
   }),

@@ -21,7 +21,7 @@ export function adjustSilence(r: PaxosState): void {
   r.heard = false;
 }
 
-/** Phase 1a (§2.2): sends a prepare request for all instances that have not been executed here yet (§3). */
+/** Phase 1a (§2.2): sends a prepare request for all instances that this replica has not executed yet (§3). */
 export function onSilence(r: PaxosState): void {
   r.silenceTimed = false;
   if (r.leading !== null || r.candidacy !== null || r.abstaining) return;
@@ -45,7 +45,7 @@ export function abandonBallot(r: PaxosState, higher: Ballot, from: ReplicaId): v
 
 function startPhase1(r: PaxosState, above: Ballot, because: string): void {
   const ballot = nextBallot(r.self, above, r.system.replicas);
-  // The ballots of this epoch are used up. That never happens, but the next ones belong to the next epoch.
+  // Stop if the ballots of this epoch are used up, because higher ballots belong to the next epoch. In practice, that never happens.
   if (ballot > INTEGER_MAX || epochOf(ballot) > Math.max(epochOf(above), r.state.epoch.number)) return;
   r.patience.countAttempt();
   follow(r, ballot);
@@ -71,8 +71,8 @@ export function prepareAgain(r: PaxosState): void {
 }
 
 /**
- * Any replica can start phase 1 at any time (§2.4). So a leader that is about to stop promises the next ballot of the acceptor that it has heard from last,
- * before being asked. That acceptor then takes over.
+ * Any replica can start phase 1 at any time (§2.4). So a leader that is about to stop picks the acceptor that it heard from last, and promises
+ * that acceptor's next ballot without being asked. That acceptor then takes over.
  */
 export function handOver(r: PaxosState): void {
   if (r.leading === null) return;
@@ -98,8 +98,8 @@ export function onPromise(r: PaxosState, from: ReplicaId, { message }: Signed<Pr
   noteExecuted(r, from, message.executed);
   const last = message.accepted.at(-1);
   const next = message.complete || last === undefined ? null : ((last.seq + 1) as SeqNum);
-  // The promise counts only once the candidate has executed the instances that the acceptor has discarded. So these proposals are
-  // not needed, and a promise that never ends cannot fill the memory.
+  // Drop the proposals up to `low`, so that a promise that never ends cannot fill the memory. They are not needed, because the promise
+  // counts only once the candidate has executed the instances up to `low`.
   const accepted = new Map([...(before?.accepted ?? []), ...proposals].filter(([seq]) => seq > message.low));
   candidacy.promises.set(from, { low: message.low, next, accepted });
   if (next !== null) r.send(from, r.sign({ kind: "prepare", ballot: message.ballot, from: next }));
@@ -122,8 +122,8 @@ function readProposals(r: PaxosState, { ballot, from, low, accepted, complete }:
 }
 
 /**
- * §2.2: a candidate leads once a majority has promised. A promise omits the instances that its acceptor has discarded, so it
- * counts only after the candidate has executed them. Otherwise, the candidate could replace a chosen value.
+ * §2.2: a candidate leads once a majority has promised. A promise omits the instances that its acceptor has discarded, so the promise
+ * counts only after the candidate has executed those instances. Otherwise, the candidate could replace a chosen value.
  */
 export function leadWhenPromised(r: PaxosState): void {
   const { candidacy } = r;

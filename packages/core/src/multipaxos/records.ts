@@ -14,7 +14,7 @@ const RECORDS = {
   installed: { code: 6, fields: { seq, stateDigest: digest } },
   /** The replica lost its earlier records. */
   amnesia: { code: 7, fields: {} },
-  /** It has joined again. */
+  /** The replica has joined again. */
   "trusted-again": { code: 8, fields: {} },
 };
 export type PaxosRecord = UnionOf<typeof RECORDS>;

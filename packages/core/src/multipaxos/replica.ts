@@ -58,9 +58,9 @@ export const paxosReplica: Protocol<PaxosMessage>["replica"] = (config, ports, s
     },
     advance: () => advance(r),
     join(ballot) {
-      // Until now, this replica kept accepted values only in memory.
+      // While it abstained, this replica kept accepted values only in memory, so it saves them now.
       for (const { seq, accepted } of r.instances.from(r.nextToExecute)) if (accepted) r.save(acceptedRecord(seq, accepted));
-      // This order matters: after a crash between the two records, the replica must not vote in earlier ballots.
+      // Save the ballot before `trusted-again`, so that a crash between the two records can't let the replica vote in earlier ballots.
       follow(r, ballot);
       r.save({ kind: "trusted-again" });
       r.heard = true;
@@ -91,7 +91,7 @@ function tick(r: PaxosState): void {
 
 function advance(r: PaxosState): void {
   order(r);
-  // The window moves with the snapshot.
+  // A finished snapshot moves the window, so more instances can be ordered.
   if (catchUp.finishSnapshot(r)) order(r);
   catchUp.continueCatchUp(r);
   adjustSilence(r);
@@ -105,7 +105,7 @@ function order(r: PaxosState): void {
     leadWhenPromised(r);
     propose(r);
     while (executeNext(r)) catchUp.takeSnapshot(r);
-    // An executed instance makes room for others, and can complete a majority of promises (see `leadWhenPromised`).
+    // Repeat after an execution, because it makes room for more instances, and can complete a majority of promises (see `leadWhenPromised`).
   } while (r.lastExecuted > executed);
 }
 

@@ -48,10 +48,10 @@ export interface Leading {
   readonly inherited: ReadonlyMap<SeqNum, Proposal>;
   /** The last instance for which phase 1 found a proposal. The leader fills all earlier gaps with no-ops (§3). */
   readonly inheritedUpTo: SeqNum;
-  /** The tick in which this replica began to lead, and those in which it last heard from each acceptor. */
+  /** `since` is the tick in which this replica began to lead. `heardAt` has the tick in which it last heard from each acceptor. */
   readonly since: number;
   readonly heardAt: Map<ReplicaId, number>;
-  /** If no majority answers for this time, the leader stops sending heartbeats. */
+  /** If no majority answers for this long, the leader sends heartbeats only rarely (`speaksAsLeader`). */
   readonly patienceMs: number;
 }
 
@@ -102,7 +102,7 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   candidacy: Candidacy | null = null;
 
   readonly instances = new Instances();
-  /** This replica has executed and discarded all instances up to this one. */
+  /** This replica has executed and discarded all instances up to `low`. */
   low = 0 as SeqNum;
   /** The next snapshot, until its digest is complete. */
   undigested: Omit<StateAt, "stateDigest"> | null = null;

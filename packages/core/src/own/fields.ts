@@ -15,7 +15,7 @@ const FIELDS: Readonly<Record<keyof Protocol, true>> = {
 };
 const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = { of: true, same: true, votes: true, fewer: true };
 
-/** Modules for earlier releases can have these fields with another meaning of their own, such as `replicas: 4`. They then have no effect. */
+/** Removes fields that modules for earlier releases used with another meaning, such as `replicas: 4`, so that those fields have no effect. */
 export function withoutEarlierFields(own: Protocol): Protocol {
   const rules = Object.entries(own.certificates ?? {});
   if (!hasOtherMeaning(own.replicas) && !rules.some(([, rule]) => hasOtherMeaning(rule?.votes))) return own;
@@ -37,7 +37,7 @@ function hasOtherMeaning(value: unknown): boolean {
 
 /**
  * Returns the fields that bft does not know. Modules can have them, for example because they were written for another version.
- * @throws RangeError if one of them is probably misspelt, because bft would then run another protocol than the user thinks
+ * @throws RangeError if a field is probably misspelt, because bft would then run a different protocol than the user expects
  */
 export function unknownFields(name: string, own: Protocol): readonly string[] {
   const rules = Object.entries(own?.certificates ?? {});

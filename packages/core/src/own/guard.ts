@@ -23,7 +23,7 @@ export class Guard {
     }
   }
 
-  /** Runs the code for a message. A liar's message must not stop this replica, so an error then becomes a reason to drop it. */
+  /** Runs the code for a message. If the protocol tolerates lies, an error only drops the message, so that no liar can stop this replica. */
   handle<T>(code: () => T): T | string {
     if (!this.#toleratesLies) return this.run(code);
     try {

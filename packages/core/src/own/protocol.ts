@@ -50,7 +50,7 @@ export function ownProtocol(name: string, given: OwnProtocol): Protocol<OwnMessa
   return own.certificates === undefined ? withProofs(name, title, own, common) : hosted(name, title, own, common);
 }
 
-/** For other numbers of faults, the sizes follow from the same formulas. */
+/** `sizesOf` checks a protocol's sizes for f = 1 up to this number. Larger clusters use the same formulas. */
 const FAULTS_CHECKED = 3;
 
 /** The number of replicas, and the votes that the largest certificate needs. @throws RangeError if such a protocol cannot work */
@@ -92,7 +92,7 @@ function sizesOf(
   return sizes;
 }
 
-/** A protocol that declares its certificates. The others keep working as in the first releases. */
+/** Runs a protocol that declares its certificates. Other protocols use `withProofs`, as in the first releases. */
 function hosted(name: string, title: string, own: OwnProtocol, common: typeof CRASH_TOLERANT): Protocol<HostMessage> {
   return {
     ...common,

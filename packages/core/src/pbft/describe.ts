@@ -48,7 +48,7 @@ export function inspect(r: ReplicaState): MachineStatus {
   };
 }
 
-/** As in `Machine.memory`. Once a slot has prepared or committed, it makes no difference who has voted. */
+/** Implements `Machine.memory`. Omits the votes of a slot that has prepared or committed, because it no longer matters who has voted. */
 export function memory(r: ReplicaState): unknown {
   const { view, inView, lastAssigned, lastExecuted, viewChanges, newView, waitedInVain, preparedBefore, forgotten, pool } = r;
   const slots = r.log.slots().map(({ phase, prepares, commits, committed, certificate, batches }) => ({

@@ -33,7 +33,7 @@ export class Slot {
   /** The certificate from the highest view in which this slot prepared on this replica. A view-change includes it in P (§4.4). */
   certificate: ClaimedCertificate | null = null;
   readonly batches = new Map<Digest, Batch>();
-  /** The missing batches that this replica has asked others for in this view, and for how many status intervals. */
+  /** For each missing batch, the number of status intervals for which this replica has been asking for it in this view. */
   readonly asked = new Map<Digest, number>();
   /** Replicas that were sent the pre-prepare because they voted for another digest (hardening/cross-check.ts). */
   readonly shown = new Set<ReplicaId>();
@@ -65,7 +65,7 @@ export function prepared({ prePrepare, prepares }: Slot, quorum: number): Claime
   if (prePrepare === null) return null;
   const backups = matching(prepares, prePrepare.message.digest);
   if (1 + backups.length < quorum) return null;
-  // More prepares than necessary could make a new-view too large for a message (certificates.ts).
+  // Keep only a quorum, because more prepares could make a new-view too large for a message (certificates.ts).
   return { prePrepare: claimOf(prePrepare), prepares: backups.slice(0, quorum - 1).map(claimOf) };
 }
 
@@ -109,9 +109,9 @@ export class Log {
   }
 
   /**
-   * Votes belong to one view, so a new view starts without any. Certificates and committed batches are kept. A replica also keeps the
-   * batch of each certificate, because its view-changes name this batch (hardening/named-batches.ts), and the batches of the view that
-   * ends, because the next one probably needs them.
+   * Votes belong to one view, so a new view starts without any. Certificates and committed batches are kept. The batch of each certificate is
+   * kept because this replica's view-changes name it (hardening/named-batches.ts). The batches of the old view are kept because the next view
+   * probably needs them.
    */
   clearVotes(): void {
     for (const slot of this.#slots.values()) {
@@ -125,7 +125,7 @@ export class Log {
     }
   }
 
-  /** Keeps only the proofs that the batches up to `decided` committed, for replicas that are behind. */
+  /** Discards everything except the committed batches up to `decided` and their proofs, which replicas that are behind still need. */
   forgetVotes(decided: SeqNum): void {
     for (const [seq, { committed }] of [...this.#slots]) {
       this.#slots.delete(seq);

@@ -29,7 +29,7 @@ export { type Claimed, claimOf, type LastSession, type Reply, type Request } fro
 
 const { replicasMax, slotsMax } = WIRE_LIMITS;
 
-/** A signed message inside another one. Decoding never goes deeper than new-view > view-change > vote. */
+/** A signed message inside another message. Decoding never goes deeper than new-view > view-change > vote. */
 export function within<M extends MessageBase>(kind: M["kind"]): Field<Claimed<M>> {
   return claimed<M>(() => pbftCodec, kind);
 }
@@ -82,7 +82,7 @@ const SHAPES = {
     /** The primary's signature of the new-view. */
     signature: claim.signature,
   }),
-  /** A replica reports its state, and the others send what it lacks (receiver-driven retransmission, TOCS '02 §5.2). */
+  /** A replica reports its progress, and the other replicas send what it lacks (receiver-driven retransmission, TOCS '02 §5.2). */
   status: shape(9, {
     view,
     /** False during a view change to `view`. */
@@ -93,10 +93,10 @@ const SHAPES = {
   "fetch-batch": shape(10, { seq, digest }),
   /** Answers `fetch-batch`. The digest proves that the attached batch is the right one. */
   batch: shape(11, { seq, digest }),
-  /** Asks for the batches that committed from this sequence number on. */
+  /** Asks for the committed batches with sequence numbers >= `from`. */
   "fetch-committed": shape(18, { from: seq }),
   /**
-   * One of the batches that answer `fetch-committed`. `commits` proves that it committed: it contains the commits of a quorum in one view.
+   * One of the batches that answer `fetch-committed`. `commits` has the commits of a quorum in one view, which prove that the batch committed.
    * With MACs, `commits` is empty.
    */
   committed: shape(12, { seq, commits, last: boolean }),

@@ -36,7 +36,7 @@ function reasonToDropLateVote(slot: Slot, from: ReplicaId, vote: Vote): DropReas
   const earlier = earlierVote(slot, from, vote);
   if (earlier !== null) {
     if (earlier.message.digest !== vote.digest) return slot.accused.has(from) ? "conflicting-vote" : null;
-    // The first copy might have arrived without its batch. This copy might include the batch.
+    // Let a repeated pre-prepare through if the first copy arrived without its batch, because this copy might include the batch.
     return vote.kind === "pre-prepare" && phase.name === "proposed" && phase.unproven === null ? null : "duplicate";
   }
   if (phase.name !== "prepared" || vote.digest !== prePrepare?.message.digest) return null;
@@ -55,7 +55,7 @@ export function onPrePrepare(r: ReplicaState, signed: Signed<PrePrepare>, from: 
   const slot = r.log.slot(message.seq);
   if (slot === null || provesLie(r, slot, from, signed)) return;
   const known = batchOf(slot, message.digest);
-  // The primary sends only the digest again if the batch is large. This replica then asks for the batch (retransmission.ts).
+  // When the primary resends a pre-prepare, it omits a large batch. This replica then asks for the batch (retransmission.ts).
   if (known === undefined && attachment === null) return acceptPrePrepare(r, slot, signed, null);
   if (known === undefined && !hasRoom(r, message.seq, attachment)) return r.drop(signed.signer, "pre-prepare", "no-room");
   const batch = known ?? readableBatch(r, message.digest, attachment);
@@ -124,7 +124,7 @@ export function advanceSlot(r: ReplicaState, slot: Slot): void {
 
 /**
  * The primary sends a pre-prepare only once it is synced to disk. A backup writes the pre-prepare before it broadcasts its prepare, but doesn't
- * wait for the sync. So a power failure can make a backup forget prepares. After that, the backup sends no prepare that could contradict them
+ * wait for the sync. So a power failure can make a backup forget prepares. The backup then sends no prepare that could contradict a forgotten one
  * (storage.ts).
  */
 export function enterPrePrepared(r: ReplicaState, slot: Slot, prePrepare: Signed<PrePrepare>, batch: Batch): void {
@@ -132,7 +132,7 @@ export function enterPrePrepared(r: ReplicaState, slot: Slot, prePrepare: Signed
   invariant(r.inView && view === r.view, "a replica accepts pre-prepares only in their own view");
   invariant(r.log.low < seq && seq <= r.log.high, "a replica accepts pre-prepares only between the water marks");
   slot.phase = { name: "pre-prepared", prePrepare };
-  // Keep the batch here, even if it came with the proof that it committed. A new view needs it, together with its certificate.
+  // Put the batch into `batches` even if `committed` already has it, because a new view needs the batch together with its certificate.
   slot.batches.set(digest, batch);
   r.save({ kind: "accepted", prePrepare: claimOf(prePrepare), batch: batch.bytes }, { sync: r.isPrimary });
   if (r.abstaining || r.isPrimary || mightHavePrepared(r, seq)) return;

@@ -2,14 +2,14 @@
  * PBFT (Castro and Liskov, "Practical Byzantine Fault Tolerance", OSDI '99) on one page. The comments name the sections of the paper.
  * They say "Unlike in the paper" where this page differs. `--protocol pbft` has the same rules, but is faster, and recovers faster.
  *
- * `bft` runs this code, and promises it:
- * - What it assigns to `my` and `log` is on disk before any of its messages leaves. So it never contradicts itself, not even after a crash.
- * - §4.3: `bft` takes checkpoints. `low` is the number of the latest one that a quorum has signed, and `high` is some hundred numbers later.
- *   `bft` discards everything about other numbers, so nobody can fill up the memory. `take` limits the batches that are in progress.
+ * `bft` runs this code, and guarantees the following:
+ * - What the code assigns to `my` and `log` is on disk before its messages are sent. So a replica never contradicts itself, even after a crash.
+ * - §4.3: `bft` takes checkpoints. `low` is the latest checkpoint that a quorum has signed, and `high` is a few hundred numbers later.
+ *   `bft` discards everything outside this window, so nobody can fill up the memory. `take` limits the batches that are in progress.
  * - §4.1: Each request executes once, even if several batches contain it. A client asks all replicas if it must, and believes f+1 equal
  *   answers. All replicas begin with the same state, and services are deterministic (§4.6).
  * - `bft` relays requests to the primary, and repeats lost messages. Replicas that are behind get `decided` messages, or a later state.
- * - All messages are signed. A certificate contains the votes of a quorum, and `accepts` has checked each of them, too. A field `stable`
+ * - All messages are signed. A certificate contains the votes of a quorum, and `accepts` has checked each vote, too. A field named `stable`
  *   contains a certificate for a checkpoint, or null.
  *
  * @type {import("../own/interface.js").Protocol}
@@ -29,7 +29,7 @@ export default {
   start(replica) {
     const { id, replicas, faults, quorum, origin } = replica;
     const primaryOf = (view) => view % replicas;
-    /** Only a lone replica also prepares its own proposal, so that somebody does. */
+    /** The primary sends no prepares, unless it is the only replica. Then no other replica could prepare its proposals. */
     const isBackup = (from, view) => replicas === 1 || from !== primaryOf(view);
 
     /**
@@ -38,7 +38,7 @@ export default {
      */
     const first = { view: 0, isActive: true, min: origin, repeated: [], assigned: origin, failedViews: 0, judged: 0 };
     const my = replica.remember(first);
-    /** For each number: the proposal that this replica has accepted, and the latest one that has prepared, with proof. */
+    /** For each number: the proposal that this replica has accepted, and in `proof`, the latest batch that has prepared, with its certificate. */
     const log = replica.rememberEach({ view: -1, digest: null, batch: null, proof: null });
 
     // §4.2: the normal case
@@ -53,7 +53,7 @@ export default {
       replica.tell({ kind: "pre-prepare", view: my.view, seq: my.assigned, digest: batch.digest, batch });
     }
 
-    /** Accepts one pre-prepare for this number in this view. Backups then vote for it. Returns whether this replica has accepted one. */
+    /** Accepts one pre-prepare for `seq` in this view. A backup then votes for it. Returns whether this replica has accepted a pre-prepare. */
     function prepare(seq) {
       const { view, min, repeated } = my;
       const slot = log(seq);
@@ -64,14 +64,14 @@ export default {
       const earlier = repeated[seq - min - 1];
       if (earlier !== undefined && earlier.digest !== digest) return false;
       const batch = proposal.batch ?? earlier?.batch ?? (slot.digest === digest ? slot.batch : null);
-      // A correct primary leaves out only batches that are in V, or that it has executed. It can prove that the executed ones are decided.
+      // Wait if the batch is unknown. A correct primary omits only batches that are in V, or that it has executed and can prove as decided.
       if (batch === null) return false;
       Object.assign(slot, { view, digest, batch });
       if (isBackup(id, view)) replica.tell({ kind: "prepare", view, seq, digest });
       return true;
     }
 
-    /** `prepared(m, v, n, i)`: a quorum has accepted the pre-prepare. From now on, this replica asks later views to repeat it. */
+    /** `prepared(m, v, n, i)`: a quorum has accepted the pre-prepare. From now on, this replica asks later views to repeat the batch. */
     function commit(seq) {
       const { view, digest, batch, proof } = log(seq);
       if (proof?.prepared.view === view) return;
@@ -81,7 +81,7 @@ export default {
       replica.tell({ kind: "commit", view, seq, digest });
     }
 
-    /** `committed-local(m, v, n, i)`: executes the next batch once a quorum has committed it, or another replica proves that. */
+    /** `committed-local(m, v, n, i)`: executes the next batch once a quorum has committed it, or another replica proves that it committed. */
     function execute() {
       const seq = replica.executed + 1;
       const [decided] = replica.heard({ kind: "decided", seq }).values();
@@ -96,7 +96,7 @@ export default {
 
     /**
      * <VIEW-CHANGE, v+1, n, C, P, i>: this replica votes for nothing more in earlier views. `stable` is n and C. `proofs` is P, with
-     * the batches that this replica has not executed. Unlike in the paper, P has no pre-prepares, because 2f prepares prove as much.
+     * the batches that this replica has not executed. Unlike in the paper, P has no pre-prepares, because 2f prepares are proof enough.
      */
     function startViewChange(view) {
       Object.assign(my, { view, isActive: false, failedViews: Math.min(my.failedViews + 1, 8), judged: replica.executed });
@@ -108,7 +108,7 @@ export default {
       replica.tell({ kind: "view-change", view, stable: replica.stable, proofs });
     }
 
-    /** A correct replica proves its latest checkpoint, and what has prepared after that in earlier views. */
+    /** A valid view-change lists batches that prepared in earlier views, after its checkpoint and in order of their numbers. */
     const isViewChange = ({ view, stable, proofs }) =>
       proofs.every(
         ({ prepared, batch }, i) =>
@@ -117,7 +117,7 @@ export default {
           (batch === null || batch.digest === prepared.digest),
       );
 
-    /** A liar can name a batch without sending it. So the next primary uses a view-change only if it can repeat all batches in it. */
+    /** A liar can name a batch without sending it. So the next primary uses a view-change only if it has, or has executed, every batch named there. */
     const canRepeat = ({ proofs }) =>
       proofs.every(
         ({ prepared: { seq, digest }, batch }) => batch !== null || seq <= replica.executed || log(seq).digest === digest,
@@ -125,7 +125,7 @@ export default {
 
     /**
      * O: what the new primary must propose again. For each number after the latest checkpoint in V, that is the batch that prepared in the
-     * latest view, or an empty one.
+     * latest view, or an empty batch if none prepared.
      */
     function beginningOf(V) {
       const changes = V.votes.map(({ message }) => message);
@@ -142,14 +142,14 @@ export default {
       return { min, repeated };
     }
 
-    /** Unlike in the paper, O is not in the new-view, because all replicas compute it, and compare the primary's pre-prepares with it. */
+    /** Unlike in the paper, O is not in the new-view, because each replica computes O itself, and checks the primary's pre-prepares against it. */
     function enter(view, V) {
       Object.assign(my, { view, isActive: true, ...beginningOf(V) });
       if (id !== primaryOf(view)) return;
       my.assigned = my.min + my.repeated.length;
       for (const [i, { digest, batch }] of my.repeated.entries()) {
         const seq = my.min + 1 + i;
-        // The others find most batches in V.
+        // Attach a batch only if it is not in V, where the backups find most batches.
         const isMissing = batch === null && seq > replica.executed;
         replica.tell({ kind: "pre-prepare", view, seq, digest, batch: isMissing ? log(seq).batch : null });
       }
@@ -166,12 +166,12 @@ export default {
         if (begun.view > my.view || (begun.view === my.view && !my.isActive)) enter(begun.view, begun.viewChanges);
     }
 
-    /** The latest view that each replica has asked for. It repeats only this view-change, so this one also counts for earlier views. */
+    /** The latest view that each replica has asked for. A replica resends only its latest view-change, which also counts for earlier views. */
     const wanted = () => [...replica.heard({ kind: "view-change" }).values()].map((change) => change.view);
 
     /**
      * §4.5.2: gives up on a view if a request waits too long, or if the new-view is late after a quorum has asked for this or a later view.
-     * The time doubles with each failed view. Unlike in the paper, it doubles at most 8 times, and is halved after every 8 batches, because one
+     * The timeout doubles with each failed view. Unlike in the paper, it doubles at most 8 times, and is halved after every 8 batches, because one
      * long outage would otherwise slow down all later view changes. Unlike in the paper, the timer runs for the oldest request, because a
      * primary could otherwise ignore one client.
      * `waited` also returns true if the primary is about to stop, even with `Infinity`.
@@ -207,7 +207,7 @@ export default {
         execute();
         changeViews();
         Object.assign(replica, { view: my.view, leader: primaryOf(my.view) });
-        // Unlike in the paper, replicas do not vote again for what they have executed, because they can prove that it is decided.
+        // Unlike in the paper, replicas do not vote again for batches that they have executed, because they can prove that those are decided.
         for (let seq = replica.executed + 1; my.isActive && seq <= replica.high && prepare(seq); seq++) commit(seq);
         if (my.isActive && id === primaryOf(my.view)) propose();
         watch();

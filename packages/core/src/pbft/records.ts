@@ -5,7 +5,7 @@ import { codecOf, type UnionOf } from "../wire/schema.js";
 import { commits, type NewView, prePrepare, prepares, type ViewChange, within } from "./messages.js";
 
 /**
- * Each record is written before the replica sends any message that depends on it, and most are synchronised to the disk, too. So a restarted
+ * Each record is written before the replica sends any message that depends on it, and most records are also synced to disk. So a restarted
  * replica never contradicts itself.
  */
 const RECORDS = {
@@ -19,13 +19,13 @@ const RECORDS = {
   /** Earlier versions wrote the leaves of a fetched state to the log, and then an `installed` record. */
   leaves: { code: 7, fields: { seq, leaves } },
   installed: { code: 8, fields: { checkpoints } },
-  /** The replica lost its earlier records. Earlier versions wrote a checkpoint at which it would vote again. */
+  /** The replica lost its earlier records. In `unused`, earlier versions wrote the checkpoint at which the replica would vote again. */
   amnesia: { code: 9, fields: { unused: seq } },
-  /** After a power failure, the replica might have forgotten prepares that it sent in this view, up to this sequence number (storage.ts). */
+  /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
   "prepares-forgotten": { code: 12, fields: { view, seq } },
   /** With MACs: this replica has told others that the last batch of the epoch has committed (decided.ts). */
   decided: { code: 13, fields: { seq, view, batch: recordBytes } },
-  /** It has joined again. */
+  /** The replica has joined again. */
   "trusted-again": { code: 10, fields: {} },
   /** A batch from an earlier view. A later new-view can still refer to this batch (log.ts, clearVotes). */
   batch: { code: 11, fields: { seq, batch: recordBytes } },

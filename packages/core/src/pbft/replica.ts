@@ -81,12 +81,12 @@ export function pbftReplica(
   });
   recover(r, saved);
   return {
-    // Decoding a large view-change takes as long as a hundred signature checks.
+    // These checks come before decoding, because decoding a large view-change takes as long as a hundred signature checks.
     reasonToLeaveUnread(via, { signer, payload, attachment }) {
       const message = pbftCodec.kindOf(payload);
       if (message === null || via.role !== "replica") return null;
       if (attachment !== null && attachment.length > proposalBytesMax(config)) return { message, reason: "batch-too-large" };
-      // A replica that lost its disk sends its own request to all others (joining.ts). Those of clients are relayed only to the primary.
+      // A backup refuses a relayed request only if a client signed it. A replica that lost its disk sends its own request to all replicas (joining.ts).
       if (message === "request" && signer.role === "client" && !r.isPrimary) return { message, reason: "not-primary" };
       const isCheap = isInBudget(r, via.id, message) && payload.length <= payloadBytesMax(r, message);
       return isCheap ? null : { message, reason: "budget-exceeded" };
@@ -112,7 +112,7 @@ function reasonToDrop(r: ReplicaState, from: Principal, message: PbftMessage): D
   if (from.role !== "replica" || from.id >= r.config.replicas) return "not-from-a-replica";
   if (from.id === r.self) return "own-message";
   if (message.kind === "reply" || message.kind === "last-session") return "not-for-a-replica";
-  // Any replica can pass on a new-view. So its cost counts against the replica that delivers it, not against its signer.
+  // Any replica can relay a new-view. So its cost counts against the replica that delivers it (`onMessage`), not against its signer.
   if (message.kind !== "new-view" && !isInBudget(r, from.id, message.kind)) return "budget-exceeded";
   const rule: Rule<ReplicaMessage> = RULES[message.kind];
   return rule.reasonToDrop?.(r, message, from.id) ?? null;
@@ -122,7 +122,7 @@ function onMessage(r: ReplicaState, received: PbftSigned, via: Principal): void 
   const { signer, kind } = received;
   const reason = reasonToDrop(r, signer, received.message);
   if (reason !== null) return r.drop(signer, kind, reason);
-  // Attachments are not signed. Unneeded ones are discarded, because a liar could use them to fill up memory.
+  // Attachments are not signed. Unneeded attachments are discarded, because a liar could use them to fill up memory.
   const signed = CARRIES_BATCH.has(kind) ? received : { ...received, attachment: null };
   if (signed.kind === "request" || signed.kind === "fetch-session") {
     const refusal = signed.kind === "request" ? onRequest(r, signed, via) : onFetchSession(r, signed.message, via);

@@ -17,7 +17,7 @@ export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Princip
   const request = signed.message;
   const relayedBy = relayerOf(signed, via);
   if (request.readOnly) {
-    // The next cluster might already have executed later requests.
+    // A cluster that has ended answers no reads, because the next cluster might already have changed the data.
     const ended = whyEnded(r);
     if (ended !== null) return ended;
     if (relayedBy !== null) return "not-primary";
@@ -43,7 +43,7 @@ export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Princip
 
 /**
  * Answers a read-only request with data from the committed state (TOCS '02 §5.1.3). Unlike the paper, the reply also contains the
- * sequence number of the latest change to this data, because equal values can come from different writes. If the stable checkpoint
+ * sequence number of the latest change to the data, because equal values can come from different writes. If the stable checkpoint
  * includes the change, the number is 0, because a quorum has already executed the change. If a quorum replies with the same
  * number, a quorum has executed the change, so no later read can miss it.
  */

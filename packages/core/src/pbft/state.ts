@@ -24,12 +24,12 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   readonly viewChanges = new Map<ReplicaId, Signed<ViewChange>>();
   /** The new-view message that started this view. Null during a view change and in the first view of an epoch. */
   newView: Signed<NewView> | null = null;
-  /** The latest short new-view, while some of its view-changes are missing here (short-new-view.ts). */
+  /** The latest short new-view, while this replica still lacks some of its view-changes (short-new-view.ts). */
   shortNewView: Signed<ShortNewView> | null = null;
   /** min-s of `newView`, or the start of the epoch. In this view, a correct primary proposes only higher sequence numbers. */
   minSeq = 0 as SeqNum;
 
-  // These are not in the paper. The files in hardening/ explain them.
+  // The following fields are not in the paper. The files in hardening/ explain them.
   readonly patience = new Patience();
   /** How often each replica has reported, since the last view change, that it lacks this replica's view-change or new-view. */
   readonly askedForView = new Map<ReplicaId, number>();
@@ -40,7 +40,7 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   batchesWithWork = 0;
   /** The highest slot that prepared before a restart. Until this replica executes it, fast reads could return old data. */
   preparedBefore = 0 as SeqNum;
-  /** After a power failure, the replica might have forgotten prepares that it sent in this view, up to this sequence number (storage.ts). */
+  /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
   forgotten: { readonly view: View; readonly seq: SeqNum } | null = null;
 
   /** Checks the votes in view-changes (known-signatures.ts). */

@@ -34,14 +34,14 @@ export function recover(r: ReplicaState, saved: SavedState): void {
   if (saved.lost) r.save({ kind: "amnesia", unused: 0 as SeqNum });
   if (r.lostDisk) r.emit({ kind: "abstaining", until: null });
   if (saved.powerFailed === true && r.inView) {
-    // It has sent no prepares above H, because it would first have synced a newer stable checkpoint.
+    // The replica has sent no prepares above H, because it would first have synced a newer stable checkpoint.
     r.forgotten = { view: r.view, seq: r.log.high };
     r.save({ kind: "prepares-forgotten", ...r.forgotten });
   }
   endRecovery(r);
 }
 
-/** A primary must not assign a number twice in a view (§4.2), so it continues after this one. */
+/** The last sequence number with a pre-prepare. A primary continues after it, because it must not assign a number twice in a view (§4.2). */
 function lastProposed(slots: readonly Slot[]): SeqNum {
   return Math.max(0, ...slots.map(({ seq, prePrepare }) => (prePrepare === null ? 0 : seq))) as SeqNum;
 }
@@ -101,7 +101,7 @@ function slotAgain(r: ReplicaState, seq: SeqNum): Slot | null {
   return r.log.slot(seq);
 }
 
-/** Restores only the batch or certificate if the vote is from an earlier view. A later new-view can still refer to them. */
+/** Restores a vote. For an earlier view, restores only the batch or certificate, because a later new-view can still refer to those. */
 function voteAgain(r: ReplicaState, record: Of<"accepted"> | Of<"prepared">): void {
   const { view, seq, digest } = record.prePrepare.message;
   const slot = slotAgain(r, seq);
@@ -147,7 +147,7 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
   if (r.forgotten !== null && r.forgotten.seq > r.stable.seq) records.push({ kind: "prepares-forgotten", ...r.forgotten });
   const slots = r.log.slots();
   const { start } = r.state.epoch;
-  // Executing these batches begins the epoch, so they come before all votes of the epoch.
+  // The batches up to the start of the epoch come before all votes of the epoch, because executing them begins the epoch.
   for (const { seq, committed } of slots) if (committed !== null && seq <= start) records.push(executedRecord(seq, committed));
   const ownViewChange = r.viewChanges.get(r.self);
   if (r.inView && r.newView !== null) records.push({ kind: "new-view", newView: claimOf(r.newView) });
@@ -170,6 +170,6 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
 }
 
 function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
-  // Without the batch, the record needs commits that name it. With MACs, it might have no commits (decided.ts).
+  // The record can omit the batch only if it has commits that name the batch. With MACs, there might be no commits (decided.ts).
   return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

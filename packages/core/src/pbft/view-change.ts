@@ -17,7 +17,7 @@ import type { ReplicaState } from "./state.js";
 
 /** Broadcasts <VIEW-CHANGE, v+1, n, C, P, i>. From now on this replica accepts nothing in the old view (§4.4). */
 export function startViewChange(r: ReplicaState, target: View, because: string): void {
-  // The views of this epoch are used up. That never happens, but the next ones belong to the next epoch.
+  // Stop if the views of this epoch are used up, because higher views belong to the next epoch. In practice, that never happens.
   if (epochOf(target) > r.state.epoch.number) return;
   if (!hasResigned(r)) countFailedView(r);
   leaveView(r, target);
@@ -37,7 +37,7 @@ export function startViewChange(r: ReplicaState, target: View, because: string):
 
 /**
  * A primary that is about to stop asks for the next view itself. Unlike in the paper, its backups then join at once (`hasResigned`), because the
- * view cannot continue without it. A lying primary gains nothing: if it were silent, the view would also change.
+ * view cannot continue without its primary. A lying primary gains nothing, because it could also cause a view change by staying silent.
  */
 export function handOver(r: ReplicaState): void {
   if (!r.inView || !r.isPrimary || r.abstaining) return;
@@ -70,7 +70,7 @@ export function onViewChange(r: ReplicaState, signed: Signed<ViewChange>, from: 
   completeNewView(r);
 }
 
-/** Whether the primary of this view has asked for the next one. */
+/** Whether the primary of the current view has asked for the next view. */
 function hasResigned({ inView, view, viewChanges, primary }: ReplicaState): boolean {
   return inView && viewChanges.get(primary)?.message.newView === view + 1;
 }

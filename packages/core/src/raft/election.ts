@@ -15,7 +15,7 @@ export function setElectionTimer(r: RaftState): void {
   r.timerIsDue = false;
   if (r.isLeader || r.abstaining) return r.emit({ kind: "cancel-timer", timer: ELECTION_TIMER });
   const drawnMs = r.patience.drawMs(r.config.viewChangeTimeoutMs, r.self, r.term, r.ports);
-  // A new cluster has no leader to depose, so its first election starts soon. Each replica waits for a different length of time.
+  // A new cluster has no leader yet, so its first election starts soon. Each replica waits for a different length of time.
   const isNew = r.term === firstTerm(r) && r.log.lastIndex === startOf(r.config);
   const place = (r.self - (r.term % r.config.replicas) + r.config.replicas) % r.config.replicas;
   const delayMs = isNew ? (place + 1) * r.heartbeatMs : drawnMs;
@@ -40,8 +40,8 @@ export function adoptTerm(r: RaftState, term: Term, from: ReplicaId): void {
 }
 
 /**
- * Leadership transfer (§3.10 of Ongaro's thesis, 2014): a leader that is about to stop appends nothing more, and waits until a follower has its whole
- * log. Unlike there, it sends no TimeoutNow request, but votes for this follower in the next term before being asked.
+ * Leadership transfer (§3.10 of Ongaro's thesis, 2014): a leader that is about to stop appends nothing more, and waits until a follower has its
+ * whole log. Unlike in the thesis, it sends no TimeoutNow request, but votes for that follower in the next term without being asked.
  */
 export function handOver(r: RaftState): void {
   if (r.role.kind !== "leader" || !r.role.isLeaving || epochOf(r.term + 1) > r.state.epoch.number) return;
@@ -55,7 +55,7 @@ export function handOver(r: RaftState): void {
   for (const request of waiting) r.send(successor[0], request);
 }
 
-/** The leader `from` has voted for this replica, which has not asked for it. */
+/** Starts an election because the leader `from` hands over: it has voted for this replica without being asked. */
 export function takeOver(r: RaftState, term: Term, from: ReplicaId): void {
   if (r.abstaining) return adoptTerm(r, term, from);
   r.stepDown(term);
@@ -63,7 +63,7 @@ export function takeOver(r: RaftState, term: Term, from: ReplicaId): void {
 }
 
 function startElection(r: RaftState, term: Term, because: string): void {
-  // The terms of this epoch are used up. That never happens, but the next ones belong to the next epoch.
+  // Stop if the terms of this epoch are used up, because higher terms belong to the next epoch. In practice, that never happens.
   if (term > INTEGER_MAX || epochOf(term) > Math.max(epochOf(r.term), r.state.epoch.number)) return;
   r.setTerm(term, r.self);
   r.role = { kind: "candidate", votes: new Set([r.self]) };
@@ -76,8 +76,8 @@ function startElection(r: RaftState, term: Term, because: string): void {
 }
 
 /**
- * §5.2: a replica votes once per term. §5.4.1: the candidate's log must be at least as up to date as the voter's. One that has no state yet
- * (succession.ts) has accepted nothing, so it can vote. Otherwise, there might never be a leader that sends it the state.
+ * §5.2: a replica votes once per term. §5.4.1: the candidate's log must be at least as up to date as the voter's. A replica without a state
+ * (succession.ts) still votes, because it has accepted nothing. Otherwise, no leader might be elected to send it the state.
  */
 export function onRequestVote(r: RaftState, from: ReplicaId, message: RequestVote): null {
   const free = r.votedFor === null || r.votedFor === from;

@@ -33,7 +33,7 @@ const SHAPES = {
     term,
     success: boolean,
     index,
-    /** For readers of traces: the digest of the acknowledged value. Null if the log does not contain it. */
+    /** For readers of traces: the digest of the acknowledged value. Null if the log does not contain that value. */
     digest: orNull(digest),
     /** False if the replica lost its disk. Such a replica follows the leader, but does not count towards a majority. */
     counts: boolean,
@@ -45,7 +45,7 @@ const SHAPES = {
     lastIncludedTerm: term,
     stateDigest: digest,
     piece: integer(PIECES_MAX),
-    /** The number of pieces. It is known only once the state is encoded, so it is `PIECES_MAX` in all pieces except the last one. */
+    /** The number of pieces. The sender knows it only after encoding the whole state, so all pieces except the last carry `PIECES_MAX`. */
     pieces: integer(PIECES_MAX),
     leaves: list(bytes(WIRE_LIMITS.nodeBytesMax), 4096),
   }),

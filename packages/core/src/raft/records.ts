@@ -17,7 +17,7 @@ const RECORDS = {
   snapshot: { code: 6, fields: { index, term, writtenIn: term } },
   /** The replica lost its earlier records. */
   amnesia: { code: 7, fields: {} },
-  /** It has joined again. */
+  /** The replica has joined again. */
   "trusted-again": { code: 8, fields: {} },
 };
 export type RaftRecord = UnionOf<typeof RECORDS>;

@@ -47,7 +47,7 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
     join(term) {
       // The leader of the current term does not count this replica, so there must be another election.
       r.stepDown(Math.max(term, r.term + 1) as Term);
-      // After a crash between the two records, the replica must not vote in earlier terms.
+      // Save the term before `trusted-again`, so that a crash between the two records can't let the replica vote in earlier terms.
       r.save({ kind: "trusted-again" });
       r.timerIsDue = true;
     },

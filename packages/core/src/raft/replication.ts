@@ -16,10 +16,10 @@ export const HEARTBEAT_TIMER = "heartbeat";
  */
 const FOLLOWER_WINDOWS = 4;
 const NO_OPS_MAX = 1024;
-/** The maximum number of entries in one message. A follower always has room for this many, because it reserves room for no-ops, which are rare. */
+/** The maximum number of entries in one message. A follower always has room for this many, because it rarely uses its reserve for no-ops. */
 const ENTRIES_MAX = NO_OPS_MAX / 2;
 
-/** §5.3. Committed entries make room for new ones, so these steps repeat until there is nothing left to execute. */
+/** §5.3. Committed entries make room for new entries, so these steps repeat until there is nothing left to execute. */
 export function advanceLog(r: RaftState): void {
   do {
     propose(r);
@@ -59,7 +59,7 @@ export function onHeartbeatTimer(r: RaftState): void {
   if (r.role.kind !== "leader") return;
   r.emit({ kind: "start-timer", timer: HEARTBEAT_TIMER, delayMs: r.heartbeatMs });
   r.patience.heartbeat();
-  // No follower has caught up in time, so this leader goes on.
+  // Abandon a hand-over, if there is one: no follower has caught up within a heartbeat interval.
   r.role.isLeaving = false;
   const { followers, patienceMs } = r.role;
   let answering = 1;
@@ -75,7 +75,7 @@ export function tellFollowers(r: RaftState, followers: ReadonlyMap<ReplicaId, Pr
     if (progress.snapshot !== null) sendSnapshot(r, follower, progress);
     else {
       progress.probing = false;
-      // The next entry was compacted. The follower might be down, so it gets a snapshot only after it answers.
+      // If the next entry was compacted, send only a heartbeat. The follower might be down, so it gets a snapshot only after it answers.
       if (progress.nextIndex <= r.log.base.index) progress.nextIndex = (r.log.lastIndex + 1) as Index;
       sendEntries(r, follower, progress);
     }
@@ -83,7 +83,7 @@ export function tellFollowers(r: RaftState, followers: ReadonlyMap<ReplicaId, Pr
 
 /**
  * Unlike in figure 2, `nextIndex` advances before the follower answers, so several messages can be in flight. The size of a message
- * is limited in bytes. If a few entries were the limit, a follower that is behind would never catch up under load.
+ * is limited mainly in bytes, because with only a few entries per message, a follower that is behind would never catch up under load.
  */
 function sendEntries(r: RaftState, to: ReplicaId, progress: Progress): void {
   const prevLogIndex = (progress.nextIndex - 1) as Index;
@@ -138,10 +138,10 @@ function conflictStart(r: RaftState, prevLogIndex: Index): number {
 
 function readEntries(r: RaftState, message: AppendEntries): readonly LogEntry[] | RaftDropReason {
   const { term: leaderTerm, prevLogIndex, prevLogTerm, entries } = message;
-  // If the preceding entry is missing, nothing is stored. The log then cannot grow, so only `INDEX_MAX` applies.
+  // If the preceding entry is missing, the follower stores nothing. Its log then cannot grow, so only `INDEX_MAX` applies.
   const indexMax = isConsistent(r, message) ? r.snapshot.seq + FOLLOWER_WINDOWS * r.window + NO_OPS_MAX : INDEX_MAX;
   if (prevLogIndex + entries.length > indexMax) return "beyond-window";
-  // §5.4: every later leader has all committed entries. So entries from a correct leader never conflict with them.
+  // §5.4: every later leader has all committed entries. So entries from a correct leader never conflict with committed entries.
   const conflicts = (index: number, term: Term) => index <= r.commitIndex && (r.log.termAt(index) ?? term) !== term;
   if (conflicts(prevLogIndex, prevLogTerm)) return "conflicts-with-committed";
   const read: LogEntry[] = [];
@@ -204,13 +204,13 @@ function searchAgreement(r: RaftState, to: ReplicaId, progress: Progress): void 
   progress.probing = true;
 }
 
-/** §5.4.2: the leader counts replicas only for entries of its own term. This also commits everything before (figure 8). */
+/** §5.4.2: the leader commits by counting replicas only for entries of its own term. That also commits all earlier entries (figure 8). */
 function advanceCommit(r: RaftState): void {
   const index = storedByMajority(r);
   if (index > r.commitIndex && r.log.termAt(index) === r.term) r.commitIndex = index;
 }
 
-/** §5.3: a majority has the entries up to this index, as far as the leader knows. */
+/** §5.3: the highest index that a majority has stored, as far as the leader knows. */
 function storedByMajority(r: RaftState): Index {
   if (r.role.kind !== "leader") return 0 as Index;
   const followers = [...r.role.followers.values()].filter(({ counts }) => counts);
@@ -221,7 +221,7 @@ function storedByMajority(r: RaftState): Index {
 /** Executes the committed entries in order (figure 2, rules for all servers). Returns false if there were none. */
 export function execute(r: RaftState): boolean {
   if (r.lastExecuted >= r.commitIndex) return false;
-  // This record comes before the replies, so that the replica can execute these entries again after a restart.
+  // Save `commitIndex` before replying, so that the replica can execute these entries again after a restart.
   r.save({ kind: "committed", index: r.commitIndex });
   while (r.lastExecuted < r.commitIndex) {
     // The cluster has ended, so nothing after its last request is decided (succession.ts).

@@ -11,10 +11,10 @@ import type { Progress, RaftState, SnapshotTransfer } from "./state.js";
 /** No correct log grows this long. Sums of larger indexes could lose precision. */
 export const INDEX_MAX = Number.MAX_SAFE_INTEGER / 2;
 
-/** How many pieces can be on their way. Over slow links, one at a time would take longer than many a leader lasts. */
+/** How many pieces can be in flight. Over slow links, sending one piece at a time could take longer than the leader stays in office. */
 const PIECES_AHEAD = 8;
 
-/** §7: takes a snapshot after every K entries. The log keeps the K entries before it, and more, up to a limit, for a follower that is behind. */
+/** §7: takes a snapshot after every K entries. The log keeps the K entries before the snapshot, and a limited number more for late followers. */
 export function takeSnapshot(r: RaftState): void {
   const { checkpointInterval } = r.config;
   if (r.lastExecuted % checkpointInterval !== 0) return;
@@ -30,7 +30,7 @@ export function takeSnapshot(r: RaftState): void {
   r.log.compact(Math.min(r.snapshot.seq - checkpointInterval, discardable) as Index);
 }
 
-/** §7: a follower that needs compacted entries gets the snapshot in pieces. Sends the first piece that it has not acknowledged. */
+/** §7: a follower that needs compacted entries gets the snapshot in pieces. Sends the first piece that the follower has not acknowledged. */
 export function sendSnapshot(r: RaftState, to: ReplicaId, progress: Progress): void {
   const { seq, stateDigest, root } = r.snapshot;
   if (progress.snapshot === null) {
@@ -65,7 +65,7 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
   const { next } = message;
   const first = snapshot.sent[0]?.part ?? 0;
   if (next === 0 && first > 0) {
-    // The follower has restarted, so it needs all pieces again. The latest snapshot is as good, and the log reaches further beyond it.
+    // The follower has restarted, so it needs all pieces again. Start over with the latest snapshot, whose later entries stay in the log longer.
     progress.snapshot = null;
     sendSnapshot(r, from, progress);
     return null;
@@ -81,7 +81,7 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
   return null;
 }
 
-/** A follower can already have several pieces from an earlier leader, so this can skip some. */
+/** Sends up to `PIECES_AHEAD` pieces from `next` on. This can skip pieces that the follower already has from an earlier leader. */
 function sendAhead(r: RaftState, to: ReplicaId, snapshot: NonNullable<Progress["snapshot"]>, next: number): void {
   const before = snapshot.sent.at(-1)?.part ?? 0;
   const sent = [...snapshot.sent];

@@ -96,14 +96,14 @@ export interface Progress {
   unanswered: number;
   /** True from the start of a snapshot transfer until the follower has caught up. */
   fetches: boolean;
-  /** `sent` are the pieces that the follower has not acknowledged, in order. */
+  /** `sent` has the pieces that the follower has not acknowledged, in order. */
   snapshot: (SnapshotTransfer & { sent: readonly StatePart[]; readonly parts: Iterator<StatePart, never> }) | null;
 }
 
 interface Leader {
   readonly kind: "leader";
   readonly followers: Map<ReplicaId, Progress>;
-  /** The leader ignores a follower that does not answer for this time, which is longer than the leader waited for its votes. */
+  /** A follower that is silent for this long no longer counts towards the leader's majority. The time is longer than the leader's election timeout. */
   readonly patienceMs: number;
   /** True if this leader is about to stop, and wants to hand over (election.ts). */
   isLeaving: boolean;
@@ -125,7 +125,7 @@ export class RaftState extends CrashState<RaftMessage, RaftRecord> {
   readonly log = new RaftLog();
   commitIndex = 0 as Index;
   snapshotTerm = 0 as Term;
-  /** `early` are pieces that arrived before others. `pieces` is their total number, as far as it is known. */
+  /** `early` has the pieces that arrived out of order. `pieces` is the total number of pieces, as far as it is known. */
   incoming:
     | (SnapshotTransfer & {
         readonly state: ArrivingState;

@@ -28,7 +28,7 @@ function apply(r: RaftState, record: RaftRecord): void {
       r.lostDisk = false;
       return;
     case "term":
-      // An older record can appear again after the record of a vote. It must not undo the vote.
+      // An older record can appear again after the record of a vote. Skip the older record, because it must not undo the vote.
       if (record.term < r.term || (record.term === r.term && record.votedFor === null)) return;
       r.term = record.term;
       r.votedFor = record.votedFor;
@@ -40,7 +40,7 @@ function apply(r: RaftState, record: RaftRecord): void {
     case "entry": {
       const { index, term, writtenIn } = record;
       if (index <= r.lastExecuted || r.log.termAt(index) === term) return;
-      // This is a second copy of an old record. A later record has already replaced the entry.
+      // Skip a second copy of an old record, because a later record has already replaced its entry.
       if (writtenIn < r.log.writtenInAt(r.log.lastIndex)) return;
       const value = readValue(record.value, r.ports);
       if (value === null) throw new RecoveryError(`the value of entry ${index} in the log cannot be read`);

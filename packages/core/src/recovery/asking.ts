@@ -2,15 +2,15 @@ import type { ReplicaId } from "../ids.js";
 import type { ReplicaConfig } from "../replication/config.js";
 import type { CheckpointingReplica } from "./replica.js";
 
-/** A replica that is behind asks the others, first those that answered last time. */
+/** What a replica that is behind needs to choose which other replica to ask. */
 type Asking = Pick<CheckpointingReplica<never, never>, "self" | "config" | "catchUp">;
 
 const PATIENCE_MAX = 64;
 
-/** The size of an answer. Most slow links carry this much within a status interval, so nobody else is asked meanwhile. */
+/** The size limit for an answer. Most slow links carry this much within a status interval, so the asker does not turn to another replica meanwhile. */
 export const answerBytes = ({ answerBytesMax = 1 << 18 }: Pick<ReplicaConfig, "answerBytesMax">) => answerBytesMax;
 
-/** The other replicas, in the order in which to ask them. Those that answered last time come first. Each replica begins with a different one. */
+/** The other replicas, in the order in which to ask them: the fastest to answer come first. Ties are ordered differently on each replica. */
 export function byPatience(r: Asking): readonly ReplicaId[] {
   const { replicas } = r.config;
   const others = Array.from({ length: replicas - 1 }, (_, i) => ((r.self + 1 + i) % replicas) as ReplicaId);
@@ -26,8 +26,8 @@ export function losePatience(r: Asking, id: ReplicaId): void {
 }
 
 /**
- * Returns the replica to ask next for what the cluster has decided, or null while this replica waits for an answer. Some might be silent or lie, so it
- * asks those that are ahead in turn, and gives each only as much time as the fastest of them needs.
+ * Returns the next replica to ask for decided batches, or null while this replica waits for an answer. Replicas might be silent or lie, so
+ * the replicas in `ahead` are asked in turn, and each gets only as much time as the fastest of them needs.
  */
 export function nextToAsk(r: Asking, ahead: readonly ReplicaId[]): ReplicaId | null {
   const { pull } = r.catchUp;
@@ -39,22 +39,22 @@ export function nextToAsk(r: Asking, ahead: readonly ReplicaId[]): ReplicaId | n
   return byPatience(r).find((id) => ahead.includes(id)) ?? null;
 }
 
-/** Whether this replica waits for an answer from another one. */
+/** Whether this replica waits for an answer from `from`. */
 export function isAwaited({ catchUp: { pull } }: Asking, from: ReplicaId): boolean {
   return pull?.source === from && pull.upTo === null;
 }
 
-/** The present status interval does not count, because it began earlier. */
+/** The first value of a `waited` counter. The current status interval does not count, because it began before the wait. */
 export const NOT_WAITED = -1;
 
-/** The next answer of this replica will probably take as long. But a short answer says little about the time that a long one needs. */
+/** Expects the next answer of `id` to take as long as its last. The patience at most halves, because a short answer says little about a long one. */
 export function noteDelay(r: Asking, id: ReplicaId, waited: number): void {
   r.catchUp.patience.set(id, Math.max(1, waited + 1, Math.floor(patienceWith(r, id) / 2)));
 }
 
 /**
- * A useful answer shows that the link is busy, even if it comes late, from a replica on which this one had given up. So this replica goes on waiting,
- * instead of asking somebody else for the same. But only a few late answers count, because a liar could send a little now and then.
+ * Restarts the wait after a useful answer, even a late one from a replica that is no longer the source. The answer shows that the link is busy, so
+ * asking another replica for the same data would not help. Only a few late answers count, because a liar could send a little now and then.
  */
 export function noteAnswer(r: Asking, from: ReplicaId): void {
   const { pull } = r.catchUp;
@@ -63,7 +63,7 @@ export function noteAnswer(r: Asking, from: ReplicaId): void {
   pull.waited = NOT_WAITED;
 }
 
-/** The answer of this replica was false. */
+/** Called when `source` has sent a false answer. */
 export function giveUpOn(r: Asking, source: ReplicaId): void {
   losePatience(r, source);
   r.catchUp.pull = null;

@@ -3,7 +3,7 @@ import type { Request } from "../replication/messages.js";
 import type { Checkpointing, Costs } from "./replica.js";
 
 /**
- * The work that each replica can cause in a status interval: more than a correct one needs, but not enough to overload this replica. One
+ * The work that each replica can cause in a status interval: more than a correct replica needs, but not enough to overload this replica. One
  * unit is about two signature checks.
  */
 const BUDGET = 128;
@@ -11,7 +11,7 @@ const BUDGET = 128;
 /** What the messages about states cost. Each protocol adds its own messages. */
 export const STATE_COSTS: Costs = { "fetch-state": 2, "stable-checkpoint": 8 };
 
-/** These are free if this replica has asked for them (catch-up.ts). */
+/** These kinds of messages cost nothing if this replica has asked for them (catch-up.ts). */
 const ANSWERS: ReadonlySet<string> = new Set(["committed", "stable-checkpoint"]);
 
 export function isInBudget(r: Checkpointing, from: ReplicaId, kind: string): boolean {
@@ -27,12 +27,12 @@ function costOf(r: Checkpointing, from: ReplicaId, kind: string): number | undef
   return r.catchUp.pull?.source === from && ANSWERS.has(kind) ? 0 : r.rules.costs[kind];
 }
 
-/** At least two of the longest answers, or thousands of ordinary ones. */
+/** The characters of repeated answers that a client can get per status interval: at least two of the longest answers, or thousands of ordinary ones. */
 const ANSWERED_AGAIN_MAX = 1 << 19;
 
 /**
- * A short request can have a long answer. Returns whether the client can get it again, and counts it. Each client has a limit of its own.
- * Otherwise, others could prevent it from getting an answer that it has missed.
+ * Returns whether the client can get its answer again, and counts the answer's length, because a short request can have a long answer. Each
+ * client has its own limit. Otherwise, other clients could prevent it from getting an answer that it has missed.
  */
 export function mayAnswerAgain({ answeredAgain, state }: Checkpointing, request: Request): boolean {
   const { client } = request;

@@ -9,14 +9,14 @@ import type { Checkpoint, StableCheckpointMessage } from "./messages.js";
 import { checkCheckpoints, type StableCheckpoint } from "./proofs.js";
 import type { Checkpointing, StateReason } from "./replica.js";
 
-/** Other replicas can fetch this many earlier states. Each takes up memory only for the entries that have changed since. */
+/** Other replicas can fetch this many earlier states. Each state takes up memory only for the entries that have changed since. */
 export const SNAPSHOTS_KEPT = 4;
 
 /** Takes a checkpoint after every K sequence numbers (§4.3). Unlike the paper, the digest is computed in several short steps. */
 export function takeCheckpoint(r: Checkpointing): void {
   const logged = r.logged.get(r.lastExecuted);
   if (logged !== undefined) {
-    // Only the digest of the last one is computed again, because that state includes all earlier changes.
+    // During recovery, only the last logged checkpoint's digest is computed again, because its state includes all earlier changes.
     const isLast = logged === [...r.logged.values()].at(-1);
     const digest = isLast ? r.state.digest(r.ports.hash) : logged.stateDigest;
     r.snapshots.set(r.lastExecuted, { digest, root: r.state.snapshot() });
@@ -42,7 +42,7 @@ export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerSt
   const signed = r.sign<Checkpoint>({ kind: "checkpoint", seq, stateDigest: digest });
   r.broadcast(signed);
   onCheckpoint(r, signed, r.self);
-  // If others reached this checkpoint first, a transfer of its state must end now. Otherwise, it would undo later executions.
+  // If other replicas reached this checkpoint first, end the transfer of its state now. Otherwise, installing that state would undo later executions.
   for (const stable of [r.catchUp.transfer?.target, r.catchUp.reached, r.catchUp.ahead]) if (stable) noteStable(r, stable);
   return true;
 }
@@ -81,7 +81,7 @@ export function reasonToDropStable(
   if (seq === undefined) return "stable-checkpoint-bad-certificate";
   const { ahead, reached, isGone } = r.catchUp;
   if (!isGone && seq > r.lastExecuted && isAwaited(r, from)) return null;
-  // The window can move to a checkpoint that this replica has reached, even if others are already further ahead.
+  // The window can move to a checkpoint that this replica has reached, even if other replicas are already further ahead.
   const known = seq <= r.lastExecuted && seq !== ahead?.seq ? reached : ahead;
   return seq <= Math.max(r.stable.seq, known?.seq ?? 0) ? "duplicate" : null;
 }
@@ -101,7 +101,7 @@ export function prove(r: Checkpointing, to: ReplicaId, checkpoints = r.stable.ce
   if (checkpoints.length > 0) r.send(to, r.sign<StableCheckpointMessage>({ kind: "stable-checkpoint", checkpoints }));
 }
 
-/** Moves the window to this checkpoint if the replica has its state (§4.3). Otherwise, the replica must first reach it. */
+/** Moves the window to `checkpoint` if the replica has its state (§4.3). Otherwise, remembers the checkpoint until the replica reaches it. */
 export function noteStable(r: Checkpointing, checkpoint: StableCheckpoint): void {
   const { seq, stateDigest, certificate } = checkpoint;
   if (seq <= r.stable.seq) return;
@@ -135,7 +135,7 @@ export function adoptStable(r: Checkpointing, checkpoint: StableCheckpoint): voi
   r.forgetExecuted();
 }
 
-/** Replaces the state by one that others have proven. */
+/** Replaces this replica's state with a state whose digest is proven. */
 export function installState(r: Checkpointing, root: Snapshot, target: StableCheckpoint): void {
   invariant(
     rootDigest(root, r.ports.hash) === target.stateDigest,

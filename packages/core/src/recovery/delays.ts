@@ -2,16 +2,16 @@ import type { SeqNum } from "../ids.js";
 import type { Checkpointing, Mark } from "./replica.js";
 
 /**
- * On slow links, a message that seems lost is often still on its way. So replicas measure how long batches take, and send nothing
- * again before that. They count how often the status timer fires, because the core has no clock.
+ * On slow links, a message that seems lost is often still on its way. So replicas measure how long batches take, and wait that long before
+ * they resend anything. They measure in status intervals, because the core has no clock.
  */
 
-/** Messages are never sent again later than after this many intervals, and after half of the view-change timeout. */
+/** The longest wait before resending, in status intervals. The wait is also limited to half of the view-change timeout. */
 const INTERVALS_MAX = 8;
 const DELAYS_KEPT = 8;
 
 /**
- * Called each time the status timer fires. Records the progress of all replicas, and for how long the latest executed batch was on its way.
+ * Called each time the status timer fires. Records the progress of all replicas, and how many intervals the latest executed batch took.
  * @param used the highest sequence number that is in use
  */
 export function measureDelays(r: Checkpointing, used: SeqNum): void {
@@ -33,7 +33,7 @@ export function intervalsToWait({ reports: { delays }, config }: Checkpointing):
   return delays.length === 0 ? 1 : Math.max(1, Math.min(1 + Math.min(...delays), most));
 }
 
-/** What was known so long ago that messages about it are no longer on their way. */
+/** Returns the progress as of `intervalsToWait` intervals ago. Messages from before that time are no longer on their way. */
 export function settled(r: Checkpointing): Mark {
   const nothing = { used: 0 as SeqNum, executed: 0 as SeqNum, reported: 0 as SeqNum };
   return r.reports.marks[intervalsToWait(r) - 1] ?? nothing;

@@ -9,7 +9,7 @@ export function askToJoin(r: Checkpointing): void {
   if (r.lostDisk) r.broadcast(r.sign(joinRequest(r)));
 }
 
-/** Call this when an epoch begins. If it begins because this replica has joined, the replica votes again. */
+/** Call this when an epoch begins. If the epoch begins because this replica has joined, the replica votes again. */
 export function noteEpoch(r: Checkpointing): void {
   const { number, start } = r.state.epoch;
   r.emit({ kind: "epoch-began", epoch: number, seq: start });

@@ -4,7 +4,7 @@ import type { Claimed } from "../replication/messages.js";
 import type { ReplicaBase } from "../replication/replica-base.js";
 import type { CheckpointVotes } from "./messages.js";
 
-/** Whether a proof is valid depends only on these, not on the replica's state. So all correct replicas agree on it. */
+/** Whether a proof is valid depends only on these fields, not on the replica's state. So all correct replicas reach the same verdict. */
 export type Verifier = Pick<ReplicaBase<MessageBase>, "config" | "system" | "ports">;
 
 export function isProven({ system, ports }: Verifier, { signerId, payload, signature }: Claimed<MessageBase>): boolean {

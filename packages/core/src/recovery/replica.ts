@@ -12,41 +12,41 @@ import type { Snapshot } from "../store/trie.js";
 import type { Checkpoint, CheckpointVotes, StateMessage } from "./messages.js";
 import type { StableCheckpoint } from "./proofs.js";
 
-/** For each kind of message, the units of a replica's budget that it uses (budget.ts). Other kinds have no limit. */
+/** For each kind of message, the units of its sender's budget that it uses (budget.ts). Kinds that are not listed have no limit. */
 export type Costs = Readonly<Record<string, number>>;
 
 /** What a protocol adds to the rules of this folder. */
 export interface StateRules {
-  /** The names of the timers in which the replica goes on to compute a digest, and waits for vouchers. */
+  /** The names of two timers: `digest` continues the computation of a digest, and `vouch` ends the wait for vouchers. */
   readonly timers: { readonly digest: string; readonly vouch: string };
   readonly costs: Costs;
-  /** The message in which this replica reports its state. */
+  /** Returns the message in which this replica reports its progress. */
   status(): Signed;
-  /** This checkpoint is stable, and the replica has its state. So nobody needs the replica's votes before it. */
+  /** Called when `checkpoint` is stable and the replica has its state. The protocol can then discard its votes up to that checkpoint. */
   discard(checkpoint: StableCheckpoint): void;
-  /** The replica has another state now, perhaps one of a later epoch. */
+  /** Called when the replica has installed another state, which might belong to a later epoch. */
   enterEpoch(): void;
-  /** Sends `source` the message that asks for what the cluster has decided since. */
+  /** Asks `source` for the batches that were decided after the last one that this replica has executed. */
   ask(source: ReplicaId): void;
 }
 
 export interface Transfer {
   readonly target: StableCheckpoint;
   readonly state: StateFetch;
-  /** For each replica that has not answered yet: the paths that it was asked for, and for how many status intervals. */
+  /** For each replica that has not answered yet: the paths that it was asked for, and the number of status intervals since then. */
   readonly asked: Map<ReplicaId, { readonly paths: readonly string[]; waited: number }>;
   /** The replicas that have sent nodes. When there are more than f, the set is cleared, and `waited` restarts at 0. */
   readonly sources: Set<ReplicaId>;
-  /** In status intervals. */
+  /** The number of status intervals since the transfer began, or since `sources` was last cleared. */
   waited: number;
-  /** True once a replica has sent nodes. From then on, it keeps this state for a while. */
+  /** True once a replica has sent nodes. That replica then keeps the target state for a while (`lent`). */
   isServed: boolean;
 }
 
-/** A series of questions to one replica for what it has decided. */
+/** A series of requests to one replica for its decided batches. */
 export interface Pull {
   readonly source: ReplicaId;
-  /** The last sequence number of the answer; null until it has arrived. */
+  /** The last sequence number in the answer; null until the answer has arrived. */
   upTo: SeqNum | null;
   /** The number of whole status intervals without an answer. */
   waited: number;
@@ -55,7 +55,7 @@ export interface Pull {
 /** A batch, with whatever proves its decision in the protocol. */
 export type Decided = Readonly<{ batch: Batch }>;
 
-/** What a replica that is behind remembers, and what it keeps for others that are. */
+/** What a replica remembers while it is behind, and what it keeps for other replicas that are behind. */
 export class Lag<D extends Decided = Decided> {
   /** Batches up to the stable checkpoint, in order and without gaps, and the proofs of the checkpoints among them. */
   readonly kept = new Map<SeqNum, D>();
@@ -65,9 +65,9 @@ export class Lag<D extends Decided = Decided> {
   /** A stable checkpoint that this replica has reached, but whose digest it is still computing. */
   reached: StableCheckpoint | null = null;
   transfer: Transfer | null = null;
-  /** The state that each replica has last fetched from this one, and the number of status intervals since it began. */
+  /** For each replica, the state that it last fetched from this replica, and the number of status intervals since that transfer began. */
   readonly lent = new Map<ReplicaId, { readonly seq: SeqNum; intervals: number }>();
-  /** How many transfers were replaced since the last one that ended. */
+  /** How many transfers were abandoned since the last complete transfer. */
   abandoned = 0;
   pull: Pull | null = null;
   /** True if the source of `pull` has discarded the next batch. */
@@ -75,7 +75,7 @@ export class Lag<D extends Decided = Decided> {
   /** For how many status intervals `isGone` has been true. */
   goneFor = 0;
   executedAtLastStatus = 0 as SeqNum;
-  /** The number of status intervals for which this replica has executed nothing, and for which `ahead` has been beyond its window. */
+  /** In status intervals: how long this replica has executed nothing (`idleFor`), and how long `ahead` has been beyond its window (`beyondFor`). */
   idleFor = 0;
   beyondFor = 0;
   /** For how many status intervals to wait for each replica. It doubles if the replica does not answer, because links can be slow. */
@@ -90,7 +90,7 @@ class Reports {
   readonly answered = new Set<ReplicaId>();
   /** What was known each time the status timer fired, latest first. */
   marks: readonly Mark[] = [];
-  /** How often the timer fired while recent batches were on their way, from their proposal to their execution. */
+  /** For each recent batch, how often the status timer fired between its proposal and its execution. */
   delays: readonly number[] = [];
 }
 
@@ -104,7 +104,7 @@ export interface Mark {
 
 type SharedRecord = Readonly<{ kind: "stable"; checkpoints: CheckpointVotes } | { kind: "trusted-again" }>;
 
-/** A replica that compares its state with the others, and fetches what it has missed. The other files of this folder have the rules. */
+/** A replica that compares its state with other replicas, and fetches what it has missed. The other files of this folder have the rules. */
 export class CheckpointingReplica<
   M extends MessageBase,
   R extends MessageBase,
@@ -128,13 +128,13 @@ export class CheckpointingReplica<
   readonly joins = new JoinLimits();
   /** What the messages of each replica have cost since the status timer last fired (budget.ts). */
   readonly spent = new Map<ReplicaId, number>();
-  /** How many characters of earlier answers each client has got again since then. */
+  /** How many characters of repeated answers each client has received since the status timer last fired. */
   readonly answeredAgain = new Map<ClientId, number>();
   /** True if too few other replicas vouched for a batch in time (vouching.ts). The next stable checkpoint resets this to false. */
   waitedInVain = false;
   /** The stable checkpoints in the log, while the replica repeats what it did before a restart. */
   logged: ReadonlyMap<SeqNum, StableCheckpoint> = new Map();
-  /** A state that nobody has proven. If parts of it turn out to be right, the replica need not fetch them. */
+  /** An unproven state. The replica need not fetch the parts of this state that turn out to be right. */
   copy: Snapshot = null;
   stableIsNew = false;
   /** True if this replica has fetched its state in this step. At the end of the step, the state replaces everything saved. */
@@ -157,7 +157,7 @@ export class CheckpointingReplica<
     this.stable = { seq: 0 as SeqNum, stateDigest: initial.digest, certificate: [] };
   }
 
-  /** H: how far beyond the stable checkpoint this replica can get. */
+  /** H: the highest sequence number that this replica can reach before the next checkpoint is stable. */
   get high(): SeqNum {
     return (this.stable.seq + this.window) as SeqNum;
   }
@@ -166,7 +166,7 @@ export class CheckpointingReplica<
     if (!this.stateIsFetched) super.save(record, options);
   }
 
-  /** Call this at the end of a step. Only then does the replica's state contain everything that the replaced records contain. */
+  /** Saves a new stable checkpoint. Call this at the end of a step, because only then can `restate` cover all the records that it replaces. */
   saveStable(restate: () => readonly R[]): void {
     if (this.stableIsNew)
       this.replaceSaved(
@@ -178,7 +178,7 @@ export class CheckpointingReplica<
     this.stateIsFetched = false;
   }
 
-  /** Drops a message that contradicts an earlier one. The two prove that their signer lied, unless they carry MACs. */
+  /** Drops a message that contradicts an earlier one. Together, the messages prove that their signer lied, unless they carry MACs. */
   accuse(accused: ReplicaId, first: Signed<M>, second: Signed<M>): void {
     if (this.config.macs !== true || second.kind !== "commit")
       this.emit({ kind: "evidence", accused, first: first as SignedOf<M>, second: second as SignedOf<M> });
@@ -197,7 +197,7 @@ export type StateReason =
   | "node-malformed"
   | "node-digest-mismatch";
 
-/** What the records and other messages of a protocol are does not matter here. Planted bugs see private members, with names such as `_codec`. */
+/** The members that depend on a protocol's own types. The pattern covers private members, which planted bugs see under names such as `_codec`. */
 type Others = "takeEffects" | "savedRecords" | "saveStable" | `_${string}`;
 /** A replica of any protocol, as the rules of this folder see it. */
 export type Checkpointing = Omit<CheckpointingReplica<StateMessage | Request, SharedRecord, StateReason>, Others>;

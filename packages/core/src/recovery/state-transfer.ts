@@ -10,24 +10,24 @@ import type { Checkpointing, StateReason, Transfer } from "./replica.js";
 
 const PATHS_MAX = 256;
 /**
- * After this many status intervals without nodes, a newer checkpoint becomes the target. Each time, the limit doubles, because over slow
- * links, no transfer would end otherwise.
+ * After this many status intervals without nodes, a newer checkpoint becomes the target. The limit doubles each time, because otherwise
+ * no transfer over a slow link would ever end.
  */
 const INTERVALS_WITHOUT_NODES = { min: 8, max: 64 };
 /**
  * A replica that has discarded the next batch answers with the proof of a later checkpoint. But such a proof can also answer an earlier
- * status message. So this replica waits for the batch a little longer before it fetches the state.
+ * status message. So this replica waits this many more intervals for the batch before it fetches the state.
  */
 const GONE_INTERVALS = 2;
 /** The state is also fetched after this many status intervals in which no batch arrived. */
 const IDLE_INTERVALS = 8;
-/** The same goes if the others stay too far ahead for this many intervals. Otherwise, a liar could send one batch at a time. */
+/** The state is also fetched if the cluster stays beyond the window for this many intervals. Otherwise, a liar could send one batch at a time. */
 const BEYOND_INTERVALS = 64;
-/** For how many status intervals a replica keeps a state that another one fetches. A liar could otherwise fill up its memory. */
+/** For how many status intervals a replica keeps a state that another replica fetches. Without a limit, a liar could fill up the memory. */
 const INTERVALS_LENT = 128;
 
 /**
- * If the others have discarded the next batch, this replica fetches the state at a stable checkpoint (TOCS '02 §5.3.2).
+ * If the other replicas have discarded the next batch, this replica fetches the state at a stable checkpoint (TOCS '02 §5.3.2).
  * Each node must match the digest in its parent, and the root must match the checkpoint's certificate.
  */
 export function driveTransfer(r: Checkpointing): void {
@@ -37,7 +37,7 @@ export function driveTransfer(r: Checkpointing): void {
     if (isUpToDate || ++lent.intervals > INTERVALS_LENT) catchUp.lent.delete(asker);
   }
   const { ahead, transfer } = catchUp;
-  // Until the digest is complete, this replica does not know whether it already has the right state.
+  // A replica that is computing a digest is not idle, because it does not know yet whether it already has the right state.
   const isIdle = r.lastExecuted === catchUp.executedAtLastStatus && r.undigested.length === 0;
   catchUp.executedAtLastStatus = r.lastExecuted;
   catchUp.idleFor = isIdle ? catchUp.idleFor + 1 : 0;
@@ -55,8 +55,8 @@ export function driveTransfer(r: Checkpointing): void {
     losePatience(r, source);
     transfer.asked.delete(source);
   }
-  // After a restart, for example, the others might no longer have this state. Liars could hide that by sending one node at a time, so only
-  // nodes from f+1 replicas reset `waited`.
+  // The other replicas might no longer have the target state, for example after a restart. Liars could hide that by sending one node at a time,
+  // so only nodes from f+1 replicas reset `waited`.
   transfer.waited += 1;
   const most = Math.min(INTERVALS_WITHOUT_NODES.min * 2 ** catchUp.abandoned, INTERVALS_WITHOUT_NODES.max);
   if (transfer.waited < most || ahead.seq <= transfer.target.seq) return proceed(r, transfer);
@@ -64,7 +64,7 @@ export function driveTransfer(r: Checkpointing): void {
   startTransfer(r, ahead);
 }
 
-/** Called if this replica lacks the state with which its cluster began. All replicas know its digest, so it needs no certificate. */
+/** Called if this replica lacks the state with which its cluster began. All replicas know that state's digest, so no certificate is needed. */
 export function fetchFirstState(r: Checkpointing): void {
   if (r.config.start === undefined) return;
   r.catchUp.ahead = { ...r.config.start, certificate: [] };
@@ -72,12 +72,12 @@ export function fetchFirstState(r: Checkpointing): void {
   r.catchUp.goneFor = GONE_INTERVALS;
 }
 
-/** Chooses a newer checkpoint if the others have probably discarded the state before this replica could ask for it. */
+/** Chooses a newer checkpoint if the other replicas have probably discarded the target state before this replica could ask for it. */
 export function replaceTarget(r: Checkpointing): void {
   const { ahead, transfer } = r.catchUp;
   if (ahead === null || transfer === null || transfer.isServed) return;
   if (transfer.target.seq >= ahead.seq - SNAPSHOTS_KEPT * r.config.checkpointInterval) return;
-  // These replicas might be silent. If the target changes often, nothing else would notice that, so others are asked first from now on.
+  // Ask other replicas first from now on. The asked replicas might be silent, and if the target changes often, their waits would never time out.
   for (const source of transfer.asked.keys()) losePatience(r, source);
   startTransfer(r, ahead);
 }
@@ -100,7 +100,7 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
     if (!r.undigested.some(({ seq }) => seq === target.seq)) install(r, transfer, from);
     return;
   }
-  // All replicas send different parts at the same time, so that silent and slow ones cost little time.
+  // Ask all replicas for different parts at the same time, so that silent and slow replicas cost little time.
   const most = Math.min(Math.ceil(wanted.size / (r.config.replicas - 1)), PATHS_MAX);
   const behind = farBehind(r);
   for (const source of byPatience(r)) {
@@ -113,8 +113,8 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
 }
 
 /**
- * Returns the replicas that are far behind f+1 others. They don't have the state yet, so they would not answer, and the others might
- * have discarded it before the next try.
+ * Returns the replicas that are far behind f+1 other replicas. They don't have the target state yet, so asking them would waste time in which
+ * the other replicas might discard that state.
  */
 function farBehind(r: Checkpointing): ReadonlySet<ReplicaId> {
   const { heard } = r;
@@ -123,7 +123,7 @@ function farBehind(r: Checkpointing): ReadonlySet<ReplicaId> {
   return new Set([...heard].flatMap(([id, { lastExecuted }]) => (lastExecuted < lowest ? id : [])));
 }
 
-/** Paths that no other replica was asked for. If there are none left, those of replicas that have not answered for an interval. */
+/** Returns paths that no replica was asked for yet. If none are left, returns paths whose replicas have not answered for an interval. */
 function nextPaths({ state: { wanted }, asked }: Transfer, most: number): readonly string[] {
   const others = new Set([...asked.values()].flatMap(({ paths }) => paths));
   const free: string[] = [];
@@ -143,8 +143,8 @@ export function onFetchState(r: Checkpointing, { message: { seq, paths } }: Sign
     if (r.stable.seq > seq) prove(r, from);
     return;
   }
-  // Busy clients could otherwise make all replicas discard each state before anybody has fetched it over slow links. An old state is not
-  // lent again, or a liar could make this replica keep it forever.
+  // Keep the state for the asker. Otherwise, busy clients could make all replicas discard each state before a slow link can deliver it.
+  // An old state is not lent again, or a liar could make this replica keep that state forever.
   const isRecent = seq >= r.stable.seq - SNAPSHOTS_KEPT * r.config.checkpointInterval;
   if (isRecent && r.catchUp.lent.get(from)?.seq !== seq) r.catchUp.lent.set(from, { seq, intervals: 0 });
   const nodes = nodesAt(snapshot.root, paths.slice(0, PATHS_MAX), answerBytes(r.config), r.ports.hash);
@@ -181,11 +181,11 @@ export function onStateNodes(r: Checkpointing, { signer, message }: Signed<State
 function install(r: Checkpointing, { target, state }: Transfer, from: ReplicaId): void {
   r.stateIsFetched = true;
   r.catchUp.abandoned = 0;
-  // This replica asks for the batches after the state only now. Until they can arrive, it must not fetch another state.
+  // Reset the reasons to fetch a state, because the batches after this state are requested only now, and need time to arrive.
   r.catchUp.isGone = false;
   r.catchUp.beyondFor = 0;
   installState(r, state.root(), target);
   r.emit({ kind: "state-installed", seq: target.seq, stateDigest: target.stateDigest });
-  // The others go on meanwhile, and soon discard the next batches.
+  // Ask for the next batches at once, because the other replicas keep executing and will soon discard them.
   if (from !== r.self) pullFrom(r, from);
 }

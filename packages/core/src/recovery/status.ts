@@ -5,12 +5,12 @@ import { prove } from "./checkpoint.js";
 import { settled } from "./delays.js";
 import type { Checkpointing } from "./replica.js";
 
-/** While all replicas report the same state, each of them reports only once in this many intervals. */
+/** While all replicas report the same progress, each of them reports only once in this many intervals. */
 const QUIET_INTERVALS = 4;
 
 /**
- * TOCS '02 §5.2: each replica regularly reports its state, and the others send what it lacks. Unlike in the paper, replicas report less often
- * while the cluster is idle. Otherwise, large clusters would keep the machine busy.
+ * TOCS '02 §5.2: each replica regularly reports its progress, and the other replicas send what it lacks. Unlike in the paper, replicas report less
+ * often while the cluster is idle. Otherwise, the reports of a large cluster would keep the CPU busy.
  * @param isBusy true if the protocol has begun something that it has not finished
  */
 export function report(r: Checkpointing, isBusy: boolean, status = r.rules.status()): void {
@@ -26,7 +26,7 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
 }
 
 /**
- * Upon receiving a status: asks its sender if that is ahead, and tells it if this replica is. Returns true in the second case.
+ * Upon receiving a status: asks the sender for batches if it is ahead. If the sender is behind, sends it this replica's status and returns true.
  * @param hasNext true if this replica has a proposal for the next number
  */
 export function compareProgress(
@@ -43,7 +43,7 @@ export function compareProgress(
   return isBehind;
 }
 
-/** Upon receiving a status: sends what its sender needs to move its window. */
+/** Upon receiving a status: sends the checkpoint messages that `to` needs to move its window. */
 export function repeatCheckpoints(r: Checkpointing, to: ReplicaId, lastExecuted: SeqNum, stableSeq: SeqNum): void {
   const checkpoints = usefulProof(r, lastExecuted, stableSeq);
   if (checkpoints !== null) prove(r, to, checkpoints);

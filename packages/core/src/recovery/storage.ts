@@ -10,13 +10,13 @@ import { fetchFirstState } from "./state-transfer.js";
 
 type Records = MessageCodec<MessageBase>;
 
-/** Begins with the saved state, if a quorum has signed it. Call this before you repeat the records. @throws RecoveryError */
+/** Begins with the saved state, if a quorum has signed it. Call this before you replay the records. @throws RecoveryError */
 export function beginWith(r: Checkpointing, saved: SavedState, codec: Records): void {
   r.logged = loggedIn(r, saved.records, codec);
   const state = r.provenState(saved, ({ seq }) => r.logged.get(seq)?.stateDigest);
   if (state !== null) return installState(r, state.root, { ...state, certificate: r.logged.get(state.seq)?.certificate ?? [] });
   if (saved.state === null) return;
-  // In the first cluster, nobody else can have written the state.
+  // An unproven state is damage, unless it can be a copy from an earlier cluster. In the first cluster, only this replica can have written it.
   if (r.config.start === undefined || r.logged.has(saved.state.seq)) throw unproven("saved", saved.state.seq);
   r.copy = saved.state.root;
 }
@@ -37,7 +37,7 @@ function loggedIn(r: Checkpointing, records: SavedState["records"], codec: Recor
   return found;
 }
 
-/** Without votes, it is the state with which the cluster began. */
+/** An empty certificate stands for the state with which the cluster began. */
 function checkpointOf({ config }: Checkpointing, certificate: CheckpointVotes): StableCheckpoint {
   const first = certificate[0]?.message ?? config.start;
   if (first === undefined) throw new RecoveryError("a stable checkpoint in the log has no certificate");
@@ -52,7 +52,7 @@ export function stableAgain(r: Checkpointing, checkpoints: CheckpointVotes): voi
   adoptStable(r, checkpoint);
 }
 
-/** Earlier versions wrote the leaves of a fetched state to the log, and then this record. */
+/** Replays an `installed` record. Earlier versions wrote that record after the leaves of a fetched state. */
 export function installedAgain(r: Checkpointing, checkpoints: CheckpointVotes): void {
   const target = checkpointOf(r, checkpoints);
   if (target.seq <= r.stable.seq) return;
@@ -61,7 +61,7 @@ export function installedAgain(r: Checkpointing, checkpoints: CheckpointVotes): 
   installState(r, state.root, target);
 }
 
-/** Call this after you have repeated the records. */
+/** Call this after you have replayed the records. */
 export function endRecovery(r: Checkpointing): void {
   r.logged = new Map();
   r.stableIsNew = false;

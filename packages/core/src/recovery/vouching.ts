@@ -10,7 +10,7 @@ import type { Checkpointing } from "./replica.js";
  * replicas vouch for it. At least one of these replicas is correct, and the first correct replica to vote has checked every
  * signature.
  *
- * Unlike Castro's BFT, only the first f replicas after the proposer check immediately. The others wait briefly for votes, because
+ * Unlike in Castro's BFT, only the first f replicas after the proposer check immediately. The other replicas wait briefly for votes, because
  * checking signatures is most of their work.
  */
 
@@ -28,12 +28,12 @@ export function requestsAreProven(r: Checkpointing, batch: Batch, verify = r.por
   return batch.requests.every((claim) => isChecked(r, claim) || isSigned(claim));
 }
 
-/** Starts the timer for the wait until others vouch for this batch. Returns false if this replica should check it at once. */
+/** Starts the timer that limits the wait for vouchers for `batch`. Returns false if this replica should instead check the batch at once. */
 export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Batch): boolean {
   const { faults, replicas, viewChangeTimeoutMs } = r.config;
   if (r.waitedInVain || (r.self - proposer + replicas) % replicas <= faults) return false;
   if (batch.requests.filter((claim) => !isChecked(r, claim)).length < WORTH_WAITING) return false;
-  // About ten times as long as the check takes. With a longer wait, a silent replica could get the leader replaced.
+  // Wait about ten times as long as the check takes. With a longer wait, a silent replica could get the leader replaced.
   const delayMs = Math.min(20 + batch.requests.length, Math.ceil(viewChangeTimeoutMs / 2));
   r.emit({ kind: "start-timer", timer: r.rules.timers.vouch, delayMs });
   return true;

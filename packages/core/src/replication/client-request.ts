@@ -37,7 +37,7 @@ const LEARNING = { min: 4, max: 1024 } as const;
 const PREFERRING = 128;
 
 /**
- * Chooses the fastest replicas, as many as must agree. If they fail, the next measurement lasts twice as long. So a liar that is
+ * Chooses the fastest replicas, as many as must agree. If the chosen replicas fail, the next measurement lasts twice as long. So a liar that is
  * fast only during measurements causes less and less delay.
  */
 export class PreferredRepliers {
@@ -46,7 +46,7 @@ export class PreferredRepliers {
   #learning: number = LEARNING.min;
   #left: number = LEARNING.min;
   #preferring = false;
-  /** The primary, and the fast replicas that answer together with it. Without a primary, only fast ones. */
+  /** The replicas that are asked to reply: the primary, if there is one, and the fastest other replicas. */
   #chosen: { readonly primary: ReplicaId | null; readonly replicas: readonly ReplicaId[] } | null = null;
   readonly #count: number;
 
@@ -55,7 +55,7 @@ export class PreferredRepliers {
     this.#count = count;
   }
 
-  /** Returns replicas in order of id, or null for all. They include the primary, because it gets the request anyway. */
+  /** Returns the replicas that should reply, in order of id, or null for all. They include the primary, because it gets the request anyway. */
   next(primary: ReplicaId | null): readonly ReplicaId[] | null {
     if (this.#left === 0 && this.#preferring) this.#learn(this.#learning / 2);
     else if (this.#left === 0) {

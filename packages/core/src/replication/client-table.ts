@@ -25,7 +25,7 @@ export type Place = Pick<Request, "client" | "session" | "after" | "timestamp" |
  *
  * Unlike the paper, timestamps do not come from the client's clock, because a clock can be wrong. Several programs can use a
  * client's key one after the other, each in its own session. A session begins with its first executed request, whose `after` must
- * be the client's last executed timestamp. So no program gets another's results, and no old request executes later.
+ * be the client's last executed timestamp. So no program gets another program's results, and no old request executes later.
  */
 export class ClientTable {
   readonly #store: Store;
@@ -123,7 +123,7 @@ export class ClientTable {
   }
 }
 
-/** True if the table can read this entry of its store. */
+/** True if the table can parse the store entry with this `key` and `text`. */
 export function isReadable(key: string, text: string): boolean {
   const isWhole = (value: unknown) => Number.isSafeInteger(value) && Number(value) >= 0;
   const isResult = (value: unknown) =>
@@ -157,7 +157,7 @@ function replyKey(client: ClientId, timestamp: number): string {
 /** Each program that uses a client's key has its own session, with later timestamps than the session before. */
 export type Session = Readonly<{ id: SessionId; after: Timestamp | null }>;
 
-/** A session skips up to this many timestamps. An earlier program might have used them for requests that were never executed. */
+/** A session skips up to this many timestamps, because an earlier program might have used them for requests that were never executed. */
 const GAP_MAX = 2 ** 20;
 
 export function firstIn({ id, after }: Session): number {
@@ -165,9 +165,9 @@ export function firstIn({ id, after }: Session): number {
 }
 
 /**
- * Counts the replicas that report a later session. `couldFollow` counts only those whose session can have begun after the first request of
- * this one: the session was not known before, and its timestamp is high enough.
- * @param earlier the sessions that are known to have existed before this one
+ * Counts the replicas that report a later session. `couldFollow` counts only reported sessions that can have begun after the first request
+ * of session `id`: they are not in `earlier`, and their timestamp is high enough.
+ * @param earlier the sessions that are known to have existed before session `id`
  */
 export function laterSessions(
   { id, after }: Session & { readonly after: Timestamp },

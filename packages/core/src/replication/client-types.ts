@@ -6,7 +6,7 @@ import type { Beginning, Successor } from "./succession-messages.js";
 export interface ClientRules {
   /** Number of matching replies that confirm a result: a quorum if reads are fast, else f+1 if f replicas can lie, else 1. */
   readonly answers: number;
-  /** Number of replicas that can lie. If more replicas say the same thing, at least one of them is correct. */
+  /** Number of replicas that can lie. If more replicas than this say the same thing, at least one of them is correct. */
   readonly liars: number;
   /** At least this many replicas eventually answer. */
   readonly quorum: number;
@@ -19,7 +19,7 @@ export interface ClientConfig extends ClientRules {
   readonly replicas: number;
   /** How many requests can be outstanding. This must equal the replicas' `clientWindow`. */
   readonly window: number;
-  /** How long to wait for the primary before the request goes to all replicas (§4.1). It doubles with each attempt. */
+  /** How long to wait for the primary before the request goes to all replicas (§4.1). The wait doubles with each attempt. */
   readonly retryMs: number;
   /** A random number that is different for each program that uses this client's key. */
   readonly session: SessionId;
@@ -44,7 +44,7 @@ export type ClientInput =
     }
   | { readonly kind: "message"; readonly signed: SignedOf<ClientMessage | Successor> }
   | { readonly kind: "timer-fired"; readonly timer: string }
-  /** From now on, the client uses the cluster that has succeeded its own, and has no links to it yet. */
+  /** Switches the client to the cluster that has succeeded its old cluster. The client has no links to the new replicas yet. */
   | { readonly kind: "succeed"; readonly rules: ClientRules; readonly replicas: number; readonly ports: Ports }
   /** `hint` is the view that the replica reports. It helps the client to guess the primary. */
   | { readonly kind: "link"; readonly replica: ReplicaId; readonly up: boolean; readonly hint: number | null };

@@ -9,7 +9,7 @@ import { provenBeginning, type Successor } from "./succession-messages.js";
 
 const SESSION_TIMER = "session";
 
-/** A client without links to a quorum asks this many times which session was the last. Then it believes the replicas that have answered. */
+/** A client without links to a quorum asks for the last session this many times. Then it believes the replicas that have answered. */
 const SESSION_TRIES = 4;
 
 const RESENT_BYTES_MAX = 1 << 20;
@@ -33,9 +33,9 @@ export class Client {
   /** True once a request of this session has been executed. */
   #hasBegun = false;
   readonly #lastSessions = new Map<ReplicaId, LastSession>();
-  /** Counted since a link last changed. */
+  /** How often the client has asked for the last session since a link last changed. */
   #sessionTries = 0;
-  /** The sessions of other programs that are known to have existed before this one began. */
+  /** The sessions of other programs that are known to have existed before the current session began. */
   #earlier: ReadonlySet<SessionId> = new Set();
   #answered: { readonly replica: ReplicaId; readonly view: number } | null = null;
   #nextTimestamp: number;
@@ -55,13 +55,13 @@ export class Client {
     return this.#session.after !== null;
   }
 
-  /** If timestamps ran further ahead of the oldest outstanding request, replicas could treat that request as already executed. */
+  /** False if the next timestamp is a whole window ahead of the oldest outstanding request, which replicas could then treat as executed. */
   get canSubmit(): boolean {
     if (this.#session.after === null) return false;
     return this.#oldest === null || this.#nextTimestamp < this.#oldest + this.#config.window;
   }
 
-  /** Fast reads do not count, because the replicas' client tables omit them. */
+  /** The oldest outstanding request. Fast reads do not count, because the replicas' client tables omit them. */
   get #oldest(): Timestamp | null {
     return this.#outstanding.values().next().value ?? null;
   }
@@ -100,7 +100,7 @@ export class Client {
     if (!operations.every(isWireText))
       throw new RangeError("an operation must be well-formed Unicode text that does not begin with a byte order mark");
     const timestamp = this.#nextTimestamp++ as Timestamp;
-    // Only an ordered request begins a session. Until then, the replicas could still execute requests of an earlier program.
+    // Reads are ordered until the session has begun, because the replicas could still execute requests of an earlier program until then.
     const isFastRead = readOnly && reads === "fast" && this.#hasBegun;
     const previous = inOrder && !isFastRead ? this.#lastInOrder : null;
     const primary = this.#primary();
@@ -125,13 +125,13 @@ export class Client {
     this.#effects.push({ kind: "submitted", timestamp });
     if (!isFastRead && primary !== null && this.#linksUp.has(primary)) this.#send(primary, pending);
     else this.#sendToAll(pending);
-    // If the first attempt always goes to all replicas, it does not mean that all of them should reply.
+    // In protocols whose clients always ask all replicas, the first attempt still expects replies only from `repliers`.
     if (this.#config.asks === "all") pending.sentToAll = request.message.repliers === null;
     this.#startTimer(pending);
     return timestamp;
   }
 
-  /** The requests keep their timestamps, so none of them can execute a second time. */
+  /** Signs the unanswered requests again for the next cluster. They keep their timestamps, so none of them can execute a second time. */
   #succeed({ rules, replicas, ports }: Extract<ClientInput, { kind: "succeed" }>): void {
     this.#config = { ...this.#config, ...rules, replicas };
     this.#ports = ports;
@@ -142,7 +142,7 @@ export class Client {
     for (const known of [this.#linksUp, this.#views, this.#lastSessions]) known.clear();
     for (const [timestamp, pending] of this.#pending) {
       if (pending.accepted !== null) {
-        // This request has its answer. The next cluster would refuse it, because it was signed for the old one.
+        // Forget an answered request. The next cluster would refuse it, because it was signed for the old cluster.
         this.#pending.delete(timestamp);
         continue;
       }
@@ -220,7 +220,7 @@ export class Client {
   }
 
   #onLastSession(from: ReplicaId, last: LastSession): void {
-    // Reports can arrive in any order.
+    // Keep only the latest report of each replica, because reports can arrive in any order.
     if (last.timestamp >= (this.#lastSessions.get(from)?.timestamp ?? 0)) this.#lastSessions.set(from, last);
     const { after } = this.#session;
     if (after === null) {
@@ -267,7 +267,7 @@ export class Client {
     this.#effects.push({ kind: "start-timer", timer: SESSION_TIMER, delayMs: this.#config.retryMs });
   }
 
-  /** If the replicas that answer are all behind, this session might never begin. So wait for a quorum as long as possible. */
+  /** Waits for a quorum of reports as long as possible. If the replicas that answer are all behind, the session might never begin. */
   #onSessionTimer(): void {
     if (this.#session.after !== null) return;
     this.#sessionTries += 1;
@@ -310,14 +310,14 @@ export class Client {
     if (pending.request.message.readOnly) return this.#fallBack(pending);
     if (this.#isAmongOldest(pending)) {
       this.#askAll(pending);
-      // Where only the leader stores waiting requests, a lost request executes only if the client resends it. So resend it often.
+      // If only the leader stores waiting requests, a lost request executes only if the client resends it. So the client resends more often.
       const longest = (this.#onlyLeaderReplies ? 2 : 8) * this.#config.retryMs;
       pending.retryMs = Math.min(2 * pending.retryMs, longest);
     }
     this.#startTimer(pending);
   }
 
-  /** Resending all of a busy client's requests would add to the load that delays them. */
+  /** Only the oldest requests are resent, because resending all of a busy client's requests would add to the load that delays them. */
   #isAmongOldest(pending: Pending): boolean {
     const unanswered = [...this.#pending.values()].filter(({ accepted }) => accepted === null);
     const older = unanswered.slice(0, unanswered.indexOf(pending));
@@ -340,7 +340,7 @@ export class Client {
     }
   }
 
-  /** A replica that stops neither answers nor passes on the requests that it got, so the others get them now and not only when the timer fires. */
+  /** Sends waiting requests to all replicas when the link to `replica` fails, because a stopped replica neither answers nor relays requests. */
   #replace(replica: ReplicaId): void {
     for (const pending of this.#pending.values()) {
       const { accepted, sentToAll, replies } = pending;

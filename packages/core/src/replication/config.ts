@@ -12,7 +12,7 @@ export interface ReplicaConfig {
   readonly checkpointInterval: number;
   /** How long a replica waits for a leader before it asks for another (§4.4). This time doubles with each failed attempt. */
   readonly viewChangeTimeoutMs: number;
-  /** How often replicas report their state and ask for missing messages, and how often leaders send heartbeats. */
+  /** How often replicas report their progress and ask for missing messages, and how often leaders send heartbeats. */
   readonly statusIntervalMs: number;
   /** How many sequence numbers can be in flight at once. Further requests wait and form a larger batch. */
   readonly pipelineDepth: number;
@@ -22,19 +22,19 @@ export interface ReplicaConfig {
   /** How many requests one client can have outstanding, and how many of its results are kept. */
   readonly clientWindow: number;
   /**
-   * The state with which the cluster began, if it has succeeded another one (succession.ts). It continues with the same sequence numbers.
+   * The state with which the cluster began, if it has succeeded another cluster (succession.ts). The sequence numbers continue from `seq`.
    * By default, a cluster begins at 0.
    */
   readonly start?: { readonly seq: SeqNum; readonly stateDigest: Digest };
-  /** True if messages that only their receiver must believe carry MACs instead of signatures (docs/adr/0078). */
+  /** True if messages that are never shown to a third replica carry MACs instead of signatures (docs/adr/0078). */
   readonly macs?: boolean;
   /** How many digests one step computes for a checkpoint (recovery/). The default of 200 takes one or two milliseconds. */
   readonly digestsPerStep?: number;
-  /** An answer to another replica that reaches this size continues in further messages. The default is a mebibyte. */
+  /** An answer to another replica that reaches this size continues in further messages. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
   readonly answerBytesMax?: number;
-  /** For how many checkpoint intervals a replica keeps executed batches, for others that are behind (recovery/). The default is 16. */
+  /** For how many checkpoint intervals a replica keeps executed batches for replicas that are behind (recovery/). The default is 16. */
   readonly intervalsKept?: number;
-  /** Most replicas get a larger new-view in short, and a larger view-change is not repeated at once (PBFT only). The default is 64 KiB. */
+  /** PBFT only: above this size, most replicas get a short new-view, and view-changes are resent less often. The default is 64 KiB. */
   readonly wholeNewViewBytes?: number;
 }
 

@@ -10,7 +10,7 @@ import {
 } from "../ids.js";
 
 /**
- * An epoch ends when a replica that lost its disk joins again. Each epoch has its own views, so the new votes of this replica cannot contradict those
+ * An epoch ends when a replica that lost its disk joins again. Each epoch has its own views, so the replica's new votes cannot contradict the votes
  * that it has forgotten (docs/adr/0024).
  */
 export interface Epoch {
@@ -44,7 +44,7 @@ export function viewNamed(name: string): View | null {
   return rest === "" || view > INTEGER_MAX || viewName(view) !== name ? null : (view as View);
 }
 
-/** Whether `next` is higher than `view` because the epoch of this state has begun. */
+/** Whether `next` is higher than `view` because `next` belongs to the epoch of `state`, and `view` to an earlier epoch. */
 export function beginsEpoch({ state }: { readonly state: { readonly epoch: Epoch } }, view: View, next: View): boolean {
   return epochOf(view) < state.epoch.number && epochOf(next) === state.epoch.number;
 }
@@ -56,12 +56,12 @@ export function firstViewOf(epoch: number, replicas: number): View {
   return (first + ((turn - (first % replicas) + replicas) % replicas)) as View;
 }
 
-/** Converts a view that a protocol counts from the beginning of an epoch. The result has the same remainder modulo `replicas`. */
+/** Converts a view that is counted from the start of `epoch` to an absolute view. The result has the same remainder modulo `replicas`. */
 export function viewIn(epoch: number, view: number, replicas: number): View {
   return (Math.ceil((epoch * VIEWS_PER_EPOCH) / replicas) * replicas + view) as View;
 }
 
-/** Higher ids stand for replicas that ask to join. */
+/** Client ids from this number on stand for replicas that ask to join. */
 export const CLIENTS_MAX = 2 ** 32 - 256;
 
 interface Authored {

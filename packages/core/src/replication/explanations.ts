@@ -48,7 +48,7 @@ export interface SlotWords {
   readonly commit: string;
   readonly voted: Said;
   readonly notVoted: Said;
-  /** Replicas that say they have voted, but whose votes have not arrived. */
+  /** The phrase for replicas that say they have voted, but whose votes have not arrived. */
   readonly onItsWay: Said;
   readonly phases: Readonly<Record<"pre-prepared" | "prepared" | "committed", string>>;
   readonly decided: string;

@@ -7,8 +7,8 @@ import type { ReplicatedState } from "./replicated-state.js";
 type Joiner = Pick<ReplicaBase<Request>, "self" | "session" | "state">;
 
 /**
- * The request of a replica that lost its disk (epochs.ts). Its session is random and new in each process, so a request from before
- * the loss cannot take its place. `after` comes from the state, so the others ignore the request until the replica has caught up.
+ * The request with which a replica that lost its disk joins again (epochs.ts). Each process has a new random session, so a request from before the
+ * loss cannot pass for the new request. `after` comes from the state, so other replicas ignore the request until the replica has caught up.
  */
 export function joinRequest({ self, session, state }: Joiner): Request {
   const client = joinerId(self);
@@ -18,13 +18,13 @@ export function joinRequest({ self, session, state }: Joiner): Request {
   return { kind: "request", ...place, operations: ["join"], readOnly: false, oldest: timestamp, repliers: null };
 }
 
-/** Whether the cluster has executed the request of this process. */
+/** Whether the cluster has executed this process's request to join. */
 export function hasJoined({ self, session, state }: Joiner): boolean {
   const last = state.clients.last(joinerId(self));
   return last.timestamp > 0 && last.session === session;
 }
 
-/** A new epoch discards what is in progress. So a liar can join again only after this many status intervals. */
+/** A replica can join again only after this many status intervals, because each new epoch discards the work in progress, which a liar could exploit. */
 const INTERVALS_BETWEEN_JOINS = 32;
 
 /** Limits how often the other replicas can join again. */
@@ -33,8 +33,8 @@ export class JoinLimits {
   readonly #joined = new Map<ReplicaId, { readonly last: Timestamp; readonly intervals: number }>();
 
   /**
-   * Returns true if the next batch can execute this request to join. A liar could send different ones to the leader and to the
-   * others, which would wait in vain, and replace the leader. So the replicated state determines the only request that is valid.
+   * Returns true if the next batch can execute this request to join. The replicated state determines the only valid request. Otherwise, a liar
+   * could send different requests to the leader and the backups, and the backups would wait in vain and replace the leader.
    */
   allow({ clients }: ReplicatedState, joiner: ReplicaId, { client, after, timestamp }: Request): boolean {
     const last = clients.last(client).timestamp;

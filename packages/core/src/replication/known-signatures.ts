@@ -2,14 +2,14 @@ import { bytesEqual } from "../bytes.js";
 import type { Principal } from "../ids.js";
 import type { Ports } from "../machine.js";
 
-/** Votes are much shorter. A liar could otherwise fill the memory with long messages that it has signed. */
+/** Longer messages are not remembered, so that a liar can't fill the memory with them. Votes are much shorter. */
 const PAYLOAD_BYTES_MAX = 1024;
 
 type Known = Readonly<{ signer: Principal; payload: Uint8Array; signature: Uint8Array }>;
 
 /**
- * Remembers up to `max` valid signatures. The view-changes of all replicas contain mostly the same votes. With 32 replicas, a view change would
- * take each of them more than a second if it checked every signature again.
+ * Remembers up to `max` valid signatures, because the view-changes of all replicas contain mostly the same votes. With 32 replicas, checking
+ * every signature again would cost each replica more than a second per view change.
  */
 export class KnownSignatures {
   readonly #known = new Map<number, Known>();
@@ -25,7 +25,7 @@ export class KnownSignatures {
     this.#known.set(keyOf(signature), { signer, payload, signature });
   }
 
-  /** Returns a `verify` that calls the given one only for unknown signatures. */
+  /** Wraps `verify`, so that it is called only for unknown signatures. */
   before(verify: Ports["verify"]): Ports["verify"] {
     return (signer, payload, signature) => {
       const known = this.#known.get(keyOf(signature));
@@ -38,7 +38,7 @@ export class KnownSignatures {
   }
 }
 
-/** If two signatures have the same key, one of them is only checked again. */
+/** A collision does no harm: one of the two signatures is just checked again. */
 function keyOf(signature: Uint8Array): number {
   let key = 0;
   for (let i = 0; i < signature.length; i++) key = (key * 31 + (signature[i] as number)) & 0x3fff_ffff;

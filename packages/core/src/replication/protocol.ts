@@ -31,7 +31,7 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   /** Whether the protocol supports unordered reads (TOCS '02 §5.1.3). */
   readonly hasFastReads: boolean;
   readonly codec: MessageCodec<M>;
-  /** Messages that no replica shows to others. In a cluster with MACs, these and replies carry MACs instead of signatures. */
+  /** The messages that no replica shows to other replicas. In a cluster with MACs, these messages and all replies carry MACs instead of signatures. */
   readonly macs?: readonly M["kind"][];
   /** The smallest cluster that tolerates `faults` faulty replicas: 3f+1 or 2f+1. */
   replicasFor(faults: number): number;
@@ -53,7 +53,7 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly isHosted?: boolean;
   /** True for users' programs: nobody knows which view their replicas are in. */
   readonly hasSecretViews?: boolean;
-  /** Converts messages for users' own lies to the form that the protocol's module uses. `write` returns what to send instead of `truth`. */
+  /** Lets users' own lies work on messages in the form that the protocol's module uses. `write` returns the message to send instead of `truth`. */
   readonly plain?: {
     read(message: M): MessageBase;
     write(lie: MessageBase, truth: M): M;

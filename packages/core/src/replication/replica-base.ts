@@ -22,7 +22,7 @@ export class RecoveryError extends Error {
   override readonly name = "RecoveryError";
 }
 
-/** The message of a RangeError. It is not a RecoveryError, because the host reacts to those by starting with an empty log. */
+/** This message is thrown as a RangeError, not a RecoveryError, because the host reacts to a RecoveryError by starting with an empty log. */
 export const INTERVAL_TOO_SMALL = "checkpointInterval is too small for the log of this replica; choose a larger value";
 
 export interface SavedState {
@@ -89,9 +89,9 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   }
 
   /**
-   * Returns the saved state, or null if it does not count. Nothing counts because one replica says it: a new member has its first state from a
-   * single old one, which can lie. So this state needs the digest that the end of the cluster before has proven.
-   * @param digestOf returns the digest that a quorum has signed for a later state. By default, the replica trusts those that it has saved.
+   * Returns the saved state, or null if it is not proven. A new member copies its first state from a single old member, which can lie. So a
+   * cluster's first state must have the digest that was proven at the end of the previous cluster.
+   * @param digestOf returns the digest that a quorum has signed for a later state. By default, the replica trusts the later states that it has saved.
    */
   provenState(
     { state }: SavedState,
@@ -100,7 +100,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     const { start } = this.config;
     if (state === null || state.seq < startOf(this.config)) return null;
     const saved = { ...state, stateDigest: rootDigest(state.root, this.ports.hash) };
-    // The operator vouches for the first state of a cluster that follows no other one.
+    // The first state of a cluster without a predecessor comes from the operator, and is trusted.
     const first = start?.stateDigest ?? saved.stateDigest;
     return (state.seq === startOf(this.config) ? first : digestOf(saved)) === saved.stateDigest ? saved : null;
   }
@@ -157,7 +157,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
       const decoded = this.#records.decode(bytes);
       if (!decoded.ok) throw new RecoveryError(`record ${count} of the log cannot be read`);
       yield decoded.message;
-      // The host already carried out these effects before the restart.
+      // Discard the effects of replaying the record, because the host already carried them out before the restart.
       this.takeEffects();
       count += 1;
     }
@@ -166,7 +166,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
 
   /** Adds leaves from the log to the fetched state at `seq`. @throws RecoveryError if they cannot be read */
   readLeaves(seq: SeqNum, leaves: readonly Uint8Array[]): void {
-    // If these leaves belong to a different state than the earlier ones, the earlier ones are no longer needed.
+    // Leaves with another `seq` begin a new state, and the leaves that were read before are discarded.
     const grown = withLeaves(this.#read?.seq === seq ? this.#read.root : null, leaves);
     if (grown === null) throw new RecoveryError("a fetched state in the log cannot be read");
     this.#read = { seq, root: grown.root };

@@ -10,11 +10,11 @@ import { ClientTable, isReadable } from "./client-table.js";
 import { EPOCHS_MAX, type Epoch, FIRST_EPOCH } from "./epochs.js";
 import { readSuccession } from "./succession.js";
 
-/** This entry exists only after the first epoch. So the digests of older states have not changed. */
+/** The key of the epoch. The entry exists only after the first epoch, so states from before epochs were introduced keep their digests. */
 const EPOCH = "e/epoch";
 /** The order that ended the cluster, and its sequence number. Missing while the cluster continues. */
 const END = "e/end";
-/** The number of batches that earlier clusters executed on this state. */
+/** The key of the number of batches that earlier clusters executed on this state. */
 const EARLIER = "e/earlier";
 
 /** The service's data, the client table and the epoch, in one tree with one digest. */
@@ -42,7 +42,7 @@ export class ReplicatedState {
     this.tree.put(EPOCH, JSON.stringify([this.#epoch.number, seq]));
   }
 
-  /** The last request that this cluster executes (succession.ts). Null while it continues. */
+  /** The last request that this cluster executes (succession.ts). Null while the cluster continues. */
   get end(): LastOrder | null {
     return this.#end;
   }
@@ -87,24 +87,24 @@ export function endOf(state: Snapshot): LastOrder | null {
 }
 
 /**
- * Returns the state with which the next cluster begins. It continues with the same sequence numbers, in an epoch of its own. So no view
- * and number occur twice.
+ * Returns the state with which the next cluster begins. That cluster continues the sequence numbers in a new epoch, so no pair of view
+ * and sequence number occurs twice.
  */
 export function successorState(ended: Snapshot): Snapshot {
   const tree = new MerkleStore(ended);
   const { number, start } = epochIn(tree.get(EPOCH)) ?? FIRST_EPOCH;
   const { leader = 0, replicas = 1 } = readSuccession(endIn(tree.get(END))?.order ?? "") ?? {};
   tree.delete(END);
-  // The number of an epoch determines its first leader.
+  // Choose the epoch whose first leader is `leader` (`firstViewOf`).
   const next = number + 1 + ((((leader - number - 1) % replicas) + replicas) % replicas);
   tree.put(EPOCH, JSON.stringify([next, start]));
   return tree.snapshot();
 }
 
 /**
- * What a replica takes along from a cluster that has ended. `state` is the state with which the next cluster begins, or an earlier one if the
+ * What a replica takes along from a cluster that has ended. `state` is the state with which the next cluster begins, or an earlier state if the
  * replica is behind. In that case, it later fetches what has changed. `hasLostDisk` is true if the replica still abstains because it lost its
- * disk. It then cannot know whether it has already voted in the next cluster.
+ * disk. Such a replica cannot know whether it has already voted in the next cluster.
  */
 export function heritageOf(machine: Machine<MessageBase>) {
   const { lastExecuted, abstaining } = machine.inspect();
@@ -114,7 +114,7 @@ export function heritageOf(machine: Machine<MessageBase>) {
   return { state, isLastState: end !== null, hasLostDisk: abstaining !== null };
 }
 
-/** Returns the state with which another cluster can continue after this one has executed `seq`. */
+/** Returns the state with which a new cluster can continue, after the old cluster has executed `seq`. */
 export function continuedAfter(seq: number, state: Snapshot): Snapshot {
   const tree = new MerkleStore(state);
   tree.put(EARLIER, String(Number(tree.get(EARLIER) ?? 0) + seq));
@@ -158,7 +158,7 @@ function endIn(text: string | undefined): LastOrder | null {
   return Number.isSafeInteger(seq) && typeof order === "string" ? { seq: seq as SeqNum, order } : null;
 }
 
-/** A change to a key counts as a change to every key with the same hash. All replicas use the same hashes, so their replies match. */
+/** Changes are tracked per hash bucket, so a change to a key counts for every key in its bucket. All replicas hash alike, so their replies match. */
 const BUCKETS = 4096;
 
 /** The service's data. Records when entries last changed, because equal values can come from different writes: 0, then 1, then 0. */

@@ -8,18 +8,18 @@ interface Waiting {
   /** The replica that relayed the request, or null if it came from the client. */
   readonly relayedBy: ReplicaId | null;
   /**
-   * True if the client sent the request directly, and not always to all replicas. The client then expects a reply from this replica, even if it
-   * has asked others to reply.
+   * True if the client sent the request directly to this replica, unless the protocol's clients always ask all replicas. The client then expects a
+   * reply from this replica, even if `repliers` does not name it.
    */
   fromClient: boolean;
   proposed: boolean;
-  /** True if a batch contained the request too early, while an earlier one that must execute first was still waiting. */
+  /** True if a batch contained the request too early, while the request that must execute before it was still waiting. */
   isPostponed: boolean;
   /** The interval in which the request could first be executed in the current view. */
   since: number;
 }
 
-/** A request is late after two idle intervals, not one, because it might arrive at the end of the first. */
+/** A request is late after two idle intervals, not one, because it might have arrived at the end of the first interval. */
 const LATE_INTERVALS = 2;
 
 export type RequestKey = string;
@@ -36,7 +36,7 @@ export function namesOf(requests: readonly RequestName[]): readonly RequestName[
 export class RequestPool {
   readonly #waiting = new Map<RequestKey, Waiting>();
   readonly #quotas: Quotas;
-  /** The postponed requests, by the request that must execute first. */
+  /** The postponed requests, by the key of the request that must execute before them. */
   readonly #postponed = new Map<RequestKey, Waiting[]>();
   readonly #config: ReplicaConfig;
   #unproposed = 0;
@@ -94,8 +94,8 @@ export class RequestPool {
   }
 
   /**
-   * Keeps a request that was in a batch before the one that it must follow. Otherwise, a lying primary could make the replicas forget for how long it has
-   * waited. Returns false if the earlier request is not here. It might never come, so the client has to send this one again.
+   * Keeps a request that was ordered before its `previous` request. Otherwise, a lying primary could make the replicas forget how long the request has
+   * waited. Returns false if `previous` is not in the pool. It might never arrive, so the client has to resend the later request.
    */
   postpone(key: RequestKey): boolean {
     const waiting = this.#waiting.get(key);
@@ -110,7 +110,7 @@ export class RequestPool {
     return true;
   }
 
-  /** The requests that waited for this one can now be proposed. */
+  /** Lets the requests that waited for `earlier` be proposed again. */
   #release(earlier: RequestKey, since: number): void {
     const later = this.#postponed.get(earlier) ?? [];
     this.#postponed.delete(earlier);
@@ -145,7 +145,7 @@ export class RequestPool {
     return waiting !== undefined && !waiting.isPostponed && waiting.since <= this.#lateSince;
   }
 
-  /** The request that could have been executed for the longest time, and the number of whole intervals since then. */
+  /** The executable request that has waited longest, and the number of whole intervals for which it has waited. */
   longestWaiting(): { readonly key: RequestKey; readonly intervals: number } | null {
     let longest: { readonly key: RequestKey; readonly since: number } | null = null;
     for (const [key, { isPostponed, since }] of this.#waiting)
@@ -153,7 +153,7 @@ export class RequestPool {
     return longest && { key: longest.key, intervals: Math.max(0, this.#intervals - longest.since - 1) };
   }
 
-  /** As in `Machine.memory`. */
+  /** Implements the pool's part of `Machine.memory`. */
   memory(): readonly unknown[] {
     return [...this.#waiting].map(([key, { proposed, isPostponed }]) => ({ key, proposed, isPostponed }));
   }
@@ -164,7 +164,7 @@ export class RequestPool {
 
   /**
    * Takes the oldest requests for the next batch. If they do not all fit, clients take turns. While other batches are in flight,
-   * waits for as many requests as the previous batch had. So batches grow with the load.
+   * takes nothing until as many requests wait as the previous batch had. So batches grow with the load.
    */
   take(othersInFlight: boolean): readonly Signed<Request>[] {
     if (othersInFlight && this.#unproposed < this.#lastTaken) return [];
@@ -204,7 +204,7 @@ export class RequestPool {
     this.#unproposed -= 1;
   }
 
-  /** Of the requests that can be executed, exactly these count as proposed. */
+  /** Marks the requests in `keys` as proposed, and all other requests as not proposed, unless they are postponed. */
   setProposed(keys: ReadonlySet<RequestKey>): void {
     this.#unproposed = 0;
     for (const [key, waiting] of this.#waiting) {
@@ -263,15 +263,15 @@ interface Use {
   bytes: number;
 }
 
-/** The waiting requests that came in the same way: directly, or through one replica. */
+/** The memory used by the waiting requests that came in the same way: directly, or through one replica. */
 interface Share {
   bytes: number;
   readonly clients: Map<ClientId, Use>;
 }
 
 /**
- * Limits how many requests wait, and their size. The direct requests have one share of the memory, and those that each replica relays
- * have another. Otherwise, lying clients could fill the primary with direct requests. It would then drop the requests that backups
+ * Limits the number and size of waiting requests. Direct requests have one share of the memory, and the requests that each replica relays
+ * have another. Otherwise, lying clients could fill the primary with direct requests. The primary would then drop the requests that backups
  * relay, and the backups would start a view change.
  */
 class Quotas {
@@ -286,8 +286,8 @@ class Quotas {
   }
 
   /**
-   * One client can use at most half of a share, and less if others use it, too. So a client that sends large requests can't push out the others.
-   * The primary has a separate share for each backup. So it accepts what a correct backup has accepted.
+   * One client can use at most half of a share, and less if other clients use the share, too. So large requests can't push out other clients.
+   * The primary has a separate share for each backup, so it has room for every request that a correct backup has accepted.
    */
   allow(request: Signed<Request>, relayedBy: ReplicaId | null): boolean {
     const share = this.#shares.get(relayedBy);
@@ -314,7 +314,7 @@ class Quotas {
   }
 }
 
-/** The decoded operations take up as much memory as the payload, and everything else about a kilobyte. */
+/** Estimates a request's memory: the payload, as much again for the decoded operations, and about a kilobyte for everything else. */
 function sizeOf({ payload }: Signed<Request>): number {
   return 2 * payload.length + 1024;
 }

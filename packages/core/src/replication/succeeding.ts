@@ -25,11 +25,11 @@ import {
 
 const TIMER = "succession";
 const LATE_TIMER = "find-successor";
-/** For how many status intervals a replica that stays helps others to reach the end, once it has the proof. */
+/** Once it has the proof, a replica that stays in the next cluster helps other replicas to reach the end for this many status intervals. */
 const HELPING_INTERVALS = 2;
 /**
- * The same for a replica that leaves. A replica that is behind tries to reach the end for as long. Then it fetches the state from the next
- * cluster.
+ * A replica that leaves helps for this many intervals. A replica that is behind tries for as long to reach the end, and then fetches the state
+ * from the next cluster.
  */
 const TRYING_INTERVALS = 8;
 
@@ -39,7 +39,7 @@ const REASONS = {
 };
 type Reason = keyof typeof REASONS;
 
-/** Adds the messages of a succession to those of a protocol. */
+/** Adds the succession messages to a protocol's codec. */
 function withSuccession(codec: MessageCodec<MessageBase>): MessageCodec<MessageBase> {
   const isOurs = (payload: Uint8Array) => successionCodec.kindOf(payload) !== null;
   return {
@@ -50,14 +50,14 @@ function withSuccession(codec: MessageCodec<MessageBase>): MessageCodec<MessageB
   };
 }
 
-/** What clients send and get. */
+/** The codec for the messages that clients send and receive. */
 export const clientCodecWithSuccession = withSuccession(clientCodec) as MessageCodec<ClientMessage | Successor>;
 
 function isSuccessionMessage(message: MessageBase): message is SuccessionMessage {
   return message.kind === "end" || message.kind === "successor" || message.kind === "find-successor";
 }
 
-/** Lets the clusters of a protocol end, and others continue with their state (succession.ts). The protocol's own code needs no change. */
+/** Lets a protocol's cluster end, so that another cluster continues with its state (succession.ts). The protocol's own code needs no change. */
 export function succeeding(protocol: Protocol): Protocol {
   const { telling, explanations, codec } = protocol;
   return {
@@ -76,13 +76,13 @@ export function succeeding(protocol: Protocol): Protocol {
 
 type Context = Readonly<{ config: ReplicaConfig; system: QuorumSystem; ports: Ports }>;
 
-/** Runs a replica until its cluster has ended, and another one can begin. */
+/** Runs a replica until its cluster has ended and the next cluster can begin. */
 class EndingReplica implements Machine<MessageBase> {
   readonly #inner: Machine<MessageBase>;
   readonly #context: Context;
-  /** The first END of each replica. A correct one never signs a second. */
+  /** The first END of each replica. A correct replica never signs a second. */
   readonly #ends = new Map<ReplicaId, Signed<End>>();
-  /** The replicas that have ended, as far as this one knows, and those that also have the proof. */
+  /** The replicas that are known to have ended (`#done`), and those that are also known to have the proof (`#proven`). */
   readonly #done = new Set<ReplicaId>();
   readonly #proven = new Set<ReplicaId>();
   /** The operator's command that ended the cluster, once this replica has executed it. */
@@ -121,7 +121,7 @@ class EndingReplica implements Machine<MessageBase> {
       const effects = this.#inner.step(input);
       if (this.#order === null && (input.kind === "start" || effects.some(canEnd))) this.#noteEnd();
       if (input.kind === "start") this.#findSuccessor();
-      // This client was not connected when the cluster ended, so tell it now.
+      // Send the proof to a client that still talks to this cluster, because the client might not have been connected when the cluster ended.
       if (this.#proof !== null && input.kind === "message" && input.via.role === "client") this.#tellClient(input.via.id);
       if (this.#effects.length === 0) return effects;
       this.#effects = [...effects, ...this.#effects];
@@ -143,12 +143,12 @@ class EndingReplica implements Machine<MessageBase> {
     return this.#inner.memory?.();
   }
 
-  /** The record of the last request is on disk before this END leaves. So the state can't get lost. */
+  /** Broadcasts END once the cluster has ended. The record of the last request is on disk before the END is sent, so the state can't get lost. */
   #noteEnd(): void {
     const state = this.#inner.state();
     const end = endOf(state);
     const { ports, config } = this.#context;
-    // An order at or before the start of this cluster ended an earlier one.
+    // An order at or before the start of this cluster ended an earlier cluster.
     if (end === null || end.seq <= startOf(config)) return;
     const stateDigest = rootDigest(successorState(state), ports.hash);
     const signed = this.#sign<End>({ kind: "end", seq: end.seq, stateDigest, order: digestOfOrder(end.order, ports) });
@@ -185,7 +185,7 @@ class EndingReplica implements Machine<MessageBase> {
     this.#prove();
   }
 
-  /** The ENDs that agree with that of this replica. */
+  /** The ENDs that match this replica's own END. */
   #agreeing(): readonly Signed<End>[] {
     const own = this.#ends.get(this.#context.config.self)?.message;
     return [...this.#ends.values()].filter(
@@ -208,7 +208,7 @@ class EndingReplica implements Machine<MessageBase> {
       const { seq, stateDigest } = (ends[0] as Signed<End>).message;
       this.#adopt(successorOf(this.#order, ends), { seq, stateDigest, order: this.#order });
     }
-    // A replica that stays can still give the proof to the others later. One that leaves must wait until they have it.
+    // A replica that stays can still hand out the proof later. A replica that leaves must wait until all replicas that stay have the proof.
     const ready = this.#isStaying ? this.#done : this.#proven;
     if (succession.stay.every((id) => ready.has(id as ReplicaId))) this.#leave();
   }
@@ -222,7 +222,7 @@ class EndingReplica implements Machine<MessageBase> {
     this.#startTimer();
   }
 
-  /** Messages can be lost, and replicas that were down ask again when they are back. */
+  /** Repeats END and the proof, because messages can be lost. Replicas that were down ask again when they are back. */
   #onTimer(): void {
     this.#intervals += 1;
     const own = this.#ends.get(this.#context.config.self);
@@ -239,8 +239,8 @@ class EndingReplica implements Machine<MessageBase> {
   }
 
   /**
-   * In some protocols, a replica that lacks the state with which its cluster began only listens. If the cluster has already ended, it
-   * would wait forever.
+   * Asks whether the cluster has ended, if this replica lacks the state with which its cluster began. In some protocols, such a replica only
+   * listens, so it would wait forever in a cluster that has ended.
    */
   #findSuccessor(): void {
     const { start, statusIntervalMs } = this.#context.config;
@@ -265,7 +265,7 @@ class EndingReplica implements Machine<MessageBase> {
   }
 }
 
-/** A cluster ends together with its epoch. A replica that was behind can also get the last state from others. */
+/** Whether the cluster might have ended with this effect. A cluster ends together with an epoch, and a fetched state can be the last state. */
 function canEnd({ kind }: Effect<MessageBase>): boolean {
   return kind === "epoch-began" || kind === "state-installed";
 }

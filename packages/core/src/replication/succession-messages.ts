@@ -31,7 +31,7 @@ export const successionCodec: MessageCodec<SuccessionMessage> = codecOf<Successi
   itemsMax: 2_000,
 });
 
-/** The state with which the next cluster begins, and the order that ended this one. */
+/** The state with which the next cluster begins, and the order that ended the old cluster. */
 export interface Beginning {
   readonly seq: SeqNum;
   readonly stateDigest: Digest;
@@ -45,8 +45,8 @@ export function digestOfOrder(order: string, { hash }: Pick<Ports, "hash">): Dig
 }
 
 /**
- * A quorum must have ended with the same state, so that this cluster cannot decide anything more. More than f' of them must stay, so that
- * a correct replica of the next cluster has the state. They signed only after it was on disk.
+ * A quorum must have ended with the same state, so that this cluster cannot decide anything more. More than the next cluster's f of the signers
+ * must stay, so that a correct replica of the next cluster has the state. Each signer had the state on disk before it signed.
  */
 export function isEnough(
   signers: readonly number[],

@@ -6,8 +6,8 @@ import { joinerIn } from "./epochs.js";
 import type { Command } from "./messages.js";
 
 /**
- * The members of a cluster and its f never change. Instead, the cluster ends, and another one continues with its state. The operator
- * signs what the next cluster is, and this order is the last request that the cluster executes. So all replicas end at the same
+ * The members of a cluster and its f never change. Instead, the cluster ends, and a new cluster continues with its state. The operator signs
+ * an order that describes the next cluster, and this order is the last request that the old cluster executes. So all replicas end at the same
  * point, in every protocol (docs/adr/0077).
  */
 export interface Succession {
@@ -16,7 +16,7 @@ export interface Succession {
   readonly faults: number;
   /** The replicas that keep their ids and their keys, in ascending order. */
   readonly stay: readonly number[];
-  /** The first leader of the next cluster, one of those that stay. */
+  /** The first leader of the next cluster. It must be in `stay`. */
   readonly leader: number;
   /** What else the hosts need to know about the next cluster. */
   readonly about: string;
@@ -43,7 +43,7 @@ export function endsEpoch(r: Executor, { commands }: { readonly commands: readon
   return commands.some((command) => joinerIn(command) !== null || isOrder(command.operations));
 }
 
-/** Returns null if the text has another form. */
+/** Returns null if `text` is not a valid `Succession` in JSON. */
 export function readSuccession(text: string): Succession | null {
   const value = jsonIn(text) as Partial<Succession> | null;
   const isNatural = (each: unknown) => Number.isSafeInteger(each) && (each as number) >= 0;
@@ -60,7 +60,7 @@ export function readSuccession(text: string): Succession | null {
 
 /**
  * Returns why the cluster cannot end in this way, or null. Up to f old and f' new members can be faulty. So at least f + f' + 1 must stay,
- * because only the old ones have the state.
+ * because only the old members have the state.
  */
 export function whyNoSuccession(system: QuorumSystem, { replicas, faults, stay }: Succession): string | null {
   const liars = system.weakQuorum - 1;

@@ -17,14 +17,14 @@ import {
 
 /**
  * An entry's digest covers its CBOR, which begins with 0x82. A leaf's digest covers 0x00 and the digests of its entries. A
- * branch's digest covers 0x01, its depth, taken slots, prefix, and the digests of its children. So no kind can pass for another.
+ * branch's digest covers 0x01, its depth, taken slots, prefix, and the digests of its children. So no entry, leaf or branch can pass for another kind.
  */
 export type Hash = (bytes: Uint8Array) => Digest;
 
 const DIGEST_BYTES = 32;
 const LEAF_MARK = 0;
 const BRANCH_MARK = 1;
-/** No key of a correct replica is longer. Each character takes four levels of the tree. */
+/** The longest key that a correct replica stores. Each character takes four levels of the tree. */
 const KEY_LENGTH_MAX = 256;
 const DEPTH_MAX = 4 * KEY_LENGTH_MAX;
 
@@ -176,7 +176,7 @@ function prefixText(bytes: Uint8Array): string {
 const GROUP_LEAVES_MAX = 1024;
 const GROUP_BYTES = 1 << 20;
 
-/** Encodes a state's leaves from left to right, in groups of about this size. */
+/** Encodes a state's leaves from left to right, in groups of about `bytesMax` bytes. */
 export function* leafGroups(root: Snapshot, bytesMax = GROUP_BYTES): IterableIterator<readonly Uint8Array[]> {
   let group: Uint8Array[] = [];
   let bytes = 0;
@@ -207,7 +207,7 @@ export function withLeaves(root: Snapshot, leaves: Iterable<Uint8Array>): { read
     const { keys, values } = node.message;
     if (keys.some((key) => key.length > KEY_LENGTH_MAX)) return null;
     const longer = keys.length === 0 ? result : trieAppend(result, keys, values);
-    // After a crash, a log can contain the first leaves twice.
+    // Keys that can't be appended are put one by one, because after a crash, a log can contain the first leaves twice.
     if (longer === null) for (const [i, key] of keys.entries()) result = triePut(result, key, values[i] as string);
     else result = longer;
   }

@@ -11,18 +11,18 @@ type Nodes = Map<Digest, TrieNode | NodeContent>;
 
 /** Collects the nodes of a state whose digest is known. Each node must match the digest in its parent (TOCS '02 §5.3.2). */
 export class StateFetch {
-  /** The missing nodes, by path. `local` is the node at the same path in this replica's own state, often with the same children. */
+  /** The missing nodes, by path. `local` is the node at the same path in this replica's own state, which often has some of the same children. */
   readonly wanted = new Map<string, { readonly digest: Digest; readonly local: TrieNode | null }>();
-  /** How many nodes others have sent, including those for earlier targets. */
+  /** How many nodes other replicas have sent, including the nodes for earlier targets. */
   fetched: number;
-  /** The known nodes, by digest: those that others have sent, and those already in this replica's state. */
+  /** The known nodes, by digest: those that other replicas have sent, and those already in this replica's state. */
   readonly #nodes: Nodes = new Map();
   /** The known nodes of the last fetch, which had another target. */
   readonly #earlier: Nodes;
   readonly #digest: Digest;
   readonly #hash: Hash;
 
-  /** @param last a fetch that was not completed; most nodes of its state are the same */
+  /** @param last an abandoned fetch, whose nodes can mostly be reused */
   constructor(digest: Digest, local: Snapshot, hash: Hash, last: StateFetch | null) {
     this.#digest = digest;
     this.#hash = hash;
@@ -31,7 +31,7 @@ export class StateFetch {
     this.#want("", digest, local);
   }
 
-  /** Adds the missing nodes at and below this path to the wanted ones. */
+  /** Adds the missing nodes at and below `path` to `wanted`. */
   #want(path: string, digest: Digest, local: TrieNode | null): void {
     const known = this.#nodes.get(digest) ?? this.#earlier.get(digest);
     if (known !== undefined) this.#nodes.set(digest, known);
@@ -72,14 +72,14 @@ export class StateFetch {
   }
 }
 
-/** Returns the node, or the reason why it is not the one whose parent names this digest. */
+/** Returns the node, or the reason to refuse it: it is malformed, or does not have the `digest` that its parent names. */
 function readNode(bytes: Uint8Array, digest: Digest, hash: Hash): NodeContent | FalseNode {
   const decoded = decodeNode(bytes);
   if (!decoded.ok) return "node-malformed";
   return contentDigest(decoded.message, hash) === digest ? decoded.message : "node-digest-mismatch";
 }
 
-/** Returns the encoded nodes at these paths that fit into an answer, and at least one of them. */
+/** Returns as many of the encoded nodes at `paths` as fit into `bytesMax`. The first node is always included. */
 export function nodesAt(root: Snapshot, paths: readonly string[], bytesMax: number, hash: Hash) {
   const nodes: { path: string; bytes: Uint8Array }[] = [];
   let bytes = 0;

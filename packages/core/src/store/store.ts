@@ -93,9 +93,9 @@ export class PrefixStore implements Store {
 /** A store with one digest for all of its contents. Only changed parts are hashed again. */
 export class MerkleStore implements Store {
   #root: Snapshot;
-  /** Owns the nodes that no snapshot contains. */
+  /** Marks the nodes that no snapshot contains, which can be changed in place (trie.ts). */
   #owner = {};
-  /** What the entries were before the changes that `attempt` might undo. Null if nothing might be undone. */
+  /** The old values of the entries whose changes `attempt` might undo. Null outside of `attempt`. */
   #before: { readonly key: string; readonly value: string | undefined }[] | null = null;
 
   constructor(root: Snapshot = null) {
@@ -125,7 +125,7 @@ export class MerkleStore implements Store {
     return true;
   }
 
-  /** Undoes all changes of `change` if it throws or returns false. It can attempt further changes. */
+  /** Runs `change`, and undoes its changes if it throws or returns false. Calls to `attempt` can be nested. */
   attempt(change: () => boolean): void {
     const outer = this.#before;
     const changes = outer ?? [];

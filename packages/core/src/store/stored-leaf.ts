@@ -4,8 +4,8 @@ import { decodeNode } from "./merkle.js";
 import type { Leaf } from "./trie.js";
 
 /**
- * A leaf from a file, whose entries are decoded when somebody needs them. So a replica with a large state starts much sooner, and
- * what nobody touches stays outside of the JavaScript heap.
+ * A leaf from a file, whose entries are decoded only when they are needed. So a replica with a large state starts much sooner, and
+ * unused entries stay outside of the JavaScript heap.
  */
 export class StoredLeaf implements Leaf {
   readonly kind = "leaf";

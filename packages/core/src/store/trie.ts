@@ -24,7 +24,7 @@ export interface Leaf {
   readonly values: readonly string[];
   /** Null if not computed yet. Later versions of the leaf reuse the digests of unchanged entries. */
   readonly entryDigests: (Digest | null)[];
-  /** Null until it is needed. It stays valid, because nodes never change. */
+  /** Null until the digest is needed. A change in place resets it to null. */
   digest: Digest | null;
   readonly owner: Owner;
   /** The encoded entries, if nobody has needed them yet (stored-leaf.ts). */
@@ -42,7 +42,7 @@ export interface Branch {
   readonly owner: Owner;
 }
 
-/** Whoever passes this object may change the node in place. Null if nobody may. */
+/** A caller that passes a node's owner to `triePut` may change that node in place. A node whose owner is null never changes. */
 export type Owner = object | null;
 type Mutable<T> = { -readonly [K in keyof T]: T[K] extends readonly (infer E)[] ? E[] : T[K] };
 
@@ -181,7 +181,7 @@ export function treeOf(entries: readonly Entry[]): Snapshot {
 }
 
 /**
- * Adds entries after all others, which is much faster than adding each one by itself. Returns null if the keys are not in ascending
+ * Appends entries to the tree, which is much faster than adding each entry by itself. Returns null if the keys are not in ascending
  * order, or not all greater than those in the tree.
  * @param keys at least one key
  */
@@ -200,12 +200,12 @@ function lastKey(root: Snapshot): string | null {
   return at?.keys.at(-1) ?? null;
 }
 
-/** Returns a tree with the entries of both. All keys of `a` must be smaller than those of `b`. */
+/** Returns a tree with the entries of `a` and `b`. All keys of `a` must be smaller than those of `b`. */
 function joined(a: Snapshot, b: TrieNode): TrieNode {
   if (a === null) return b;
   const size = sizeOf(a) + sizeOf(b);
   if (size <= LEAF_ENTRIES_MAX) return oneLeaf([a, b]);
-  // All keys are between the first one of `a` and the last one of `b`, so they share what these two share.
+  // All keys lie between the first key of `a` and the last key of `b`, so every key has the prefix that those two keys share.
   const firstMost = a.kind === "leaf" ? Number.POSITIVE_INFINITY : a.depth;
   const [last, lastMost] = b.kind === "leaf" ? [b.keys.at(-1) as string, Number.POSITIVE_INFINITY] : [b.sample, b.depth];
   const depth = commonNibbles(a.sample, last, Math.min(firstMost, lastMost, 4 * Math.min(a.sample.length, last.length)));
@@ -217,12 +217,12 @@ function joined(a: Snapshot, b: TrieNode): TrieNode {
   return branch(depth, a.sample, slots, size);
 }
 
-/** Returns the tree with these leaves. Trusts that they are those of a tree, from left to right. */
+/** Returns the tree with these leaves. Does not check that `leaves` are all the leaves of one tree, from left to right. */
 export function treeOfLeaves(leaves: readonly Leaf[]): Snapshot {
   const first = leaves[0];
   if (first === undefined || leaves.length === 1) return first ?? null;
   const last = leaves.at(-1) as Leaf;
-  // Two leaves of a tree differ in the same nibble, whichever of their keys are compared.
+  // Any key of a leaf can stand for it, because all keys of two different leaves first differ in the same nibble.
   const depth = commonNibbles(first.sample, last.sample, 4 * Math.min(first.sample.length, last.sample.length));
   const slots: Snapshot[] = new Array(SLOTS).fill(null);
   for (let start = 0; start < leaves.length; ) {
@@ -235,7 +235,7 @@ export function treeOfLeaves(leaves: readonly Leaf[]): Snapshot {
   return branch(depth, first.sample, slots);
 }
 
-/** Returns the slots that a node would have as a branch at this depth. All its keys share the nibbles before that. */
+/** Returns the slots that `node` would have as a branch at `depth`. All of its keys must share the first `depth` nibbles. */
 function slotsAt(node: TrieNode, depth: number): readonly Snapshot[] {
   if (node.kind === "leaf") return inSlots(node.keys, node.values, node.entryDigests, depth);
   if (node.depth === depth) return node.slots;
@@ -312,7 +312,7 @@ function commonNibbles(a: string, b: string, max: number, known = 0): number {
   return Math.min(max, 4 * units);
 }
 
-/** Equal contents have the same shape, so the trees are compared node by node. Skips the parts that both share. */
+/** Equal contents have the same shape, so the trees are compared node by node. Skips the nodes that both trees share. */
 export function sameEntries(a: Snapshot, b: Snapshot): boolean {
   if (a === b) return true;
   if (a?.kind === "leaf" && b?.kind === "leaf")

@@ -1,7 +1,7 @@
 /**
  * Tendermint (Buchman, Kwon, Milosevic, "The latest gossip on BFT consensus", arXiv 1807.04938). L22 is line 22 of Algorithm 1. Unlike in
- * the paper, messages are not gossiped, because a certificate is shorter: whoever proposes or passes on an earlier value adds its 2f+1 prevotes
- * (a polka).
+ * the paper, messages are not gossiped, because a certificate is shorter: a replica that proposes or relays an earlier value adds the 2f+1 prevotes
+ * for that value (a polka).
  *
  * @type {import("../own/interface.js").Protocol}
  */
@@ -60,23 +60,23 @@ export default {
       },
 
       advance() {
-        // This replica has copied a newer state.
+        // Move to the right height if this replica has fetched a newer state.
         if (my.height !== replica.executed + 1) Object.assign(my, atFirst, { height: replica.executed + 1 });
         const { height, round } = my;
         const proposer = proposerOf(height, round);
         replica.view = round;
         replica.leader = proposer;
         const heard = (kind) => replica.heard({ kind, height, round });
-        /** Replicas in a later round count, too, because only their latest votes are sent again. */
+        /** Replicas in a later round count towards the quorum, too, because a replica resends only its latest votes. */
         const hasQuorum = (kind) => {
           const later = [...replica.heard({ kind: "prevote", height })].filter(([, prevote]) => prevote.round > round);
           return new Map([...heard(kind), ...later]).size >= quorum;
         };
-        /** Unlike in the paper, timeouts double in each round, because links can be slow. They do not outlive the round. */
+        /** Unlike in the paper, timeouts double in each round, because links can be slow. A timer ends with its round. */
         const isOver = (name, doublings = 10) =>
           replica.waited(name, (replica.timeout / 4) * 2 ** Math.min(round, doublings), `${height} ${round}`);
 
-        // This replica has missed a decision.
+        // If this replica has missed a decision, it takes the decision from another replica's proof.
         for (const decision of replica.heard({ kind: "decision", height }).values()) return decide(decision);
 
         // L49: a quorum has precommitted a value, perhaps in an earlier round.
@@ -98,15 +98,15 @@ export default {
         const proposal = heard("proposal").get(proposer);
         if (my.step === "propose") {
           if (proposal !== undefined) {
-            // L22 and L28: a locked replica votes for another value only if that had a polka later.
+            // L22 and L28: a locked replica votes for another value only if that value has a polka from the locked round or a later one.
             const isAllowed = my.lockedRound <= (proposal.polka?.round ?? -1) || my.lockedDigest === proposal.digest;
             return vote("prevote", isAllowed ? proposal.digest : null);
           }
           const isBusy = replica.isBusy || replica.heard({ height }).size > faults;
-          // L14 to L19. Unlike in the paper, nobody proposes or waits if there are no requests. Once others wait, even an empty batch ends that.
+          // L14 to L19. Unlike in the paper, nobody proposes or waits without requests. If others wait, the proposer sends even an empty batch.
           const batch = self === proposer ? (my.valid ?? replica.take({ orEmpty: isBusy })) : null;
           if (batch !== null) replica.tell({ kind: "proposal", height, round, digest: batch.digest, batch, polka: my.polka });
-          // L57. The proposer might have begun a whole timeout later (Lemma 5), so this timeout doubles once more than the others.
+          // L57. The proposer might have begun a whole timeout later (Lemma 5), so this timeout can double once more than the other timeouts.
           if (isBusy && isOver("propose", 11)) return vote("prevote", null);
         }
 
@@ -126,7 +126,7 @@ export default {
           // L34 and L61
           if (hasQuorum("prevote") && isOver("prevote")) return vote("precommit", null);
         }
-        // L47 and L65. A liar can show its prevotes to a single replica, so the next proposer might not know what that has locked.
+        // L47 and L65. Also send the valid value to the next proposer, which might lack it, because a liar can show its prevotes to a single replica.
         if (!hasQuorum("precommit")) return;
         const { valid: batch, polka: latest } = my;
         if (latest) replica.tell({ kind: "valid", height, round, batch, polka: latest }, proposerOf(height, round + 1));

@@ -33,9 +33,9 @@ const request = { client: natural as Field<ClientId>, timestamp: natural as Fiel
 export interface ExecutedRequest extends Struct<typeof request> {}
 
 /**
- * What a machine reports about itself. Each of these events is also an effect (machine.ts). For a new event or field here or below, the compiler names
- * the places that must fill it in. Traces of earlier releases lack a new field, so add a value for them to `eventOf` in replica/src/trace/format.ts. A new
- * field of a report stays out of `checksum` in replica/src/recording/format.ts, or `bft replay` finds a difference in earlier recordings.
+ * What a machine reports about itself. Each of these events is also an effect (machine.ts). If you add an event or a field in this file, the compiler
+ * names the places that must fill it in. Older traces lack a new field, so give it a default in `eventOf` in replica/src/trace/format.ts. Keep a new
+ * field of a report out of `checksum` in replica/src/recording/format.ts, or `bft replay` finds a difference in older recordings.
  */
 const REPORTS = {
   executed: kind(
@@ -84,7 +84,7 @@ const REPLICA_EVENTS = {
       `starts: view ${viewName(view)}, executed ${lastExecuted}, stable ${lowWaterMark}${abstaining ? ", abstains" : ""}`,
   ),
   /**
-   * The replica is a member of the cluster that continues after another one (replication/succession.ts). `isNew`: it was no member
+   * The replica is a member of a cluster that continues an earlier cluster (replication/succession.ts). `isNew`: the replica was not a member
    * before, or a replica with another key had its id.
    */
   "cluster-entered": kind(
@@ -92,19 +92,19 @@ const REPLICA_EVENTS = {
     ({ seq, stateDigest, replicas, faults, isNew }) =>
       `${isNew ? "joins" : "continues in"} the cluster after ${seq}: state ${shortDigest(stateDigest)}, ${replicas} replicas, f = ${faults}`,
   ),
-  /** The replica has stopped, because it is no member of the next cluster. */
+  /** The replica has stopped, because it is not a member of the next cluster. */
   "cluster-left": kind({}, () => "stops, because it is no member of the next cluster"),
   /** The replica stopped without warning. Everything that it wrote before it sent its most recent message is still on disk. */
   crashed: kind({}, () => "crashes"),
   /** The replica's machine lost power, so records that hadn't been synced to disk might be lost. */
   "power-lost": kind({}, () => "loses power"),
   "disk-lost": kind({}, () => "loses its disk"),
-  /** After the loss, the replica votes at once, because the others have never heard of it (disk/first-start.ts). */
+  /** The replica lost its disk, but votes at once, because the other replicas have never heard of it (disk/first-start.ts). */
   "never-heard-of": kind({}, () => "is new for the others, so it votes at once"),
-  /** The replica begins to lie in this way. Null means that it is honest again. Checkers ignore replicas that have ever lied. */
+  /** The replica begins to lie as `behaviour` says. Null means that it is honest again. Checkers ignore replicas that have ever lied. */
   behaves: kind({ behaviour: orNull(text) }, behaviourText),
   broke: kind({ error: text }, ({ error }) => `stops because of a bug: ${error}`),
-  /** The replica signed this message and sent it to these replicas. `id` comes from `messageIdOf`. */
+  /** The replica signed a message and sent it to the replicas in `to`. `id` comes from `messageIdOf`. */
   sent: kind(
     { id: text, to: list(natural), statement },
     ({ to, statement: said }) => `to ${idsText(to)}: ${statement.say(said)}`,
@@ -121,7 +121,7 @@ const REPLICA_EVENTS = {
       /** The peer that delivered the message: its signer, or a replica that relayed it. */
       via: text,
       signer: text,
-      /** The kind of the message's statement. If that is `other`, the kind of the message itself. */
+      /** The kind of the message's statement, or the kind of the message itself if the statement's kind is `other`. */
       message: text,
       /** What the message is about. If it proposes several values, `seq` is the sequence number of the first. */
       view: orNull(natural),
@@ -136,7 +136,7 @@ const REPLICA_EVENTS = {
     },
   ),
   "timer-fired": kind({ timer: text }, ({ timer }) => `the ${timer} timer fires`),
-  /** A user's program writes to its disk. Traces omit what other replicas write. */
+  /** A user's program writes to its disk. Traces omit the writes of all other kinds of replicas. */
   wrote: kind(
     { action: text, value: text, sync: boolean },
     ({ action, value, sync }) => `${action}s ${value}${sync ? "" : ", not synced"}`,
@@ -168,7 +168,7 @@ const REPLICA_EVENTS = {
   ),
   /** A peer sent an invalid message or exceeded a limit. `peer` is null if the peer hasn't proven its identity. */
   refused: kind({ peer: orNull(text), reason: text }, ({ peer, reason }) => `refuses ${peer ?? "an unknown peer"}: ${reason}`),
-  /** The links to these replicas now have this fault, described in words. Null means that the fault is over. */
+  /** The links to the replicas in `towards` now have `fault`, which is described in words. Null means that the fault is over. */
   "link-fault": kind(
     { towards: list(natural), fault: orNull(text) },
     ({ towards, fault }) => `links to ${idsText(towards)}: ${fault ?? "no faults"}`,
@@ -209,7 +209,7 @@ const CLIENT_EVENTS = {
 /** What the simulator does, and what happens to each message. A live cluster's trace has no such events. */
 const WORLD_EVENTS = {
   fault: kind({ what: text }, ({ what }) => what),
-  /** These replicas are now connected and correct, so every request must finish within `withinMs`. */
+  /** The replicas in `core` are now connected and correct, so every request must finish within `withinMs`. */
   healed: kind(
     { core: list(natural), withinMs: time },
     ({ core, withinMs }) => `the network heals; ${idsText(core)} must finish within ${Math.round(withinMs * 1000) / 1000} ms`,
@@ -279,11 +279,11 @@ export function readTraceEvent(event: TraceEvent): TraceEvent | null {
   }
 }
 
-// Quoted parts don't contain any of these characters, so nothing is escaped twice.
+// `quoted` has already escaped these characters in the quoted parts of a line, so nothing is escaped twice.
 // biome-ignore lint/suspicious/noControlCharactersInRegex: this has to find control characters
 const unsafe = /[\u0000-\u001f\u007f-\u009f\u2028-\u202e]/g;
 
-/** Describes an event in one line without control characters. The subject is missing, because it is the event's author. */
+/** Describes an event in one line without control characters. The line has no grammatical subject: that is the event's author. */
 export function happeningText(happening: Happening | Report): string {
   const text = (EVENTS[happening.kind] as Kind).say(happening as never);
   return text.replace(unsafe, (sign) => quoted(sign).slice(1, -1)).trimEnd();

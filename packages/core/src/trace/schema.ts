@@ -1,6 +1,6 @@
 /** Describes a value in a trace. Traces are JSON lines from files that anybody can write. */
 export interface Field<T> {
-  /** Checks only the outermost type, because a trace has many lines: not the items of a list or the fields of an object. */
+  /** Checks only the outermost type, not the items of a list or the fields of an object, because a trace has many lines. */
   accepts(value: unknown): boolean;
   /** Checks the whole value, and cuts off long texts and lists. @throws Malformed */
   read(value: unknown): T;
@@ -9,7 +9,7 @@ export interface Field<T> {
 export type Fields = Readonly<Record<string, Field<unknown>>>;
 export type Struct<F extends Fields> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never };
 
-/** Thrown by `read`. The functions that traces are read with catch it. */
+/** Thrown by `read`. The functions that read traces catch it. */
 export class Malformed extends Error {}
 
 const TEXT_MAX = 200;

@@ -47,12 +47,12 @@ const STATEMENTS = {
   /** A replica has accepted or appended the value at `seq`. In Raft, its log also matches the leader's up to `seq`. */
   accepted: kind(vote, ({ seq, view, digest }) => `accepted ${seq} in ${viewName(view)}: ${shortDigest(digest)}`),
   candidate: kind({ view: natural }, ({ view }) => `candidate in ${viewName(view)}`),
-  /** A replica supports the candidate. `accepted` lists the values that it has already accepted; in Raft, it is empty. */
+  /** A replica supports the candidate. `accepted` lists the values that the replica has already accepted; in Raft, the list is empty. */
   promise: kind({ view: natural, candidate: natural, accepted: proposed }, ({ candidate, view, accepted }) => {
     const values = accepted.map((each) => `${each.seq} in ${viewName(each.view)}: ${shortDigest(each.digest)}`).join(", ");
     return `promise to ${candidate} in ${viewName(view)}, accepted ${values || "nothing"}`;
   }),
-  /** According to the leader, everything up to this sequence number is chosen or committed. */
+  /** According to the leader, everything up to `upTo` is chosen or committed. */
   chosen: kind({ view: natural, upTo: natural }, ({ upTo, view }) => `chosen up to ${upTo}, in ${viewName(view)}`),
   other: kind({ message: text }, ({ message }) => message),
 };

@@ -7,7 +7,7 @@ import type { Statement } from "./statements.js";
 
 /** Converts the inputs and effects of replica `self` to trace events, or to null if traces leave them out. */
 export interface Telling<M extends MessageBase> {
-  /** `input` is the one that caused the effect. It provides the id of a dropped message. */
+  /** `input` is the input that caused the effect. It provides the id of a dropped message. */
   ofEffect(effect: Effect<M>, self: ReplicaId, replicas: number, input?: Input<M> | null): ReplicaHappening | null;
   ofInput(input: Input<M>, self: ReplicaId, replicas: number): ReplicaHappening | null;
   /** `to` is one of the replicas that get the message. A Raft vote goes only to its candidate, so `to` identifies the candidate. */

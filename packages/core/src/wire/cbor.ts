@@ -61,7 +61,7 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
     if (position + width > bytes.length) return refuse("payload-truncated", `expected a number at byte ${position}`);
     const value = width === 0 ? info : readNumber(bytes, position, width);
     if (value > Number.MAX_SAFE_INTEGER) return refuse("payload-integer-too-large", `at byte ${position}`);
-    // A number this small fits into fewer bytes.
+    // Refuse a number that would fit into fewer bytes.
     if (width > 0 && value < (width === 1 ? 24 : 256 ** (width / 2)))
       return refuse("payload-not-canonical", `number longer than needed at byte ${position}`);
     position += width;

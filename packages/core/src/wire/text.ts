@@ -1,4 +1,4 @@
-/** Lone surrogates have no UTF-8 form, and the CBOR decoder might strip a leading byte order mark (cbor.ts). */
+/** Whether `text` survives encoding. Lone surrogates have no UTF-8 form, and the CBOR decoder might strip a leading byte order mark (cbor.ts). */
 export function isWireText(text: string): boolean {
   return text.isWellFormed() && text.charCodeAt(0) !== 0xfeff;
 }

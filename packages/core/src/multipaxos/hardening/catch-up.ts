@@ -58,14 +58,14 @@ export function continueCatchUp(r: PaxosState): void {
 function askFrom(r: PaxosState, catchUp: CatchUp, source: ReplicaId): void {
   catchUp.source = source;
   catchUp.asked.add(source);
-  // The answer can reach beyond this replica's window.
+  // Expect no instances above this replica's window, although the answer can contain some.
   catchUp.upTo = Math.min(r.lastExecuted + ANSWER_INSTANCES_MAX, r.high) as SeqNum;
   r.send(source, r.sign<Fetch>({ kind: "fetch", from: r.nextToExecute }));
 }
 
 export function onFetch(r: PaxosState, from: ReplicaId, { message }: Signed<Fetch>): PaxosDropReason | null {
   if (message.from > r.lastExecuted) return "nothing-to-tell";
-  // Before its first snapshot, a replica discards nothing.
+  // Before its first snapshot, a replica has discarded nothing, so it can answer with chosen values.
   if (message.from <= r.low && r.low > 0) {
     sendSnapshot(r, from, 0 as SeqNum, 0);
     return null;
@@ -112,8 +112,8 @@ export function takeSnapshot(r: PaxosState): void {
 }
 
 /**
- * Computes the next part of the snapshot's digest, and returns true once it is complete. In a single step, a large state would stop
- * this replica for a second, and for longer after a restart, because it then knows no digests of single entries.
+ * Computes the next part of the snapshot's digest, and returns true once the digest is complete. Hashing a large state in one step would
+ * block this replica for a second, or longer after a restart, when no digests of single entries are cached.
  */
 export function finishSnapshot(r: PaxosState, most = r.config.digestsPerStep ?? 200): boolean {
   const { undigested } = r;
@@ -173,7 +173,7 @@ export function reasonToDropAnswer(r: PaxosState, from: ReplicaId, message: Chos
   if (message.kind === "chosen") return seq > r.high ? "above-window" : null;
   const { part } = message;
   if (part >= PARTS_MAX) return "snapshot-too-large";
-  // No replica can get this far, because its window would reach beyond the largest integer.
+  // No correct replica has such a snapshot, because its window would reach beyond the largest integer.
   if (seq > INTEGER_MAX - r.window) return "snapshot-malformed";
   if (transfer === null) return part === 0 ? null : "not-asked-for";
   if (from !== transfer.source) return "not-asked-for";
@@ -196,7 +196,7 @@ export function onPart(r: PaxosState, from: ReplicaId, { message }: Signed<Snaps
   }
   const complete = transfer.state.finish(transfer.stateDigest, r);
   if (typeof complete === "string") return complete;
-  // The snapshot can contain values from a higher ballot. This replica might have proposed others, so it must stop leading.
+  // The snapshot can contain values from a higher ballot. This replica might have proposed different values, so it must stop leading.
   if (r.leading !== null) stepDown(r);
   for (const each of complete.parts) r.save({ kind: "leaves", seq, leaves: each });
   r.save({ kind: "installed", seq, stateDigest: transfer.stateDigest });

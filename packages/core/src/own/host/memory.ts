@@ -14,17 +14,17 @@ interface Cell {
 
 const UNSAVED = Symbol("unsaved");
 
-/** Leads from an object of the protocol's code to its cells. */
+/** The key under which a remembered object keeps its cells. */
 const CELLS = Symbol("cells");
 type Remembered = Readonly<{ [CELLS]: readonly Cell[] }>;
 
-/** What the protocol's code remembers, in general and for each sequence number. Notes each change, so that it can be saved or undone. */
+/** What the protocol's code remembers, in general and for each sequence number. Notes each change, so that the change can be saved or undone. */
 export class Memory {
-  /** What was on disk at the start, until the protocol's code asks for it. */
+  /** The values that were on disk at the start, and that the protocol's code has not asked for yet. */
   readonly #earlier: Map<string, unknown>;
-  /** The cells of each sequence number, and with null, all others. */
+  /** The cells of each sequence number. The key null has the cells that belong to no sequence number. */
   readonly #cells = new Map<number | null, readonly Cell[]>();
-  /** For the first field of each object, the second, and so on. All objects share these, because functions of their own would be slow. */
+  /** One getter and setter for each field position. All remembered objects share them, because separate functions for each object would be slow. */
   readonly #accessors: PropertyDescriptor[] = [];
   #changes: { readonly cell: Cell; readonly before: unknown }[] = [];
   #forgotten = 0;
@@ -38,7 +38,7 @@ export class Memory {
     return this.#changes.length;
   }
 
-  /** What is on disk. It can leave out what belongs to the numbers up to `after`. */
+  /** Returns the values that are on disk, except those of the sequence numbers up to `after`. */
   saved(after = Number.NEGATIVE_INFINITY): Entries {
     const entries = [...this.#earlier];
     for (const [seq, cells] of this.#cells)
@@ -52,7 +52,7 @@ export class Memory {
     const cells: Cell[] = [];
     const remembered = Object.defineProperty({}, CELLS, { value: cells }) as T;
     for (const field of Object.keys(initial)) {
-      // On disk, the names of fields that belong to a sequence number begin with it.
+      // On disk, a field that belongs to a sequence number has that number at the start of its name.
       const name = seq === null ? field : `${seq} ${field}`;
       Object.defineProperty(remembered, field, this.#accessorOf(cells.length));
       cells.push(others?.find((cell) => cell.name === name) ?? this.#newCell(name, initial[field as keyof T]));
@@ -99,7 +99,7 @@ export class Memory {
     };
   }
 
-  /** Ends an event. Returns the latest values of what it has changed. */
+  /** Ends an event. Returns the latest values of the fields that the event has changed. */
   save(): Entries {
     const changed: [string, unknown][] = [];
     if (this.#changes.length === 0) return changed;
@@ -116,14 +116,14 @@ export class Memory {
     this.#changes = [];
   }
 
-  /** Forgets everything about the numbers up to this one. */
+  /** Forgets everything about the sequence numbers up to `upTo`. */
   forget(upTo: number): void {
     for (const name of this.#earlier.keys()) if (Number.parseInt(name, 10) <= upTo) this.#earlier.delete(name);
     for (const seq of this.#cells.keys()) if (seq !== null && seq <= upTo) this.#cells.delete(seq);
     this.#forgotten = upTo;
   }
 
-  /** The fields that an event has changed, for people who must find out why it never ends. */
+  /** The names of the fields that the current event has changed. They help to debug an event that never ends. */
   changedNames(): readonly string[] {
     return this.#changes.map(({ cell }) => cell.name);
   }

@@ -38,9 +38,9 @@ const SHAPES = {
     batches: list(bytes(messageBytesMax), 1024),
     certificates: list(struct(certificate), 1024),
   }),
-  /** Each replica reports its state in every status interval, and the others send what it lacks. */
+  /** Each replica reports its progress in every status interval, and the other replicas send what it lacks. */
   status: shape(22, { executed: seq, stable: seq, isStuck: boolean }),
-  /** Asks for the decisions after this number. */
+  /** Asks for the decisions with sequence numbers above `after`. */
   "fetch-decisions": shape(23, { after: seq }),
   /** The sender is about to stop. */
   leaving: shape(24, {}),
@@ -63,8 +63,8 @@ const MAX = Number.MAX_SAFE_INTEGER;
 
 const RECORDS = {
   /**
-   * Everything that one event has changed, so that it reaches the disk completely or not at all: what the protocol remembers, its
-   * messages and its decisions. The record contains only batches that no earlier record contains.
+   * Everything that one event has changed: the protocol's memory, its messages and its decisions. A single record reaches the disk completely
+   * or not at all. The record contains only batches that no earlier record contains.
    */
   step: shape(1, {
     epoch,
@@ -77,7 +77,7 @@ const RECORDS = {
   stable: shape(4, { checkpoints }),
   /** The replica lost its earlier records. */
   amnesia: shape(5, {}),
-  /** It has joined again. */
+  /** The replica has joined again. */
   "trusted-again": shape(6, {}),
 };
 export type HostRecord = UnionOf<typeof RECORDS>;

@@ -8,7 +8,7 @@ type Topic = Readonly<{ seq: number; view: number; digest: string }>;
 
 /**
  * Returns what a proposal or vote is about. Returns null if its fields do not tell, or if it is a vote for nil. Only protocols with two kinds
- * of votes have votes for nil. In others, a `digest` of null stands for an empty batch.
+ * of votes have votes for nil. In other protocols, a `digest` of null stands for an empty batch.
  */
 export function topicOf(
   { words = {}, phases = [] }: Phases,
@@ -35,7 +35,7 @@ export interface Said {
   readonly batch: unknown;
 }
 
-/** What a message says, and what its certificates prove. A liar can put anything into other fields, so these are not searched. */
+/** What a message says, and what its certificates prove. Other fields are not searched, because a liar can put anything into them. */
 export function* saidIn(own: Phases, message: Readonly<Record<string, unknown>>, by: number): Iterable<Said> {
   const kind = String(message["kind"]);
   const topic = topicOf(own, kind, message);
@@ -68,7 +68,7 @@ function idsOf(said: readonly Said[]): readonly number[] {
   return [...new Set(said.flatMap(({ by }) => by))].sort((a, b) => a - b);
 }
 
-/** The votes of one view for one batch. In the first round, a quorum makes replicas lock the batch; `prepared` says that this one knows it. */
+/** The votes of one view for one batch. `prepared` is true if this replica knows a quorum of first-round votes, which locks the batch. */
 function votesFor(own: Phases, said: readonly Said[], topic: Topic, quorum: number) {
   const votes = said.filter((each) => each.topic.view === topic.view && isAbout(each, topic));
   const [proposal, first] = own.phases ?? [];
@@ -82,7 +82,7 @@ function votesFor(own: Phases, said: readonly Said[], topic: Topic, quorum: numb
   };
 }
 
-/** The batches after `executed` that this replica has heard of. A liar can vote for any number, so those above `high` are left out. */
+/** The batches after `executed` that this replica has heard of. Numbers above `high` are left out, because a liar can vote for any number. */
 export function undecided(
   own: Phases,
   all: Iterable<Said>,
@@ -94,7 +94,7 @@ export function undecided(
     const { seq, view } = said.topic;
     const others = bySeq.get(seq) ?? [];
     const latest = others[0]?.topic.view ?? -1;
-    // In a later view, everybody votes again.
+    // Keep only the latest view of each number, because all replicas vote again in a later view.
     if (seq > executed && seq <= high && view >= latest) bySeq.set(seq, view === latest ? [...others, said] : [said]);
   }
   const slots = [...bySeq.values()].map((said): SlotStatus => {
@@ -109,7 +109,7 @@ export function undecided(
   return slots.sort((a, b) => a.seq - b.seq);
 }
 
-/** An executed batch, with the votes that this replica knows and those in the proof of the decision. `view` is used if there is no proof. */
+/** An executed batch, with the votes that this replica has heard and the votes in the decision's proof. `view` is used if there is no proof. */
 export function decided(
   own: Phases,
   { seq, view, batch, because }: { seq: number; view: number; batch: Batch; because: Message | null },

@@ -5,7 +5,7 @@ import type { Batch } from "../../replication/batch.js";
 import type { Message } from "../interface.js";
 import type { HostMessage, HostRecord, Status } from "./messages.js";
 
-/** How many batches beyond the window of other protocols a replica orders before it waits for a stable checkpoint. */
+/** A hosted protocol's window is this many batches larger than that of other protocols. At its end, a replica waits for a stable checkpoint. */
 const SPARE_BATCHES = 16;
 
 export interface Decision {
@@ -20,19 +20,19 @@ export interface DecisionAt extends Decision {
 
 /** What a replica of a hosted protocol has besides the protocol's own memory. */
 export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
-  /** Those after the stable checkpoint, by sequence number. */
+  /** The decisions after the stable checkpoint, by sequence number. */
   readonly decisions = new Map<SeqNum, DecisionAt>();
   override readonly catchUp = new Lag<DecisionAt>();
 
   /** The replicas that have said that they are about to stop, and have not reported their state since. */
   readonly leaving = new Set<ReplicaId>();
 
-  /** Whether nobody should wait for this leader. If more than f replicas stop, most views would end at once, so they don't count. */
+  /** Whether `leader` is about to stop, so that nobody should wait for it. False if more than f replicas stop, or most views would end at once. */
   isLeaving(leader: number | null): boolean {
     return this.leaving.size <= this.config.faults && this.leaving.has(leader as ReplicaId);
   }
 
-  /** True if a correct replica has reported that it has executed more. */
+  /** True if at least one correct replica has reported that it has executed more than this replica. */
   get isBehind(): boolean {
     let ahead = 0;
     for (const { lastExecuted } of this.heard.values()) if (lastExecuted > this.lastExecuted) ahead += 1;

@@ -2,7 +2,7 @@ import type { HostState } from "./state.js";
 
 export const STATUS_TIMER = "status";
 
-/** A timer that runs while the leader is about to stop takes this long. */
+/** While the leader is about to stop, timers fire after this many milliseconds. */
 const HURRIED_MS = 1;
 
 type Round = number | string | undefined;
@@ -24,7 +24,7 @@ export class Timers {
     if (this.#asked.length > 0) this.#asked = [];
   }
 
-  /** As `Replica.waited`. `isHurried` says that the leader is about to stop. */
+  /** Implements `Replica.waited`. `isHurried` says that the leader is about to stop. */
   waited(name: string, ms: number, round: Round, isHurried: boolean): boolean {
     if (name === STATUS_TIMER) throw new RangeError(`a timer cannot have the name "${name}"; choose another one`);
     if (!(ms >= 0)) throw new RangeError(`waited("${name}") needs a number of milliseconds, not ${ms}`);
@@ -35,7 +35,7 @@ export class Timers {
     return timer !== undefined && timer.round === round && timer.fired;
   }
 
-  /** Starts the timers for which `advance` has asked last, and cancels all others. */
+  /** Starts the timers that the last run of `advance` asked for, and cancels all other timers. */
   set(): void {
     for (const name of this.running.keys()) {
       if (this.#asked.some((each) => each.name === name)) continue;

@@ -2,7 +2,7 @@ import type { Signed } from "../../machine.js";
 import type { Message } from "../interface.js";
 import type { Own } from "./messages.js";
 
-/** A message that the protocol has sent. Replicas that make no progress get it again. */
+/** A message that the protocol has sent. The host resends it to replicas that make no progress. */
 export interface Told {
   /** Null means all replicas. */
   readonly to: number | null;
@@ -20,13 +20,13 @@ export function toldKey({ message, to, seq }: Told): string {
   return `${to ?? "all"} ${message.kind} ${seq ?? ""}`;
 }
 
-/** The latest message comes last, so that others get them in the right order again. */
+/** Moves the latest message to the end of `told`, so that messages are resent in their original order. */
 export function noteTold<T extends Told>(told: Map<string, T>, latest: T, key = toldKey(latest)): void {
   told.delete(key);
   told.set(key, latest);
 }
 
-/** Says in most cases, and soon, that two messages are equal. */
+/** A fast, shallow comparison. It can return false for equal messages whose fields are different objects. */
 export function hasSameFields(a: Message, b: Message): boolean {
   const names = Object.keys(a);
   return names.every((name) => a[name] === b[name]) && names.length === Object.keys(b).length;

@@ -3,7 +3,7 @@ import { Batch } from "../../replication/batch.js";
 import type { Certificate, Message, Proof } from "../interface.js";
 import type { Own, PackedCertificate } from "./messages.js";
 
-/** A message with its signature. From such votes, a certificate can be made. */
+/** A message with its signature. Certificates are made from such votes. */
 export interface SignedVote extends Proof {
   readonly payload: Uint8Array;
   readonly signature: Uint8Array;
@@ -36,7 +36,7 @@ export class Certified implements Certificate {
 const BATCH = "(batch)";
 export const CERTIFICATE = "(certificate)";
 
-/** The name of the only field that can contain this value, or null if any field can. */
+/** The name of the only field that can contain `value`, or null if any field can. */
 function placeOf(value: unknown): string | null {
   if (typeof value !== "object") return null;
   if (value instanceof Batch) return "batch";
@@ -64,7 +64,7 @@ export class Writer {
     this.#places = places;
   }
 
-  /** Writes all fields but `omitted`. @throws RangeError if they contain anything that JSON would lose */
+  /** Writes all fields except `omitted`. @throws RangeError if the fields contain anything that JSON would lose */
   object(fields: object, omitted: string | null = null): string {
     let text = "";
     for (const field of Object.keys(fields))
@@ -72,7 +72,7 @@ export class Writer {
     return `{${text}}`;
   }
 
-  /** The same for a list of names and values. An object with new names each time would be slow. */
+  /** Like `object`, but for a list of names and values, because building an object with new names each time would be slow. */
   entries(entries: readonly (readonly [string, unknown])[]): string {
     let text = "";
     for (const [field, value] of entries) text = this.#append(text, field, value);
@@ -84,7 +84,7 @@ export class Writer {
     return written === undefined ? text : `${text === "" ? "" : `${text},`}${quoted(field)}:${written}`;
   }
 
-  /** Returns what `JSON.stringify` would. That is faster than a copy without batches and certificates. */
+  /** Writes `value` like `JSON.stringify`. Writing the text directly is faster than first making a copy without batches and certificates. */
   value(field: string, value: unknown): string | undefined {
     const places = this.#places;
     if (places !== null && isMisplaced(places, field, value)) {
@@ -133,7 +133,7 @@ function quoted(text: string): string {
   return NEEDS_ESCAPES.test(text) ? JSON.stringify(text) : `"${text}"`;
 }
 
-/** Returns a message as it travels. @throws RangeError as `Writer` */
+/** Returns the form in which `message` is sent. @throws RangeError as `Writer` does */
 export function pack(message: Message, epoch: number, places: Places | null): Own {
   const writer = new Writer(message.kind, places);
   const body = writer.object(message, "kind");
@@ -141,7 +141,7 @@ export function pack(message: Message, epoch: number, places: Places | null): Ow
   return { kind: "own", epoch, name: message.kind, body, batches: batches.map(({ bytes }) => bytes), certificates };
 }
 
-/** Changes the parts of a list or object. Copies it only if a part changes, because most have neither batches nor certificates. */
+/** Applies `change` to each part of a list or object. Copies `value` only if a part changes, because most values have no batches or certificates. */
 function withParts(value: object, change: (field: string, part: unknown) => unknown): object {
   let parts = value as Record<string, unknown>;
   for (const field of Object.keys(value)) {
@@ -166,8 +166,8 @@ export function parsed(body: string): unknown {
 let latest: { readonly own: Own; readonly fields: Message | null } | null = null;
 
 /**
- * Decodes an untrusted message, but neither its batches nor its certificates. Null if its body is not an object. The result is shared, because
- * it is needed up to four times in a row: before and after the signature is checked, for the trace, and for the protocol's code.
+ * Decodes an untrusted message, except for its batches and certificates. Returns null if its body is not an object. The last result is cached,
+ * because it is needed up to four times in a row: before and after the signature is checked, for the trace, and for the protocol's code.
  */
 export function fieldsOf(own: Own): Message | null {
   if (latest?.own === own) return latest.fields;
@@ -177,7 +177,7 @@ export function fieldsOf(own: Own): Message | null {
   return latest.fields;
 }
 
-/** Converts decoded JSON back. Returns null if it is not an object, or if a batch or certificate is missing or in the wrong field. */
+/** Puts batches and certificates back into decoded JSON. Returns null if `body` is not an object, or if a part is missing or in the wrong field. */
 export function unpack(
   body: unknown,
   batches: ReadonlyMap<unknown, Batch>,
@@ -208,7 +208,7 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The text has no batches or signatures, and the fields of each object are in alphabetical order. So equal values have equal texts. */
+/** Returns a text that is the same for equal values: it omits the content of batches and the votes of certificates, and sorts all fields. */
 export function canonical(value: unknown): string {
   return JSON.stringify(value, (_, part: unknown) => {
     if (part instanceof Batch) return { [BATCH]: part.digest };

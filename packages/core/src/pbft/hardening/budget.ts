@@ -20,10 +20,10 @@ export const COSTS = {
   "short-new-view": 32,
 } satisfies Partial<Record<PbftMessage["kind"], number>>;
 
-/** The limit for the unordered reads of all clients together. These steps take at most 0.8 ms, so some time remains for everything else. */
+/** The service steps that all clients' unordered reads can use per millisecond. They take at most 0.8 ms, so some time remains for other work. */
 const READ_STEPS_PER_MS = 16_000;
 
-/** One client can use about half of the steps, and less if others read, too. A refused client submits its read as an ordinary request. */
+/** One client can use about half of the steps, and less if other clients read, too. A refused client submits its read as an ordinary request. */
 export function mayRead({ reads, config }: ReplicaState, client: ClientId): boolean {
   return (reads.byClient.get(client) ?? 0) < READ_STEPS_PER_MS * config.statusIntervalMs - reads.steps;
 }
@@ -43,8 +43,8 @@ export function renewReads({ reads }: ReplicaState): void {
 const BATCHES_BEHIND = 6;
 
 /**
- * A lying primary could fill the whole window with large batches. So the batches that a backup has not executed yet have a size limit. A backup
- * that is merely behind gets the refused batch later.
+ * Limits the total size of the batches that a backup has not executed yet, because a lying primary could fill the whole window with large batches.
+ * A backup that is merely behind gets the refused batch later.
  */
 export function hasRoom(r: ReplicaState, seq: SeqNum, attachment: Uint8Array | null): boolean {
   const { pipelineDepth } = r.config;
@@ -56,9 +56,9 @@ export function hasRoom(r: ReplicaState, seq: SeqNum, attachment: Uint8Array | n
   return bytes <= (pipelineDepth + BATCHES_BEHIND) * proposalBytesMax(r.config);
 }
 
-/** A correct replica never sends a view-change or new-view above this limit. For other messages, the network's limit is enough. */
+/** The largest view-change or new-view that a correct replica sends. For other messages, the network's limit is enough. */
 export function payloadBytesMax({ config, system, window }: ReplicaState, kind: PbftMessage["kind"]): number {
-  // A quorum of votes for each slot, and up to twice as many checkpoints.
+  // A quorum of votes for each slot, and up to two quorums of checkpoint messages.
   const viewChange = (window + 2) * system.quorum * CLAIM_BYTES_MAX;
   if (kind === "view-change") return viewChange;
   return kind === "new-view" ? config.replicas * viewChange + window * CLAIM_BYTES_MAX : Number.POSITIVE_INFINITY;

@@ -9,7 +9,7 @@ export function showPrePrepare(r: ReplicaState, slot: Slot, { signer, message }:
   const { prePrepare, shown } = slot;
   const voter = signer.id as ReplicaId;
   if (prePrepare === null || prePrepare.message.digest === message.digest || voter === r.self || shown.has(voter)) return;
-  // The primary has sent its pre-prepare to all replicas, and knows what it signed.
+  // The primary shows nothing, because it has sent its pre-prepare to all replicas. Nobody shows it to the primary, which knows what it signed.
   if (r.isPrimary || voter === r.primary) return;
   shown.add(voter);
   r.send(voter, prePrepare);

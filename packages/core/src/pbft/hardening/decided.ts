@@ -9,11 +9,11 @@ import type { Committed, Decided } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
 /**
- * Commits with MACs prove nothing to others (docs/adr/0078). So a replica that is behind can't get a proof that a batch committed. Instead, it
- * believes f+1 replicas that say so, because at least one of them is correct.
+ * Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind can't get a proof that a batch committed.
+ * Instead, it believes f+1 replicas that say that the batch committed, because at least one of them is correct.
  */
 
-/** A message lists at most this many batches. One answer has 32 (recovery/catch-up.ts), so this is enough for several answers. */
+/** A `decided` message lists at most this many batches. That covers several answers to `fetch-committed`, of 32 each (recovery/catch-up.ts). */
 const BATCHES_TOLD_MAX = 256;
 
 type Told = Decided["batches"][number];
@@ -36,9 +36,9 @@ function decidedAfter(r: ReplicaState, after: SeqNum): Decided {
 }
 
 /**
- * A replica that has executed the last batch of an epoch no longer votes in this epoch. So it can no longer help others to commit batches that
- * they lack. With MACs, it can't prove to them that these batches committed, either. So before it executes the last batch, it waits until a
- * quorum says that this batch has committed. Then f+1 correct replicas can confirm that to all others, even after a restart.
+ * With MACs, a replica executes the last batch of an epoch only once a quorum says that the batch has committed. Then f+1 correct replicas can
+ * confirm the batch to all other replicas, even after a restart. The replica must wait because, after executing the batch, it no longer votes
+ * in this epoch. It could then neither help late replicas to commit the batches that they lack, nor prove that those batches committed.
  */
 export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean {
   if (r.config.macs !== true) return true;
@@ -46,7 +46,7 @@ export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean
   return others.length + 1 >= r.system.quorum;
 }
 
-/** While this replica waits to execute the last batch of the epoch, tells the others in each status interval that this batch has committed. */
+/** While this replica waits to execute the last batch of the epoch, it broadcasts in each status interval that the batch has committed. */
 export function tellEndOfEpoch(r: ReplicaState): void {
   const seq = (r.lastExecuted + 1) as SeqNum;
   const end = r.log.peek(seq)?.committed;
@@ -69,7 +69,7 @@ export function onDecided(r: ReplicaState, { message }: Signed<Decided>, from: R
   acceptConfirmed(r);
 }
 
-/** Upon receiving a batch without a proof that it committed: keeps it until f+1 replicas have confirmed it. */
+/** Upon receiving a batch without a proof that it committed: keep the batch until f+1 replicas have confirmed it. */
 export function onUnproven(r: ReplicaState, { signer, message, attachment }: Signed<Committed>, from: ReplicaId): void {
   const { pull, unconfirmed } = r.catchUp;
   const { seq, last } = message;

@@ -7,8 +7,8 @@ import type { ReplicaState } from "../state.js";
 import { attemptsFor, BATCHES_ASKED_MAX } from "./retransmission.js";
 
 /**
- * Unlike in the paper (§4.4), a new primary ignores a view-change if its P names a batch that perhaps nobody can deliver. A liar can name a
- * batch that prepared long ago, and that all others have discarded. A view that needs this batch could not execute anything.
+ * Unlike in the paper (§4.4), a new primary ignores a view-change whose P names a batch that might be unavailable. A liar can name a batch
+ * that prepared long ago, and that all other replicas have discarded. A view that needs this batch could not execute anything.
  * The view-changes of correct replicas are enough for a new-view, and correct replicas keep the batches that they name (log.ts).
  */
 export function withKnownBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]): readonly Signed<ViewChange>[] {
@@ -16,7 +16,7 @@ export function withKnownBatches(r: ReplicaState, V: readonly Signed<ViewChange>
   return V.filter((each) => missing.get(each)?.length === 0);
 }
 
-/** Asks the signer of each view-change for the batches that perhaps nobody else has. */
+/** Asks the signer of each view-change for the batches that might exist nowhere else. */
 export function fetchNamedBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]): void {
   for (const [{ signer }, batches] of missingBatches(r, V))
     for (const { seq, digest } of batches.slice(0, BATCHES_ASKED_MAX)) {
@@ -26,7 +26,7 @@ export function fetchNamedBatches(r: ReplicaState, V: readonly Signed<ViewChange
     }
 }
 
-/** For each view-change, the batches above min-s that this replica lacks. If f+1 of them name a batch, a correct replica has it. */
+/** For each view-change, its batches above min-s that this replica lacks. Skips a batch that f+1 view-changes name: a correct replica has it. */
 function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
   const min = minSeq(r, V);
   const namedIn = ({ message }: Signed<ViewChange>) =>
@@ -40,7 +40,7 @@ function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
 }
 
 function lacks(r: ReplicaState, { seq, digest }: PrePrepare): boolean {
-  // What this replica has executed is decided, whatever a liar names. It can't keep batches above H, and fetches them later.
+  // An executed number needs no batch, whatever a liar names. Batches above H can't be kept yet, so this replica fetches them later.
   if (seq <= r.lastExecuted || seq > r.log.high || digest === r.nullBatch.digest) return false;
   const slot = r.log.peek(seq);
   return slot === null || batchOf(slot, digest) === undefined;

@@ -20,20 +20,20 @@ export const STATUS_TIMER = "status";
 
 const ANSWER_SLOTS_MAX = 32;
 
-/** The primary resends larger batches only by their digest, because most backups already have them or will get them soon. */
+/** The primary resends a larger batch only as a digest, because most backups already have the batch or will get it soon. */
 const SMALL_BATCH_BYTES = 2048;
 
 /** How many missing batches to ask for at once. The budget for a status interval covers more than twice as many (recovery/budget.ts). */
 export const BATCHES_ASKED_MAX = 24;
 
-/** TOCS '02 §5.2: each replica regularly reports its state, and the others send what it lacks. */
+/** TOCS '02 §5.2: each replica regularly reports its progress, and the other replicas send what it lacks. */
 export function onStatusTimer(r: ReplicaState): void {
   r.emit({ kind: "start-timer", timer: STATUS_TIMER, delayMs: r.config.statusIntervalMs });
   renewBudgets(r);
   renewReads(r);
   report(r, !r.inView || r.log.slots().some(({ seq }) => seq > r.lastExecuted));
   fetchMissingBatches(r);
-  // The oldest request might have been lost, or refused by a busy primary.
+  // Relay the oldest request again, because it might have been lost, or refused by a busy primary.
   const oldest = r.pool.get(r.pool.oldest());
   if (oldest !== undefined) relayToPrimary(r, oldest.request);
 }
@@ -56,7 +56,7 @@ export function fetchMissingBatches(r: ReplicaState): void {
   for (const slot of missing.slice(0, BATCHES_ASKED_MAX)) fetchBatch(r, slot);
 }
 
-/** First asks one replica, and then twice as many each time, because a batch can be large. Those that voted for it have it. */
+/** Asks one replica, and then twice as many each time, because a batch can be large. Replicas that voted for the batch are asked first. */
 function fetchBatch(r: ReplicaState, slot: Slot): void {
   if (slot.prePrepare === null) return;
   const { seq, digest } = slot.prePrepare.message;
@@ -69,7 +69,7 @@ function fetchBatch(r: ReplicaState, slot: Slot): void {
   for (const id of likely.slice(0, 2 ** attempts)) r.send(id, fetch);
 }
 
-/** How often this replica has asked for the batch, or null if the last answer might still be on its way. */
+/** Counts a status interval. Returns how often this replica has asked for the batch, or null if the last answer might still be on its way. */
 export function attemptsFor(r: ReplicaState, slot: Slot, digest: Digest): number | null {
   const intervals = slot.asked.get(digest) ?? 0;
   slot.asked.set(digest, intervals + 1);
@@ -109,16 +109,16 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
   if (isInEarlierView && announcement && isTurnToRepeat(r, from, announcement)) r.send(from, announcement);
   let bytes = 0;
   for (const slot of r.log.slots()) {
-    // Newer messages might still be on their way, so they are not sent again yet.
+    // Skip executed slots, and slots above `used`, whose messages might still be on their way.
     if (slot.seq <= status.lastExecuted || slot.seq > used) continue;
     if (slot.seq > status.lastExecuted + ANSWER_SLOTS_MAX || bytes > answerBytesMax(r.config)) return;
     bytes += resend(r, from, slot, status);
   }
 }
 
-/** Sends this replica's votes. Returns the size of the batch that it sent. */
+/** Resends this replica's votes for `slot`. Returns the size of the batch that it sent with them. */
 function resend(r: ReplicaState, to: ReplicaId, slot: Slot, status: Status): number {
-  // The other replica asks for committed batches itself (catch-up.ts). With MACs, it gets no proof that they committed, so send it the votes, too.
+  // Skip a committed slot, because `to` fetches committed batches itself (catch-up.ts). With MACs, `to` gets no proof that way, so it needs the votes.
   if ((slot.committed !== null && r.config.macs !== true) || !r.inView || status.view !== r.view || slot.prePrepare === null)
     return 0;
   const batch = r.isPrimary ? batchOf(slot, slot.prePrepare.message.digest)?.bytes : undefined;

@@ -6,15 +6,15 @@ import { claimOf, type NewView, pbftCodec, type ShortNewView } from "../messages
 import type { ReplicaState } from "../state.js";
 
 /**
- * A new-view contains a quorum of view-changes, and each of them contains a quorum of votes for every open batch. With 32 replicas, this
- * can be megabytes, and the next timeout comes before everybody has them. So most replicas get only digests of the view-changes,
- * as in the later paper (TOCS '02). They have received the view-changes themselves, and put the same new-view together.
+ * A new-view contains a quorum of view-changes, each with a quorum of votes for every open batch. With 32 replicas, a new-view can take megabytes,
+ * and the next timeout comes before every replica has received it. So most replicas get only the digests of the view-changes, as in the later
+ * paper (TOCS '02). A replica has received those view-changes directly, and rebuilds the new-view from them.
  */
 
 /** Sends the new-view of this primary to all other replicas. */
 export function sendNewView(r: ReplicaState, signed: Signed<NewView>): void {
   if (!isLarge(r, signed)) return r.broadcast(signed);
-  // One replica gets the whole new-view, so that it can pass it on if this primary crashes.
+  // One replica gets the whole new-view, so that it can relay the message if this primary crashes.
   r.send(((r.self + 1) % r.config.replicas) as ReplicaId, signed);
   const { view, viewChanges, prePrepares } = signed.message;
   const named = viewChanges.map(({ signerId, payload }) => ({ signerId, digest: r.ports.hash(payload) }));
@@ -37,14 +37,14 @@ export function wholeNewView(r: ReplicaState): Signed<NewView> | null {
   if (!known.every(({ viewChange, digest }) => viewChange && r.ports.hash(viewChange.payload) === digest)) return null;
   const message: NewView = { kind: "new-view", view, viewChanges, prePrepares };
   const payload = pbftCodec.encode(message);
-  // A liar can sign its view-change in two ways. Then this replica gets the whole message later, after a status message.
+  // The check can fail if a liar has signed its view-change in two ways. This replica then gets the whole new-view later, after a status message.
   if (!r.ports.verify(short.signer, payload, signature)) return null;
   return { kind: "new-view", signer: short.signer, message, payload, signature, attachment: null };
 }
 
 /**
- * Whether to send a view-change or new-view again to a replica that seems to lack it. A large one might still be on its way, and it is
- * enough if one replica passes it on: first the one that signed it, then the next one, then two, four and so on.
+ * Whether to resend a view-change or new-view to a replica that seems to lack it. A large message might still be on its way, and one copy is
+ * enough. So the replicas take turns: first the signer, then the next replica, then the next two, the next four and so on.
  */
 export function isTurnToRepeat(r: ReplicaState, to: ReplicaId, announcement: Signed): boolean {
   if (!isLarge(r, announcement)) return true;

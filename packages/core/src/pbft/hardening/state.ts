@@ -5,7 +5,7 @@ import type { RequestKey } from "../../replication/request-pool.js";
 import type { CommittedBatch } from "../log.js";
 import type { Decided } from "../messages.js";
 
-/** What the additions in this folder remember. This file doesn't import their rules, because the rules import `ReplicaState`, which imports this file. */
+/** The state of the additions in this folder. This file must not import their rules: they import `ReplicaState`, which imports this file. */
 
 /** Used by patience.ts. */
 export class Patience {

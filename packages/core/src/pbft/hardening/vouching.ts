@@ -6,7 +6,7 @@ import type { ReplicaState } from "../state.js";
 
 export const VOUCH_TIMER = "vouch";
 
-/** Accepts this slot's waiting batch once f+1 replicas, including the primary, vouch for that batch (recovery/vouching.ts). */
+/** Accepts the slot's waiting batch once f+1 replicas, including the primary, vouch for that batch (recovery/vouching.ts). */
 export function takeVouched(r: ReplicaState, slot: Slot): void {
   const { unproven } = slot;
   if (unproven === null) return;

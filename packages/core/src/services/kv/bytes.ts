@@ -3,7 +3,7 @@ import { decodeUtf8 } from "../../wire/text.js";
 /** Bytes that aren't plain text are stored as `base64:` and their base64 form. Each value has exactly one text form. */
 const MARK = "base64:";
 
-// Other JavaScript runtimes have these too, not just Node.
+// All JavaScript runtimes have these globals, not just Node.
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare const btoa: (binary: string) => string;
 declare const atob: (base64: string) => string;
@@ -11,7 +11,7 @@ const encoder = new TextEncoder();
 
 /** A key is one word of an operation, so it has no spaces and isn't empty. */
 const isPlainKey = (text: string) => text !== "" && !text.includes(" ");
-/** JSON writes most control characters as six characters, and the store accepts no byte order mark at the beginning. */
+/** Control characters are not plain, because JSON writes most of them as six characters. The store also refuses a leading byte order mark. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: finding control characters is what it is for
 const isPlainValue = (text: string) => !/^\ufeff|[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/.test(text);
 
@@ -31,7 +31,7 @@ function bytesOf(text: string, isPlain: IsPlain): Uint8Array {
   return encodedBytes(text, isPlain) ?? encoder.encode(text);
 }
 
-/** Returns null if the text is plain. Text that begins with `base64:` is encoded only if its bytes would be stored that way. */
+/** Returns null if `text` is plain. A text that begins with `base64:` counts as encoded only if `textOf` gives that same text for its bytes. */
 function encodedBytes(text: string, isPlain: IsPlain): Uint8Array | null {
   if (!text.startsWith(MARK)) return null;
   const bytes = fromBase64(text.slice(MARK.length));

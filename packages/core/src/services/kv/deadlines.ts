@@ -16,7 +16,7 @@ const DIGITS = 11;
 /** `KEY_LENGTH_MAX`, minus the 13 characters that `listed` puts before the key. */
 export const EXPIRING_KEY_LENGTH_MAX = 237;
 const PURGED_MAX = 500;
-/** `sweep` removes another `PURGED_MAX` keys only if more steps than this are left. They cost less than half of them. */
+/** `sweep` removes another `PURGED_MAX` keys only if more steps than this are left. Removing them costs less than half as many steps. */
 const SWEEP_STEPS_LEFT = 500_000;
 
 /**
@@ -54,7 +54,7 @@ export const DEADLINES: readonly Operation[] = [
   operation("deadline <key>", (store, [key = ""]) =>
     succeeded(store.get(key) === undefined ? null : String(deadlineOf(store, key) ?? "never")),
   ),
-  // Moves the key's deadline, which must exist, by so many milliseconds.
+  // Moves the key's deadline, which must exist, by the given number of milliseconds.
   operation("prolong <key> <milliseconds>", (store, [key = "", by = ""]) => {
     if (!/^-?\d{1,15}$/.test(by)) return wrongUse("a whole number of milliseconds", by);
     const before = deadlineOf(store, key);
@@ -72,8 +72,8 @@ export const DEADLINES: readonly Operation[] = [
     return succeeded(next === null ? null : String(next));
   }),
   {
-    // Returns how many expired keys it has removed, and the next deadline or `never`. No later operation of the request can see an
-    // expired key: if some are left, those operations are refused, because the request has no steps left.
+    // Returns how many expired keys it has removed, and the next deadline or `never`. If expired keys are left, it uses up the request's steps.
+    // The request's later operations are then refused, so none of them can see an expired key.
     usage: "sweep <now>",
     run(store, now, { steps }) {
       if (!isDeadline(now) || now === "never") return wrongUse("sweep <milliseconds since 1970>", now);
@@ -137,7 +137,7 @@ function listed(deadline: number, key: string): string {
   return LIST + deadline.toString(36).padStart(DIGITS, "0") + key;
 }
 
-/** Skips the entries that hold deadlines. */
+/** Scans the keys from `from` on, but skips the entries that hold deadlines. */
 export function visibleFrom(store: Store, from: string, limit: number): readonly Entry[] {
   if (from > MARK) return store.scan(from, null, limit);
   const before = store.scan(from, MARK, limit);

@@ -66,7 +66,7 @@ export function readMulti(operation: string): Multi | null {
   return operation.startsWith("multi ") ? parse(operation.slice("multi ".length)) : null;
 }
 
-/** If one operation fails, the others still take effect. If the request runs out of steps, none does. */
+/** If one operation fails, the other operations still take effect. If the request runs out of steps, none does. */
 function multi(store: Store, rest: string, context: OperationContext): OperationResult {
   const read = parse(rest);
   if (read === null) return wrongUse('multi {"if": {"<key>": "<value>"}, "do": ["<operation>"]}', rest);
