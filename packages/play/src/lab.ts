@@ -34,7 +34,7 @@ const OPERATIONS: ReadonlySet<string | undefined> = new Set(
 
 const PEOPLE = ["Alice", "Bob", "Carol", "Dan", "Erin", "Frank", "Grace"] as const;
 
-/** A button that leads on in the story. */
+/** A button that takes the reader to the next part of the story. */
 export interface Move {
   readonly text: string;
   readonly go: () => void;
@@ -67,7 +67,7 @@ export class Lab extends PageState {
     return this.player.run.partitionAt(this.player.t) !== null;
   }
 
-  /** In a chapter, the reader has only the next step to choose. */
+  /** False while the reader follows a chapter, because the page then offers only the next step. */
   override get isFree(): boolean {
     return this.lesson.chapter === null || !this.lesson.progress.isOnPath;
   }
@@ -87,7 +87,7 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** Where the reader can go from here. At a question, there is one move for each answer. */
+  /** The buttons that the reader can press now. At a question, there is one button for each answer. */
   get moves(): readonly Move[] {
     const { lesson, player } = this;
     const { chapter, next, following } = lesson;
@@ -129,7 +129,7 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** A presenter's remote control sends only Page Down and Page Up. It cannot choose an answer, but by then, the class has voted. */
+  /** Handles Page Down and Page Up, the only keys of a presenter's remote control. At a question, Page Down continues without a guess. */
   override press(key: string): boolean {
     const { lesson, moves } = this;
     if (lesson.chapter === null || !/^Page(Down|Up)$/.test(key)) return super.press(key);
@@ -142,7 +142,7 @@ export class Lab extends PageState {
     return true;
   }
 
-  /** A name can have several words, but the operation can't, so it contains spaces that don't separate words. */
+  /** An operation has one word for the name, so the words of a longer name are joined with no-break spaces. */
   override bookingIn(draft: string): string | null {
     const words = draft.trim().split(/\s+/);
     return words.length > 1 && OPERATIONS.has(words[0]) ? null : bookingFor(words.join("\u00a0"));

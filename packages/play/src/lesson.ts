@@ -17,14 +17,14 @@ export class Lesson {
     this.chapter = chapter;
   }
 
-  /** Opens a chapter from the start. Null leaves the chapters, but not the run. */
+  /** Opens a chapter from the start. With null, no chapter is open any more, but the current run stays. */
   open(chapter: Chapter | null): void {
     this.chapter = chapter;
     this.#guesses = new Map();
     if (chapter !== null) this.player.restart({ protocol: chapter.protocol, beside: chapter.beside, faults: 1 });
   }
 
-  /** Goes back to the end of the step before, or of the previous chapter. */
+  /** Goes back one step. From the start of a chapter, goes to the end of the previous chapter. */
   back(): void {
     const { chapter } = this;
     const { done } = this.progress;
@@ -64,7 +64,7 @@ export class Lesson {
     return fact(run, t, runs.at(-1) ?? run);
   }
 
-  /** The reader's latest guess, and whether it came true. Null until the page has shown that. */
+  /** The reader's latest guess, and whether it came true. Null until the page has played the step to its end. */
   get prediction() {
     const step = this.#seen;
     const guess = step === undefined ? undefined : this.#guesses.get(step);

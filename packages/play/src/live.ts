@@ -78,7 +78,7 @@ export class Live extends PageState {
     const shown = ({ executed, replicas, groups }: LiveState) => JSON.stringify([executed, replicas, groups]);
     if (state !== null && shown(state) === shown(next)) return;
     const { facts, executed, replicas, groups } = next;
-    // The old chart shows other replicas if the members of the cluster have changed.
+    // Keep the old chart only if the number of replicas is the same. Otherwise, it shows the members of an earlier cluster.
     const old = state?.facts.replicas === facts.replicas ? state.chart : null;
     const latest = next.chart ?? old;
     this.state = { ...next, chart: latest };

@@ -71,7 +71,7 @@ export class Playback {
     return true;
   }
 
-  /** How much slower the messages must be for the reader to have time for the current sentence. */
+  /** The factor by which playback slows down, so that the reader has time to read the current sentence. */
   #slowness(): number {
     const { runs, t, clock, end } = this;
     const last = this.#sentence;

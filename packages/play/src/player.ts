@@ -6,12 +6,12 @@ import { Simulation, START } from "./run/simulation.js";
 
 /**
  * A simulated cluster. The reader's orders, such as `kill 0`, take effect at the time shown. The cluster then runs until nothing
- * more happens, and the page plays what it did. If the reader gives an order before the end, what came later is forgotten.
+ * more happens, and the page plays what it did. An order in the middle of the playback discards the rest of the run.
  */
 export class Player extends Playback {
   setup: Setup;
   orders: readonly TimedOrder[] = [];
-  /** The cluster, and perhaps one with another protocol beside it, which gets the same orders. */
+  /** The main cluster, and sometimes a second cluster with another protocol. Both get the same orders. */
   simulations: readonly Simulation[];
   #end = START;
   #endings: readonly Ending[] | null = null;
@@ -56,7 +56,7 @@ export class Player extends Playback {
   act(orders: readonly Order[], pauseMs = 0): void {
     const { t } = this;
     if (!this.isAtRest) this.#begin(this.orders.filter(({ at }) => at <= t));
-    // Most timers fire at whole milliseconds. If a timer and an order were due at the same time, a replay could swap them.
+    // Orders are due at half milliseconds, and most timers at whole ones. If both were due at the same time, a replay could swap them.
     const first = Math.floor(Math.max(t, ...this.simulations.map(({ cluster }) => cluster.now)) + 0.5) + 0.5;
     this.#obey(orders.map((order, index) => ({ at: first + index * pauseMs, order })));
     this.#playFrom(first);

@@ -13,7 +13,7 @@ interface Page {
   readonly onKey?: (key: string) => boolean;
 }
 
-/** From this width on, the page has room for the story next to the picture. */
+/** The minimum width at which the page has room for the story next to the picture. */
 const WIDE = 1_000;
 
 export const screen = {

@@ -191,7 +191,7 @@ function impairmentText(impairment: LinkImpairment | null): string {
   return options.join(" ") || "--drop 0";
 }
 
-/** Puts all other replicas into one more group. If a one-way partition has two groups, the others keep all links and need none. */
+/** Adds a group with all replicas that `groups` doesn't name. A one-way partition with two groups needs no such group. */
 export function allGroups(groups: readonly (readonly number[])[], replicas: number, oneWay = false) {
   const rest = without(range(replicas), ...groups.flat());
   return rest.length === 0 || (oneWay && groups.length > 1) ? groups : [...groups, rest];

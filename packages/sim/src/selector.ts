@@ -3,8 +3,8 @@ import { accept, type Fault, type Parsed, parseEach, refuse } from "./faults.js"
 import { notOneOf } from "./scenario/parse/schemas.js";
 
 /**
- * Names replicas in scenarios, in experiments and in `bft bench --fault`. What `primary` means is decided at the moment when something happens
- * to them.
+ * Names replicas in scenarios, in experiments and in `bft bench --fault`. A word such as `primary` is resolved only when the step or
+ * fault happens.
  */
 export type Selector = readonly (
   | { readonly kind: "id"; readonly id: number }
@@ -78,7 +78,7 @@ export function followedIn(statuses: Statuses, among: readonly number[] | null =
   return followed.find((one) => 2 * followers(one).length > up.length) ?? null;
 }
 
-/** Returns the same primary if it is running, and null otherwise. */
+/** Like `followedIn`, but returns null if that primary is not running. */
 export function primaryIn(statuses: Statuses, among: readonly number[] | null = null): Primary | null {
   const primary = followedIn(statuses, among);
   return primary !== null && statuses[primary.replica] ? primary : null;
@@ -92,7 +92,7 @@ export interface Moment {
   readonly statuses: Statuses;
   readonly primary: Primary | null;
   readonly liars: ReadonlySet<number>;
-  /** The liars that don't count as correct, if not all of them. */
+  /** The liars that the set `correct` leaves out. The default is all `liars`. */
   readonly incorrect?: ReadonlySet<number>;
   readonly roles?: ReadonlyMap<string, readonly number[]>;
 }

@@ -40,13 +40,13 @@ export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols:
   return endings;
 }
 
-/** Adapts the orders to a protocol that can have fewer replicas and different lies. */
+/** Adapts the orders to `protocol`, which can have fewer replicas and different lies. */
 export function translated(orders: readonly TimedOrder[], { protocol, faults }: Setup): readonly TimedOrder[] {
   const replicas = protocolNamed(protocol).replicasFor(faults);
   return orders.flatMap(({ at, order }) => alternatives(order, protocol, replicas).map((each) => ({ at, order: each })));
 }
 
-/** Returns a list with the other protocol's equivalent of `order`. If there is no equivalent, the list is empty. */
+/** Returns a list with the equivalent of `order` in `protocol`. If there is no equivalent, the list is empty. */
 function alternatives(order: Order, protocol: string, replicas: number): readonly Order[] {
   const exist = (ids: readonly number[]) => ids.filter((id) => id < replicas);
   if (order.kind === "partition") {
@@ -60,7 +60,7 @@ function alternatives(order: Order, protocol: string, replicas: number): readonl
   const alike = ALIKE.find((lies) => lies.includes(order.behaviour ?? "")) ?? [];
   const behaviour = [order.behaviour, ...alike].find((lie) => knows(protocol, lie));
   if (behaviour === undefined) return [];
-  // If replicas trust their leader, one liar can do as much harm as several that collude, so keep only one.
+  // If replicas trust their leader, one liar can do as much harm as several that collude, so keep only the first liar.
   const isLone = order.behaviour === "collude" && behaviour !== "collude";
   return [{ ...order, replicas: isLone ? ids.slice(0, 1) : ids, behaviour }];
 }

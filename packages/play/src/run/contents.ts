@@ -38,7 +38,7 @@ export class Contents {
     return this.#names.get(key) ?? key.slice(0, 4);
   }
 
-  /** Puts names in the place of shortened digests, such as `5f06eda7…`. */
+  /** Replaces shortened digests, such as `5f06eda7…`, with their names. */
   inWords(text: string): string {
     return text.replace(/\b[0-9a-f]{8}…/g, (short) => {
       const [, name] = [...this.#names].find(([key]) => key.startsWith(short.slice(0, -1))) ?? [];
@@ -78,10 +78,10 @@ export function keyOf({ phase, id, detail, digest }: ChartMessage): string | nul
   return phase === "request" ? `request ${id}` : phase === "reply" ? `answer ${detail}` : digest;
 }
 
-/** A chart has the same names and colours on the page and in a picture. */
+/** The names and colours for a chart. The page and exported pictures both use this function, so they look the same. */
 export function contentsOf({ executions, messages }: Chart): Contents {
   const contents = new Contents();
-  // If a replica has executed a request before, its batch is empty. So the others define what the batch says.
+  // An execution lists no operations if the replica had executed them before. So name a batch after an execution that lists some.
   for (const { digest, operations } of executions) if (operations.length > 0) contents.define(digest, operations);
   for (const message of messages) {
     const [{ phase, detail, lying }, key] = [message, keyOf(message) ?? ""];

@@ -7,7 +7,7 @@ export interface Setup {
   readonly protocol: string;
   readonly faults: number;
   readonly seed: number;
-  /** Another protocol, which the page shows beside this one. */
+  /** A second protocol, which the page shows beside `protocol`. */
   readonly beside?: string | undefined;
 }
 

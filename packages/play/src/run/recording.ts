@@ -17,16 +17,16 @@ const GAP_MS = 14;
 /** Maximum time between the first and the last message of a phase. The limit applies to both send times and arrival times. */
 const SPREAD_MS = 12;
 
-/** In a chart without phases, each row begins this long after the last one, or when its messages have arrived. */
+/** In a chart without phases, a row begins this long after the previous row, or later if it must wait for a message to arrive. */
 const ROW_MS = 4;
 
-/** Says when things happen that are in a row of a chart. */
+/** Returns functions that convert a row of the chart to a time in the playback. */
 export function timesOf(chart: Chart) {
   const hasPhases = chart.bands.length > 0;
   const rows = hasPhases ? [] : timesWithoutPhases(chart);
   const arrival = (row: number) => (hasPhases ? timeInPhase(chart, row) : (rows[row] ?? 0));
   const departure = (row: number) => arrival(row) - (hasPhases ? PHASE_MS - SPREAD_MS : 0);
-  /** A crash or the beginning of a lie can cause the messages that are sent in its row, so it comes before them. */
+  /** The time of a crash or of the start of a lie. It is just before the row's messages are sent, because it can cause them. */
   const cause = (row: number) => Math.max(0, departure(row) - (hasPhases ? GAP_MS : ROW_MS) / 2);
   return { arrival, departure, cause };
 }
@@ -44,7 +44,7 @@ function timesWithoutPhases({ messages, marks }: Chart): readonly number[] {
   return times;
 }
 
-/** Phases don't overlap. */
+/** The arrival time for `row`. Each phase has its own period, so phases don't overlap. */
 function timeInPhase({ bands }: Chart, row: number): number {
   const found = bands.findLastIndex(({ from }) => from <= row);
   const index = Math.max(0, found);
@@ -124,7 +124,7 @@ function addStates(run: Run, chart: Chart, times: Times): void {
   const executed = new Map(chart.executions.map(({ seq, digest }) => [seq, digest]));
   const messages = groupBy(run.messages, ({ seq }) => seq);
   const led = run.messages.filter(({ phase }) => phase === "propose" || phase === "lead");
-  /** If the chart begins with a proposal, its sender already led before. A replica that first begins a new view did not. */
+  /** If the chart begins with a proposal, its sender was the leader from the start. If it begins with a new view, that leader is unknown. */
   const first = led[0]?.phase === "propose" ? led[0] : undefined;
   const slotOf = (replica: number, { slots }: RecordedState, at: number): ReplicaState["slot"] => {
     const last = slots.at(-1);

@@ -123,16 +123,16 @@ export class Run {
   readonly messages: Message[] = [];
   readonly executions: Execution[] = [];
   readonly marks: Mark[] = [];
-  /** The ids of liars, and when an honest replica first had proof. */
+  /** For each liar's id, the time when an honest replica first had proof of a lie. */
   readonly caught = new Map<number, number>();
-  /** The ids of liars, and when they first acted on it. */
+  /** For each liar's id, the time of its first lie. */
   readonly lied = new Map<number, number>();
   readonly requests: Request[] = [];
   /** The first two correct replicas that executed different operations at the same sequence number. */
   disagreement: { readonly at: number; readonly seq: number; readonly replicas: readonly [number, number] } | null = null;
   /** When a client first got a wrong answer. */
   misledAt = Number.POSITIVE_INFINITY;
-  /** False if only this answer is wrong, and the clients' answers don't contradict each other. */
+  /** True if the clients' answers contradict each other. False if an answer only differs from what the correct replicas executed. */
   isContradictory = false;
   /** By replica: when the replica started a timer, and when it will suspect its leader. `until` is null if no timer is running. */
   readonly clocks: readonly { readonly at: number; readonly until: number | null }[][];
@@ -264,7 +264,7 @@ export class Run {
     return [...stories].map(([says, heard]) => ({ says, to: heard.map(([to]) => to).sort((a, b) => a - b) }));
   }
 
-  /** The false answers that the liar gave to clients, if the other replicas gave them different ones. */
+  /** The answers from `liar` that differ from what another replica told the same client. */
   falseAnswersOf(liar: number, t: number): readonly { readonly client: number; readonly says: string | null }[] {
     const asked = this.requests.findLast(({ at }) => at <= t)?.at ?? 0;
     const answers = this.messages.filter((each) => each.phase === "reply" && each.sent <= t && each.sent > asked);
@@ -276,7 +276,7 @@ export class Run {
       .map(({ to, says }) => ({ client: -1 - to, says }));
   }
 
-  /** The messages that a replica has about the sequence number that the cards show. Without phases, those about anything. */
+  /** The messages that `replica` has received about the sequence number that the cards show. In a run without phases, all that it has received. */
   heardBy(replica: number, t: number): readonly Message[] {
     return (this.hasPhases ? this.about(this.focusAt(t), t) : this.messages).filter(
       ({ to, arrives, lost }) => to === replica && arrives <= t && !lost,

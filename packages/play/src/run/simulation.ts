@@ -42,7 +42,7 @@ function planOf(setup: Setup) {
   };
 }
 
-/** True if a client accepted an answer that contradicts others, or what the correct replicas executed. */
+/** True if a client accepted an answer that contradicts other answers, or that differs from what the correct replicas executed. */
 export function isMisleading({ checker }: Violation): boolean {
   return checker === "linearizability" || checker === "answered";
 }
@@ -60,7 +60,7 @@ export class Simulation {
   /** The receivers of messages, by time of arrival. An arrival can change the receiver's state. */
   readonly #arrivals = new Map<number, number>();
   readonly #changed = new Set<number>();
-  /** The drawn messages. The value is true if one of the copies arrives. */
+  /** The messages that have been drawn, by sender, receiver and topic. The value is true if at least one copy of the message arrives. */
   readonly #drawn = new Map<string, boolean>();
   readonly #decided = new Map<number, number>();
   readonly #lies = new Map<number, string | null>();
@@ -220,7 +220,7 @@ export class Simulation {
     const status = this.cluster.status(replica);
     if (status === null) return { ...before, at, up: false };
     const { primary, viewChange, lastExecuted, slots } = status;
-    // In HotStuff, empty blocks follow the one that people care about.
+    // Show the latest slot that is not empty. In HotStuff, empty blocks follow each block with requests.
     const slot = slots.findLast(({ prePrepared, requests }) => !prePrepared || requests > 0) ?? before.slot;
     const lie = this.#lies.get(replica) ?? null;
     return { at, up: true, leader: primary, election: viewChange?.votes ?? null, lastExecuted, lie, slot };
@@ -297,7 +297,7 @@ export class Simulation {
     const reply = message as unknown as { client: number; timestamp: number; results: readonly { value: string | null }[] };
     const value = reply.results.map((each) => each.value ?? "nothing").join(", ");
     const request = `request ${reply.client} ${reply.timestamp}`;
-    // After a restart, replicas answer again what clients asked before the story began.
+    // Don't draw replies to requests from before the story began. Replicas send such replies again after a restart.
     if (!this.run.requests.some(({ says }) => says === request)) return null;
     // A "yes" or "ok" has the request's colour. For any other answer, `Contents` chooses the colour.
     const says = value === "yes" || value === "ok" ? request : `answer ${value}`;

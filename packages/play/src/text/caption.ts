@@ -12,12 +12,12 @@ interface Caption {
 
 const TOGETHER_MS = 40;
 
-/** Votes for a new leader within this time are told together. So no caption appears for only a moment. */
+/** One caption names all votes for a new leader that are sent within this time. Otherwise, some captions would appear for only a moment. */
 const SOON_MS = 12;
 /** Votes for a proposal follow within this time. */
 const SOON_AFTER_MS = 400;
 
-/** The phases that follow for each number. */
+/** The phases that repeat for each sequence number. */
 const STEPS: readonly Phase[] = ["propose", "prepare", "commit", "proof"];
 
 /** A request sent this long after the first attempt counts as a retry. */
@@ -41,7 +41,7 @@ export function turningPoints(run: Run): readonly number[] {
 }
 
 /**
- * Returns the latest burst with messages in transit. Of those that begin together, only the most important one counts. Otherwise,
+ * Returns the latest burst with messages in transit. If several bursts begin together, only the most important one counts. Otherwise,
  * some captions would appear for only a moment.
  */
 function burstAt(run: Run, t: number): Burst | null {
@@ -172,7 +172,7 @@ function requestText(run: Run, { messages }: Burst): string {
   return `${people === "" ? "The client" : people} cannot reach ${replicas(down)}, and ask${asking.length === 1 ? "s" : ""} all others.`;
 }
 
-/** What the latest leader told correct replicas about a sequence number, and which of them heard it first. */
+/** Groups the correct replicas by the first proposal that they got for the burst's sequence number, from `liar` or else the latest leader. */
 function storiesAbout(run: Run, { seq, messages }: Burst, liar?: number): ReadonlyMap<string | null, readonly number[]> {
   const { sent } = messages[0] as Message;
   const isRecent = (each: Message) => each.sent <= sent + TOGETHER_MS && each.sent > sent - SOON_AFTER_MS;

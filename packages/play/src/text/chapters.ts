@@ -62,7 +62,7 @@ function ownersAt(run: Run, t: number): ReadonlySet<string> {
   return new Set(first.map(({ says }) => run.contents.nameOf(says)));
 }
 
-/** The guesses `yes` and `no`, of which the first is right if the fact is true. */
+/** Returns two guesses: `yes` is right if `isTrue` holds, and `no` is right otherwise. */
 const either = (isTrue: Fact, yes = "Yes", no = "No"): readonly Guess[] => [
   { text: yes, isRight: isTrue },
   { text: no, isRight: (...at) => !isTrue(...at) },

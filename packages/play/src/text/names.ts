@@ -17,7 +17,7 @@ export function nameOr({ contents }: Run, says: string | null, empty: string): s
   return (says === null ? "" : contents.nameOf(says)) || empty;
 }
 
-/** The booking succeeds only if the seat is free, so the first request wins. Nobody is called "free". */
+/** The booking succeeds only if the seat is free, so the first request wins. The name is capitalised, so it is never the value "free". */
 export function bookingFor(name: string): string {
   return `cas seat free ${capital(name)}`;
 }

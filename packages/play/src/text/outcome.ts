@@ -6,7 +6,7 @@ import { answerText, capital, NUMBERS, nameOr, passengerOf, peopleIn, replicas }
 export function harmAt(run: Run, t: number): string | null {
   const done = Math.max(lastChange(run, t).at, ...run.requests.map(({ at }) => (at <= t ? at : 0)));
   const isQuiet = run.inTheAir(t).length === 0 && !run.isWaiting(t);
-  // Earlier harm lasts, but while new messages are on their way, the page describes those.
+  // Harm from before the latest action is shown only while the cluster is quiet. Until then, the page describes the new messages.
   const seen = [run.misledAt, run.disagreement?.at ?? Number.POSITIVE_INFINITY].map((at) =>
     at <= t && (at >= done || isQuiet) ? at : 0,
   );
@@ -28,7 +28,7 @@ export function outcomeAt(run: Run, t: number): string {
   return `${NUMBERS[count] ?? count} replicas keep the same list of bookings. One seat is free.`;
 }
 
-/** A recording has no request without an answer, but it has the proposal. */
+/** True if the run ends with a proposal that no replica has executed. In a recording, that is the only sign of an unanswered request. */
 function endsUndecided(run: Run, t: number): boolean {
   const latest = run.focusAt(t);
   const isOver = run.messages.every(({ arrives }) => arrives <= t);
@@ -48,7 +48,7 @@ function lastChange(run: Run, t: number): { readonly at: number; readonly text: 
   }
   if (mark === undefined) return { at: 0, text: "" };
   const together = run.marks.filter(({ at }) => at <= t && mark.at - at < 1);
-  // If a replica starts again, it also crashes first, and becomes honest.
+  // Keep only each replica's last mark, because a restart also produces the marks "crashed" and "honest".
   const latest = together.filter((each) => each === together.findLast(({ replica }) => replica === each.replica));
   const texts = [...groupBy(latest, ({ kind }) => kind)].map(([kind, some]) => {
     const [one, many = one] = CHANGES[kind];
@@ -82,7 +82,7 @@ function bothText(owners: readonly string[]): string {
   return `${listed(owners)} were ${owners.length === 2 ? "both" : "all"} told that the seat is theirs`;
 }
 
-/** The people who were told that the seat is theirs, since it was last given away in another way than by a booking. */
+/** The people who were told that the seat is theirs. Only bookings after the last other write, such as `set`, count. */
 function ownersIn(requests: readonly Request[]): readonly string[] {
   const since = requests.findLastIndex(({ operation }) => passengerOf(operation) === null && !operation.startsWith("get ")) + 1;
   const owners = requests
@@ -97,7 +97,7 @@ function despiteText(run: Run, t: number): string {
   const lied = run.replicas.filter(
     (id) => run.stateAt(id, t).lie !== null && (run.lied.get(id) ?? Number.POSITIVE_INFINITY) <= t,
   );
-  // The page doesn't know what clients were told before or after a recording.
+  // For a recording, don't claim "no harm", because the page doesn't know what clients were told before or after it.
   if (lied.length > 0) return ` ${capital(replicas(lied))} lied${run.isRecorded ? "" : ", but did no harm"}.`;
   const executed = new Set(run.replicas.map((id) => run.stateAt(id, t)).map(({ up, lastExecuted }) => (up ? lastExecuted : -1)));
   return executed.size === 1 ? " All replicas agree." : "";

@@ -7,7 +7,7 @@ interface Verdict {
   readonly state: "good" | "open" | "bad";
 }
 
-/** Whether the cluster has kept its promises so far, and whether its faults are more than it can cope with. */
+/** Says whether the cluster has been safe and live so far, and whether it has more faults than it tolerates. */
 export function verdictsAt(run: Run, t: number, isAtRest: boolean): readonly Verdict[] {
   const isSafe = run.misledAt > t && run.disagreementAt(t) === null;
   const live = !run.isWaiting(t)

@@ -32,7 +32,7 @@ export function Card(props: CardProps) {
   const isLogged = ({ replica, at, seq }: Execution) => replica === id && at <= t && !run.unnumbered.has(seq);
   const logged = run.executions.filter(isLogged);
   const places = isDense ? 1 : w < 210 ? 2 : 3;
-  // If there is room for only one, show the latest that changed something. What replicas disagree about is always shown.
+  // With room for only one entry, show the latest execution that had an effect. An entry about which replicas disagree is always shown.
   const first =
     logged.find(({ seq }) => isBroken && seq === disagreement.seq) ?? (isDense ? logged.findLast(({ took }) => took) : undefined);
   const log =
@@ -92,7 +92,7 @@ function clipped(name: string, length: number): string {
   return name.length > length ? `${name.slice(0, length - 1)}…` : name;
 }
 
-/** A recording can begin long after the cluster did. */
+/** The text for a card without log entries. `last` can still be above 0, because a recording can begin long after the cluster started. */
 function executedText(last: number): string {
   return last === 0 ? "Nothing executed yet" : `Executed everything up to ${last.toLocaleString("en-US")}`;
 }
@@ -192,7 +192,7 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
     return chipAt(x, y, 60, `${number}${clipped(contents.nameOf(says) || "nothing", 7)}`, contents.colourOf(says));
   }
 
-  /** Returns what another replica voted for, as far as this one knows. A proposal counts as a vote. */
+  /** Returns what replica `from` voted for, as far as this card's replica knows. A proposal counts as a vote. */
   function saidBy(from: number): string | null {
     const votes = run.about(slot?.seq ?? null, t).filter(({ phase }) => phase === "prepare" || phase === "propose");
     return votes.findLast((vote) => vote.from === from && (vote.to === id || from === id))?.says ?? null;

@@ -108,7 +108,7 @@ export function Tickets({ run, t }: Pick<ControlsProps, "run" | "t">) {
   );
 }
 
-/** Groups the replicas' first answers by content. The one that the client believed is first, and then the largest group. */
+/** Groups the replicas' first answers by content. The group that the client believed comes first, and the rest follow by size. */
 function answersTo({ messages }: Run, t: number, request: Request): readonly (readonly Message[])[] {
   const { client, at, answer } = request;
   const value = answer !== null && answer.at <= t ? (answer.value ?? "nothing") : null;

@@ -5,7 +5,7 @@ import { draw } from "../screen.js";
 import { nameOr, phaseNames } from "../text/names.js";
 import { Text } from "./drawing.js";
 
-/** Pixels per millisecond of story time. A long run gets less, so that more of it can be seen. */
+/** Pixels per millisecond of story time. A long run gets a smaller scale, so that more of the run is visible. */
 const [SCALE_MIN, SCALE_MAX] = [0.2, 0.75];
 
 /** A diagram like those in the papers, with one line for the clients and one per replica. The reader can select a moment. */
@@ -15,7 +15,7 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
   const { clock, t, seen, start, end } = playback;
   const { replicas } = run.facts;
   const isNarrow = width < 380;
-  // Up to seven replicas, the diagram has the same height, so the picture above it doesn't move.
+  // The height is the same for up to seven replicas, so the picture above the diagram doesn't move.
   const lane = isNarrow ? 40 / replicas : Math.max(11.5, 84 / replicas);
   const [top, left, bottom] = isNarrow ? [8, 16, 10] : [24, 78, 20];
   const height = top + lane * replicas + bottom;
@@ -109,7 +109,7 @@ function messageLines(run: Run, { xOf, isInView, left, right, lane, isNarrow }: 
     const word = phase === "word" ? nameOr(run, says, "message") : undefined;
     const [name, step, last] = [word ?? names.get(phase)?.toLowerCase(), `${word ?? phase} ${seq}`, titles.at(-1)];
     if (name === undefined || step === last?.step) continue;
-    // A later step must not take the place of a title that doesn't fit yet.
+    // If a title doesn't fit yet, stop. Otherwise, the shorter title of a later step could take its place.
     if (x(sent) + name.length * 6.2 > right) break;
     const end = last === undefined ? left : last.x + 4 + last.name.length * 6.2;
     if (x(sent) >= end) titles.push({ x: x(sent), name, step });

@@ -165,7 +165,7 @@ function progressOf({ run, t, message, place }: FlyingProps) {
   return { u, edge, opacity, at, d: `M${a.x} ${a.y}Q${middle.x} ${middle.y} ${b.x} ${b.y}` };
 }
 
-/** The way of a message: a line behind it, and an arrow at its destination. So even a paused picture shows who tells whom. */
+/** Draws a message's path: a line behind the message, and an arrow at the receiver. So even a paused picture shows the direction. */
 function Trail(props: FlyingProps) {
   const { run, message, place } = props;
   const { u, edge, opacity, at, d } = progressOf(props);
@@ -265,7 +265,7 @@ function Replica(props: StageProps & { readonly id: number; readonly spot: Spot;
   );
 }
 
-/** A ring that runs out before the replica suspects its leader. */
+/** A ring that shows the time that is left until the replica suspects its leader. */
 function Clock({ run, t, id, r }: { readonly run: Run; readonly t: number; readonly id: number; readonly r: number }) {
   const left = run.patienceAt(id, t);
   if (left === null) return null;

@@ -55,7 +55,7 @@ export function Tick({ r, colour }: { readonly r: number; readonly colour: strin
   return <path d={d} fill="none" stroke={colour} stroke-width={r * 0.24} stroke-linecap="round" stroke-linejoin="round" />;
 }
 
-/** The fonts of many systems have no such character. */
+/** Draws the sign ≠, because the fonts of many systems don't have it. */
 export function Unequal({ r, colour }: { readonly r: number; readonly colour: string }) {
   const [d, width] = [
     `M${-r} ${-r / 2}h${2 * r}M${-r} ${r / 2}h${2 * r}M${r * 0.64} ${-r * 1.23}L${-r * 0.64} ${r * 1.23}`,

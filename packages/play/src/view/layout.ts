@@ -3,9 +3,9 @@ export type Spot = Layout["spots"][number];
 
 /** If the picture is narrower than this, the cards are in rows above and below the replicas. */
 const NARROW = 560;
-/** If a picture on a phone is smaller than this, it has no room for large cards. */
+/** If a picture is narrower than `w`, or lower than `h` on a phone, it has no room for large cards. */
 const TINY = { w: 300, h: 330 };
-/** Room for messages from and to the clients, whose answers are below the picture. */
+/** The height that is kept free for messages from and to the clients. The clients' answers are below the picture. */
 const CLIENTS = 22;
 /** The height of a card with both rounds of votes, and with only the latest one. */
 const [CARD, SHORT_CARD] = [118, 90];
@@ -19,7 +19,7 @@ export function layoutFor(replicas: number, w: number, h: number) {
 
 /** `r` is the radius of a replica, and `token` is the radius of a message. */
 function inRows(replicas: number, w: number, bottom: number, isDense: boolean) {
-  // With three replicas, a card in the middle of the lower row would hide the messages of the clients.
+  // Of three replicas, two go in the lower row, because a card in the middle of that row would hide the clients' messages.
   const top = replicas === 3 ? 1 : Math.ceil(replicas / 2);
   const r = isDense ? 14 : 24;
   const isShort = bottom < 2 * CARD + 190;
@@ -61,7 +61,7 @@ export function hasRoomForCount(note: string, cardW: number): boolean {
   return countEnd + noteWidth <= cardW;
 }
 
-/** How many votes for something else a card shows. They begin at `x`. */
+/** How many contrary votes fit on a card, if the first one is drawn at `x`. */
 export function contraryVotesIn(cardW: number, x: number, voteW: number): number {
   return Math.max(1, Math.min(2, Math.floor((cardW - x) / voteW)));
 }

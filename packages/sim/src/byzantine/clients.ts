@@ -23,7 +23,7 @@ const CLIENT_LIES: Lies<(context: ClientLiarContext) => ClientBehaviour> = {
     summary: "signs two requests under one timestamp and sends them to different replicas",
     holds: "only one of the two executes, the same one on every replica, and other clients are not affected",
     create(context) {
-      /** The client signs two requests for each timestamp. This map contains the second one. */
+      /** The client signs two requests for each timestamp. This map contains the second request of each pair. */
       const seconds = new LatestMap<number, Signed<Request>>(2 * context.window);
       let earlier: readonly string[] = [];
       return sendingVersions(context, (truth, to) => {
@@ -151,10 +151,10 @@ function sendingVersions(
 const TIMER = "lie: requests";
 /** The time between requests to different replicas. It is short enough that every replica always has a waiting request. */
 const TURN_MS = 240;
-/** The lie must end, because a replica might not catch up while the cluster is busy. */
+/** Limits the number of useless requests, because a replica might not catch up while the cluster is busy. */
 const REQUESTS_MAX = 400;
 
-/** A backup's timer runs only for the oldest request. While that is a useless one, no timer runs for other clients. */
+/** Sends useless requests. A backup's timer runs only for its oldest request, so while that one is useless, no timer protects other clients. */
 function accomplice(context: ClientLiarContext): ClientBehaviour {
   const { random, replicas, window } = context;
   const floods = random.chance(0.5);

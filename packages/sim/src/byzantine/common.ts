@@ -7,7 +7,7 @@ import { twin } from "./twin.js";
 
 /** Maximum number of records that a liar with amnesia writes. */
 const RECORDS_MAX = 32;
-/** Maximum number of messages to keep for replays. New messages replace random ones, so some get very old. */
+/** Maximum number of messages to keep for replays. A new message replaces a random one, so some messages get very old. */
 const KEPT_MAX = 64;
 /** The probability that an input triggers a replay. If it were 1, two liars could keep each other busy forever. */
 const REPLAY_CHANCE = 0.4;

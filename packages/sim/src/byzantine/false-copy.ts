@@ -1,12 +1,12 @@
 import { MerkleStore, type ReplicaConfig, type SavedState, type SeqNum, type Snapshot } from "@bft/core";
 import type { Random } from "../random.js";
 
-/** Everything that could make a new replica contradict the others: the service's data, or what it remembers of its clients. */
+/** The key prefixes of the data that a liar changes: the service's data (`s/`) or the client table (`c/`). */
 const FALSIFIED = ["s/", "s/", "c/"];
 
 /**
- * Before the members change, each new replica gets a copy of the state from one of the old ones. A liar can write anything into it, and also
- * claim that it is a state of the next cluster.
+ * Returns a false copy of the state. Before the members change, each new replica gets a copy from one old replica. A liar can write
+ * anything into that copy, and also claim that it is a state of the next cluster.
  */
 export function falseCopy(truth: Snapshot, start: NonNullable<ReplicaConfig["start"]>, random: Random): SavedState["state"] {
   const tree = new MerkleStore(truth);

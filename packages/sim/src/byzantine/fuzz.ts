@@ -80,7 +80,7 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
   }
 }
 
-/** A round is a kind, a view and a sequence number. Each protocol has its own words for the last two. */
+/** A round is a message kind, a view and a sequence number. Each protocol has its own field names for the view and the number. */
 function roundOf(message: MessageBase): string {
   const fields = new Map(Object.entries(ownFields(message) ?? message));
   const first = (...names: readonly string[]) => names.map((name) => fields.get(name)).find((value) => value !== undefined) ?? "";

@@ -35,7 +35,7 @@ export interface LiarContext {
   readonly random: Random;
   /** All liars that work together, including this one, in order of id. */
   readonly accomplices: readonly ReplicaId[];
-  /** Messages of the clusters that this one has succeeded. */
+  /** Messages from the earlier clusters, which the current cluster has replaced. */
   readonly earlier?: readonly Signed[];
 }
 
@@ -91,7 +91,7 @@ export class Liar<M extends MessageBase = MessageBase> {
     return signer.role === "replica" && signer.id === this.config.self ? effect.signed : null;
   }
 
-  /** Returns the message that the liar has just received, if any, and its own ones in these effects. */
+  /** Returns the message that the liar has just received, if any, and the liar's own messages in `effects`. */
   seen(input: Input<M>, effects: readonly Effect<M>[]): readonly SignedOf<M>[] {
     return [...(input.kind === "message" ? [input.signed] : []), ...effects.flatMap((effect) => this.own(effect) ?? [])];
   }
@@ -128,7 +128,7 @@ export function replicaIds(count: number): readonly ReplicaId[] {
   return Array.from({ length: count }, (_, id) => id as ReplicaId);
 }
 
-/** Returns a function that puts two old requests before the new ones: the first and the latest that it has got. At first, it returns null. */
+/** Returns a function that puts two old requests before `requests`: the first and the latest from earlier calls. Without any, it returns null. */
 export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] | null {
   let [first, last]: (T | undefined)[] = [];
   return (requests) => {
@@ -168,7 +168,7 @@ export interface Occasion {
   /** The best replica for this lie: the first leader (0) or the next one (1). Null if any replica will do. */
   readonly seat: 0 | 1 | null;
   readonly onlyLeaders: boolean;
-  /** The share of random plans with this lie. By default, it is as likely as the others. With 0, it needs a pin, a scene, or its event. */
+  /** The share of random plans with this lie; null makes it as likely as other lies. With 0, only a pin, a scene or `needs` selects it. */
   readonly share: number | null;
 }
 

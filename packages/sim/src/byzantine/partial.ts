@@ -2,20 +2,20 @@ import { type Effect, type MessageBase, messageIdOf, type ReplicaId } from "@bft
 import { getOrCreate, LatestMap } from "../collections.js";
 import type { Behaviour, Liar } from "./lie.js";
 
-/** The liar says only true things, but not to everybody. For each message, it chooses anew who hears it. */
+/** Sends each proposal (or, without `ofProposals`, each other message) to only `count()` random replicas. The messages themselves are true. */
 export function toSome(liar: Liar, ofProposals: boolean, count: () => number): Behaviour {
   const told = new LatestMap<string, readonly ReplicaId[]>(256);
   return liar.replacing((signed, to) => {
     const { batches = [] } = signed.message as { readonly batches?: readonly unknown[] };
     const isProposal = signed.attachment !== null || batches.length > 0;
     if (isProposal !== ofProposals) return null;
-    // Others might ask for the message again.
+    // Remember the receivers, so that a replica can't get the message by asking for it again.
     const some = getOrCreate(told, messageIdOf(signed), () => liar.random.sample(liar.others, count()));
     return to.flatMap((each) => (some.includes(each) ? liar.send([each], signed) : []));
   });
 }
 
-/** A message waits for this share of one of the liar's own timeouts, because the others probably wait as long. */
+/** A message is delayed by one of these shares of a timeout. The liar uses its own timeouts, because the other replicas' are probably equal. */
 const SHARES = [0.5, 0.8, 0.95];
 const TIMER = "lie: last moment ";
 

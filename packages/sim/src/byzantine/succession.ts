@@ -8,7 +8,7 @@ const REPLAY_CHANCE = 0.3;
 
 const occasion = { needs: "new-members", share: 0 } as const;
 
-/** Lies at the border between two clusters (core/src/replication/succession.ts). */
+/** Lies for the time when a new cluster replaces the old one (core/src/replication/succession.ts). */
 export const SUCCESSION_LIES = {
   "false-end": {
     summary:
@@ -53,7 +53,7 @@ export const SUCCESSION_LIES = {
       return (_input, honest) => {
         if (earlier.length === 0 || !random.chance(REPLAY_CHANCE)) return honest;
         const old = random.pick(earlier);
-        // What others have signed inside is then still from the earlier cluster.
+        // Even if the liar signs the message again, the signed messages inside it are still from the earlier cluster.
         const signed = random.chance(0.3) ? old : liar.sign(old.message, old.attachment);
         return [...honest, ...liar.send([random.pick(others)], signed)];
       };

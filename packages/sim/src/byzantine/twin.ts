@@ -1,7 +1,7 @@
 import { type Effect, type Input, type MessageBase, NOTHING_SAVED } from "@bft/core";
 import { type Behaviour, type Liar, leaves } from "./lie.js";
 
-/** An honest replica inside a liar, with the same key but no disk. Its timers have a prefix that separates them from others. */
+/** An honest replica inside a liar, with the same key but no disk. The names of its timers begin with the prefix `timers`. */
 export function secondReplica<M extends MessageBase>(
   { protocol, context: { config, ports, service } }: Pick<Liar<M>, "protocol" | "context">,
   timers: string,
@@ -9,7 +9,7 @@ export function secondReplica<M extends MessageBase>(
   const machine = protocol.replica(config, ports, service, NOTHING_SAVED);
   let started = false;
 
-  /** Takes all inputs of the liar, and ignores those from other timers. Returns only messages and timers. */
+  /** Takes all inputs of the liar, but ignores timers without the prefix. Returns only the effects that are messages or timers. */
   return (...received: readonly Input<M>[]): readonly Effect<M>[] => {
     const inputs: Input<M>[] = started ? [] : [{ kind: "start" }];
     started = true;

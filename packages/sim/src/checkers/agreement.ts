@@ -49,7 +49,7 @@ function describe(request: ExecutedRequest | undefined): string {
   return `request ${client}/${timestamp} [${list(operations)}] with the results [${outcomes(results)}]`;
 }
 
-/** Nobody can explain them if the replicas run a user's program, because we don't know which of its messages are votes. */
+/** The explanation is empty if the votes are unknown. In a user's program, we don't know which messages are votes. */
 const UNKNOWN_VOTES = "";
 
 function explainConflict(knowledge: Knowledge, one: Executed, other: Executed): string {
@@ -94,7 +94,7 @@ export function intersection(knowledge: Knowledge, first: readonly number[], sec
   return `${meet}: ${size} ${size === 1 ? "replica lies" : "replicas lie"}, but ${bound}.`;
 }
 
-/** Returns the replicas whose commits reached this one. If there are too few, it must have a proof, so returns all signers. */
+/** Returns the replicas whose commits reached `replica`. With less than a quorum, `replica` must have used a proof, so returns all signers. */
 function committersFor(knowledge: Knowledge, { replica, view, seq, digest }: Executed): readonly number[] {
   const { quorum } = knowledge.clusterIn(view);
   const ballot = knowledge.votes.ballot("commit", view, seq, digest);

@@ -20,7 +20,7 @@ const EVEN_OF_LIARS = kinds("broke", "behaves", "client-behaves", "client-restar
  */
 export class Checks {
   readonly #knowledge: Knowledge;
-  /** The simplest rules come first, because only the first broken rule is reported. Name new ones in cli/src/check/trace.ts, too. */
+  /** The simplest rules come first, because only the first broken rule is reported. Add each new rule to cli/src/check/trace.ts, too. */
   readonly #checkers: readonly Checker[];
   readonly #byKind = new Map<EventKind, Checker[]>();
   /** Each replica's events since it last sent a message. A crash can undo them, because their records might not be on disk yet. */
@@ -28,7 +28,7 @@ export class Checks {
   /** The highest sequence number in each replica's replies. In the trace, a reply comes before its `executed` event. */
   readonly #replied = new Map<number, number>();
 
-  /** @param further rules that only this run must follow */
+  /** @param further additional rules that apply only to this run */
   constructor(facts: ClusterFacts, further: readonly ((knowledge: Knowledge) => Checker)[] = []) {
     const knowledge = new Knowledge(facts);
     const { checkers, bounds } = simProtocolNamed(facts.protocol);
@@ -50,18 +50,18 @@ export class Checks {
   observe(event: TraceEvent): Violation | null {
     const { kind } = event;
     if (kind === "sent" || kind === "replied") return this.#onLeft(event);
-    // The one that had this id before might have lied.
+    // Show the event of a new replica even if its id belongs to a liar, because that liar was the previous replica with this id.
     const isNew = kind === "cluster-entered" && event.isNew;
     if ("replica" in event) {
       if (ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null)) this.#held.delete(event.replica);
-      // After a power failure, the replica can execute again what it has replied to, and lose that again.
+      // After a power failure, the replica can repeat an execution that it has already replied to, and a crash can undo that repetition.
       if (isNew || kind === "disk-lost" || kind === "power-lost") this.#replied.delete(event.replica);
       if (CAN_BE_UNDONE.has(kind) && (this.#knowledge.lies(event.replica) || this.#holds(event))) return null;
     }
     return isNew || EVEN_OF_LIARS.has(kind) ? this.#show(event) : this.#showOfCorrect(event);
   }
 
-  /** If the event isn't durable yet, keeps it and returns true. */
+  /** If `event` isn't durable yet, or other events of its replica are held back, holds `event` back and returns true. */
   #holds(event: Extract<TraceEvent, { readonly replica: number }>): boolean {
     const isDurable = event.kind === "executed" && event.seq <= (this.#replied.get(event.replica) ?? 0);
     if (isDurable && !this.#held.has(event.replica)) return false;
@@ -82,7 +82,7 @@ export class Checks {
     const before = (this.#held.get(replica) ?? []).map((each) => this.#show(each));
     this.#held.delete(replica);
     if (event.kind === "replied") this.#replied.set(replica, Math.max(event.seq, this.#replied.get(replica) ?? 0));
-    // Checkers also see liars' messages, so they must check the sender themselves.
+    // Checkers also see the `sent` events of liars, so each checker must test whether the sender lies.
     return firstOf([...before, event.kind === "sent" ? this.#show(event) : this.#showOfCorrect(event)]);
   }
 

@@ -7,12 +7,12 @@ import { votesIn } from "./votes.js";
 const text = new TextEncoder();
 const LOSSES_MAX = 1_000;
 
-/** If a correct replica fetches a wrong state from liars, it can break these rules. A wrong state can't make it break the other rules. */
+/** A correct replica can break these rules if it fetches a wrong state from liars. All other rules hold even with a wrong state. */
 const REST_ON_AGREEMENT: ReadonlySet<Rule> = new Set(["two-checkpoints", "two-replies"]);
 
 /** No rule of `bft evidence` convicts a correct replica. After a disk loss, some rules don't apply to it (docs/evidence.md). */
 export function evidence(knowledge: Knowledge): Checker {
-  /** Signatures cover the cluster, so in each cluster, every replica counts as a new signer. */
+  /** Numbers the signers. A signature is valid for only one cluster, so a replica counts as a new signer in each cluster. */
   const signerOf = (replica: number, losses = 0) =>
     replica + WIRE_LIMITS.replicasMax * (losses + LOSSES_MAX * knowledge.startOf(replica));
   const lost = new Map<number, number>();
@@ -46,13 +46,13 @@ export function evidence(knowledge: Knowledge): Checker {
     sent({ replica, id, statement }) {
       if (knowledge.lies(replica)) return null;
       const signed = statement.kind === "new-view" ? [statement, ...votesIn(statement)] : [statement];
-      // An id can replace the payload, because the evidence book only compares payloads, and equal messages have equal ids.
+      // The message's id stands in for its payload, because the evidence book only compares payloads, and equal messages have equal ids.
       return signed.map((each, index) =>
         judge({ signer: replica, statement: each, reply: null, payload: text.encode(`${id} ${index}`), tag: each.kind }),
       );
     },
     replied({ replica, id, client, timestamp, seq, ordered, results }) {
-      // If replicas trust each other, a single liar can make a correct one send contradictory replies. So replies prove nothing.
+      // If replicas trust each other, replies prove nothing, because a single liar can make a correct replica send contradictory replies.
       if (knowledge.lies(replica) || !knowledge.toleratesLies) return null;
       const reply = { client: client as ClientId, timestamp: timestamp as Timestamp, seq: seq as SeqNum, ordered, results };
       const statement = { kind: "other", message: "reply" } as const;

@@ -10,7 +10,7 @@ type Size = Pick<ClusterFacts, "replicas" | "faults">;
 interface Cluster extends Size {
   /** The correct quorum, such as 2f+1 if n = 3f+1. A broken protocol might use another one. */
   readonly quorum: number;
-  /** The last sequence number of the cluster before, and the first epoch of this one. */
+  /** The last sequence number of the previous cluster, and the first epoch of this cluster. */
   readonly start: number;
   readonly epoch: number;
   readonly liars: Set<number>;
@@ -26,13 +26,13 @@ export class Knowledge {
   readonly votes: Votes;
   readonly acceptances: Acceptances;
   readonly #lyingClients = new Set<number>();
-  /** Liars that are no members of the latest cluster. They might still speak to others that are behind. */
+  /** Liars that are not members of the latest cluster. They might still send messages to replicas that are behind. */
   readonly #formerLiars = new Set<number>();
   /** The latest cluster comes first. */
   #clusters: readonly Cluster[];
-  /** For each replica, where the cluster began to which it belongs now. */
+  /** For each replica, the sequence number at which its current cluster began. */
   readonly #starts = new Map<number, number>();
-  /** The epochs that began after each sequence number. */
+  /** Maps a sequence number to the epoch that began after it. */
   readonly #epochs = new Map<number, number>();
   #highestExecuted = 0;
 
@@ -73,7 +73,7 @@ export class Knowledge {
     return this.#clusters.find(({ epoch }) => epoch <= epochOf(view)) ?? this.cluster;
   }
 
-  /** After the end of a cluster, the trace no longer shows what those say whose ids others have taken over. */
+  /** True if the cluster of `view` has ended. The trace then lacks the messages of old replicas whose ids new replicas have taken. */
   hasEnded(view: number): boolean {
     return this.clusterIn(view) !== this.cluster;
   }
@@ -131,7 +131,7 @@ export class Knowledge {
         this.#epochs.set(event.seq, event.epoch);
         return;
       case "disk-lost":
-        // It begins with the first cluster that it knows.
+        // Without its disk, the replica starts again in the first cluster that it knows.
         this.#starts.delete(event.replica);
         return;
       case "cluster-entered":

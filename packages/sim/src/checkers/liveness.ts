@@ -5,9 +5,9 @@ import type { Knowledge } from "./knowledge.js";
 
 type Invoked = EventOf<"invoked">;
 
-/** A lying client can keep the cluster busy forever. So the others need not have executed what a replica has only just executed. */
+/** How long a replica may lag behind the fastest one. Some lag must be allowed, because a lying client can keep the cluster busy forever. */
 const LAG_MS_MAX = 1_000;
-/** Over slow links, replicas learn later what the others have executed. The time limit follows from the delays (plan/random-plan.ts). */
+/** Slow links need a longer lag. So the lag can also be this share of the time limit, which grows with the delays (plan/random-plan.ts). */
 const LAG_SHARE = 1 / 200;
 
 /** How far a replica may be behind at the end of a run. @param withinMs the time limit for the whole recovery */
@@ -17,7 +17,7 @@ export function lagMsOf(withinMs: number): number {
 
 /**
  * A client can submit the next request only after earlier ones have been answered. So if batches are small and slow, some requests are still
- * new at the end. Only those that were submitted within this part of the time limit must have been answered.
+ * new at the end. A request needs an answer only if it was submitted within this share of the time limit.
  */
 const OLD_SHARE = 3 / 4;
 
@@ -35,7 +35,7 @@ export function liveness(knowledge: Knowledge): Checker {
   const joined = new Set<number>();
   let cause = "the network healed";
   let lagMs = LAG_MS_MAX;
-  /** The highest sequence number so far, at the time `since`, and at least `lagMs` earlier. */
+  /** The highest executed sequence number: now (`latest`), at the time `since` (`recent`), and at least `lagMs` before that (`due`). */
   const highest = { latest: 0, recent: 0, due: 0, since: 0 };
 
   function execute(at: number, replica: number, seq: number): void {

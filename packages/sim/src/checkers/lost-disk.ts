@@ -3,8 +3,8 @@ import { type Checker, checkerOf, finding } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
 /**
- * A replica that lost its disk votes only in epochs that began after the loss (docs/adr/0024). Otherwise, it could contradict itself. All
- * others always vote.
+ * A replica that lost its disk votes only in epochs that began after the loss (docs/adr/0024). Otherwise, it could contradict itself.
+ * A replica that never lost its disk never abstains.
  */
 export function lostDisk(knowledge: Knowledge): Checker {
   let latest = 0;
@@ -28,7 +28,7 @@ export function lostDisk(knowledge: Knowledge): Checker {
     },
     "never-heard-of": ({ replica }) => void lost.delete(replica),
     abstaining({ replica, until }) {
-      // In earlier versions, there were no epochs. The replica voted again above this number.
+      // Traces of earlier versions have no epochs. In those versions, the replica voted again above the sequence number `until`.
       if (until !== null) lost.delete(replica);
       if (ever.has(replica) || knowledge.lies(replica) || !knowledge.knowsWhatCameBefore) return null;
       return finding(replica, "does not vote, although it has lost nothing");

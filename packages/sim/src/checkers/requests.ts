@@ -76,9 +76,9 @@ export function exactlyOnce(): Checker {
   });
 }
 
-/** If the replicas have refused an order of the operator, nobody can repeat it with success (core/src/service-code.ts). */
+/** An operator's order that the replicas have refused must also fail if it is repeated (core/src/service-code.ts). */
 export function finalRefusals(): Checker {
-  /** From which sequence number the refusal of each version of the code is final. */
+  /** For each version of the code, the sequence number after which a refusal is final. */
   const finals = new Map<string, number>();
   /** At which sequence number each order was refused. */
   const refused = new Map<string, number>();

@@ -43,7 +43,7 @@ export function monotone(knowledge: Knowledge): Checker {
 
   return checkerOf("monotone", {
     started({ replica, abstaining, view, lowWaterMark, lastExecuted }) {
-      // A replica that lacks the state with which its cluster began has never voted there.
+      // Forget the marks of a replica that abstains, or that lacks its cluster's first state and so has never voted in that cluster.
       if (abstaining || lastExecuted < knowledge.startOf(replica)) known.delete(replica);
       return [raise(replica, "view", view), raise(replica, "low", lowWaterMark), raise(replica, "executed", lastExecuted)];
     },
@@ -61,7 +61,7 @@ export function monotone(knowledge: Knowledge): Checker {
     "view-change-started": ({ replica, view }) => raise(replica, "view", view),
     "view-entered": ({ replica, view }) => raise(replica, "view", view),
     sent({ replica, statement }) {
-      // The message was sent, but a crash might have prevented the replica from reporting the view change.
+      // Take the view from the sent message too, because a crash might have prevented the `view-change-started` event.
       if (statement.kind === "view-change") marksOf(replica).view = Math.max(marksOf(replica).view, statement.newView);
     },
   });
@@ -72,7 +72,7 @@ export function checkpointEquality(knowledge: Knowledge): Checker {
   const firsts = slotMap<{ readonly replica: number; readonly stateDigest: string }>();
 
   function compare(replica: number, seq: number, stateDigest: string, verb: string): Finding | null {
-    // The next cluster does not begin with the same state, but with the one that follows from it.
+    // A cluster's first state differs from the previous cluster's last state at the same `seq`, so it gets its own key, `seq + 0.5`.
     const isFirst = seq > 0 && seq === knowledge.startOf(replica);
     const first = getOrCreate(firsts, isFirst ? seq + 0.5 : seq, () => ({ replica, stateDigest }));
     if (first.stateDigest === stateDigest) return null;
@@ -116,7 +116,7 @@ export function boundedMemory(knowledge: Knowledge, boundsWith: (leadersMax: num
 export function broke(knowledge: Knowledge): Checker {
   return checkerOf("broke", {
     broke({ replica, error }) {
-      // A liar can run a user's program in a false world, in which the program may fail.
+      // A liar can feed a user's program false inputs (program/lies/false-world.ts), so the program is allowed to fail.
       if (knowledge.lies(replica) && error.startsWith("ProgramError")) return null;
       const who = knowledge.lies(replica) ? `the liar ${replica}` : `replica ${replica}`;
       return { what: `${who} stopped because of a bug: ${error.replace(/^ProgramError: /, "")}`, replicas: [replica], seq: null };
@@ -138,8 +138,8 @@ export function failed(knowledge: Knowledge): Checker {
 
 /**
  * A replica never refuses a correct replica's message for a reason that proves a fault (core/src/replication/explanations.ts). If there
- * are liars, nothing is judged, because they can relay the messages of others. The same applies to live traces, where the sender is
- * unproven: a replica drops many messages before it checks their signatures.
+ * are liars, this rule is not checked, because liars can relay the messages of others. It is not checked in live traces either, where the
+ * sender is unproven: a replica drops many messages before it checks their signatures.
  */
 export function refusals(knowledge: Knowledge): Checker {
   const { facts } = knowledge;

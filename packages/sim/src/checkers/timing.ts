@@ -64,12 +64,12 @@ export function needlessViewChange(knowledge: Knowledge): Checker {
   const { facts, viewWord } = knowledge;
   if (!facts.calm && facts.timing === null) return checkerOf("needless-view-change", {});
   let crashed = false;
-  /** True once all replicas have followed one leader. Before that, nothing counts. */
+  /** True once all replicas have followed the same leader. View changes before that time are allowed. */
   let settled = knowledge.leaderOf(0) !== null;
   const followers = new Map<number, Set<number>>();
   const views = new Map<number, number>();
 
-  /** True if a liar has led by view `until`. It might have left a replica so far behind that another view change is necessary. */
+  /** True if a liar has led any view up to `until`. That liar might have left a replica so far behind that another view change is necessary. */
   const liarHasLed = (until: number) =>
     [...Array(Math.min(until + 1, facts.replicas)).keys()].some((i) => knowledge.lies(knowledge.primaryOf(until - i)));
 

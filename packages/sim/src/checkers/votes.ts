@@ -5,7 +5,7 @@ import { slotMap } from "./checker.js";
 export type VoteKind = "pre-prepare" | "prepare" | "commit";
 export type VoteStatement = Extract<Statement, { readonly kind: VoteKind }>;
 
-/** Pre-prepares in a new-view (O in §4.4) count like any others. So do the proposals of leaders in Multi-Paxos and Raft. */
+/** The votes in `statement`. The pre-prepares in a new-view (O in §4.4) count as votes, and so do proposals in Multi-Paxos and Raft. */
 export function votesIn(statement: Statement): readonly VoteStatement[] {
   switch (statement.kind) {
     case "pre-prepare":
@@ -21,7 +21,7 @@ export function votesIn(statement: Statement): readonly VoteStatement[] {
   }
 }
 
-/** True for an earlier view of the same epoch. The votes of one epoch decide nothing in another (docs/adr/0024). */
+/** True if `view` is before `other` and in the same epoch. The votes of one epoch decide nothing in another (docs/adr/0024). */
 export function isEarlier(view: number, other: number): boolean {
   return view < other && epochOf(view) === epochOf(other);
 }
@@ -144,7 +144,7 @@ export class Acceptances {
   }
 
   /**
-   * Returns the proposal for `seq` that was chosen in an earlier view, from `epoch` on. The leader of `view` must propose the same
+   * Returns the proposal for `seq` that was chosen before `view`, but not before `epoch`. The leader of `view` must propose the same
    * value.
    */
   chosenBefore(seq: number, view: number, { quorum, epoch }: { readonly quorum: number; readonly epoch: number }) {

@@ -61,7 +61,7 @@ export class SimulatedCluster {
     for (const order of orders) this.obey(order);
   }
 
-  /** After a change, time must pass until the cluster has its new members. @throws RangeError if the order names a lie that the protocol does not have */
+  /** A `Change` of the members takes effect only after some time. @throws RangeError if the order names a lie that the protocol lacks */
   obey(order: Order | Change): void {
     for (const deed of this.#deedsOf(order)) {
       this.world.carryOut(deed);
@@ -107,7 +107,7 @@ export class SimulatedCluster {
     const deeds = deedsOf(order, this.world.plan.replicas);
     if (order.kind === "heal") this.#impaired.length = 0;
     if (order.kind === "link") this.#impaired.push(...deeds);
-    // Before a new partition, all links are repaired. That also removes earlier link faults, so cause them again.
+    // A partition first repairs all links, which also removes the faults from "link" orders. So apply those faults again.
     return order.kind === "partition" ? [...deeds, ...this.#impaired] : deeds;
   }
 }

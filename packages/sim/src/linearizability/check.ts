@@ -39,7 +39,7 @@ export function checkHistory(history: History, { service, initial = null, budget
     return { verdict: "violated", part: "the history itself", offending, explanation };
   }
   const known = factsOf(service);
-  // A value in the initial state might be the same as one that a request writes, so don't reason about who wrote it.
+  // With an initial state, turn off the shortcuts that depend on who wrote a value, because the state might already contain that value.
   const facts = initial === null ? known : { ...known, exchange: () => null, alike: (each: History) => each };
   const model = modelOf(service, initial);
   const parts = partsOf(history, facts);
@@ -58,11 +58,11 @@ export function checkHistory(history: History, { service, initial = null, budget
   return { verdict: "linearizable", parts: parts.length, steps };
 }
 
-/** A search needs at most this many steps for almost every request. */
+/** The budget of the first, short search. This many steps per request are almost always enough. */
 const STEPS_PER_REQUEST = 100;
 const GUESS_SHARE = 0.1;
 
-/** Most searches are short. If this one isn't, first guess which of the pending requests took effect. */
+/** Tries a short search first. If that gives up, guesses which pending requests took effect, and only then searches with the full budget. */
 function decide(model: Model, history: History, facts: ServiceFacts, budget: Budget): Found {
   const limited = (steps: number, purpose: "verdict" | "guess") => {
     const own = { left: Math.min(steps, budget.left) };
@@ -91,7 +91,7 @@ function violated(part: Part, model: Model, facts: ServiceFacts, steps: number):
   const right = furthest === null ? null : furthest.ordered.length > 0 ? answerAfter(furthest) : rightAnswer(furthest.stuck);
   return { verdict: "violated", part: part.name, offending, explanation: explain(part.name, offending, furthest, right) };
 
-  /** The explanation shows the order, so the correct answer must follow from it. */
+  /** The correct answer to `stuck` after the requests in `ordered`. The explanation shows that order, so the answer must match it. */
   function answerAfter({ ordered, stuck }: Furthest): readonly OperationResult[] {
     let state = model.initial;
     for (const request of ordered) {

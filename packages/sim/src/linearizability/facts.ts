@@ -65,7 +65,7 @@ const counterFacts: ServiceFacts = {
   changesNothing: (operation, result) => operation === "get" || result?.ok === false,
 };
 
-/** The number of accounts that each operation names, by its number of arguments. The service refuses all other texts. */
+/** The number of accounts that an operation names, keyed by its word and its number of arguments. The service refuses all other operations. */
 const ACCOUNTS: Readonly<Record<string, number>> = { "open/2": 1, "balance/1": 1, "transfer/3": 2 };
 
 const bankFacts: ServiceFacts = {
@@ -87,7 +87,7 @@ export function factsOf(service: Service): ServiceFacts {
   return withIdempotency(known ?? UNKNOWN_SERVICE);
 }
 
-/** This key stands for all idempotency keys. They can't be checked separately, because a new one can displace an old one. */
+/** One key that stands for all idempotency keys. These can't be checked separately, because a new key can displace an old key. */
 const MEMORY = "\0once";
 
 /** A request with an idempotency key might have no effect, depending on earlier requests. */
@@ -139,7 +139,7 @@ function changesNothing(operation: string, result: OperationResult | null): bool
   return read.word !== "set";
 }
 
-/** A value doesn't matter if no request reads or compares it. For each key, all such values are replaced by a single one. */
+/** A value doesn't matter if no request reads or compares it. So all writes of such values to one key are replaced by the same write. */
 function alike(history: History): History {
   const used = usesIn(history.map(exchange));
   if (used.everything) return history;
@@ -183,7 +183,7 @@ function exchangeOf({ operations, results }: HistoryOperation): Exchange {
     const { key } = read;
     const use = (value: string | null) => {
       uses.push({ key, value });
-      // Without an answer, the request needs no value. The value can also come from one of its own earlier operations.
+      // The value need not come from an earlier request if this request has no answer, or has already used `key` in an earlier operation.
       if (result !== null && !met.has(key)) needs.push({ key, value });
     };
     switch (read.word) {

@@ -27,7 +27,7 @@ export function answered(operation: HistoryOperation): operation is Answered {
 
 /**
  * Returns what honest clients saw. Times are positions in the trace, because many events happen in the same millisecond.
- * @param after leaves out the requests that the state after this sequence number already reflects
+ * @param after a sequence number; the requests that the state at this number already reflects are left out
  */
 export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   type Open = { -readonly [K in keyof HistoryOperation]: HistoryOperation[K] };
@@ -35,7 +35,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   const open = new Map<string, Open>();
   const liars = new Set<number>();
   const reflected = new Set<Open>();
-  /** The time of the first answer from a later state. Requests that begin after it must not reflect an older state. */
+  /** The time of the first answer with a sequence number above `after`. A request that begins later must not see an older state, so it stays. */
   let firstLater = Number.POSITIVE_INFINITY;
   let place = 0;
   for (const event of events) {
@@ -51,7 +51,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
         break;
       }
       case "fell-back": {
-        // The client repeated a read with a new timestamp, and replicas execute it under that. For the client's user, it is still
+        // The client repeated a read with a new timestamp, and replicas execute it under that timestamp. For the client's user, it is still
         // the same request (TOCS '02 §5.1.3).
         const request = open.get(`${event.client} ${event.from}`);
         open.delete(`${event.client} ${event.from}`);

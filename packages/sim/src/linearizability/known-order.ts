@@ -15,7 +15,7 @@ export interface Beginning {
   readonly root: State;
 }
 
-/** The order in which the replicas executed the requests. A false order does no harm: it explains no answers. */
+/** The order in which the replicas executed the requests. The order need not be trusted: if it is wrong, `explains` returns false. */
 export class ExecutedOrder {
   readonly #batches = new Map<number, readonly OrderedRequest[]>();
   #last = 0;
@@ -32,8 +32,8 @@ export class ExecutedOrder {
   }
 
   /**
-   * The sequence number from which nothing is missing, or null if there is nothing. If the beginning of the traces is gone, there
-   * can be gaps before it, because replicas that were behind executed old batches late.
+   * The first sequence number after the last gap, or null if nothing was executed. If the beginning of the traces is gone, there
+   * can be gaps, because replicas that were behind executed old batches late.
    */
   get first(): number | null {
     let first = this.#last;
@@ -42,8 +42,8 @@ export class ExecutedOrder {
   }
 
   /**
-   * True if this order explains every answer. This takes linear time. If it is false, another order might explain the answers, so a
-   * search has to decide.
+   * True if this order explains every answer. The check takes linear time. If the result is false, another order might explain the answers,
+   * so a search has to decide.
    */
   explains(history: History, service: Service, { seq, root }: Beginning = { seq: 0, root: null }): boolean {
     return explains(this.after(seq), history, modelOf(service, root));
@@ -61,18 +61,18 @@ export class ExecutedOrder {
 function explains(executed: readonly OrderedRequest[], history: History, model: Model): boolean {
   const order = operationsOf(executed, history);
   if (order === null) return false;
-  /** For each position, the time of the earliest answer there or later. A request that begins after that time comes later, too. */
+  /** For each position, the earliest answer at or after it. A request that begins after that answer must be ordered after this position. */
   const earliestAnswer = new Float64Array(executed.length + 1).fill(Number.POSITIVE_INFINITY);
   for (let position = executed.length - 1; position >= 0; position--)
     earliestAnswer[position] = Math.min(earliestAnswer[position + 1] as number, order.operations[position]?.returned ?? Infinity);
 
   const reads = order.reads.toSorted((a, b) => a.invoked - b.invoked);
   let begun = 0;
-  /** The reads that can take effect now, because every request that was answered before them has. Earliest answer first. */
+  /** The reads that can take effect now, because all ordered requests that were answered before they began have run. Earliest answer first. */
   let waiting: readonly Answered[] = [];
   let state: State = model.initial;
 
-  /** Orders every read whose answer is correct in the current state. A read can't come before one that was answered earlier. */
+  /** Orders every waiting read whose answer is correct in the current state, unless another read that was answered before it began still waits. */
   const placeReads = (position: number, seq: number) => {
     const from = begun;
     while (begun < reads.length && (reads[begun] as Answered).invoked <= (earliestAnswer[position] as number)) begun += 1;
@@ -99,8 +99,8 @@ function explains(executed: readonly OrderedRequest[], history: History, model: 
 }
 
 /**
- * Finds the client's request for each executed one, or null if the history doesn't cover this client. The other answered requests
- * must be reads, because those don't need a place in the order (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
+ * Matches each executed request with its entry in `history`, or with null if `history` doesn't cover that client. Answered requests without
+ * a match must be reads, which need no place in the order (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
  */
 function operationsOf(executed: readonly OrderedRequest[], history: History) {
   const clients = new Set(history.map(({ client }) => client));

@@ -41,7 +41,7 @@ export function modelOf(service: Service, initial: State = null) {
     /** Returns the new state, or "illegal" if the request's answer is wrong in this state. */
     step(before: State, request: Request & Pick<HistoryOperation, "readOnly" | "results">): State | "illegal" {
       const { readOnly } = request;
-      // bft itself asks for the version of the code. Releases word the answer differently, so don't compare it.
+      // bft itself asks for the version of the code. Don't compare that answer, because its wording differs between releases.
       const results = request.operations[0] === CODE_VERSION_OPERATION ? null : request.results;
       // Replicas try to answer a read-only request from their current state. If that fails, it becomes an ordinary request.
       if (readOnly && results !== null && sameResults(run(before, request, true).results, results)) return before;

@@ -18,7 +18,7 @@ export function smallestOffending(history: History, facts: ServiceFacts, fails: 
   return kept;
 }
 
-/** Uses a binary search, because every prefix of a correct history is correct, too. */
+/** Returns the shortest prefix of `history` that fails. A binary search works, because every prefix of a correct history is correct, too. */
 function firstFailing(history: History, fails: (history: History) => boolean): History {
   const answers = history.filter(answered).map(({ returned }) => returned);
   answers.sort((a, b) => a - b);
@@ -57,7 +57,7 @@ function thinned(history: History, facts: ServiceFacts, fails: (history: History
 /** Removes each `chosen` request, unless a remaining request uses its effects. This keeps a correct history correct. */
 function without(history: History, chosen: History, facts: ServiceFacts): History {
   const removed = new Set(chosen.filter((request) => facts.exchange(request) !== null || isEffectless(facts, request)));
-  // If a request has to stay, so do the requests whose effects it uses.
+  // If a request has to stay, the requests whose effects it uses must stay too.
   for (let before = -1; before !== removed.size; ) {
     before = removed.size;
     const used = usesIn(history.flatMap((request) => (removed.has(request) ? [] : [facts.exchange(request)])));

@@ -51,7 +51,7 @@ function touchedBy({ operations }: HistoryOperation, facts: ServiceFacts): Touch
 
 /**
  * A pending request can affect an answer only if both requests touch the same group of keys. Returns a function that names the
- * groups that a request touches. They are null if the request, or any pending one, can touch any key.
+ * groups that a request touches. That function returns null if the request, or any pending request, can touch any key.
  */
 export function groupsBy(pending: History, facts: ServiceFacts): (request: HistoryOperation) => readonly string[] | null {
   const keysOf = (request: HistoryOperation) => {

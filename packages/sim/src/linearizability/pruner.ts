@@ -18,7 +18,7 @@ interface RequestList {
   ordered: number;
 }
 
-/** Detects early when an attempt must fail. This is the case if an answer needs a value that no request can write in time. */
+/** Detects early that an attempt must fail, because an answer needs a value that no request can write in time. */
 export function prunerOf(model: Model, timeline: Timeline, facts: ServiceFacts, made: readonly number[]) {
   const { originals, invoked, returned, pending: kinds } = timeline;
   const factUses = new Map<string, FactUse>();

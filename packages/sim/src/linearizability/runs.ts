@@ -8,7 +8,7 @@ export interface Run {
   readonly state: State;
 }
 
-/** Identical pending requests. `count` of them can take effect now. */
+/** Identical pending requests, of which `count` can take effect now. */
 export interface PendingKind {
   readonly move: number;
   readonly request: HistoryOperation;
@@ -16,8 +16,8 @@ export interface PendingKind {
 }
 
 /**
- * Lets an answer choose the pending requests that explain it: yields runs of them after which `wanted` gets this answer. Each
- * request in a run brings the answer closer to the correct one, so other runs can exist, too.
+ * Yields sequences of pending requests after which `wanted` gets its recorded answer. Each request in a sequence must bring the
+ * model's answer closer to the recorded one, so this function can miss some sequences.
  */
 export function* runsTo(
   wanted: Answered,
@@ -34,7 +34,7 @@ export function* runsTo(
     budget.left -= request.operations.length;
     return model.run(state, request).state;
   };
-  // The best ones come first. If the answer is a sum, small requests can then fill the rest.
+  // Try first the requests that get closest to the answer. If the answer is a sum, small requests can then add the remainder.
   const ranked = kinds
     .map((kind) => ({ kind, missing: missingIn(after(before, kind)) }))
     .sort((a, b) => a.missing - b.missing)

@@ -31,7 +31,7 @@ export interface Furthest {
 interface Unobserved {
   readonly kind: number;
   readonly before: State;
-  /** How many pending requests were ordered in a row, including this one, and which groups of keys they touch. */
+  /** How many pending requests were ordered in a row, including the last one, and which groups of keys they touch. */
   readonly length: number;
   readonly groups: readonly string[];
 }
@@ -42,7 +42,7 @@ interface Position {
 }
 
 interface Step extends Position {
-  /** The moves of this step, in order: first the chosen ones, then all requests without an effect that could follow. */
+  /** The moves of this step, in order: first the chosen moves, then all requests that have no effect and could come next. */
   readonly made: readonly number[];
   /** The highest move number of all answered requests that have been ordered so far, or -1 if there are none. */
   readonly highest: number;
@@ -53,8 +53,8 @@ interface Step extends Position {
 }
 
 /**
- * A `guess` lets the answers choose which pending requests took effect. It can find an order where a complete search would take
- * forever, but if it finds none, that proves nothing. An explanation takes longer, because nothing is pruned.
+ * A `guess` uses the answers to choose which pending requests took effect. It can find an order where a complete search would take
+ * forever, but a failed guess proves nothing. An `explanation` takes longer than a `verdict`, because nothing is pruned.
  */
 type Purpose = "verdict" | "guess" | "explanation";
 
@@ -161,7 +161,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
 
   function enter(state: State, last: Unobserved | null, chosen: readonly number[], highestBefore: number): void {
     const taken = takeEffectless(state);
-    // These answers are correct only if the pending request took effect, so they prove that it did.
+    // If requests were taken, their answers became correct only through the pending request `last`. So its effect has been observed.
     const unobserved = taken.length > 0 ? null : last;
     const highest = taken.reduce((a, b) => Math.max(a, b), highestBefore);
     const step: Step = { state, unobserved, made: [...chosen, ...taken], highest, moves: [], tried: 0, runs: null };
@@ -278,7 +278,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   }
 }
 
-/** A known dead end applies only if `now` rules out every continuation that `dead` rules out. */
+/** True if a known dead end applies to the current position: `now` must rule out every continuation that `dead` rules out. */
 function covers(dead: Unobserved | null, now: Unobserved | null): boolean {
   if (dead === null) return true;
   // A longer run of pending requests rules out more continuations. So does a run that touches more groups of keys.

@@ -7,7 +7,7 @@ import type { Surroundings } from "./replica.js";
 /** Tells when a request was due, and how many operations it had. */
 type Answer = Readonly<{ dueMs: number; operations: number }>;
 
-/** Submits requests in the order in which they are due, as soon as its window allows. */
+/** A client that submits requests in the order in which they are due, as soon as its window has room. */
 export function measuredClient(
   config: ClientConfig,
   computer: Computer,
@@ -54,7 +54,7 @@ export function measuredClient(
     if (answer !== undefined) onAnswer(answer);
   }
 
-  /** A request is due now. It can still have to wait for earlier ones. */
+  /** Adds a request that is due now. The request might still have to wait for earlier ones. */
   function request(): void {
     due.push(scheduler.now);
     if (machine.canSubmit) computer.run(() => submit([]));

@@ -50,11 +50,11 @@ export class Cores {
   }
 }
 
-/** Runs at once, and `spend`s its cost. The function that it returns runs when the processor has finished the job. */
+/** A job runs at once, and reports its cost with `spend`. It returns a function, which is called after that much time has passed. */
 export type Job = () => () => void;
 
 export interface Hardware {
-  /** The place of the computer among all, and the index of its region. */
+  /** The index of this computer among all computers, and the index of its region. */
   readonly index: number;
   readonly region: number;
   readonly cores: Cores;
@@ -66,7 +66,7 @@ export interface Hardware {
   readonly msPerByte: number;
 }
 
-/** How long a program can work before others get its core, as in Linux. A program that has nothing to do gives it up earlier. */
+/** How long a program can work before other programs get its core, as in Linux. An idle program gives up the core earlier. */
 const SLICE_MS = 3;
 
 /** One program on its computer. The program handles one job at a time, like a replica with one thread. */

@@ -21,7 +21,7 @@ export interface Costs {
 }
 
 /**
- * Profiles that give everybody the same results. `native` is a replica in a fast language, with about the signatures of libsodium.
+ * Fixed costs, so that results are the same on every machine. `native` is a replica in a fast language that signs about as fast as libsodium.
  * `free` charges nothing, like a network emulator.
  */
 export const COST_PROFILES = {
@@ -29,7 +29,7 @@ export const COST_PROFILES = {
   free: { sign: 0, verify: 0, hash: 0, hashKb: 0, step: 0, receive: 0, send: 0, kb: 0, execute: 0 },
 } as const satisfies Readonly<Record<string, Costs>>;
 
-/** The digests of all byte arrays so far. Replicas receive the same array, so only the first one computes its digest. */
+/** The digests of all byte arrays so far. All replicas receive the same array object, so its digest is really computed only once. */
 const digests = new WeakMap<Uint8Array, Digest>();
 
 /** @param isTrusted if true, nobody lies, and all signatures count as valid */

@@ -57,7 +57,7 @@ export function missingLies(protocol: string, { faults }: { readonly faults: rea
 }
 
 /**
- * Returns the fault with the replicas that it means at this moment, or why there are none. Keeps `liars` up to date.
+ * Replaces the selectors in `fault` with the ids that they match now, or says why one matches no replica. Keeps `liars` up to date.
  * @param statuses null for each replica that is down or paused
  */
 export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<number>): Parsed<Fault> {
@@ -79,7 +79,7 @@ export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<n
   return accept(chosen);
 }
 
-/** Returns a function that causes a fault, given what the replicas say at the moment. If it is impossible now, the result says why. */
+/** Returns a function that causes a fault, given the replicas' current statuses. If the fault is impossible now, the result says why. */
 export function faultsIn(replicas: readonly MeasuredReplica[], links: Links, onChange: (replica: number) => void) {
   const liars = new Set<number>();
   const deeds: Partial<ByKind<Deed, [], void>> = {

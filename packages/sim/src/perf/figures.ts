@@ -10,7 +10,7 @@ export interface Figures {
   readonly operationsPerSecond: number;
   /** Null if no request was answered after the warm-up. */
   readonly latencyMs: Latency | null;
-  /** The same for the clients of each region, if there are several. */
+  /** The latencies for the clients of each region, if there are several regions. */
   readonly regions?: readonly (Latency | null)[];
   /** The longest time without any answer after the warm-up. */
   readonly gapMs: number;
@@ -25,10 +25,10 @@ export interface Figures {
   readonly messages: number;
   /** How often replicas lied, if the run has liars. */
   readonly lies?: number;
-  /** With faults: what they did, such as `kill 2 @3500ms`, and how many could not happen, because there was no such replica. */
+  /** The faults that happened, such as `kill 2 @3500ms`, and the number of faults that were skipped because no replica matched. */
   readonly caused?: readonly string[];
   readonly missed?: number;
-  /** True if the run ended before a dead replica should have led the others, or before they followed somebody else. */
+  /** True if the run ended before a crash had its effect: before the dead replica's turn to lead, or before a new leader took over. */
   readonly unfelt?: boolean;
   /** Operations that were answered in each hundredth of the planned duration. The run can last longer. */
   readonly timeline: readonly number[];
@@ -43,21 +43,21 @@ export type MeasuredAnswer = Readonly<{ dueMs: number; atMs: number; operations:
 
 /** The planned duration consists of so many slices. */
 export const SLICES = 100;
-/** Replicas answer in batches, so single slices say little about the warm-up, and would only show these batches in a plot. */
+/** The warm-up and plots use steps of this many slices. Replicas answer in batches, so single slices vary too much. */
 export const SLICES_IN_STEP = 5;
 
-/** Returns when a run can end, so that its last step is whole. */
+/** Rounds `endMs` up to a whole number of steps. The result is at least `durationMs`. */
 export function wholeSteps(endMs: number, durationMs: number): number {
   const stepMs = (durationMs / SLICES) * SLICES_IN_STEP;
   return endMs <= durationMs ? durationMs : Math.ceil(endMs / stepMs) * stepMs;
 }
-/** If latencies grow, and not by chance, by more than this share of the time that passes, the load is too high. */
+/** The load is too high if latencies grow significantly faster than this many milliseconds per millisecond. */
 const GROWTH_MAX = 0.05;
-/** The last requests of a run have no answers yet, even if the cluster keeps up. By chance, their number also varies by its square root. */
+/** The share of requests that must be answered. It is below 1 because the last requests are still open. The check also allows for chance. */
 const ANSWERED_MIN = 0.8;
 
 interface Observed {
-  /** When the run ended, and whether each crash had had its effect. */
+  /** When the run ended, and whether every crash had shown its effect by then. */
   readonly endMs: number;
   readonly isFelt: boolean;
   /** What the faults did. */
@@ -83,16 +83,16 @@ export function figuresOf(
     const slice = Math.min(timeline.length - 1, Math.floor(atMs / sliceMs));
     timeline[slice] = (timeline[slice] as number) + operations;
   }
-  // An outage is not a warm-up.
+  // Look for the warm-up only before the first fault, so that an outage doesn't count as warm-up.
   const quietMs = Math.min(durationMs, ...faults.map(timeOf).filter((atMs) => atMs > 0));
   const warmUpMs = sliceMs * warmUpSlices(timeline.slice(0, Math.ceil(quietMs / sliceMs)));
   const measured = answers.filter(({ atMs }) => atMs >= warmUpMs);
-  // Requests that were due before the first leader was elected say nothing about the time after it.
+  // For latencies, leave out requests that were due during the warm-up, because they might have waited for the first leader's election.
   const settled = measured.filter(({ dueMs }) => dueMs >= warmUpMs);
   const counted = settled.length === 0 ? measured : settled;
   const times = [warmUpMs, ...measured.map(({ atMs }) => atMs).sort((a, b) => a - b), endMs];
   const seconds = (endMs - warmUpMs) / 1000;
-  // Batches, and with them latencies, need a while to reach their final size. So only the second half counts.
+  // Measure the growth of latencies only in the second half of the run, because batches need a while to reach their final size.
   const later = measured.filter(({ atMs }) => atMs >= endMs / 2);
   const growth = slopeAtLeast(later.map(({ atMs, dueMs }) => [dueMs, atMs - dueMs]));
   const wanted = "rate" in load ? load.rate * seconds : 0;

@@ -5,7 +5,7 @@ import type { Scheduler } from "../world/scheduler.js";
 import type { Computer } from "./computer.js";
 import type { Setting } from "./setting.js";
 
-/** How much of a message fits into a packet of 1,500 bytes, and the headers of TCP, IP and the frame. */
+/** How much of a message fits into a packet of 1,500 bytes, and the size of the packet's TCP, IP and Ethernet headers. */
 const PACKET_BYTES = 1_448;
 const HEADER_BYTES = 66;
 /** The signature, the signer and the lengths that come with each payload. */

@@ -196,7 +196,7 @@ export function parseExperiment(source: string, readFile: ReadFile) {
     sizes,
     load,
     operations: { payloadBytes, perRequest, reads },
-    /** The first one has no faults. */
+    /** The fault plans. The first plan has no faults. */
     faults,
     seeds: found.seeds,
     plots: [...new Set(found.plots)],
@@ -279,7 +279,7 @@ function costsFrom(name: string, readFile: ReadFile): Parsed<Costs> {
   return content.ok ? parseCosts(content.value, name) : content;
 }
 
-/** The time to give another thread a batch and to take its answer, for each profile of costs. Files have the costs of Node.js. */
+/** For each profile of costs, the time to give another thread a batch and to take its answer. Costs from a file use the value for Node.js. */
 const HAND_OVER_US: Readonly<Record<string, number>> = { native: 4, free: 0 };
 const HAND_OVER_IN_NODE_US = 20;
 

@@ -82,10 +82,10 @@ function milliseconds(text: string, separator: string): number {
   return /^\d+(\.\d+)?$/.test(plain) ? Number(plain) : Number.NaN;
 }
 
-/** Without time limits in the file, a request can take this many round trips before a client or replica becomes impatient. */
+/** If the file sets no timeout, the timeout is this many of the longest round trips. */
 const PATIENCE_ROUND_TRIPS = 8;
 const TIMEOUT_MS_MIN = 1_500;
-/** Long enough for latencies to settle. */
+/** By default, a run lasts this many of the longest round trips, which is long enough for latencies to settle. */
 const SETTLED_ROUND_TRIPS = 15;
 const DURATION_MS_MIN = 3_000;
 
@@ -97,7 +97,7 @@ export function defaultDurationMs({ roundTripMs }: Latencies): number {
   return Math.max(DURATION_MS_MIN, SETTLED_ROUND_TRIPS * Math.max(...roundTripMs.flat()));
 }
 
-/** As long as others need to answer, before replicas fetch what is missing, and clients ask again. */
+/** Shares of the timeout: how long a replica waits before it fetches what it lacks, and how long a client waits before it asks again. */
 const STATUS_SHARE = 1 / 4;
 const RETRY_SHARE = 1 / 2;
 

@@ -30,7 +30,7 @@ export interface Surroundings extends Pick<Setting, "costs" | "seed" | "diskMs">
   readonly protocol: Protocol;
   readonly service: Service;
   readonly scheduler: Scheduler;
-  /** False if somebody might lie. Then every signature is checked. */
+  /** False if a replica might lie. In that case, every signature is really checked. */
   readonly isTrusted: boolean;
   /** @param notBefore the time until which the sender must hold back the message */
   send(from: Computer, via: Principal, to: { role: Principal["role"]; id: number }, signed: Signed, notBefore: number): void;
@@ -54,11 +54,11 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   let machine: Machine<MessageBase> | null = null;
   let behaviour: Behaviour | null = null;
   let lies = 0;
-  /** Increases with each start and crash. A job from an earlier life has no effects. */
+  /** Increases with each start and crash, so that jobs from before a crash can be ignored. */
   let life = 0;
   /** Messages whose signatures other cores will check. */
   let unchecked: MessageInput[] = [];
-  /** The beginning of the latest write to the disk, which can still be in the future. Everything is durable when it ends. */
+  /** When the latest write to the disk begins, which can be in the future. All records are durable when that write ends. */
   let writeBegins = Number.NEGATIVE_INFINITY;
 
   const costOfBytes = (signed: Signed) => (bytesOf(signed) / 1024) * costs.kb;
@@ -83,7 +83,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     });
   }
 
-  /** The same helper checks all messages of a peer, so they stay in order. */
+  /** Gives the unchecked messages to the helper cores. The same helper checks all messages of a peer, so these messages stay in order. */
   function handOver(): () => void {
     const batches = new Map<number, MessageInput[]>();
     for (const input of unchecked.splice(0)) getOrCreate(batches, input.via.id % helpers, () => []).push(input);
@@ -119,7 +119,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     switch (effect.kind) {
       case "persist":
         log.carryOut({ kind: "append", records: [effect.record], sync: effect.sync });
-        // Whatever arrives during a write shares the next one (group commit).
+        // All records that arrive during a write go to the disk together in the next write (group commit).
         if (effect.sync && writeBegins < scheduler.now) writeBegins = Math.max(scheduler.now, writeBegins + diskMs);
         return;
       case "checkpoint-stable":
@@ -128,7 +128,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
       case "send":
       case "broadcast": {
         const sent = behaviour === null ? effect.signed : asReceived(effect.signed, effect.signed.signer, protocol.codec);
-        // Everybody refuses a message that cannot be read or has a false signature.
+        // Don't send a message that cannot be read or has a false signature, because every receiver would refuse it.
         if (typeof sent === "string") return;
         for (const id of effect.kind === "send" ? [effect.to] : others)
           world.send(computer, principal, { role: "replica", id }, sent, writeBegins + diskMs);

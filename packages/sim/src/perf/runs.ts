@@ -49,10 +49,10 @@ const RATES: readonly number[] = [10, 100, 1000, 10_000].flatMap((power) =>
   [1, 1.25, 1.6, 2, 2.5, 3.15, 4, 5, 6.3, 8].map((step) => Math.round(step * power)),
 );
 
-/** Three steps halve the rate, and six make it a quarter. */
+/** In `RATES`, three steps down halve the rate, and six steps make it a quarter. */
 const HALF = 3;
 const QUARTER = 6;
-/** 1000 requests per second. */
+/** The index of the first rate to try: 1000 requests per second. */
 const START = 20;
 
 /** Yields each run of a part, and takes its figures. The same figures always lead to the same runs. */

@@ -6,7 +6,7 @@ export interface Setting {
   readonly protocol: string;
   readonly service: string;
   readonly replicas: number;
-  /** Round trips between regions in milliseconds. Replicas and clients take turns to live in them. */
+  /** Round trips between regions in milliseconds. Replicas and clients are assigned to the regions in turn. */
   readonly roundTripMs: readonly (readonly number[])[];
   /** The share by which delays vary, and the share of packets that are lost. */
   readonly jitter: number;
@@ -14,8 +14,8 @@ export interface Setting {
   /** What the link of each replica carries in each direction, or null if it has no limit. */
   readonly megabitsPerSecond: number | null;
   /**
-   * Each replica has this many cores, or all replicas and the clients share them. The first core of a replica runs its program, and the others
-   * only check signatures. For each batch of signatures that it gives to another core, the first core needs `handOverUs`.
+   * Each replica has `each` cores, or all replicas and clients share `shared` cores. A replica's first core runs its program, and its other
+   * cores only check signatures. The first core spends `handOverUs` on each batch of signatures that it gives to another core.
    */
   readonly cores: { readonly each: number; readonly handOverUs?: number } | { readonly shared: number };
   readonly costs: Costs;
@@ -44,7 +44,7 @@ export function faultsOf(protocol: string, replicas: number): number {
   return faults;
 }
 
-/** The sizes of the clusters: either numbers of replicas, or numbers of faults that each protocol tolerates with as few replicas as possible. */
+/** The sizes of the clusters, as numbers of replicas or as values of f. For each f, a protocol runs with as few replicas as it needs. */
 export type Sizes = { readonly replicas: readonly number[] } | { readonly faults: readonly number[] };
 
 /** Returns the numbers of replicas with which this protocol is measured. */

@@ -25,7 +25,7 @@ export interface PerfWorkload {
 /** The computer of a client. */
 const NO_LIMITS = { helpers: 0, handOverUs: 0, msPerByte: 0 };
 const PREPARED_AT_ONCE = 100;
-/** If a fault is impossible at the moment, because there is no primary, it happens as soon as there is one. */
+/** If a fault is impossible at the moment, for example because there is no primary, it is tried again after this time. */
 const RETRY_MS = 20;
 
 const WINDOW = 64;
@@ -113,7 +113,7 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   return hasLiars ? { ...figures, lies: replicas.reduce((sum, { lies }) => sum + lies(), 0) } : figures;
 }
 
-/** Sizes that a file does not set are those of `bft up`, except that a batch can have more bytes. */
+/** Sizes that the experiment's file does not set are the same as in `bft up`, except that a batch can have more bytes. */
 function replicaSettings(setting: Setting, protocol: Protocol, faults: number): Omit<ReplicaConfig, "self"> {
   const { replicas, load, viewChangeTimeoutMs, statusIntervalMs, batchOperations, pipelineDepth } = setting;
   const longest = protocol.checkpointIntervalMax(protocol.quorums(replicas, faults));
@@ -148,8 +148,8 @@ function startLoad(load: Load, clients: readonly { request(): void }[], schedule
 }
 
 /**
- * Yields the times at which requests become due, whether or not earlier ones have been answered. They are random, but each second has as many
- * as the rate says. Otherwise, short runs would get more or fewer by chance.
+ * Yields the times at which requests become due, whether or not earlier ones have been answered. The times are random, but each second has
+ * exactly `rate` requests. Otherwise, the load of a short run would vary by chance.
  */
 function* dueTimes(rate: number, random: Random): Generator<number, never> {
   for (let second = 0; ; second++) yield* Float64Array.from({ length: rate }, () => 1000 * (second + random.next())).sort();

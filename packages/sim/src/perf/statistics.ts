@@ -17,7 +17,7 @@ export function warmUpOf(values: readonly number[]): number {
   return shortest;
 }
 
-/** The lower end of the 95% confidence interval for the slope of the line that fits the points best, or 0 if there are not enough of them. */
+/** The lower end of the 95% confidence interval for the slope of the line that fits the points best. Returns 0 if there are too few points. */
 export function slopeAtLeast(points: readonly (readonly [x: number, y: number])[]): number {
   const [x, y] = [0, 1].map((axis) => meanOf(points.map((point) => point[axis] as number))) as [number, number];
   let [shared, spread, scatter] = [0, 0, 0];

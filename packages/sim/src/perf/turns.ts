@@ -4,24 +4,24 @@ import { followedIn, type Statuses } from "../selector.js";
 import { wholeSteps } from "./figures.js";
 import { faultsOf, type Setting } from "./setting.js";
 
-/** In timeouts: how often to look who leads, how long a leader's turn takes at most, and how long the others need to recover from its crash. */
+/** In timeouts: how often to check who leads, the longest turn of a leader, and how long the cluster needs to replace a crashed leader. */
 const LOOK_TIMEOUTS = 1 / 16;
 const TURN_TIMEOUTS = 1 / 8;
 const SUCCESSION_TIMEOUTS = 5;
-/** For so long, a run goes on after clients get answers again. */
+/** In timeouts: how long a run continues after clients get answers again. */
 const CALM_TIMEOUTS = 1 / 2;
 
-/** What is known at a moment. `newestMs` says when the newest request was due that has been answered. */
+/** The cluster at time `nowMs`. `newestMs` is the due time of the newest request that has been answered. */
 type Seen = Readonly<{ nowMs: number; newestMs: number; statuses: Statuses }>;
 
 /**
- * Watches whether the crash of a replica has had its effect. If the leaders take turns, clients feel it only when the dead replica should
- * lead again. If not, they feel it until the others follow somebody else.
+ * Watches whether the crash of a replica has had its effect. If the leaders take turns, clients notice a crash only at the dead replica's
+ * next turn. Otherwise, clients notice a leader's crash until the replicas follow a new leader.
  */
 export class Turns {
   readonly #setting: Setting;
   readonly #takeTurns: boolean;
-  /** Whom the others must still follow, one after the other: the dead replica itself, or somebody who is up. */
+  /** For each dead replica, the leaders that must still be seen, in order: the dead replica (`itself`), or a running one (`another`). */
   readonly #awaited = new Map<number, ("itself" | "another")[]>();
 
   constructor(setting: Setting) {
@@ -35,7 +35,7 @@ export class Turns {
     return this.#awaited.size === 0;
   }
 
-  /** A fault has happened. @param before what the replicas said before it */
+  /** Records a fault that has happened. @param before the replicas' statuses before the fault */
   note(fault: Fault, before: Statuses): void {
     if (fault.kind === "restart" || fault.kind === "resume") for (const id of fault.replicas) this.#awaited.delete(id);
     if (fault.kind !== "kill" && fault.kind !== "pause") return;
@@ -47,8 +47,8 @@ export class Turns {
   }
 
   /**
-   * Yields when to look at the cluster next, until the planned time is over, each crash has had its effect, and clients get answers again. Returns
-   * when the run ends, and whether all that has happened. While the turns are over, nobody needs the statuses.
+   * Yields the next time to look at the cluster, until the planned time is over, each crash has had its effect, and clients get answers again.
+   * Returns when the run ends, and whether all that happened in time. While `areOver` is true, the caller can leave `statuses` empty.
    */
   *untilFelt(): Generator<number, { readonly endMs: number; readonly isFelt: boolean }, Seen> {
     const { durationMs, replicas, viewChangeTimeoutMs: timeoutMs } = this.#setting;

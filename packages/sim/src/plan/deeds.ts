@@ -1,7 +1,7 @@
 import { allGroups, CUT, type Fault, type LinkImpairment, SOUND } from "../faults.js";
 import type { Action, Deed } from "./plan.js";
 
-/** The words in which random plans, the stages of `bft grade` and the faults of users say what happens. */
+/** Functions that build deeds. Random plans, the stages of `bft grade` and users' faults all use them to say what happens. */
 
 type Ids = readonly number[];
 export type Deeds = readonly (Deed | readonly Deed[])[];
@@ -28,9 +28,9 @@ export const cut = (from: Ids, to: Ids): Deed => ({ kind: "cut", from, to });
 export const part = (one: Ids, other: Ids) => [cut(one, other), cut(other, one)];
 export const cutClient = (client: number, ...replicas: Ids): Deed => ({ kind: "cut-client", client, replicas });
 export const clog = (from: Ids, to: Ids): Deed => ({ kind: "clog", from, to });
-/** What these replicas send to each other waits until the links are mended. */
+/** Messages between `one` and `other` wait until the links are mended. */
 export const delay = (one: Ids, other: Ids) => [clog(one, other), clog(other, one)];
-/** What the replicas in `from` send to those in `to` takes this much longer, even if the link was cut. */
+/** Messages from `from` to `to` take `delayMs` longer. This also reopens a link that was cut. */
 export const lag = (from: Ids, to: Ids, delayMs: number): Deed => ({
   kind: "impair",
   from,

@@ -96,7 +96,7 @@ export function twinsPlan(index: number, rounds: number): Plan {
   };
 }
 
-/** The copy always stays in the same group. Otherwise, each split would occur twice. */
+/** Splits the processes by the bits of `choice`. The twin's copy always stays in the same group. Otherwise, each split would occur twice. */
 function split(round: number, choice: number): Action[] {
   const away = range(REPLICAS + 1).filter((process) => ((choice >> process) & 1) === 1);
   return at(round * ROUND_MS, away.length === 0 ? MEND : deedsOf({ kind: "partition", groups: [away] }, REPLICAS + 1));

@@ -3,7 +3,7 @@ import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
 import { Random } from "../random.js";
 import type { OptionName, Pins, PlanOptions, SceneName } from "./option-list.js";
 
-/** The other scenes are made for PBFT. */
+/** The scenes that work with every protocol. All other scenes are made for PBFT. */
 const SCENES_FOR_ALL = ["slow-links", "small-messages"] as const;
 
 export const ANY = "any";
@@ -55,7 +55,7 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     return { ...CALM, ...workload, ...cluster, "delay-ms": 10, crashes: 3, wipes: 1, trouble: 6_000 };
   },
 
-  /** Messages take longer than the timeout, so views change until it has grown enough. It must not shrink too early. */
+  /** Messages take longer than the timeout, so views change until the timeout has grown enough. The timeout must not shrink too early. */
   "slow-links"(random) {
     const workload = {
       service: "kv",
@@ -69,11 +69,11 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     const cluster = { f: 1, checkpoint: random.pick([1, 4]), pipeline: 8, batch: 16, window: 8, "answer-bytes": 200 };
     const links = { "delay-ms": random.pick([2_000, 4_000]), "timeout-ms": 1_000, "retry-ms": 300, trouble: 8_000 };
     const steady = random.chance(0.7);
-    // Busy clients would repeat each request many times before its answer can arrive.
+    // Clients submit only a few requests after healing. Busy clients would repeat each request many times before its answer can arrive.
     return { ...CALM, ...workload, ...cluster, ...links, steady, healed: "few", trials: random.pick([0, 1, 1]) };
   },
 
-  /** What a returning replica lacks doesn't fit into one message, and clients continue while it catches up. */
+  /** A returning replica needs several messages to catch up, and clients keep submitting requests in the meantime. */
   "small-messages"(random) {
     const workload = { service: "kv", clients: 3, requests: 40, bulk: 0, keys: 60, gets: 0.25, "value-bytes": 300 };
     const cluster = { f: 1, checkpoint: random.pick([1, 2, 4]), "batch-bytes": 1_024, "answer-bytes": 200 };
@@ -91,7 +91,7 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
   },
 };
 
-/** Scenes choose the liars and the cluster size. So none is drawn if the user pins any of these. */
+/** Scenes choose the liars and the cluster size. So no scene is drawn if the user pins the liars, the size or the mode. */
 function drawScene(seed: number, { mode, protocol = DEFAULT_PROTOCOL, liars, behaviour, f, replicas }: Pins) {
   const random = new Random(seed, "option scene");
   const isFree = !isOfUser(protocol) && [mode, liars, behaviour, f, replicas].every((pin) => pin === undefined);
@@ -99,22 +99,22 @@ function drawScene(seed: number, { mode, protocol = DEFAULT_PROTOCOL, liars, beh
   return random.pick(protocol === DEFAULT_PROTOCOL ? (Object.keys(SCENES) as SceneName[]) : SCENES_FOR_ALL);
 }
 
-/** Whether the user leaves it to the seed which messages get lost. */
+/** True if the user has pinned no option that decides which messages get lost. */
 function isFreeToPart({ scene, losses, cuts, drop, "keep-up": keepUp }: Pins): boolean {
   return [scene, losses, cuts, drop, keepUp].every((pin) => pin === undefined);
 }
 
-/** Only these plans change the members of the cluster. Few of the older recorded bugs (test/mutants/seeds.json) have such a seed. */
+/** By default, only these seeds change the cluster's members. Few of the older recorded bugs (test/mutants/seeds.json) have such a seed. */
 function hasChanges(seed: number): boolean {
   return seed > 200 && [4, 7].includes(seed % 11);
 }
 
-/** Half of these plans also change the members, and do so several times. */
+/** By default, only these seeds have mishaps. Half of them also change the members, and do so several times. */
 function hasMishaps(seed: number): boolean {
   return seed > 200 && [1, 7].includes(seed % 11);
 }
 
-/** Unless the user pins `auth`, only runs with these seeds use MACs. None of the recorded bugs has such a seed, so they can still be reproduced. */
+/** Unless the user pins `auth`, only these seeds use MACs. No recorded bug has such a seed, so those bugs can still be reproduced. */
 function hasMacs(seed: number): boolean {
   return seed > 200 && seed % 13 === 5;
 }
@@ -207,7 +207,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     auth: draw("auth", () => (hasMacs(seed) ? "macs" : "signatures")),
     compact: draw("compact", (random) => random.chance(0.6)),
     steps: draw("steps", (random) => (random.chance(0.9) ? 0 : 400_000)),
-    // Small values rarely reach the limit, so a low limit is most useful with large ones.
+    // Prefer the low limit if values are large, because small values rarely reach it.
     "batch-bytes": draw("batch-bytes", (random) => (random.chance(valueBytes > 0 ? 0.7 : 0.25) ? 1_024 : 8_192)),
     "answer-bytes": draw("answer-bytes", (random) => random.pick([1 << 20, 1 << 20, 2_000, 200])),
     healed: draw("healed", (random) => random.pick(["few", "few", "idle", "busy"])),

@@ -2,7 +2,7 @@ import type { ReplicaConfig } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { LinkImpairment } from "../faults.js";
 
-/** A replica enters its cluster at a start or after a change of the members. The other moments are effects of its machine. */
+/** Moments at which an ambush can hit. `enter`: a replica starts, or enters the next cluster. The other moments are effects of its machine. */
 export const MOMENTS = ["enter", "persist", "view-entered", "executed", "checkpoint-stable"] as const;
 export type Moment = (typeof MOMENTS)[number];
 
@@ -27,7 +27,7 @@ export interface Plan {
   readonly network: NetworkPlan;
   /** Replicas that lie from the start. There can be more than `faults` of them, to show how safety breaks. */
   readonly liars: readonly { readonly replica: number; readonly behaviour: string }[];
-  /** Replicas that run as two copies with one key. They count as liars. Actions number the second copies after all replicas. */
+  /** Replicas that run as two copies with one key. They count as liars. In actions, the second copies have the ids from `replicas` on. */
   readonly twins: readonly number[];
   readonly lyingClients: readonly { readonly client: number; readonly behaviour: string }[];
   /** Sorted by time. */
@@ -35,24 +35,24 @@ export interface Plan {
   readonly heal: Heal;
 }
 
-/** From `at` on, all links and `core` work. Within `withinMs`, clients must get all answers, and `core` must catch up. */
+/** From `at` on, all links and the replicas in `core` work. Within `withinMs`, clients must get all answers, and `core` must catch up. */
 export interface Heal {
   readonly at: number;
   readonly core: readonly number[];
   readonly withinMs: number;
-  /** Meanwhile, `idle` clients submit nothing new, and `busy` ones always have a request. By default, each submits one or a few. */
+  /** After the heal, `idle` clients submit nothing new, and `busy` ones always have a request. By default, each submits one or a few. */
   readonly clients?: "idle" | "busy";
-  /** Replicas outside the core that continue, but receive nothing. All others outside the core stop. */
+  /** Replicas outside the core that keep running, but receive nothing. All other replicas outside the core stop. */
   readonly deaf?: readonly number[];
-  /** Further faults. Each one happens as soon as the core has recovered from the one before, and has the same time limit. */
+  /** Further faults. Each fault happens as soon as the core has recovered from the previous one, and has the time limit `withinMs`. */
   readonly trials?: readonly Trial[];
   /** If true, replicas of the core can stay behind. Only the clients' answers count. */
   readonly answersOnly?: true;
 }
 
 /**
- * `wipe`: the replica loses its disk, and restarts. `kill`: the others must finish without it. Then it restarts, too. `blackout`: the power
- * of all replicas fails at once.
+ * `wipe`: the replica loses its disk, and restarts. `kill`: the replica stops, and restarts only after the other replicas have finished.
+ * `blackout`: the power of all replicas fails at once.
  */
 export type Trial = Readonly<{ kind: "wipe" | "kill"; replica: number } | { kind: "blackout" }>;
 
@@ -64,7 +64,7 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly reads: "ordered" | "fast";
   /** If true, a stable checkpoint replaces the records before it. */
   readonly compact: boolean;
-  /** What each operation costs in addition. A batch and each request have `REQUEST_STEPS_MAX` steps (core/src/service.ts). */
+  /** The extra steps that each operation costs. A batch and each request can use `REQUEST_STEPS_MAX` steps (core/src/service.ts). */
   readonly operationSteps: number;
   /** By default, all messages are signed. With MACs, replies and PBFT's commits are not. */
   readonly auth?: "macs";
@@ -87,13 +87,13 @@ export interface NetworkPlan {
   readonly echo: number;
   /** True if a message can overtake others on its link. Otherwise, links preserve the order, as TCP does. */
   readonly reorder: boolean;
-  /** If true, replicas repeat themselves in vain: what a link has carried or lost once, it loses. */
+  /** If true, retransmissions don't help: a link loses every message that it has already carried or lost once, except requests. */
   readonly once?: true;
 }
 
 export type Action = { readonly at: number } & Deed;
 
-/** For a new kind, the compiler asks how the world carries it out and describes it (world.ts), and for its sentence in transcripts. */
+/** If you add a kind, the compiler demands code that carries it out and describes it (world.ts), and its sentence in transcripts. */
 export type Deed = Readonly<
   | { kind: "submit"; client: number; operations: readonly string[]; readOnly: boolean }
   /** The replica stops after `effects` more effects, counted while it is up, and loses at most the newest `torn` records. */
@@ -101,8 +101,8 @@ export type Deed = Readonly<
   /** A restart does nothing if the replica is up. While a replica is paused, its inputs wait. */
   | { kind: "restart" | "pause" | "resume" | "wipe"; replica: number }
   /**
-   * The next correct replica to which this happens stops before a later change to its disk, and starts again after `ms`. So crashes hit the moments at
-   * which replicas are vulnerable: between a vote and its record, just after a change of the leader, or before a commit has spread.
+   * The next correct replica that reaches `moment` crashes after `changes` more changes to its disk, and restarts after `ms`. So crashes hit
+   * replicas when they are vulnerable: between a vote and its record, just after a change of the leader, or before a commit has spread.
    */
   | { kind: "ambush"; moment: Moment; changes: number; torn: number; ms: number }
   /** The replica stops, and only this part of its data is lost or damaged. */
@@ -115,12 +115,12 @@ export type Deed = Readonly<
   | { kind: "abandon"; replica: number }
   | { kind: "restart-client"; client: number }
   | { kind: "cut-client"; client: number; replicas: readonly number[] }
-  /** Nothing passes from the replicas in `from` to those in `to`. A later impairment of these links replaces the cut, but no partition. */
+  /** Nothing passes from `from` to `to`. A later `impair` of these links replaces the cut, unless the cut is part of a partition. */
   | { kind: "cut"; from: readonly number[]; to: readonly number[]; partition?: true }
   | { kind: "clog"; from: readonly number[]; to: readonly number[] }
-  /** These links lose all messages of this kind, such as `commit`, or only those about one view. Then, `message` stands for every kind. */
+  /** These links lose all messages of the kind `message`, such as `commit`. With `view`, only that view's, and the kind can be `ANY_MESSAGE`. */
   | { kind: "lose"; message: string; from: readonly number[]; to: readonly number[]; view?: number }
-  /** The first correct replica that executes batch `seq` loses all links at that moment, and everything that is on its way. */
+  /** The first correct replica that executes batch `seq` loses all its links for `ms`, and also its messages that are still in transit. */
   | { kind: "isolate"; seq: number; ms: number }
   /** Makes the links from `from` to `to` unreliable. Null repairs them, even if they were cut. */
   | { kind: "impair"; from: readonly number[]; to: readonly number[]; impairment: LinkImpairment | null }
@@ -129,9 +129,9 @@ export type Deed = Readonly<
   | { kind: "behave"; replica: number; behaviour: string | null; accomplices: readonly number[] }
   /** From now on, the replica takes this long to handle each input. 0 restores the normal speed. */
   | { kind: "slow"; replica: number; inputMs: number }
-  /** If the network loses everything, only these actions deliver messages. `message` is the id of one that somebody has sent (`messageIdOf`). */
+  /** Delivers a sent message, even if the network loses everything else. `message` is its id (`messageIdOf`). */
   | { kind: "deliver"; message: string; receiver: number }
-  /** A liar signs this message, and it arrives at once. Both parts are in hexadecimal. */
+  /** The liar `replica` signs this message, which arrives at once. `payload` and `attachment` are in hexadecimal. */
   | { kind: "tell"; replica: number; receiver: number; payload: string; attachment: string }
   | { kind: "fire"; replica: number; timer: string }
   | Change

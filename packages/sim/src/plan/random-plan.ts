@@ -22,14 +22,14 @@ import {
 import { type Roles, rolesOf } from "./roles.js";
 import { largestWork, nextWork } from "./workload.js";
 
-/** This is long enough for timeouts that have doubled many times, and for replicas that catch up slowly. */
+/** The time limit for recovery after the heal. It is long enough for timeouts that have doubled many times, and for slow catch-ups. */
 export const HEALED_WITHIN_MS = 240_000;
-/** Over slow links, it takes longer: at most as long as this many messages, one after the other. */
+/** Over slow links, the time limit is longer: this many message delays. */
 const HEALED_WITHIN_DELAYS = 200;
-/** Tendermint begins each batch with short timeouts (L54), so several rounds fail before one is long enough. */
+/** Hosted protocols get more delays, because Tendermint begins each batch with short timeouts (L54), so its first rounds fail. */
 const HEALED_WITHIN_DELAYS_HOSTED = 500;
 
-/** A hiccup begins every few timeouts. */
+/** The time from one hiccup to the next, in timeouts. */
 const HICCUP_PERIODS = 4;
 
 /** Draws everything that is not pinned. @throws RangeError if pinned options are incompatible, or name an unknown behaviour */
@@ -89,7 +89,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
   };
 }
 
-/** If answers are smaller than this, a replica that is behind cannot fetch as much as more busy clients submit. */
+/** With answers below this size and more than `BUSY_CLIENTS_MAX` busy clients, a replica that is behind could never catch up. */
 const SMALL_ANSWER_BYTES = 1_000;
 const BUSY_CLIENTS_MAX = 3;
 
@@ -115,13 +115,13 @@ function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, cor
   const mayKill = core.length > protocolNamed(protocol).quorums(replicas, f).quorum;
   const kinds = [...(mayWipe ? (["wipe", "wipe"] as const) : []), ...(mayKill ? (["kill"] as const) : [])];
   const single: Extract<Trial, { readonly replica: number }>[] = [];
-  // While a replica joins again, the others must be a quorum.
+  // Add trials only if the core has a spare replica, because the other replicas must form a quorum while one joins again.
   for (let left = mayKill ? options.trials : 0; left > 0; left--) {
     const last = single.at(-1)?.replica;
     const replica = last !== undefined && random.chance(0.4) ? last : random.pick(core);
     single.push({ kind: random.pick(kinds), replica });
   }
-  // Whatever has happened to the replicas before, their disks must suffice for all of them to continue.
+  // After mishaps, end with a blackout. It checks that the disks still contain enough for all replicas to continue.
   const trials: readonly Trial[] = options.mishaps > 0 ? [...single, { kind: "blackout" }] : single;
   return { ...usual, ...(deaf.length > 0 && { deaf }), ...(trials.length > 0 && { trials }) };
 }
@@ -219,7 +219,7 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
       const replica = wiped[index] as number;
       const back = later(random, time, 0.5);
       const again = later(random, back, 1);
-      // Some messages from before the loss are still on their way when the replica returns.
+      // Sometimes hold back messages from before the disk loss, so that they are still in transit when the replica returns.
       const old = random.chance(0.3)
         ? [...at(random.below(time), clog([replica], several(random, all))), ...at(again, MEND)]
         : [];
@@ -236,7 +236,7 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
     }),
     ...mended("clogs", often(options.clogs), 0.4, (random) => clog([random.pick(struck)], allOrOne(random, all))),
     ...mended("losses", often(options.losses), 0.6, (random) => {
-      // Without the votes of one phase, replicas lock batches that nobody can execute yet.
+      // Hosted protocols mostly lose the messages of one phase, because replicas then lock batches that nobody can execute yet.
       const message = isHosted && random.chance(0.7) ? random.pick(words.phases).name : random.pick(losable);
       return { kind: "lose", message, from: isAnybody ? allOrOne(random, all, 0.6) : struck, to: allOrOne(random, all, 0.6) };
     }),
@@ -251,7 +251,7 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
 const allOrOne = (random: Random, all: readonly number[], chance = 0.5) => (random.chance(chance) ? all : [random.pick(all)]);
 const several = (random: Random, all: readonly number[]) => random.sample(all, 1 + random.below(all.length));
 
-/** With this chance, the replica loses its whole disk, and otherwise a part of it. */
+/** With probability `chance`, the replica loses its whole disk. Otherwise, it loses a part of the disk. */
 function loss(random: Random, chance: number, replica: number): Deed {
   return random.chance(chance) ? { kind: "wipe", replica } : { kind: "damage", replica, part: random.pick(PARTS) };
 }
@@ -264,7 +264,7 @@ function crash(random: Random, time: number, replica: number, back: number): Act
   return [...at(time, kill(replica, effects, torn)), ...at(back, again, random.chance(0.9) ? restart(replica) : [])];
 }
 
-/** A power cut hits one replica or all of them. In the second case, they often lose and restart at the same time. */
+/** A power cut hits one replica or all of them. If it hits all, they often stop at the same moment, and restart together. */
 function powerFailure(random: Random, time: number, all: readonly number[], later: () => number): Action[] {
   const together = random.chance(0.6) ? later() : null;
   const isSudden = together !== null && random.chance(0.5);
@@ -275,8 +275,8 @@ function powerFailure(random: Random, time: number, all: readonly number[], late
 }
 
 /**
- * If all replicas lose power at once, nothing that clients know may be lost. So one client often writes just before, and another reads
- * just afterwards. Or links fail before, so that the power fails in the middle of a view change.
+ * If all replicas lose power at once, no answered write may be lost. To test that, a client writes just before a blackout, and reads
+ * just after it. In the other half of the cases, links fail first, so that the power fails in the middle of a view change.
  */
 function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Action[]): Action[] {
   const { replicas, clients, requests, "delay-ms": delayMs, "timeout-ms": timeoutMs, "retry-ms": retryMs } = options;
@@ -307,8 +307,8 @@ function someLosses(random: Random, options: PlanOptions, from: readonly number[
 }
 
 /**
- * What happens to the files of replicas when they enter a cluster: the first one or, after a change, another one. Some replicas start for
- * the first time when the others already run, or never.
+ * Accidents with the replicas' files, soon after the start or after a change of the members. Also, some replicas start for the first
+ * time only when the rest of the cluster already runs, or never.
  */
 function mishapsOf(
   seed: number,
@@ -323,7 +323,7 @@ function mishapsOf(
   const soonAfter = (time: number) => Math.min(trouble, time + 1 + Math.floor((random.next() * trouble) / 5));
   const absent = without(correct, ...core);
   const some = absent.length > 0 ? absent : random.sample(correct, f);
-  // If replicas can't lie, a cluster on several machines begins only once all of them have started.
+  // A crash-tolerant cluster on several machines begins only once all replicas have started. So none can be late if one would never start.
   const mayBeLate = absent.length === 0 || protocolNamed(protocol).toleratesLies;
   // Until it has started, a replica counts as one of the f faulty ones, like one that has lost its disk.
   const late = mayBeLate && random.chance(0.7) ? some.slice(0, f - liars.length - wiped.length) : [];
@@ -358,7 +358,7 @@ function hiccups(seed: number, options: PlanOptions, work: readonly Action[]): A
   });
 }
 
-/** The operator changes the code of the service twice, which can fail (clusters.ts). Anybody can submit the orders, and repeat them later. */
+/** Orders that change the service's code twice, which can fail (clusters.ts). Random clients submit the orders, and repeat some later. */
 function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): readonly Action[] {
   const random = new Random(seed, "orders");
   const orders = [0, 1].flatMap((before) => codeOperations(before, "", "", () => signatureFor(0)));
@@ -367,7 +367,7 @@ function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): rea
   return submitted.flatMap((operation, i) => at(times[i] ?? 0, ask(random.below(clients), operation)));
 }
 
-/** Larger clusters exchange too many messages. */
+/** Changes never raise f above this value, because larger clusters exchange too many messages. */
 const FAULTS_MAX = 2;
 
 /** When the operator changes the members, and how. Each new cluster still tolerates the liars and the replicas that lose their disk. */
@@ -387,13 +387,13 @@ function changesOf(seed: number, options: PlanOptions, { liars, wiped }: Roles):
     const grow = (): Change => ({ kind: "grow", faults: now.f + 1 });
     const shrink = (): Change => ({ kind: "shrink", faults: now.f - 1 });
     const any = [replace, replace, ...(now.f < FAULTS_MAX ? [grow] : []), ...(mayShrink ? [shrink] : [])];
-    // Whoever changes the cluster by mistake changes it back. Then, new replicas take the places of those that have left.
+    // With mishaps, the operator undoes the previous change, like a mistake. So new replicas can get the ids of replicas that have left.
     const back = mishaps === 0 ? [] : [...(last === "shrink" ? [grow] : []), ...(last === "grow" && mayShrink ? [shrink] : [])];
     const change = random.pick(back.length > 0 ? back : any)();
     last = change.kind;
     if (change.kind === "grow") now = { f: change.faults, replicas: Math.max(now.replicas, replicasFor(change.faults)) };
     if (change.kind === "shrink") now = { f: change.faults, replicas: smaller };
-    // Many operators have interrupted a command before.
+    // Sometimes the operator has interrupted a command to replace a replica before this change.
     const abandoned = at(early.below(time), { kind: "abandon", replica: early.below(replicas) });
     return [...(early.chance(0.3) ? abandoned : []), ...at(time, change)];
   });

@@ -31,13 +31,13 @@ export function rolesOf(seed: number, options: PlanOptions) {
   // After losing its disk, a replica counts as faulty until it votes again.
   const wiped = random.sample(correct, Math.min(options.wipes, Math.max(0, f - liars.length)));
   const lyingClients = Array.from({ length: Math.min(options["lying-clients"], clients) }, (_, index) => {
-    // Accomplices belong to a scene (options.ts).
+    // Never draw the lie `accomplice`, because only a scene uses it (options.ts).
     const { name } = random.pick(CLIENT_BEHAVIOURS.filter((each) => each.name !== "accomplice"));
     const pinned = options["client-behaviour"];
     return { client: clients - 1 - index, behaviour: known(CLIENT_BEHAVIOURS, pinned === ANY ? name : pinned) };
   });
   const cast = { liars, correct, wiped, lyingClients };
-  // The members of the last cluster must all finish.
+  // If the members change, the core contains all correct replicas, because every member of the last cluster must finish.
   if (options.changes > 0) return { ...cast, struck: ids, core: options.liars > f ? [] : correct };
   if (!options["keep-up"]) return { ...cast, struck: ids, core: coreOf(random, options, correct, wiped) };
   const others = new Random(seed, "struck").sample(without(correct, ...wiped), Math.max(0, f - liars.length - wiped.length));
@@ -45,7 +45,7 @@ export function rolesOf(seed: number, options: PlanOptions) {
   return { ...cast, struck, core: liars.length > f ? [] : without(correct, ...struck) };
 }
 
-/** If the members change, or if the cluster uses MACs, many liars lie about that. */
+/** If the members change, or if the cluster uses MACs, often returns the name of a lie about that. */
 function lieAbout(seed: number, { changes, auth }: PlanOptions, lies: readonly Lie[]): string | undefined {
   const events = [
     ["new-members", changes > 0, "lies about changes"],

@@ -1,7 +1,7 @@
 import { SERVICES, type Service } from "@bft/core";
 import type { Plan } from "./plan.js";
 
-/** The service of the plan. With `operationSteps`, a few operations use up the steps of a batch. @throws RangeError if there is none */
+/** The plan's service. With `operationSteps`, a few operations use up a batch's steps. @throws RangeError if the service is unknown */
 export function serviceOf({ service, settings: { operationSteps } }: Pick<Plan, "service" | "settings">): Service {
   const named = serviceNamed(service);
   if (operationSteps === 0) return named;

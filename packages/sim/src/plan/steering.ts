@@ -22,7 +22,7 @@ export class Steering {
     this.#steers = steers;
   }
 
-  /** Returns a seed. Before you call `choose(next)`, give `learn` the results of all seeds below that one. */
+  /** Before you call `choose(next)`, give `learn` the results of all seeds below the seed that this method returns. */
   needs(next: number): number {
     const block = Math.floor((next - this.#from) / BLOCK);
     return this.#from + (block - 1) * BLOCK;

@@ -8,7 +8,7 @@ import { CALM } from "./options.js";
 import type { Action, Plan } from "./plan.js";
 import { randomPlan } from "./random-plan.js";
 
-/** If each number has views of its own, only the first of them are used. */
+/** The number of views with planned losses. If each sequence number has views of its own, only its first few views are reached. */
 const VIEWS = 30;
 const LIES = [
   "versatile",
@@ -22,7 +22,7 @@ const LIES = [
   "off-by-one",
   "relabel",
 ];
-/** These do the most harm in view changes, which a protocol with a stable leader has only after faults. */
+/** These lies do the most harm in view changes. With a stable leader, view changes happen only after faults. */
 const LIES_TO_NEXT_LEADERS = [
   "stale-certificates",
   "stale-certificates",
@@ -31,10 +31,10 @@ const LIES_TO_NEXT_LEADERS = [
   "run-ahead",
   "run-ahead",
 ];
-/** While the network is good, these can prevent progress if a protocol has a mistake. */
+/** Lies for the time after the heal. They can prevent progress if a protocol has a mistake. */
 const LAST_LIES = ["silent", "silent", "run-ahead", "hide-locks", "hide-locks"];
 const LAST_LIES_OF_LEADERS = ["run-ahead", "versatile", "ignore-client"];
-/** For minutes, nothing fails except that f replicas are silent or have bad habits, and perhaps a client. So timeouts must not grow. */
+/** Options for a long run whose only faults are f liars and perhaps a lying client. Timeouts must not grow during such a run. */
 const long = (random: Random): Pins => {
   const lies = {
     behaviour: random.pick(["silent", "habits", "ignore-client"]),
@@ -53,9 +53,9 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
   const random = new Random(seed, "views");
   const { replicasFor, quorums, clientRules } = protocolNamed(pins.protocol ?? "hotstuff");
   const f = pins.f ?? 1;
-  // If clients ask only the leader, it stays the same until something fails. So there must be something to do all the time.
+  // If clients ask only the leader, the leader stays until something fails. Such a protocol needs requests all the time to change views.
   const isStable = clientRules(quorums(replicasFor(f), f), "ordered").asks !== "all";
-  // After a restart, a replica has no requests until clients send them again. Under a stable leader, the others never have them before.
+  // Clients often retry early, because a restarted replica, or the backup of a stable leader, learns of requests only from retries.
   const retryMs = new Random(seed, "retries in views").chance(isStable ? 0.9 : 0.4) ? (isStable ? 50 : 20) : 1_000;
   const cluster = {
     f,
@@ -114,13 +114,13 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
   };
 }
 
-/** No client reaches all replicas, so each leader has other requests to propose. */
+/** Cuts each client off from some replicas, so that different leaders have different requests to propose. */
 function preferences({ clients, replicas }: Plan, random: Random): readonly Action[] {
   const some = () => random.sample(range(replicas), 1 + random.below(replicas - 1));
   return range(clients).flatMap((client) => at(0, cutClient(client, ...some())));
 }
 
-/** Half of the requests come early, or all the time, so that the replicas are always busy. Others come so late that they are in progress when the network heals. */
+/** Half of the requests come `haste` times earlier, to keep replicas busy. A quarter come so late that they are in progress at the heal. */
 function retimed({ actions, heal, settings }: Plan, haste: number): readonly Action[] {
   return actions.map((each, index) => {
     if (each.kind !== "submit" || index % 4 === 1) return each;
@@ -143,37 +143,37 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
   if (correct.length < 2) return [];
 
   let isLocked = false;
-  /** The only replica that knows what a quorum has agreed to in the view before. */
+  /** The only correct replica that knows what a quorum agreed to in the previous view, or null. */
   let witness: number | null = null;
   return Array.from({ length: VIEWS }, (_, view) => {
     const one = random.pick(correct);
     const lose = (message: string, from: readonly number[], to: readonly number[]): Action => {
       return { at: 0, kind: "lose", message, from, to, view };
     };
-    // These replicas miss one vote each. They still hear a quorum, but it agrees only if the liars vote for the same.
+    // Each replica in `to` misses one correct vote. It still hears a quorum, but that quorum is unanimous only if the liars vote the same way.
     const missing = (votes: string, to: readonly number[]) => to.map((id) => lose(votes, [random.pick(othersOf(id))], [id]));
-    // Otherwise, the liars would often know a decision first, and have nothing more to say about it.
+    // Hides the last votes from the liars. Otherwise, they would often learn a decision first, and then say nothing more about it.
     const unaware = () => (hasTwoVotes && random.chance(0.7) ? [lose(lastVotes, othersOf(random.pick(correct)), lying)] : []);
     const divided = () => [...missing(lastVotes, correct), ...unaware()];
     const decidedByOne = () => [...missing(lastVotes, othersOf(one)), ...unaware()];
-    // Only some know that a quorum has agreed, or only one.
+    // Only some replicas, or only one, learn that a quorum has agreed.
     const few = () => [
       ...missing(firstVotes, random.chance(0.5) ? [one] : othersOf(one)),
       ...(random.chance(0.5) ? divided() : unaware()),
     ];
     const witnessed = () => {
-      // Most leaders take turns, and the next one is needed.
+      // The witness must not be the next leader, because the witness is usually cut off in the next view. Most leaders take turns.
       witness = random.pick(othersOf((view + 1) % replicas));
       return [lose(firstVotes, all, othersOf(witness)), ...(random.chance(0.8) ? [lose(firstVotes, all, lying)] : [])];
     };
     const whole = () => [];
     const noProposal = () => [lose(proposal, all, random.chance(0.3) ? [one] : all)];
     const alone = () => [random.chance(0.5) ? lose(ANY_MESSAGE, all, [one]) : lose(ANY_MESSAGE, [one], all)];
-    // Before correct leaders repeat what some have locked, a liar often gets its turn.
+    // After a lock, often lose the proposal. So a liar can get its turn before a correct leader repeats the locked batch.
     const isSilent = isLocked && random.chance(0.3);
     const absent = witness;
     witness = null;
-    // The others agree on something else, and only then hear of the first batch.
+    // Cut off the witness for this view. The other replicas then agree on another batch before they hear of the witness's batch.
     if (absent !== null && random.chance(0.8)) {
       const unheard = random.chance(0.5) ? [lose(lastVotes, all, correct)] : missing(lastVotes, othersOf(absent));
       return [lose(ANY_MESSAGE, [absent], all), lose(ANY_MESSAGE, all, [absent]), ...unheard];
@@ -188,7 +188,7 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
   }).flat();
 }
 
-/** Whoever first executes a batch often disappears at once, so nobody else knows that this batch is final. */
+/** Often cuts off the first replica that executes a batch, so that no other replica learns from it that the batch is final. */
 function isolations(random: Random): readonly Action[] {
   const share = random.pick([0, 0.3, 0.6]);
   return Array.from({ length: VIEWS }, (_, index) => index + 1)
@@ -206,7 +206,7 @@ function restarts({ replicas, heal }: Plan, random: Random): readonly Action[] {
   const all = range(replicas);
   const last = Math.max(0, heal.at - 2);
   return Array.from({ length: random.pick([0, 0, 4, 12]) }, (_, index) => {
-    // What everybody needs to go on must be on disk.
+    // Often restart all replicas just before the heal, to check that their disks contain everything that they need to continue.
     const isLast = index === 0 && random.chance(0.5);
     const time = isLast ? last : random.below(last);
     const struck = isLast || random.chance(0.5) ? all : [random.pick(all)];

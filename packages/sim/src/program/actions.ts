@@ -40,7 +40,7 @@ export function readActions(answer: string, line: string, replicas: number): rea
   });
 }
 
-/** What a print statement for people leaves behind. */
+/** A hint for an answer that doesn't even begin like JSON, because such an answer probably comes from a debugging print. */
 function forPeople(answer: string): string {
   return /^\s*[[{]/.test(answer) ? "" : "; print what is for you to stderr";
 }

@@ -7,11 +7,11 @@ import { getOrCreate, range } from "../collections.js";
 type Who = number;
 
 /**
- * Nobody executes a request before a quorum can know of it, because the others could decide something else (§4.2). This rule holds in
- * every protocol. It needs no understanding of the messages: each one carries whatever its sender had heard before.
+ * No replica executes a request before a quorum can know of it, because the rest could decide something else (§4.2). This rule holds in
+ * every protocol. The checker can't read messages, so it assumes that each message carries everything that its sender had heard.
  */
 export function tooEarly(knowledge: Knowledge): Checker {
-  /** For each replica, who can know of each request, as far as this replica has heard. */
+  /** For each replica and request: the replicas that can know of the request, as far as that replica has heard. */
   const heard = new Map<number, Map<string, Who>>();
   /** What the sender of each message had heard. */
   const carried = new Map<string, ReadonlyMap<string, Who>>();
@@ -25,8 +25,8 @@ export function tooEarly(knowledge: Knowledge): Checker {
   }
 
   /**
-   * A liar can have told the others' secrets to anyone, so its messages can carry everything that anybody knows. It can also pass on a
-   * request before the client's own copy has reached anybody else.
+   * What a liar's message can carry: everything that any replica knows, because liars can pass anything on. That includes a request
+   * whose copy from the client has not reached any correct replica yet.
    */
   function everything(): ReadonlyMap<string, Who> {
     const all = new Map<string, Who>([...asked].map((request) => [request, 0]));
@@ -58,7 +58,7 @@ export function tooEarly(knowledge: Knowledge): Checker {
   });
 }
 
-/** A single faulty replica cannot hold up the work for longer than this. */
+/** Each request must be answered within `withinMs`, because a single faulty replica must not delay the work for longer. */
 export function prompt(withinMs: number): () => Checker {
   return () => {
     const open = new Map<string, { readonly at: number; readonly client: number; readonly operation: string }>();
@@ -85,7 +85,7 @@ export function prompt(withinMs: number): () => Checker {
 /** How many messages a program's replicas can exchange. In a stage with points, a correct program needs a few hundred. */
 export const FLOOD = { stages: 10_000, anywhere: 100_000 } as const;
 
-/** Replicas that answer each message with several others would never stop. */
+/** Ends a run after `messagesMax` messages. Otherwise, replicas that answer each message with several others would never stop. */
 export function flood(messagesMax: number): () => Checker {
   return () => {
     let count = 0;

@@ -16,7 +16,7 @@ export function explain(violation: Violation, events: readonly TraceEvent[]): st
   return EXPLANATIONS[violation.checker]?.(violation, all) ?? violation.what;
 }
 
-/** By the name of the checker. Without an explanation, or with null, students read the checker's own words. */
+/** Explanations by the name of the checker. If there is none, or if it returns null, students see the checker's own text. */
 const EXPLANATIONS: Readonly<Record<string, (violation: Violation, all: Events) => string | null>> = {
   broke({ what }, all) {
     const [{ replica, error } = { replica: 0, error: what }] = all("broke");
@@ -40,8 +40,8 @@ const EXPLANATIONS: Readonly<Record<string, (violation: Violation, all: Events) 
   },
 
   /**
-   * A replica can be killed right after it has executed a request, before anybody notices. If it executes the request again, it still has
-   * the first answer.
+   * A replica can be killed right after it has executed a request, before the checkers see that execution. If the replica then executes the
+   * request at another number, this checker notices first, because the earlier reply no longer matches.
    */
   answered({ replicas: [replica = 0], seq }, all) {
     const reply = all("replied").findLast((event) => event.replica === replica && event.seq === seq);
@@ -76,7 +76,7 @@ function otherNumber(replica: number, seq: number | null, event: EventOf<"execut
   return `replica ${replica} executed ${requestIn(event)} as its number ${seq}, but replica ${other.replica} had executed it as number ${other.seq}.`;
 }
 
-/** If a replica was killed before its disk had an execution, it can execute something else with the same number. */
+/** Returns the latest execution at `seq`. There can be several, if the replica was killed before its disk had the first one. */
 function executedAt(all: Events, replica: number | undefined, seq: number | null) {
   return all("executed").findLast((event) => event.replica === replica && event.seq === seq);
 }

@@ -16,15 +16,15 @@ export class Journal {
   actionsBefore = 0;
   /** Replica v mod n leads view v, as in PBFT (§2). */
   view = 0;
-  /** The ids of all messages in which a liar said something else than its program. */
+  /** The ids of all messages in which a liar said something other than what its program said. */
   readonly lies = new Set<string>();
-  /** True if a liar has kept something from a correct replica, or if one has heard a lie. */
+  /** True if a liar has withheld something from a correct replica, or if a correct replica has heard a lie. */
   isDeceived = false;
   /** The ids of the liars' messages that each correct replica got. */
   readonly #fromLiars = new Map<number, Set<string>>();
   readonly #first = new Map<string, Signed<Said>>();
   readonly #requests = new Set<string>();
-  /** The names of the requests that no replica has mentioned yet: their ids and signatures, each with the id. */
+  /** The requests that no replica has mentioned yet. Maps each request's id, and also its signature, to the id. */
   readonly #unmentioned = new Map<string, string>();
 
   constructor(seed: number | null, quorums: Protocol["quorums"]) {
@@ -32,7 +32,7 @@ export class Journal {
     this.quorums = quorums;
   }
 
-  /** Engines draw their timeouts. So each start of each replica needs other numbers, and a repeated run the same ones. */
+  /** Programs choose random timeouts. So each start of each replica gets its own seed, which is the same if the run is repeated. */
   seedOf(replica: number, start: number): number | null {
     return this.seed === null ? null : new Random(this.seed, `program ${replica}, start ${start}`).below(2 ** 31);
   }
@@ -41,7 +41,7 @@ export class Journal {
     getOrCreate(this.#first, nameOf(listener, signed.message), () => signed);
   }
 
-  /** The first message of the same kind that this replica heard from the same sender. */
+  /** The first message that `listener` heard with the same kind and sender as `said`. */
   firstLike(listener: number, said: Pick<Said, "from" | "body">): Signed<Said> | undefined {
     return this.#first.get(nameOf(listener, said));
   }
@@ -51,7 +51,7 @@ export class Journal {
     this.#requests.add(id);
   }
 
-  /** Guesses which replica leads, because we cannot read what programs say. It is the last one that told the others about a new request. */
+  /** Guesses the leader, because we cannot read programs' messages. The guess is the replica that most recently announced a new request. */
   spoke(replica: number, replicas: number, body: Json): void {
     if (this.#unmentioned.size === 0) return;
     const isNew = (part: Json): part is string => typeof part === "string" && this.#unmentioned.has(part);
@@ -66,7 +66,7 @@ export class Journal {
     getOrCreate(this.#fromLiars, listener, () => new Set()).add(id);
   }
 
-  /** Two copies of a liar contradict each other if two replicas each hear something that the other does not. */
+  /** Also true if two replicas each heard a liar's message that the other did not. That is how the two copies of a twin contradict each other. */
   get wasLiedTo(): boolean {
     const heard = [...this.#fromLiars.values()];
     const isMissing = (one: Set<string>, other: Set<string>) => [...one].some((id) => !other.has(id));

@@ -21,10 +21,10 @@ export interface Judgement {
   readonly answered: number;
 }
 
-/** Seeds of a class are this far apart, because the worlds of a test have successive seeds. */
+/** Each class of students gets this many seeds, because the worlds of a test use successive seeds. */
 const SEEDS_PER_CLASS = 1_000;
 
-/** @param seed different classes can use different seeds. Their worlds ask the same questions, but the details differ */
+/** @param seed each class of students can use its own seed. Its worlds then test the same rules, but with other details */
 export function planOf(protocol: ProgramProtocol, test: StageTest, world: number, seed: number): Plan {
   const own = seed * SEEDS_PER_CLASS + world;
   if (test.isRandom) return drawPlan(own, { protocol: protocol.core.name });
@@ -55,9 +55,9 @@ export function judge(
 }
 
 const measured = new WeakMap<ProgramProtocol, Map<string, number>>();
-/** If a program executes nothing, it fails anyway. */
+/** The number of steps to assume for a program that executes nothing. Such a program fails anyway. */
 const STEPS_MAX = 20;
-/** Course texts ask programs to be more patient than this, but less than `PATIENCE_MS_MAX`. */
+/** The course asks for timeouts between this value and `PATIENCE_MS_MAX`. */
 const PATIENCE_MS_MIN = 200;
 const PATIENCE_MS_MAX = 6_000;
 
@@ -81,7 +81,7 @@ function paceOf(protocol: ProgramProtocol): Pace {
     patienceMs: () =>
       once("patience", () => {
         const idle = { core: [], endsAt: PATIENCE_MS_MAX };
-        // Some programs also say something from time to time while all is well.
+        // Find the kinds of messages that the program sends even while all is well. Those don't count as complaints.
         const usual = new Set(eventsIn("sent", idle).map(kindSent));
         const sent = eventsIn("sent", { ...idle, happens: [...request, ...at(0, kill(0))] });
         const late = sent.filter((each) => each.at > PATIENCE_MS_MIN && each.at - STEP_MS < PATIENCE_MS_MAX);

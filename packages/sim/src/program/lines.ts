@@ -7,10 +7,10 @@ export type JsonObject = Extract<Json, { readonly [name: string]: Json }>;
 
 /** A request, as a program reads it. Its `id` is the client and the client's own number for it, such as `c0.1`. */
 export type RequestLine = Readonly<{ type: "request"; from: string; id: string; op: string; sig: string }>;
-/** What another replica said, as a program reads it. `sig` proves who said it, also to others. */
+/** What another replica said, as a program reads it. `sig` proves who said it, even if the line is passed on. */
 export type MessageLine = Readonly<{ type: "message"; from: number; body: Json; sig: string }>;
 
-/** The last two fields are only for programs that declare what they tolerate, so that others read what they always have. */
+/** Only programs that declare what they tolerate get `appended` and `seed`. So the line is unchanged for all other programs. */
 type InitLine = Readonly<{ type: "init"; id: number; n: number; f: number; saved: Json; executed: readonly string[] }> &
   Readonly<{ appended?: readonly Json[]; seed?: number }>;
 
@@ -30,7 +30,7 @@ export function isObject(value: Json | undefined): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** True for what programs can take for a line. Only `withMarks` says whether it is `valid`, and not a liar. */
+/** True if a program could mistake `value` for a line. In such a value, only `withMarks` can set `valid`, so a liar can't fake that field. */
 function looksLikeLine(value: JsonObject): boolean {
   return isSigned(value) || value["op"] !== undefined || value["body"] !== undefined;
 }
@@ -58,7 +58,7 @@ export function signedBytes(line: JsonObject): Uint8Array {
   return utf8.encode(canonical(said));
 }
 
-/** The signature that this line has if its sender really wrote it, or null if there is no such sender. */
+/** The signature that `line` has if its sender really wrote it. Null if `from` names no possible sender. */
 export function signatureOf(line: JsonObject): string | null {
   const signer = signerOf(line["from"]);
   return signer && messageIdOf({ signature: simPorts(signer).sign(signedBytes(line)) });
@@ -70,7 +70,7 @@ function signerOf(from: Json | undefined): Principal | null {
   return client === undefined ? null : clientPrincipal(Number(client) as ClientId);
 }
 
-/** Adds to every signed line inside a message whether its sender really said that, word for word. */
+/** Adds the field `valid` to every signed line inside a message. The field is true if the line's sender really said exactly that. */
 export function withMarks(value: Json): Json {
   if (Array.isArray(value)) return value.map(withMarks);
   if (!isObject(value)) return value;
@@ -102,7 +102,7 @@ function fieldsText(body: JsonObject, isNested = false): string {
   return fields.map(([name, value]) => (hasOperation(value) ? valueText(value) : `${name} ${textOf(value)}`)).join(", ");
 }
 
-/** What a view change proves matters more than how many proofs it has. */
+/** Shows the contents of a short list of objects, because what a view change proves matters more than how many proofs it has. */
 function listText(value: Json): string {
   const isShort = Array.isArray(value) && value.length > 0 && value.length <= ELEMENTS_SHOWN && value.every(isObject);
   return isShort ? `(${value.map((each) => fieldsText(each, true)).join("; ")})` : valueText(value);

@@ -29,7 +29,7 @@ import { type Program, ProgramError, shown } from "./program.js";
 
 /** A program must not send itself messages forever. */
 const TURNS_MAX = 1_000;
-/** Deeper messages could not be compared, because that takes one call for each level. */
+/** The error for a message that is nested too deeply. Encoding takes one call for each level, so the stack would overflow. */
 const TOO_DEEP = "nests lists or objects too deeply";
 
 const UNDECLARED =
@@ -42,7 +42,7 @@ type Reply = Extract<Effect<ProgramMessage>, { readonly kind: "reply" }>;
 
 type Executed = Extract<Action, { readonly do: "execute" }>;
 
-/** What the disk of a program contains, as JSON. It has one record for each of these actions. */
+/** A record on a program's disk, as JSON. Each `save`, `append` and `execute` action writes one. */
 type SavedRecord = { readonly save: Json } | { readonly append: Json } | { readonly execute: Executed };
 
 const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
@@ -86,7 +86,7 @@ export class ProgramMachine implements Machine<ProgramMessage> {
 
   /** @throws ProgramError if the program breaks the rules */
   step(input: Input<ProgramMessage>): readonly Effect<ProgramMessage>[] {
-    // A liar has timers of its own.
+    // Ignore timers that the program never set. They belong to a liar.
     if (input.kind === "timer-fired" && !this.#timers.has(input.timer)) return [];
     this.#effects = [];
     this.#unread = [this.#lineOf(input)];
@@ -108,7 +108,7 @@ export class ProgramMachine implements Machine<ProgramMessage> {
     if (input.kind === "timer-fired") return text({ type: "timer", name: input.timer });
     const { signed } = input;
     if (signed.kind === "request") {
-      // The client asks again because the answer was lost. The program need not care about that.
+      // If the client asks again, the answer was lost. Send the answer again, so that the program need not do so.
       const reply = this.#replies.get(idOf(signed.message));
       if (reply !== undefined) this.#effects.push(reply);
       this.#journal.hearRequest(requestLine(signed));
@@ -155,7 +155,7 @@ export class ProgramMachine implements Machine<ProgramMessage> {
     this.#effects.push({ kind: "persist", record: utf8.encode(JSON.stringify(record)), sync });
   }
 
-  /** A program that executes a request twice really does so. The checkers notice it. */
+  /** Doesn't filter duplicates: if a program executes a request twice, the checkers must see that. */
   #execute({ client, number, op }: Executed): readonly Effect<ProgramMessage>[] {
     const id = idOf({ client, timestamp: number });
     const operations = op.split("; ");
@@ -216,7 +216,7 @@ function signedBy(self: ReplicaId, body: Json, ports: Ports): SignedOf<Said> {
   }
 }
 
-/** A program can save megabytes with each answer, but people see only the beginning. */
+/** Only this many bytes of a record are shown, because a program can save megabytes with each answer. */
 const DESCRIBED_BYTES = 512;
 
 export function describeRecord(record: Uint8Array) {

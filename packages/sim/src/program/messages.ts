@@ -46,13 +46,13 @@ const toldOfAll = tellingOf<ProgramMessage>((message) => ({
 export const telling: typeof toldOfAll = {
   ...toldOfAll,
   ofInput(input, ...context) {
-    // Programs don't hear that they will stop.
+    // Leave out the timer that announces a stop, because programs never get it.
     const isUnheard = input.kind === "timer-fired" && input.timer === HAND_OVER_TIMER;
     return isUnheard ? null : toldOfAll.ofInput(input, ...context);
   },
 };
 
-/** A message goes to several replicas, and is written only once. */
+/** Caches each message's line, because a message goes to several replicas. */
 const written = new WeakMap<Uint8Array, string>();
 
 /** Returns the line that a program reads when it gets this message. */
@@ -62,7 +62,7 @@ export function lineOf(signed: SignedOf<ProgramMessage>): string {
   );
 }
 
-/** @param isMarked whether the lines in the message say if they are genuine */
+/** @param isMarked if true, each signed line inside the message gets the field `valid` */
 export function sayingOf(signed: Signed<Said>, isMarked = false): MessageLine {
   const { from, body } = signed.message;
   return { type: "message", from, body: isMarked ? withMarks(body) : body, sig: messageIdOf(signed) };

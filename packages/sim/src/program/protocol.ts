@@ -33,7 +33,7 @@ export function whyUnusable(program: Program): string | null {
 
 type ProgramCore = Protocol<ProgramMessage>;
 
-/** Random worlds keep what docs/course/protocol.md promises: disks last, and correct clients send one request at a time. */
+/** Random worlds keep the promises of docs/course/protocol.md: disks are never lost, and correct clients send one request at a time. */
 function pinsFor({ replicasFor }: ProgramCore, random: Random, { f = random.pick([1, 1, 1, 2]) }: Pins): Pins {
   const requests = { service: "kv", clients: 1 + random.below(3), requests: random.pick([8, 20]), window: 1, batch: 1, bulk: 0 };
   const never = { "lying-clients": 0, "client-restarts": 0, wipes: 0, hiccups: 0, trials: 0 };
@@ -48,8 +48,8 @@ export interface ProgramProtocol extends SimProtocol {
 }
 
 /**
- * Makes a user's program work like a built-in protocol. `start` starts a copy of the program for each replica. The first copy only says
- * what the program tolerates.
+ * Makes a user's program work like a built-in protocol. `start` starts a copy of the program for each replica. One extra copy runs first,
+ * only to say what the program tolerates.
  */
 export function programProtocol(name: string, start: () => Program): ProgramProtocol {
   const running: Program[] = [];
@@ -118,7 +118,7 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   return { ...(protocol as unknown as ProgramProtocol), journal: () => journal };
 }
 
-/** So much of what both answers have in common is shown before the difference. */
+/** This many characters that both answers have in common are shown before the difference. */
 const COMMON_LENGTH = 40;
 
 /** Compares two runs of the same world. Returns what a program did differently the second time, or null. */

@@ -9,9 +9,9 @@ export interface Knowledge {
   readonly replica: number;
   readonly at: number;
   readonly did: string;
-  /** The latest messages, oldest first. Equal ones of several senders are listed once. */
+  /** The latest messages, oldest first. If several senders sent the same message, it is listed once. */
   readonly heard: readonly Readonly<{ at: number; text: string; from: readonly string[] }>[];
-  /** How many messages it had heard before those. */
+  /** How many other messages the replica had heard before those in `heard`. */
   readonly earlier: number;
 }
 
@@ -53,7 +53,7 @@ export function liesIn({ protocol, liars, actions }: Plan): readonly string[] {
   return [...new Set(sentences)];
 }
 
-/** Each simulated run starts several programs, so there are not many. */
+/** The limit for the runs that shrink a world. It is low, because each run starts several programs. */
 const RUNS_MAX = 60;
 
 /** Searches for the smallest world in which the same rule is broken. `run` returns the violation in a world, or null. */

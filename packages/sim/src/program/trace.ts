@@ -11,8 +11,8 @@ export function canHappen(action: Action): boolean {
 }
 
 /**
- * Describes an event, or returns null if it says nothing about a program. Nobody knows a program's views, checkpoints or votes, so they are
- * left out.
+ * Describes an event, or returns null if the event says nothing about a program. The text leaves out views, checkpoints and votes,
+ * because we don't know them for a program.
  */
 export function programText(happening: Happening): string | null {
   switch (happening.kind) {
@@ -29,7 +29,7 @@ export function programText(happening: Happening): string | null {
     case "lost":
       return happeningText({ ...happening, message: happening.message.replace(" view 0 ", " ") });
     case "broke":
-      // Its last words are already in the trace.
+      // Keep only the first line of the error. The rest is the program's last output, which is already in the trace.
       return happeningText({ ...happening, error: happening.error.replace(/^ProgramError: |\n.*$/gs, "") });
     default:
       return happeningText(happening);

@@ -10,7 +10,7 @@ export interface Trouble {
   /** 3f+1, unless this says otherwise. */
   readonly replicas?: number;
   readonly clients?: number;
-  /** So many requests come at random times before `endsAt`, unless `happens` contains requests. */
+  /** This many requests come at random times before `endsAt`, unless `happens` contains requests. */
   readonly requests?: number;
   /** All faults end at this time. */
   readonly endsAt?: number;
@@ -25,13 +25,13 @@ export interface Trouble {
   readonly clockRates?: readonly number[];
   /** If true, all correct replicas must execute everything in the end. Otherwise, only the clients' answers count. */
   readonly catchUp?: boolean;
-  /** If true, clients never stop asking, until all earlier requests have their answers. */
+  /** If true, clients keep submitting new requests after `endsAt`, until all earlier requests have their answers. */
   readonly busy?: boolean;
   /** Within this time after the last fault, all clients must have their answers. */
   readonly withinMs?: number;
 }
 
-/** Enough for several changes of the leader. */
+/** The default time limit after the last fault. It is enough for several changes of the leader. */
 const ANSWERS_WITHIN_MS = 30_000;
 
 /** Returns a world in which a program runs as every replica. */
@@ -40,10 +40,10 @@ export function worldOf(protocol: string, seed: number, trouble: Trouble): Plan 
   const { replicas = 3 * faults + 1, requests = 6, clockRates = range(replicas).map(() => 1) } = trouble;
   const quiet = quietPlan({ protocol, faults, service: "kv", seed });
   const asks = happens.filter(({ kind }) => kind === "submit");
-  // At the same time, requests come before faults.
+  // List the requests first, so that a request comes before a fault that has the same time.
   const actions = [...(asks.length > 0 ? asks : randomRequests(seed, clients, requests, endsAt)), ...without(happens, ...asks)];
   const oneAtATime = { pipelineDepth: 1, batchOperationsMax: 1, clientWindow: 1 };
-  // Programs choose their own timeouts. With this value, our checkers don't judge how long they wait.
+  // Programs choose their own timeouts. A `viewChangeTimeoutMs` of 1 turns off the checkers that judge how long programs wait.
   const times = { viewChangeTimeoutMs: 1, statusIntervalMs: 200, clientRetryMs: retryMs, clockRates };
   return {
     ...quiet,
@@ -69,7 +69,7 @@ export function lying(replica: number, behaviour: string): Trouble {
   return { liars: [{ replica, behaviour }] };
 }
 
-/** Shows the most important things that a program can do: it answers clients, and goes on after replica 0 has died. */
+/** A short demo run, in which the program answers clients, and continues after replica 0 has died. */
 export function shortStory(protocol: string): Plan {
   const replicas = protocolNamed(protocol).replicasFor(1);
   const asks = [...at(10, ask(0, "set x 1")), ...at(150, ask(0, "get x"), ask(1, "set x 2")), ...at(350, ask(1, "get x"))];

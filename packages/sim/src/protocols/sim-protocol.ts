@@ -14,20 +14,20 @@ export interface SimProtocol<M extends MessageBase = MessageBase> {
   readonly checkers: readonly ((knowledge: Knowledge) => Checker)[];
   /** Upper bounds on what a correct replica keeps in memory, whatever others send to it. There have been at most `leadersMax` leaders. */
   readonly bounds: (facts: ClusterFacts, leadersMax: number) => Retained;
-  /** Options that all of its random plans have, except those that the user has pinned. */
+  /** Options that all random plans for this protocol have, unless the user has pinned other values. */
   readonly pins?: (random: Random, pinned: Pins) => Pins;
   /** True if replicas can stay behind in random plans, as long as all clients get their answers. */
   readonly canStayBehind?: true;
-  /** True if its checkers need the events that the simulator otherwise creates only for people. */
+  /** True if the protocol's checkers need the detailed events, which the simulator otherwise creates only for people. */
   readonly needsDetail?: true;
-  /** Describes a record on a replica's disk, such as `append` and its value. With it, traces say what replicas write, and what a crash destroys. */
+  /** Describes a record on a replica's disk, such as `append` and its value. If this is set, traces show writes and what a crash destroys. */
   readonly describeRecord?: (record: Uint8Array) => Readonly<Record<"action" | "value", string>>;
-  /** Describes an event in traces, or returns null if it says nothing about such a replica. Without it, all protocols share their sentences. */
+  /** Describes an event in traces, or returns null to leave the event out. The default is the text that all protocols share. */
   readonly textOf?: (happening: Happening) => string | null;
   /** False for faults without effect, which random plans then leave out. */
   readonly canHappen?: (action: Action) => boolean;
   readonly begin?: (plan: Plan) => void;
-  /** Repeats the latest run, and returns what its replicas did differently this time. Without it, they always do the same. */
+  /** Repeats the latest run, and returns what the replicas did differently this time. If this is missing, replicas are deterministic. */
   readonly whyDifferent?: (repeat: () => void) => string | null;
   /** Called at the end of each run, to end the programs that its replicas have started. */
   readonly end?: () => void;

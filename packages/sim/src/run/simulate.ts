@@ -51,7 +51,7 @@ export function simulate(
     /** The highest sequence number that a replica executed. */
     executed,
     answered: clients.reduce((sum, { answered }) => sum + answered, 0),
-    /** The highest view that a replica entered, or if the protocol doesn't say when it enters views, in which it executed anything. */
+    /** The highest view that a replica entered or executed in. Executions count because some protocols don't report when they enter a view. */
     view,
     crashes: replicas.reduce((sum, { crashes }) => sum + crashes, 0),
     transfers: replicas.reduce((sum, { transfers }) => sum + transfers, 0),
@@ -68,7 +68,7 @@ export function whyDifferent(plan: Plan): string | null {
   return simProtocolNamed(plan.protocol).whyDifferent?.(() => void simulate(plan)) ?? null;
 }
 
-/** The other rules can't judge such a run, because it did not end. */
+/** Reports a run that used up its budget of messages. The other rules can't judge such a run, because it did not end. */
 function tooManyMessages({ delivered, messagesMax, scheduler }: World): Violation | null {
   if (delivered < messagesMax) return null;
   const what = `the run did not end: the cluster exchanged ${delivered} messages within ${Math.round(scheduler.now)} ms of virtual time.`;

@@ -99,7 +99,7 @@ function conclusion(liars: readonly number[], judgement: Judgement, stage: Stage
 const WITHOUT_LIE_MS = 2_000;
 /** Replicas execute a batch at different times, and record it only afterwards. So a violation can take a moment to show. */
 const BROKEN_WITHIN_MS = 5_000;
-/** The checkers read all records from the beginning each time, so they run less often than we look at the replicas. */
+/** The pause between two runs of the checkers. It is longer than for other polls, because the checkers read all records each time. */
 const JUDGE_EVERY_MS = 250;
 
 type Result = Pick<Entry, "did" | "verdict" | "why">;

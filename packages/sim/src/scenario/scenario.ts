@@ -105,7 +105,7 @@ export interface Divergence {
 /** A cluster on which a scenario is played: real processes, or a simulated cluster. Times are in milliseconds. */
 export interface Stage {
   readonly protocol: ProtocolName;
-  /** Differs after the members have changed. */
+  /** The cluster's size and quorums. They change when the members change. */
   readonly system: QuorumSystem;
   /** Time since the stage was set up: wall time for real processes, virtual time in the simulator. */
   readonly now: number;

@@ -49,7 +49,7 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number):
   }
 }
 
-/** Conflicting certificates can break agreement. Broken agreement is easier to understand, so it counts as the same violation. */
+/** Conflicting certificates can break agreement. So broken agreement, which is easier to understand, also counts if `sought` is about them. */
 function isSameViolation(sought: Violation, found: Violation): boolean {
   return found.checker === sought.checker || (sought.checker === "certificates" && found.checker === "agreement");
 }
@@ -79,7 +79,7 @@ function passesFor({ checker, at }: Violation): readonly Pass[] {
 
 /**
  * Delta debugging: tries to remove large chunks first, and then smaller and smaller ones. Starts at the end of the list, because
- * later items can depend on earlier ones. `list` returns the list in the best plan, and `planWith` replaces it.
+ * later items can depend on earlier ones. `list` returns the list in the best plan, and `planWith` returns that plan with another list.
  */
 function* withoutSome<T>(list: () => readonly T[], planWith: (items: readonly T[]) => Plan, least = 0): Iterable<Plan> {
   for (let size = list().length; size >= 1; size = Math.floor(size / 2)) {
@@ -190,7 +190,7 @@ function* shorterTime(best: Best): Iterable<Plan> {
   yield* firstOf(best, rounded);
 }
 
-/** `time` must preserve the order of the actions. It also gets the index of each action, and for the heal their number. */
+/** `time` must preserve the order of the actions. Its `index` is the action's index, or the number of actions for the heal. */
 function atTimes(plan: Plan, time: (at: number, index: number) => number): Plan {
   return {
     ...plan,
@@ -240,7 +240,7 @@ function isWithinFaults(plan: Plan): boolean {
   const { core, trials = [] } = plan.heal;
   const faulty = new Set([...lyingReplicas(plan), ...forgetful(plan)]);
   if (faulty.size > plan.faults) return false;
-  // A smaller cluster must tolerate the faulty replicas that remain, too.
+  // After a `shrink` action, the smaller cluster must also tolerate the faulty replicas that remain in it.
   const { replicasFor } = protocolNamed(plan.protocol);
   const isTooSmall = (action: Action) =>
     action.kind === "shrink" && [...faulty].filter((id) => id < replicasFor(action.faults)).length > action.faults;
@@ -280,7 +280,7 @@ function without(plan: Plan, gone: readonly number[]): Plan {
   return core.length === 0 ? smaller : { ...smaller, heal: { ...smaller.heal, core: coreOf(smaller) } };
 }
 
-/** Limits actions, trials or liars to the remaining replicas. Leaves out those that concern none of them. */
+/** Renumbers the replicas in actions, trials or liars. Leaves out the items whose replicas are all gone. */
 function moved<T extends object>(items: readonly T[], move: (ids: readonly number[]) => number[]): T[] {
   return items.flatMap((item) => {
     const changed = Object.fromEntries(Object.entries(item));
@@ -299,7 +299,7 @@ function coreOf(plan: Plan): number[] {
   const { core } = plan.heal;
   const { quorums, toleratesLies } = protocolNamed(plan.protocol);
   const liars = lyingReplicas(plan);
-  // In a user's own protocol, replicas that lost their disk never vote again.
+  // If the protocol doesn't tolerate lies, never add a replica that lost its disk. In a user's own protocol, it never votes again.
   const lost = toleratesLies ? [] : forgetful(plan);
   const others = range(plan.replicas)
     .filter((id) => !core.includes(id) && !lost.includes(id))

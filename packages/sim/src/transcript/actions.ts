@@ -4,7 +4,7 @@ import { at, deedsOf } from "../plan/deeds.js";
 import { type Action, type Deed, type Heal, MISLAID, MOMENTS, PARTS, type Trial } from "../plan/plan.js";
 import { clipped, counted, idList, readIds, readNumber, readQuoted, readWhole, Unreadable } from "./text.js";
 
-/** How each action is written, and so how it is read. The words in braces are in `FIELDS`. Transcripts of earlier releases must stay valid. */
+/** The sentence for each action, used both to write and to read it. `FIELDS` defines the words in braces. Old transcripts must stay valid. */
 const SENTENCES: Readonly<Record<Exclude<Deed["kind"], "impair">, string>> = {
   submit: "client {client} {readOnly} {operations}",
   crash: "kill {replica}{effects}{torn}",
@@ -79,7 +79,7 @@ const FIELDS: Readonly<Record<string, Field>> = {
 
 const BRACES = /\{(\w+)\}/g;
 
-/** Where the words of the command line are enough (faults.ts), a transcript uses these. */
+/** Writes a deed in the words of the command line (faults.ts) if they can express it, and otherwise with `SENTENCES`. */
 export function writeDeed(deed: Deed): string {
   if (deed.kind === "impair" || (deed.kind === "cut" && deed.partition !== true))
     return faultText({ impairment: CUT, ...deed, kind: "link", oneWay: true });

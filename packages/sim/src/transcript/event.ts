@@ -7,7 +7,7 @@ export function formatEvent(event: TraceEvent, text = happeningText(event)): str
   return `${timeText(event.at).padStart(9)} ms  ${actor(event).padEnd(10)}  ${text}`;
 }
 
-/** Returns a function that formats an event in the words of this protocol, or returns null if it says nothing about its replicas. */
+/** Returns a function that formats an event in the words of this protocol. That function returns null for events that the protocol omits. */
 export function formatterFor(protocol: string): (event: TraceEvent) => string | null {
   const { textOf = happeningText } = simProtocolNamed(protocol);
   return (event) => {

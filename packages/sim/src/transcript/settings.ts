@@ -4,7 +4,7 @@ import { clipped, idList, readIds, readNumber, readWhole, Unreadable } from "./t
 /** A `name: value` line at the top of a transcript. */
 export interface Setting {
   readonly name: string;
-  /** A transcript omits the setting if it has this value. Those of earlier releases lack it, too. */
+  /** A transcript omits the setting if it has this value. The value also applies to transcripts of earlier releases, which lack the setting. */
   readonly usual?: string;
   write(plan: Plan): string;
   /** Returns the plan with this setting applied. @throws Unreadable */
@@ -88,14 +88,14 @@ function ofGroup<G extends "settings" | "network">(group: G) {
 const ofSettings = ofGroup("settings");
 const ofNetwork = ofGroup("network");
 
-/** A setting that a plan has only if it is not the usual one. */
+/** A setting whose field is missing from the plan if it has the `usual` value. */
 function rare<K extends "auth" | "inOrder">(name: string, key: K, usual: string, other: Plan["settings"][K] & string): Setting {
   const read = (plan: Plan, text: string) =>
     oneOf([usual, other], text, name) === usual ? plan : { ...plan, settings: { ...plan.settings, [key]: other } };
   return { name, usual, write: ({ settings }) => settings[key] ?? usual, read };
 }
 
-/** Covers the whole plan except `actions` and `heal`, which are in the script. A transcript has each setting at most once. */
+/** Covers the plan except `actions` and `heal`, which are in the script, and `network.once`. A transcript has each setting at most once. */
 export const SETTINGS: readonly Setting[] = [
   ofPlan("seed", "seed", whole),
   ofPlan("protocol", "protocol", words),

@@ -13,7 +13,7 @@ export interface Transcript {
   readonly plan: Plan;
   /** Name of the checker that must find a violation, or null if all checks must pass. */
   readonly violated: string | null;
-  /** The important events up to the violation, as `formatEvent` writes them. Null if another run can have different events. */
+  /** The important events up to the violation, as `formatEvent` writes them. Null if the transcript doesn't prescribe the events. */
   readonly trace: readonly string[] | null;
 }
 
@@ -68,7 +68,7 @@ export function differenceFrom({ plan, violated, trace: expected }: Transcript, 
   if (expected === null) return null;
   const shown = (line: string | undefined) => (line === undefined ? "the end" : `"${line.trim()}"`);
   for (let i = 0; i < Math.max(expected.length, trace.length); i++)
-    // Transcripts of earlier versions have the names of the trace.
+    // Transcripts of earlier versions use the trace's generic message names, so also try the expected line in the protocol's words.
     if (trace[i] !== expected[i] && trace[i] !== inWordsOf(plan.protocol, expected[i] ?? ""))
       return `line ${i + 1} of the trace is ${shown(trace[i])}, but the transcript expects ${shown(expected[i])}`;
   return null;

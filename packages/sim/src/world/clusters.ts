@@ -34,11 +34,11 @@ export interface Member {
   answer(asker: Member): number;
   hasReplaced(from: number, sentAt: number): boolean;
   state(): Snapshot;
-  /** @param cluster the one in which somebody sent the message */
+  /** @param cluster the cluster in which the message was sent */
   take(input: Input<MessageBase>, cluster: Cluster): void;
 }
 
-/** One of the clusters that continue with the state of the one before (core/src/replication/succession.ts). */
+/** One cluster of a run. Each later cluster continues with the state of the previous one (core/src/replication/succession.ts). */
 export interface Cluster extends Pick<ReplicaConfig, "replicas" | "faults" | "start"> {
   /** 0 for the first cluster. */
   readonly number: number;
@@ -50,7 +50,7 @@ export interface Cluster extends Pick<ReplicaConfig, "replicas" | "faults" | "st
   readonly service: Service;
   /** Indexed by process number. In the first cluster, they include the second copies of twins. */
   readonly members: readonly Member[];
-  /** The clusters that continue after this one, by how it ended. If there are too many liars, there can be several. */
+  /** The clusters that follow this cluster, keyed by how it ended. If there are too many liars, there can be several. */
   readonly successors: Map<string, Following>;
 }
 
@@ -58,10 +58,10 @@ type Recruit = (id: ReplicaId, cluster: Cluster) => Member;
 
 export type Succeeded = Beginning & { readonly proof: Signed };
 
-/** A cluster, with the proof that it follows the one before. */
+/** A cluster, with the proof that it follows the previous cluster. */
 export type Following = Cluster & { readonly proof: Signed };
 
-/** The clusters of one run, in order, and what the machines of their members know about them. */
+/** The clusters of one run, in order, and what the members' computers know about these clusters. */
 export class Clusters {
   readonly first: Cluster;
   latest: Cluster;
@@ -89,25 +89,25 @@ export class Clusters {
     return at < 0 ? [] : [...now.earlier.slice(at + 1), now.id].flatMap((id) => this.#later.get(id) ?? []);
   }
 
-  /** On one machine, a replica has written `cluster.json`, which all replicas there read when they start. */
+  /** Records that a replica has written `cluster` to `cluster.json`. On one machine, all replicas read that file when they start. */
   adopt(cluster: Cluster): void {
     if (cluster.earlier.includes(this.adopted.id)) this.adopted = cluster;
   }
 
-  /** Returns the clusters that continued after that of this replica, as far as `cluster.json` says. */
+  /** Returns the clusters that follow the member's current cluster, according to `cluster.json`. */
   adoptedAfter({ cluster, id }: Member): readonly Following[] {
     const following = this.between(cluster, this.adopted);
-    // Whoever has left finds out in its own cluster.
+    // A replica that is no longer a member stays in its own cluster, and learns there that it has left.
     return following.every(({ keys }) => keys[id] === cluster.keys[id]) ? following : [];
   }
 
-  /** This replica handles an input. If that is another replica's first message, its disk already says so. */
+  /** Records that the member has heard from the sender of `input`. The member's disk already has that fact when it handles the message. */
   takes({ process }: Member, input: Input<MessageBase>, { keys }: Cluster): void {
     if (input.kind !== "message" || input.via.role !== "replica") return;
     getOrCreate(this.#heard, keys[input.via.id] ?? "", () => new Set()).add(process);
   }
 
-  /** Checks what the replica believes: only so few correct replicas have ever heard of it that they can't have decided anything with its votes. */
+  /** Checks a replica's belief that it is new: so few correct replicas have heard from it that its votes can't have decided anything. */
   isUnheard({ id, cluster: { members, keys, replicas, faults } }: Member, { quorums }: Protocol): boolean {
     const { quorum, weakQuorum } = quorums(replicas, faults);
     const heard = this.#heard.get(keys[id] ?? "");
@@ -144,14 +144,14 @@ export class Clusters {
   }
 }
 
-/** @param number the cluster in which the replica is new */
+/** @param number the number of the cluster in which the replica is new */
 export function keyName(replica: number, number: number): string {
   return `${replica} from ${number}`;
 }
 
 /**
- * Only the operator can tell a replica which cluster comes next if no other one knows, and too few are left there to find out together.
- * Otherwise, returns null.
+ * Returns the next cluster if only the operator can tell the replica about it: no running correct replica knows that cluster, and too few
+ * are left in the old cluster to find out together. Otherwise, returns null.
  */
 export function nextFromOperator({ id, cluster }: Member, { quorums }: Protocol): Following | null {
   const [next] = cluster.successors.values();
@@ -167,7 +167,7 @@ export function signatureFor(cluster: number): string {
   return `operator-of-cluster-${cluster}`;
 }
 
-/** New code is the same service, but needs some data to begin. */
+/** In the simulator, a change of the code keeps the same service. But its migration fails if the store has fewer entries than this. */
 const ENTRIES_MIN = 3;
 
 /** @param cluster the number of the cluster that executes the operator's orders */
@@ -224,7 +224,7 @@ type Message = Extract<Input<MessageBase>, { readonly kind: "message" }>;
 
 /** What a replica says in the clusters that it has left. */
 export class EarlierClusters {
-  /** How each one has ended. A liar can take part in several clusters at the same time, so it also keeps its machine. */
+  /** The proof of how each cluster ended. A liar also keeps its old machine, so that it can take part in several clusters at the same time. */
   readonly #left = new Map<Cluster, Readonly<{ proof: Signed; machine: Machine<MessageBase> | null }>>();
   readonly #told = new Map<string, number>();
   heard: Signed[] = [];
@@ -247,13 +247,13 @@ export class EarlierClusters {
     this.#left.clear();
   }
 
-  /** Whoever still speaks to an earlier cluster learns how it ended. */
+  /** Answers a message that was sent in an earlier cluster with the proof of how that cluster ended. A liar's old machine answers instead. */
   answer(input: Message, cluster: Cluster, now: number): readonly Effect<MessageBase>[] {
     const { proof, machine } = this.#left.get(cluster) ?? {};
     if (machine) return machine.step(input);
     const { signed, via } = input;
     const name = principalName(via);
-    // Otherwise, two replicas could send each other proofs forever.
+    // Never answer a proof with a proof. Otherwise, two replicas could send each other proofs forever.
     if (proof === undefined || signed.kind === proof.kind || now < (this.#told.get(name) ?? 0)) return [];
     this.#told.set(name, now + TOLD_EVERY_MS);
     const said = { signed: proof as SignedOf<MessageBase> };

@@ -13,7 +13,7 @@ import type { SimDisk } from "./sim-disk.js";
 
 type Tell = (happening: Happening | null) => void;
 
-/** What a replica wants to have on its disk, and what has happened since, until it is there. */
+/** Buffers a replica's writes until they are on its disk, and also the trace events that follow those writes. */
 export class Journal {
   readonly #disk: SimDisk;
   readonly #describeRecord: SimProtocol["describeRecord"];
@@ -22,9 +22,9 @@ export class Journal {
   #identity: Identity | null = null;
   /** Entries that become durable before the next message leaves. */
   #entries: LogEntry[] = [];
-  /** All that a user's program wants to have on its disk, until it is there. Empty for other replicas. */
+  /** The records that a user's program has asked to write, and that are not on its disk yet. Empty for other replicas. */
   readonly #unwritten = new Set<Uint8Array>();
-  /** What happened after the first of these entries. */
+  /** The events that happened after the first of the waiting `#entries`. */
   #untold: (Happening | null)[] = [];
   /** The latest checkpoint, until its state is saved. */
   #unsaved: SavedCheckpoint | null = null;
@@ -56,7 +56,7 @@ export class Journal {
     this.#unsaved = null;
   }
 
-  /** A user's program has asked for this, even if it crashes before it is written. */
+  /** Notes that a user's program has asked to write `record`. If a crash prevents the write, `losses` reports the record. */
   announce(record: Uint8Array): void {
     if (this.#describeRecord !== undefined) this.#unwritten.add(record);
   }
@@ -65,7 +65,7 @@ export class Journal {
     this.#entries.push(entry);
   }
 
-  /** Tells what has happened, but only once the records before it are on the disk. Until then, it has not happened for anybody else. */
+  /** Reports an event, but only once the records before it are on the disk. Until then, a crash could undo the event. */
   tell(happening: Happening | null, isCheckpoint: boolean): void {
     if (this.isWaiting || isCheckpoint) this.#untold.push(happening);
     else this.#tell(happening);
@@ -97,17 +97,17 @@ export class Journal {
     this.#identity?.forgetEarlierLogs();
   }
 
-  /** The process ends, and at most this many of the newest entries are lost. */
+  /** The process ends, and at most `torn` of the newest entries are lost. */
   crash(torn: number): void {
-    // The operating system might already have some of the newest records.
+    // Drop the waiting events, because their records might be lost. The entries that remain still reach the disk.
     if (torn > 0) this.#untold = [];
     this.#entries.length = Math.max(0, this.#entries.length - torn);
     this.flush();
   }
 
   /**
-   * Returns what a user's program wanted to write, but what is not on its disk after a crash.
-   * @param destroyed what a power cut has destroyed there
+   * Returns the records that a user's program wanted to write, but that are not on its disk after a crash.
+   * @param destroyed the records that a power cut has removed from the disk
    */
   losses(destroyed: readonly Uint8Array[]): readonly string[] {
     const lost = [...destroyed, ...this.#unwritten].flatMap((record) => this.#describeRecord?.(record) ?? []);

@@ -51,7 +51,7 @@ export function asReceived(
   return { ...sent, kind: decoded.message.kind, message: decoded.message };
 }
 
-/** In a real cluster, each receiver gets a different MAC. In the simulator, all get the same one. It only has to differ from a signature. */
+/** In a real cluster, each receiver gets a different MAC. In the simulator, all get the same MAC, which only has to differ from a signature. */
 function macOf(sender: Principal, cluster: number, payload: Uint8Array): Uint8Array {
   return signature(sender, cluster, payload).with(-1, 2);
 }

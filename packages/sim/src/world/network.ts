@@ -14,7 +14,7 @@ interface Lost {
   readonly known: Set<string>;
 }
 
-/** What the author of a protocol knows about a message. */
+/** A message's name, id and view, in the terms of the protocol's author. */
 interface About {
   readonly name: string;
   readonly id: () => string;
@@ -32,7 +32,7 @@ interface Link {
   /** The waiting messages, or null if the link isn't clogged. */
   clogged: (() => void)[] | null;
   impairment: LinkImpairment;
-  /** The ids of all messages, if each one can pass only once. */
+  /** The ids of all messages that were sent on this link. Used only if the plan has `once`. */
   readonly seen: Set<string>;
   /** The arrival time of the most recently sent message that was not held back. */
   lastDue: number;
@@ -132,7 +132,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     cut(from: readonly number[], to: readonly number[], isPartition = false): void {
       for (const link of between(from, to)) link[isPartition ? "parted" : "cut"] = true;
     },
-    /** The process neither gets nor sends anything. What is on its way is lost, too. */
+    /** For `ms`, the process neither gets nor sends anything. Its messages that are still in transit are lost, too. */
     isolate(process: number, ms: number): void {
       isolated.set(process, scheduler.now + ms);
     },

@@ -6,15 +6,15 @@ import { freshWork } from "../plan/workload.js";
 import { nextFromOperator } from "./clusters.js";
 import type { World } from "./world.js";
 
-/** The checks for completion are further and further apart, because a stuck cluster can run for minutes. */
+/** The first pause between two checks for completion. Later pauses grow, because a stuck cluster can run for minutes. */
 const LOOK_AFTER_MS = 50;
 const LOOK_LATER = 1 / 10;
 /** How soon a busy client without a waiting request submits the next one. */
 const BUSY_MS = 100;
-/** How long busy clients continue at least if a replica is down, so that it misses more than the others keep for it. */
+/** If a replica is down, busy clients continue at least this long. So the replica misses more batches than the other replicas keep. */
 const BUSY_WITHOUT_ONE_MS = 4_000;
 
-/** Repairs all links, and starts the core and the liars. Ends the run once the core has recovered, also from each trial. */
+/** Repairs all links, and starts the core and the liars. Ends the run once the core has recovered from the faults and from each trial. */
 export function recover(world: World): void {
   const { plan, network, replicas, clients } = world;
   const { deaf = [], trials = [] } = plan.heal;
@@ -37,7 +37,7 @@ function firstCoreOf({ plan, hasChanges }: World): readonly number[] {
   return hasChanges ? without(range(plan.replicas), ...lyingReplicas(plan)) : plan.heal.core;
 }
 
-/** The correct members of the latest cluster that must finish: those of the first one, and all that have joined since. */
+/** The correct members of the latest cluster that must finish: those from the first cluster's core, and all that have joined since. */
 function coreOf(world: World): readonly number[] {
   const { replicas, clusters } = world;
   const { first, latest } = clusters;
@@ -47,7 +47,7 @@ function coreOf(world: World): readonly number[] {
   return range(latest.replicas).filter(isMember);
 }
 
-/** The cluster might have become too small for this trial. */
+/** False if the cluster has changed so that it can't tolerate `trial`, or no longer has the trial's replica in its core. */
 function isPossible(world: World, trial: Trial): boolean {
   const { latest, first } = world.clusters;
   if (latest === first || trial.kind === "blackout") return true;
@@ -75,14 +75,14 @@ function tryOn(world: World, [trial, ...later]: readonly Trial[]): void {
 }
 
 /**
- * Calls `next` once the core has executed everything and votes, and all clients have their answers. Ends the run if time is up.
+ * Calls `next` once every replica of the core has caught up and votes again, and all clients have their answers. Ends the run if time is up.
  * @param down a replica of the core that is down
  */
 function finishOn(world: World, down: number | null, next: () => void): void {
   const { scheduler, plan } = world;
   const { withinMs, clients: load, answersOnly } = plan.heal;
   const began = scheduler.now;
-  // A power failure can undo what a replica has executed and answered.
+  // Remember how far the cluster had got, because a power failure can undo executions, and the replicas must repeat them.
   const { executed: executedBefore } = world;
   const coreNow = () => coreOf(world).filter((id) => id !== down);
   world.tell({ kind: "healed", core: coreNow(), withinMs });
@@ -104,7 +104,7 @@ function finishOn(world: World, down: number | null, next: () => void): void {
   if (isBusy) keepBusy();
 
   function lookLater(executed: number): void {
-    // What was executed since the last look can still be missing at the end, but the checker allows only this much.
+    // Keep the pauses within the lag that the liveness checker allows, because a replica can still lack what was executed since the last look.
     const longestMs = lagMsOf(withinMs);
     const pauseMs = Math.max(LOOK_AFTER_MS, Math.min(LOOK_LATER * (scheduler.now - began), longestMs));
     scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => {

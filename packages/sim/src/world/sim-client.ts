@@ -20,7 +20,7 @@ export class SimClient {
   /** The timestamps of the requests that must be executed in the order in which they were submitted. */
   readonly inOrder = new Set<number>();
   readonly #world: Surroundings;
-  /** The latest cluster that it knows. */
+  /** The latest cluster that this client knows. */
   cluster: Cluster;
   #behaviour: ClientBehaviour | null;
   readonly #random: Random;
@@ -116,12 +116,12 @@ export class SimClient {
   /** Whether replicas must execute this program's requests in the order in which it submits them. */
   get #keepsOrder(): boolean {
     const { seed, settings } = this.#world.plan;
-    // The value depends on the client, its session and the seed, so that the simulations test both.
+    // The value depends on the client, its session and the seed, so that the simulations test both values.
     return settings.inOrder !== "never" && (this.#session + this.id + seed) % 2 === 1;
   }
 
   #submitWaiting(): void {
-    // The value depends on the client's id, so that the simulations test both.
+    // `replies` depends on the client's id, so that the simulations test both values.
     const options = { replies: this.id % 2 === 0 ? "all" : "enough", inOrder: this.#keepsOrder } as const;
     while (this.#machine.canSubmit) {
       const work = this.#waiting.shift();
@@ -183,8 +183,8 @@ export class SimClient {
   }
 
   /**
-   * Another program might have used the same key meanwhile. So this one cannot know whether these requests were executed, and does not
-   * repeat them. Somebody starts it again, and submits them as new requests.
+   * Restarts the client after it gave up on the `lost` requests. It gave up because another program might have used the same key meanwhile,
+   * so it cannot know whether they were executed. The new program submits them as new requests.
    */
   #startAgain(lost: readonly number[]): void {
     this.#waiting.unshift(...lost.flatMap((timestamp) => this.#open.get(timestamp) ?? []));

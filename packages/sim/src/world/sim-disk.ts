@@ -28,11 +28,11 @@ export class SimDisk implements Disk {
   readonly #keys = new Set<string>();
   readonly #logs = new Map<string, SimLog>();
   #record: ReplicaRecord | null;
-  /** What a power cut can undo: names that are not synced yet, and the record before the latest one. */
+  /** What a power cut can undo: the logs whose names are not synced yet, and any change of the record since the last sync. */
   readonly #unsynced = new Set<string>();
   #recordBefore: ReplicaRecord | null | undefined;
 
-  /** @param isSpread On several machines, no command writes a record for a new replica. */
+  /** @param isSpread true if the replicas run on several machines. A new replica then starts without a record. */
   constructor(isSpread: boolean, key: string) {
     this.#record = isSpread ? null : NEVER_VOTED;
     this.#keys.add(key);
@@ -123,7 +123,7 @@ export class SimDisk implements Disk {
     return [...this.#logs.values()].flatMap((log) => log.failPower(torn));
   }
 
-  /** @param isSpread On several machines, somebody copies the first folder again, with its key. */
+  /** @param isSpread true if the replicas run on several machines. The operator then copies the first folder again, so only `key` remains. */
   wipe(isSpread: boolean, key: string): void {
     this.#record = null;
     this.copy = null;

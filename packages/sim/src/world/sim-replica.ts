@@ -39,16 +39,16 @@ import { type Loss, SimDisk } from "./sim-disk.js";
 import type { Sender, Surroundings } from "./surroundings.js";
 
 const RETAINED_EVERY_MS = 1_000;
-/** After this part of its inputs, a replica shows that it could start again. */
+/** After this share of its inputs, a replica tests whether it could restart from its disk. */
 const RECOVERIES = 1 / 512;
-/** Longer logs are read less often, so that the time for this doesn't grow with the square of a run's length. */
+/** Logs with more records than this are tested less often, so that the tests' time doesn't grow with the square of a run's length. */
 const LONG_LOG = 256;
 /** A replica that doesn't know whether it is new asks the others this often. */
 const ASK_EVERY_MS = 250;
 const BUSY_DISK_MS_MAX = 20;
-/** In this part of its crashes, a replica was about to stop anyway, and has begun to hand over. */
+/** In this share of its crashes, a replica was about to stop anyway, and has begun to hand over. */
 const PLANNED_STOPS = 1 / 4;
-/** A replica starts less often. So no session of a new replica is one of those that others with its id had before. */
+/** More than the starts of any replica. So a new replica never reuses a session of an earlier replica with the same id. */
 const LIVES_MAX = 1_000_000;
 
 /** The process has ended just before a change to its disk. */
@@ -63,14 +63,14 @@ export class SimReplica {
   lies = 0;
   crashes = 0;
   transfers = 0;
-  /** The cluster of which it is a member now. */
+  /** The cluster of which this replica is a member now. */
   cluster: Cluster;
   readonly joined: Cluster;
   readonly earlier = new EarlierClusters();
   #config: ReplicaConfig;
   readonly #world: Surroundings;
   readonly #random: Random;
-  /** These have their own numbers, so that they don't change anything else in a run. */
+  /** These have their own random sequences, so that drawing from them changes nothing else in a run. */
   readonly #recoveries: Random;
   readonly #busyDisk: Random;
   readonly #stops: Random;
@@ -79,7 +79,7 @@ export class SimReplica {
   readonly #journal: Journal;
   #isFlushing = false;
   #hasLost = false;
-  /** What each other replica says about whether this one is new. Null unless it asks. */
+  /** What each other replica says about whether this replica is new. Null unless this replica is asking them. */
   #asked: Map<number, number> | null = null;
   readonly #connectedAt = new Map<number, number>();
   readonly #timers: Timers;
@@ -100,7 +100,7 @@ export class SimReplica {
   #next: Succeeded | null = null;
   #isRetired = false;
 
-  /** @param disk that of the replica which had the same place before */
+  /** @param disk the disk of the previous replica with this id, if the new replica takes it over */
   constructor(process: number, world: Surroundings, cluster: Cluster, disk?: SimDisk) {
     const { replicas, seed, settings, liars, twins } = world.plan;
     const self = (twins[process - replicas] ?? process) as ReplicaId;
@@ -125,7 +125,7 @@ export class SimReplica {
     if (own !== undefined) this.behave(own.behaviour, accomplices);
   }
 
-  /** True if its process runs. */
+  /** True if the replica's process runs. */
   get up(): boolean {
     return this.#machine !== null || this.#asked !== null;
   }
@@ -159,7 +159,7 @@ export class SimReplica {
 
   start(): void {
     this.#life += 1;
-    // Its process knows nothing but what is on the disk.
+    // A new process knows only what is on the disk.
     this.#identity = new Identity(this.disk, this.#world.isSpread);
     this.disk.beforeChange = () => {
       if (this.#ambush !== null && --this.#ambush.changes < 0) throw new Crashed();
@@ -168,18 +168,18 @@ export class SimReplica {
     this.#guard(() => this.#begin(null));
   }
 
-  /** A new replica on a machine of its own first waits as a client, and so finds out that it has never voted. */
+  /** Records that a new replica on its own machine first waited as a client. That is how it knows that it has never voted. */
   waitIn({ id, earlier }: Cluster): void {
     this.#identity.enter({ id, earlier, key: null }, true);
   }
 
-  /** @param isNew what the others say; null if nobody has asked them */
+  /** @param isNew whether the other replicas say that this replica is new; null if it has not asked them */
   #begin(isNew: boolean | null): void {
     const { clusters, protocol, isSpread } = this.#world;
     this.#world.reached(this, "enter");
-    // On one machine, all processes share `cluster.json`. So whoever starts there finds the newest cluster that anybody has seen.
+    // On one machine, all processes share `cluster.json`. So a replica that starts finds the newest cluster that any replica has seen.
     if (!isSpread) this.#follow(clusters.adoptedAfter(this));
-    // Tell it now. If the replica crashes before it votes, its next start finds the answer on its disk. The others don't know whether it is only late.
+    // Report the loss now, because after a crash, the next start reads the answer from the disk. A replica that only starts late counts as lost too.
     if (isNew === false && !this.#hasLost) this.#noteLoss();
     if (isNew === true && clusters.isUnheard(this, protocol.core)) this.#tell({ kind: "never-heard-of", replica: this.id });
     for (;;) {
@@ -190,7 +190,7 @@ export class SimReplica {
       if (decision.role === "leaves") return this.#leave(this.cluster);
       if (decision.role === "waits") return this.#tell({ kind: "cluster-left", replica: this.id });
       if (decision.role === "outdated") {
-        // Its folder also contains the proofs of how the earlier clusters have ended.
+        // The replica's folder also contains the proofs of how the earlier clusters ended.
         this.#follow(clusters.between(this.cluster, clusters.named(decision.cluster)));
         continue;
       }
@@ -223,7 +223,7 @@ export class SimReplica {
       this.earlier.leave(this.cluster, this.#signedAgain(next.proof), null);
       this.#enter(next);
     }
-    // It might have left meanwhile.
+    // Report the membership only if the replica is still a member of the latest of these clusters.
     if (following.length > 0 && this.cluster.keys[this.id] === this.#key) this.tellMembership(false);
   }
 
@@ -252,7 +252,7 @@ export class SimReplica {
     this.#decide();
   }
 
-  /** Null unless it asks. */
+  /** What the answers so far say about whether this replica is new. Null unless the replica is asking. */
   get #verdict() {
     const { replicas, faults } = this.cluster;
     return this.#asked && verdictOn([...this.#asked.values()], this.#world.protocol.core.quorums(replicas, faults));
@@ -267,13 +267,13 @@ export class SimReplica {
   }
 
   answer({ id, cluster: { keys } }: Member): number {
-    // The new connection replaces the old one, with everything that is still on its way there.
+    // The asker's new connection replaces its old one, so messages that are still in transit on the old connection are lost.
     this.#connectedAt.set(id, this.#world.scheduler.now);
     const executed = (this.#machine?.inspect().lastExecuted ?? 0) - (this.cluster.start?.seq ?? 0);
     return this.#verdict?.answer ?? answerTo(keys[id] ?? "", this.#identity.record, executed);
   }
 
-  /** True if the connection on which this message came has been replaced. */
+  /** True if the connection from replica `from` has been replaced since `sentAt`. */
   hasReplaced(from: number, sentAt: number): boolean {
     return sentAt < (this.#connectedAt.get(from) ?? 0);
   }
@@ -290,7 +290,7 @@ export class SimReplica {
     });
   }
 
-  /** The process can end before any change to its disk. */
+  /** Calls `run`, and handles an ambush that ends the process just before a change to its disk. */
   #guard(run: () => void): void {
     try {
       run();
@@ -307,7 +307,7 @@ export class SimReplica {
     if (effects === 0) this.#die(torn, loss);
   }
 
-  /** The process ends just before a later change to its disk. */
+  /** The process will end just before a change to its disk, after `changes` more changes have succeeded. */
   crashAtDisk(changes: number, torn: number): void {
     this.#ambush = { changes, torn };
   }
@@ -343,7 +343,7 @@ export class SimReplica {
     this.#die(0, "process");
     this.disk.wipe(this.#world.isSpread, this.#key);
     this.earlier.forget();
-    // On one machine, the configuration is in another folder.
+    // On several machines, the configuration is lost with the disk. On one machine, it is in another folder.
     if (this.#world.isSpread && this.cluster !== this.joined) this.#enter(this.joined);
     this.#noteLoss();
   }
@@ -354,7 +354,7 @@ export class SimReplica {
     this.tellMembership(false);
   }
 
-  /** Only this part of its data is lost or damaged. */
+  /** The replica stops, and only `part` of its data is lost or damaged. */
   lose(part: Part): void {
     this.#die(0, "process");
     this.disk.lose(part);
@@ -413,9 +413,9 @@ export class SimReplica {
     this.#tell({ kind: "retained", replica: this.id, retained: machine.inspect().retained });
   }
 
-  /** A replica must be able to start again after a crash at any moment, but few runs have a crash at the wrong one. */
+  /** Tests that the replica could restart from its disk now. That must work at any moment, but few runs have a crash at the critical one. */
   #tryToRecover(): void {
-    // A liar's disk can contain anything, and each start of a user's program takes time.
+    // Skip the test for liars, whose disks can contain anything, and for a user's program, which is slow to start.
     if (this.lies > 0 || this.#world.protocol.end !== undefined) return;
     const { log } = this.#journal;
     this.#journal.flush();
@@ -492,14 +492,14 @@ export class SimReplica {
 
   #tellRecord({ record, sync }: Extract<LogEntry, { kind: "persist" }>): void {
     const text = this.#world.protocol.describeRecord?.(record);
-    // There is an event for each execution anyway.
+    // Don't report the record of an execution, because each execution already has its own event.
     if (text !== undefined && text.action !== "execute") this.#tell({ kind: "wrote", replica: this.id, ...text, sync });
   }
 
   follow(next: Following): void {
     if (this.#machine !== null) return this.#moveTo(next, this.#machine, this.#signedAgain(next.proof));
     if (this.#asked === null) return;
-    // Nobody is left who could say whether it is new. But the operator's copy of its folder names the present members.
+    // No replica is left that could say whether this one is new. But the operator's copy of its folder names the current members.
     this.#stop();
     this.#follow([next]);
     this.start();
@@ -524,7 +524,7 @@ export class SimReplica {
     if (this.up) this.#world.connect(this);
   }
 
-  /** As in a real replica (replica/src/replica/run-replica.ts). On one machine, the next one in this place begins with its data. */
+  /** Leaves as a real replica does (replica/src/replica/run-replica.ts). On one machine, the next replica with this id takes over the data. */
   #leave(next: Cluster): void {
     this.disk.removeKey(this.#key);
     const { id, earlier, keys } = next;
@@ -532,7 +532,7 @@ export class SimReplica {
     this.#tell({ kind: "cluster-left", replica: this.id });
   }
 
-  /** The next start finds an old copy of `cluster.json`. Without its key, the replica can't start, but later it has the key again. */
+  /** With `cluster.json`, the next start finds an old copy of that file. With `key`, one start fails, and then the key is back. */
   mislay(file: Mislaid): void {
     if (this.isLying) return;
     this.#die(0, "process");
@@ -557,7 +557,7 @@ export class SimReplica {
     if (start !== undefined) this.#tell({ kind: "cluster-entered", replica: this.id, ...start, replicas, faults, isNew });
   }
 
-  /** A replica ignores those that are ahead of it. */
+  /** Answers a message from an earlier cluster. Ignores messages from later clusters. */
   #answerEarlier(input: Input<MessageBase>, cluster: Cluster): void {
     if (input.kind !== "message" || cluster.number > this.cluster.number) return;
     if (this.isLying) this.earlier.hear(input.signed);
@@ -575,12 +575,12 @@ export class SimReplica {
   }
 
   /**
-   * Call this when another replica has taken over the id. This one runs until it hears of that, because others might need it. The trace
-   * omits it, so that nobody confuses the two.
+   * Call this when a new replica has taken over the id. The old replica runs until it learns of that, because other replicas might need it.
+   * The trace omits the old replica, so that nobody confuses the two.
    */
   retire(isReplacedHere: boolean): void {
     this.#isRetired = true;
-    // On one machine, the new one starts only after this one has ended.
+    // On one machine, the new replica starts only after the old one has ended.
     if (isReplacedHere) this.#die(0, "process");
   }
 
@@ -601,7 +601,7 @@ export class SimReplica {
 
   /**
    * A replica that is down can still lose records in a power cut.
-   * @param isStarting true if it ends before it is up
+   * @param isStarting true if the process ends while it is still starting
    */
   #die(torn: number, loss: Loss, isStarting = false): void {
     const up = this.up || isStarting;

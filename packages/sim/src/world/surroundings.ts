@@ -21,9 +21,9 @@ export interface Surroundings {
   send(from: Sender, to: Principal, signed: Signed): void;
   /** Tells the clients that this replica can be reached. */
   connect(replica: Member): void;
-  /** Tells what the replica's machine has just done, in case a crash waits for that. */
+  /** Reports that the replica has reached `moment`, in case an ambush waits for that. */
   reached(replica: Member, moment: string): void;
-  /** Asks another replica whether this one is new. */
+  /** The replica `from` asks the replica `to` whether `from` is new. */
   ask(from: Member, to: Member, onAnswer: (answer: number) => void): void;
   successorOf(ended: Cluster, succeeded: Succeeded): Following;
 }

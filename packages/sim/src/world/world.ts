@@ -67,7 +67,7 @@ export class World implements Surroundings {
   readonly #expected = new Set<SimReplica>();
   /** Everything that was sent, by its id. Null unless the plan itself delivers messages. */
   readonly #sent: Map<string, readonly [from: Sender, signed: Signed]> | null;
-  /** Replicas that will crash at a certain moment. */
+  /** The ambushes that still wait for their moment. */
   readonly ambushes: Extract<Deed, { kind: "ambush" }>[] = [];
   #hasBegun = false;
 
@@ -79,7 +79,7 @@ export class World implements Surroundings {
     this.detail = detail;
     this.hasChanges = plan.actions.some(({ kind }) => kind === "replace" || kind === "grow" || kind === "shrink");
     this.#carriesMac = plan.settings.auth === "macs" ? macRule(this.protocol.core) : null;
-    // The two copies of a twin share a key, which only the folder of a single machine would explain.
+    // Runs with twins use one machine, because the two copies of a twin share a key, which is plausible only in a shared folder.
     this.isSpread = plan.twins.length === 0 && new Random(plan.seed, "machines").chance(0.5);
     this.messagesMax = messagesMax(plan);
     this.#sent = plan.network.drop === 1 ? new Map() : null;
@@ -101,7 +101,7 @@ export class World implements Surroundings {
   begin(): void {
     const later = this.plan.actions.flatMap((each) => (each.kind === "install" ? [each.replica] : []));
     for (const replica of this.replicas) if (!later.includes(replica.id)) this.start(replica);
-    // The first start comes before all faults. Each replica asks twice, because others that are new don't know that at first.
+    // The first start finishes before any fault. Each replica asks twice, because in the first round, the others don't yet know that they are new.
     for (let round = 0; round < 2; round++) for (const replica of this.replicas) replica.askOthers();
     this.#hasBegun = true;
   }
@@ -208,7 +208,7 @@ export class World implements Surroundings {
       const arrive = () => {
         const replica = to.role === "replica" && from.role === "replica" ? cluster.members[target] : undefined;
         if (replica?.hasReplaced(from.id, sentAt)) return this.#tellFate(from, to, signed, "its connection was replaced");
-        // A new program has new connections, so it gets no answers to the one before.
+        // A restarted client has new connections, so it gets no answers that were sent to its previous program.
         if (program === undefined || program === this.clients[to.id]?.program) this.#deliver(target, from, to, signed, cluster);
       };
       const fate = this.network.send(process, target, signed.kind, arrive, about);
@@ -273,7 +273,7 @@ export class World implements Surroundings {
 
   /** The operator orders a change of the latest cluster. Any client can submit the order. */
   change(change: Change): void {
-    // The second copies of twins have the ids that further replicas would get.
+    // Runs with twins have no changes, because the twins' second copies use the ids that new replicas would get.
     if (this.plan.twins.length > 0) return;
     const order = orderOf(change, this.clusters.latest, this.protocol.core);
     const client = this.clients.find((each) => !each.isLying);
@@ -284,10 +284,10 @@ export class World implements Surroundings {
     const random = new Random(this.plan.seed, `copies for cluster ${ended.number + 1}`);
     const liars = ended.members.filter(({ isLying, up }) => isLying && up);
     const liar = liars.length > 0 && random.chance(COPIES_FROM_LIARS) ? random.pick(liars) : null;
-    // Those that are down might have lost their disks.
+    // Replicas that are down also count as faulty, because they might have lost their disks.
     let faulty = ended.members.filter((each) => each.isLying || each.status()?.abstaining !== null).length;
     return this.clusters.after(ended, succeeded, (id, cluster) => {
-      // A new replica on a machine of its own first waits, and so gets a record. Without one, it counts as faulty until it has joined.
+      // A new replica on its own machine usually waits first, and so gets a record. Without a record, it counts as faulty until it has joined.
       const waits = faulty >= cluster.faults || new Random(this.plan.seed, `new replica ${id} of ${cluster.id}`).chance(0.9);
       if (!waits) faulty += 1;
       return this.#recruit(id, cluster, waits, liar && falseCopy(liar.state(), succeeded, random));
@@ -296,7 +296,7 @@ export class World implements Surroundings {
 
   /**
    * A new replica starts as soon as the operator knows that the cluster has ended.
-   * @param copy the state that an old replica has given it; null if that one is correct, because a true copy only saves time
+   * @param copy the false state that a liar has given the new replica. Otherwise null, because a true copy would only save time
    */
   #recruit(id: ReplicaId, cluster: Cluster, waits: boolean, copy: SavedState["state"]): SimReplica {
     const before = this.replicas[id];
@@ -337,7 +337,7 @@ const DEEDS: ByKind<Deed, [world: World], void> = {
     if (file === "cluster.json") clusters.adopted = clusters.first;
     replicas[replica]?.mislay(file);
   },
-  // On several machines, the new replica would only wait.
+  // This matters only on one machine. On several machines, the new replica would only wait.
   abandon({ replica }, { replicas, clusters, isSpread }) {
     if (!isSpread) replicas[replica]?.disk.addKey(keyName(replica, clusters.latest.number + 1));
   },

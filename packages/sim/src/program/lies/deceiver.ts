@@ -22,11 +22,11 @@ export class Deceiver extends Liar<ProgramMessage> {
   readonly journal: Journal;
   /** Starts a copy of the program. */
   readonly launch: () => Program;
-  /** All requests that it has seen, by signature. */
+  /** All requests that the liar has seen, by signature. */
   readonly requests = new Map<string, RequestLine>();
   /** The latest values of each field in the messages of all replicas. */
   readonly heard = new Map<string, readonly Json[]>();
-  /** Whether any replica has proved what it said. */
+  /** True once the liar has seen a message that contains evidence. */
   hasSeenProof = false;
 
   constructor(protocol: Protocol<ProgramMessage>, context: LiarContext, journal: Journal, launch: () => Program) {
@@ -35,19 +35,19 @@ export class Deceiver extends Liar<ProgramMessage> {
     this.launch = launch;
   }
 
-  /** A line that it signs itself, as evidence in another message. */
+  /** Returns a line that the liar has signed, for use as evidence in another message. */
   line(body: Json): MessageLine {
     return sayingOf(this.sign<Said>({ kind: "message", from: this.config.self, body }));
   }
 
-  /** @param body if it is undefined, the message has none */
+  /** @param body if undefined, the message has no body */
   say(to: readonly ReplicaId[], body: Json | undefined): readonly Effect<ProgramMessage>[] {
     const signed = this.sign<Said>({ kind: "message", from: this.config.self, body: body as Json });
     this.journal.lies.add(messageIdOf(signed));
     return this.send(to, signed);
   }
 
-  /** Says something else to the receivers of this effect, for each of the `versions` of its message. */
+  /** Sends each of the `versions` of the message in `effect` to the receivers of `effect`. */
   besides(effect: Effect<ProgramMessage>, versions: (body: Json) => readonly (Json | undefined)[]) {
     const own = this.own(effect);
     return own?.kind === "message" ? versions(own.message.body).flatMap((body) => this.say(this.receivers(effect), body)) : [];
@@ -71,7 +71,7 @@ export class Deceiver extends Liar<ProgramMessage> {
     };
   }
 
-  /** Remembers what it hears, for later lies. */
+  /** Remembers the requests and values in `signed`, for later lies. */
   note(signed: SignedOf<ProgramMessage>): void {
     if (signed.kind === "request") {
       const line = requestLine(signed);

@@ -15,12 +15,12 @@ import {
   withoutEvidence,
 } from "./json.js";
 
-/** How often a liar that changes single messages does so. If all were false, the others would soon ignore it. */
+/** The probability that the liar changes a message. If all its messages were false, the other replicas would soon ignore it. */
 const OFTEN = 0.6;
 
 const GARBAGE: readonly Json[] = [null, -1, 1e15, "", "?", [], {}, true];
 
-/** Numbers can also be the names of fields. */
+/** Also contains strings, because programs can use numbers as the names of fields. */
 const OTHER_NUMBER = new Map<Json, Json>([
   [1, 2],
   [2, 1],
@@ -89,7 +89,7 @@ export const EDITS = {
     const forged = (part: Json) => (isRequest(part) ? { ...part, op: "set forged yes" } : undefined);
     const other = replaced(body, (part) => forged(part) ?? (isSigned(part) ? part : undefined));
     if (canonical(other) !== canonical(body)) return other;
-    // Only the votes themselves contain the request, so the first one is its own.
+    // The request appears only inside the votes, which the liar can't change. So it signs a changed first vote itself.
     const isOwn = (vote: Json) => isObject(vote) && vote["from"] === liar.config.self;
     return withLists(body, (votes) => {
       const [first = null, ...others] = [...votes.filter(isOwn), ...votes.filter((vote) => !isOwn(vote))];
@@ -110,7 +110,7 @@ export const EDITS = {
   }),
   renumber: edit("shows real votes that were cast at another number", (body) => {
     if (!hasEvidence(body)) return null;
-    // The fields at the top say what the message itself is about.
+    // Leave the top-level fields alone, because they say what the message itself is about.
     return replacedBelow(body, (part) => replaced(part, (each) => (isSigned(each) ? each : OTHER_NUMBER.get(each))));
   }),
   postdate: edit("shows real votes from the first view as if they were from the latest one", (body) => {
@@ -120,12 +120,12 @@ export const EDITS = {
   }),
 };
 
-/** Undefined leaves the place, or the whole body, out. In some languages, arithmetic on a text formats it, which fails for this one. */
+/** `undefined` removes the field, or the whole body. "%" is here because in some languages, `%` formats a string, which fails for this string. */
 const NONSENSE: readonly (Json | undefined)[] = [null, [null], {}, "%", undefined];
 
 /**
- * Returns nonsense in place of the message, and copies of it with nonsense in one place, for each kind and place that is not in `seen`. Adds
- * them to `seen`.
+ * Returns nonsense to send instead of the message, and copies of the message with nonsense in one place each. Skips the kinds and places
+ * in `seen`, and adds the new ones to `seen`.
  */
 export function withNonsense(body: Json, seen: Set<string>): readonly (Json | undefined)[] {
   const kind = kindOf(body);
@@ -143,18 +143,18 @@ export function withNonsense(body: Json, seen: Set<string>): readonly (Json | un
 /** Higher than any number that replicas reach, but not so high that programs refuse it for its size. */
 export const FAR_AHEAD = 50_000_001;
 
-/** Returns a copy for each of the message's own numbers. In the copy, this number is far too high. A message without a request has none. */
+/** Returns one copy for each unsigned number in the message, with that number far too high. Returns none if the message has no request. */
 export function farAhead(body: Json): readonly Json[] {
   return found(body, isRequest).length === 0 ? [] : withEachNumber(body, FAR_AHEAD);
 }
 
-/** Returns a copy for each of the message's own numbers, with something else in its place, or nothing. */
+/** Returns one copy for each number outside signed lines, with `instead` in place of that number. `undefined` removes the number. */
 export function withEachNumber(body: Json, instead: Json | undefined): readonly Json[] {
   const numbers = placesIn(body).filter(({ value, isSigned }) => typeof value === "number" && !isSigned);
   return numbers.map(({ path }) => changedAt(body, path, instead));
 }
 
-/** Changes all numbers at the top of the message. */
+/** Changes all numbers in the top-level fields of the message. */
 export function withNumbers(body: Json, change: (number: number) => number): Json {
   if (!isObject(body)) return body;
   return Object.fromEntries(
@@ -162,7 +162,7 @@ export function withNumbers(body: Json, change: (number: number) => number): Jso
   );
 }
 
-/** A message that means the same and has another signature: its first list repeats its last element, or it has one more field. */
+/** Returns a message with the same meaning but another signature. It repeats the last element of the first list, or adds a field. */
 function reworded(body: Json, times: number): Json {
   const list = placesIn(body).find(({ value }) => Array.isArray(value) && value.length > 0);
   if (list === undefined) return isObject(body) ? { ...body, copy: times } : body;

@@ -12,26 +12,26 @@ import { bodyOf, hasEvidence, isEvidence, replaced, withLists, withoutEvidence }
 
 /** What is false in the world of a liar's program. The program itself is honest. */
 export interface FalseWorld {
-  /** It believes that it is this replica. */
+  /** The program believes that it is this replica. */
   readonly self?: ReplicaId;
-  /** It never hears this client. */
+  /** The program never hears this client. */
   readonly deafTo?: number;
-  /** It never hears another replica, and no timer fires. So it stays in its first view. */
+  /** The program never hears another replica, and no timer fires. So the program stays in its first view. */
   readonly isAlone?: true;
-  /** If it shows others what it has said as that replica, it signs that as itself. */
+  /** If the program quotes a line that it said as replica `self`, the liar signs that line under its real id. */
   readonly signsItself?: true;
-  /** It speaks of the second view instead of the first one. */
+  /** The liar's messages name the second view instead of the first one. */
   readonly isEarly?: true;
   /**
-   * It hears what others say, but not what they can prove. So it believes that nothing was decided. What the others get to see instead of
-   * the proofs: what it believes, the genuine proofs, only its own word, its own word in place of everybody's, only the words of those
-   * who know nothing, a forged proof for another request beside the genuine ones, the same between or after the others' words, what the same replicas
-   * said in an earlier view, or the latest message of another kind from those who know something.
+   * The program hears messages without their proofs, so it believes that nothing was decided. The value says which lines its own proofs show:
+   * the stripped ones (`believed`), the real ones (`genuine`), only its own (`own`), its own in every place (`repeated`), those without proof
+   * (`chosen`), a forgery for another request first (`forged`), in between (`smuggled`) or last (`appended`), each sender's first line of that
+   * kind (`old`), or, for senders that have a proof, their latest line of another kind (`other`).
    */
   readonly proofs?: "believed" | "genuine" | "own" | "repeated" | "chosen" | "forged" | "smuggled" | "appended" | "old" | "other";
   /**
-   * Whatever it says to all, the last replicas seem to say, too. What its proofs contain in place of that: nothing, forged lines, or what these
-   * replicas really said.
+   * The program hears each of its broadcasts again, as if the last f replicas had said the same. The value says what its proofs contain
+   * in place of these echoes: nothing, forged lines, or what those replicas really said.
    */
   readonly echo?: "nothing" | "forged" | "genuine";
 }
@@ -46,7 +46,7 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
     replica: (...settings) => new ProgramMachine(start(), new Journal(journal.seed, journal.quorums), ...settings),
   };
   const second = secondReplica({ protocol, context: { ...liar.context, config: { ...liar.config, self } } }, "lie: ");
-  /** What others really said, by signature. */
+  /** The lines that other replicas really sent, by signature. */
   const genuine = new Map<Json, MessageLine>();
   let hasFailed = false;
 
@@ -55,7 +55,7 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
     const line = sayingOf(input.signed);
     genuine.set(line.sig, line);
     const message: Said = { ...input.signed.message, body: withoutEvidence(line.body) };
-    // Lines are remembered by their bytes, so this message needs bytes of its own.
+    // Copy the payload, because `lineOf` caches lines by their payload object.
     return { ...input, signed: { ...input.signed, message, payload: input.signed.payload.slice() } };
   }
 
@@ -144,14 +144,14 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
       return [...withoutMessages(honest), ...[...said, ...(echoes.length === 0 ? [] : second(...echoes))].flatMap(spoken)];
     } catch (error) {
       if (!(error instanceof ProgramError)) throw error;
-      // No program must be prepared for a world that contradicts itself.
+      // The liar falls silent. The failure is no mistake of the program, which need not handle inputs that contradict each other.
       hasFailed = true;
       return withoutMessages(honest);
     }
   };
 }
 
-/** True if somebody has passed on what others said. */
+/** True if `line` contains evidence, which means that its sender has passed on signed lines. */
 function knowsMore(line: Json): boolean {
   return hasEvidence(bodyOf(line));
 }

@@ -31,7 +31,7 @@ const parrot = lie("repeats in its own name what others say", (liar) => (input, 
   return [...honest, ...liar.say(liar.others, input.signed.message.body)];
 });
 
-/** Liars run the user's program, so they speak its language. Lies that mean the same as those of PBFT have the same names, for scenarios. */
+/** Liars run the user's program, so they use its message format. A lie that PBFT also has gets the same name, so scenarios work with both. */
 const LIES = inGroup<(liar: Deceiver) => ProgramBehaviour>("programs", {
   ...commonLies<ProgramMessage>({
     "wrong-reply": "everything",
@@ -118,9 +118,9 @@ function impatient(effects: readonly Effect<ProgramMessage>[]): readonly Effect<
   );
 }
 
-/** Takes a message that passes on a single line as an envelope. In that, it claims that every replica has said whatever it says or hears. */
+/** Uses a message with a single signed line as an envelope. In such envelopes, the liar claims that every replica said what it says or hears. */
 function courier(liar: Deceiver): ProgramBehaviour {
-  /** It forges each message only once, because the others might answer. */
+  /** The liar forges each message only once, because the other replicas might answer each forgery. */
   const forged = new Set<string>();
   let envelope: Json = null;
 

@@ -22,7 +22,7 @@ export function found<T extends Json>(value: Json, isWanted: (part: Json) => par
   return isWanted(value) ? [value] : partsOf(value).flatMap((part) => found(part, isWanted));
 }
 
-/** Returns a copy in which `replace` has replaced some parts. If it returns undefined, the copy goes on inside that part. */
+/** Returns a copy in which `replace` has replaced some parts. If `replace` returns undefined for a part, it is tried on that part's contents. */
 export function replaced(value: Json, replace: (part: Json) => Json | undefined): Json {
   const instead = replace(value);
   if (instead !== undefined) return instead;

@@ -13,8 +13,8 @@ export const ALL_COME_BACK = [
   test("written down before it is said", { points: 3 }, [
     rules("A replica saves what was prepared before it says so.", [1, 2, 3], (world, effects) => cutShort(world, 1, [], effects)),
     rules("With seven replicas, too.", [1, 2, 3], (world, effects) => cutShort(world, 2, [1, 2], effects)),
-    // The first primary is cut off, and hears nothing of the next view. There, only replica 1 executes a request, and dies. The two others are killed and
-    // start again, and then the old primary is back, with another request.
+    // The first primary is cut off, and hears nothing of the next view. In that view, only replica 1 executes a request, and dies. Replicas 2
+    // and 3 are killed and start again. Then the old primary is back, with another request.
     rule("A replica that comes back is still in its view.", (world) => {
       world.has({ network: IN_STEPS, core: [0, 2, 3] });
       world.at(0, part([0], BACKUPS), cutClient(1, 0));
@@ -37,8 +37,8 @@ export const ALL_COME_BACK = [
       world.at(decided + 30, ask(1, "set a 2"));
       world.at(decided + 30 + world.decisionMs - 5, kill(0));
     }),
-    // The votes for a request are late. Replicas that have asked for the next view are killed, and start again before the votes arrive. Only the old
-    // primary hears what they say in answer.
+    // The votes for a request are late. Replicas that have asked for the next view are killed, and start again before the votes arrive.
+    // Only the old primary hears how those replicas answer the late votes.
     rule("A replica that comes back does not vote in a view that it had left.", (world) => {
       world.has({ faults: 2, endsAt: 3_000 });
       const [backups, killed] = [without(SEVEN, 0), without(SEVEN, 0, 1)];
@@ -63,13 +63,13 @@ export const ALL_COME_BACK = [
       world.at(asked + 20, BACKUPS.map(restart));
       world.has({ endsAt: asked + 1_500 });
     }),
-    // A witness alone learns that a request was prepared in the second view, which the first primary has not heard of. All backups are killed, and only
-    // the two others start again. If they begin the second view again, the first primary executes another request there, as the only one, and dies. Then
-    // the witness is back. Replica 2 leads the third view, and hears itself first.
+    // Only the witness learns that a request was prepared in view 1, of which replica 0 knows nothing. All backups are killed, and all but the
+    // witness restart. If they begin view 1 again, replica 0 alone executes another request in that view, and dies. Then the witness is back.
+    // Replica 2 leads view 2, and hears its own message first.
     rules("A view that has begun does not begin again after a restart.", [2, 3], (world, witness) => {
       const rest = without(BACKUPS, witness);
       const unheard = [0, ...rest].map((id) => cutClient(1, id));
-      // Replicas say the same when they ask for the same view again.
+      // Don't use `IN_STEPS`, which loses repeated messages, because replicas repeat a message when they ask for the same view again.
       world.has({ network: STEADY, clockRates: [1, 1, HASTIER, 1], core: BACKUPS });
       world.at(0, part([0], BACKUPS), cutClient(1, 0));
       world.at(5, ask(1, "set a 1"));
@@ -80,11 +80,11 @@ export const ALL_COME_BACK = [
       world.at(decided + 30, ask(0, "set a 2"));
       world.has({ endsAt: decided + 4 * world.viewChanged });
       const executed = secretDecision(world, 0, rest, kill(0), restart(witness));
-      // The replicas have been in several views, and in one of the next ones, the leader is dead.
+      // Allow extra time, because the replicas have been through several views, and one of the next views has a dead leader.
       world.has({ endsAt: executed + 100, withinMs: 10_000 + 20 * world.patience });
     }),
-    // The others hear nothing of the second view until they have asked for the third one, whose beginning is late, too. Replicas 0 and 3 are killed and
-    // start again. Then both views begin, one after the other, each with another request.
+    // Only replica 1 knows that view 1 has begun, until the rest have asked for view 2. The start of view 2 is late, too. Replicas 0 and 3 are
+    // killed and start again. Then both views begin, one after the other, each with a different request.
     rule("A replica that comes back knows the last view that it has asked for.", (world) => {
       const begins = world.patience + 20;
       world.has({ endsAt: 4 * world.viewChanged, network: { ...IN_STEPS, reorder: true }, clockRates: [1, 0.1, 1, 1] });
@@ -99,7 +99,7 @@ export const ALL_COME_BACK = [
       world.at(third + 15, lag([0, 1, 3], [0, 1, 3], 0), restart(0), restart(3));
       world.has({ endsAt: third + 200 });
     }),
-    // If replica 3 skips a view each time, it is far ahead when replica 0 dies and the others need it.
+    // If replica 3 skips a view at each restart, it is far ahead when replica 0 dies and the other two need its vote.
     rule("A replica that comes back again and again does not run ahead of the others.", (world) => {
       world.has({ core: BACKUPS });
       world.at(5, ask(0, "set a 1"));
@@ -126,7 +126,7 @@ function killedAndBack(world: Script, replica: number, time: number, back: numbe
   world.at(back, restart(replica));
 }
 
-/** As `lastWords`, but the voters are killed while they speak, after some more of their actions, and start again. */
+/** Like `lastWords`, but each voter is killed while it votes, after `effects` more actions, and starts again. */
 function cutShort(world: Script, faults: number, deaf: readonly number[], effects: number): void {
   const decided = lastWords(world, faults, deaf);
   for (const voter of without(world.all, 0, ...deaf)) {

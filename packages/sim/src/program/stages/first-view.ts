@@ -6,7 +6,7 @@ import { CROWD, twoStories } from "./situations.js";
 
 export const ONE_REPLICA = [
   test("it answers each request", { points: 4 }, [
-    // One client needs more than nine requests, because some programs compare ids as texts.
+    // With 24 requests, a client's ids get two digits. That catches programs that compare ids as strings.
     rules("Each request is executed.", [6, 24], (world, requests) => world.has({ faults: 0, requests })),
   ]),
   test("a client asks twice, and it executes once", { points: 3 }, [
@@ -17,7 +17,7 @@ export const ONE_REPLICA = [
     }),
   ]),
   test("it is killed, starts again and continues", { points: 3 }, [
-    // It is killed before it hears of the second request, or right before, while or after it executes it.
+    // The replica is killed before it hears of the second request, or right before, while or after it executes that request.
     rules("What was executed before a crash is not executed again.", [null, 0, 1, 2], (world, later) => {
       const time = 100 + world.random.below(600);
       world.has({ faults: 0 });
@@ -43,7 +43,7 @@ export const FOUR_AGREE = [
       endsAt: 200,
       network: { delayMsMax: 20, reorder: true, duplicate: 0.3 },
     }),
-    // Replica 3 hears the clients and the primary later than the votes for what the primary has proposed.
+    // Replica 3 gets the votes for a proposal before it gets the proposal and the client's request.
     rule("A vote counts even if it comes before the proposal or the request.", (world) => {
       world.has({ endsAt: 300, network: { reorder: true } });
       world.at(0, cutClient(0, 3), cutClient(1, 3), lag([0], [3], 60));
@@ -56,7 +56,7 @@ export const FOUR_AGREE = [
   ]),
 ];
 
-/** Many messages arrive twice, but what one group of replicas says arrives late at the other one. */
+/** Many messages arrive twice, and messages between the replicas in `near` and the rest are late. */
 function twoGroups(world: Script, near: readonly number[], duplicate: number, endsAt: number): void {
   world.has({ faults: near.length / 2, endsAt, network: { reorder: true, duplicate } });
   world.at(0, delay(near, without(world.all, ...near)));
@@ -86,7 +86,7 @@ export const ONE_LIES = [
       twoStories(world, 1, [late]);
       world.has({ core: [] });
     }),
-    // One copy of the primary has something decided without replica `late`. Then the other copy, which knows nothing of it, proposes to all.
+    // One copy of the primary gets a request decided without replica `late`. Then the other copy, unaware of that, proposes to all.
     rules("For each number, only the first proposal counts.", BACKUPS, (world, late) => {
       world.has({ twins: [0], core: [], endsAt: 900 });
       world.at(0, part([COPY], FOUR), part([late], without(FOUR, late)), cutClient(0, COPY));
@@ -109,7 +109,7 @@ export const ONE_LIES = [
   test("a backup lies, and nobody even waits", { points: 4, hasLiars: true, promptMs: 300 }, [
     ...[1, 2].flatMap((round) => [
       rule("A single false vote changes nothing.", { ...CROWD, ...lying(round, "change") }),
-      // An impostor only does harm if it gives other numbers than the primary.
+      // All clients ask at once, because an impostor does harm only if it orders the requests differently from the primary.
       rule("Only the primary proposes.", (world) => manyAtOnce(world, round + 1, "impostor")),
       rule("A single replica cannot replace the primary.", { ...CROWD, ...lying(round === 1 ? 3 : 1, "hasty") }),
       rule("Each replica speaks only for itself.", { ...CROWD, ...lying(round, "parrot") }),

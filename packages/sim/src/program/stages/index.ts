@@ -17,8 +17,8 @@ const WITHOUT_POINTS = [
 ];
 
 /**
- * What students build one after the other. Each stage can be graded by itself. One without points must be asked for.
- * Add a new rule at the end of its test, because the place of a world is its seed. A test then shows the row for docs/course/rules.md.
+ * The stages that students build, in order. Each stage can be graded by itself. A stage without points runs only on request.
+ * Add a new rule at the end of its test, because a world's position is its seed. A test then prints the new row for docs/course/rules.md.
  */
 export const STAGES: readonly Readonly<{ title: string; tests: readonly StageTest[] }>[] = [
   { title: "One replica answers", tests: ONE_REPLICA },

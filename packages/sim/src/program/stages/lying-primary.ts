@@ -14,7 +14,7 @@ import {
   unknownRequest,
 } from "./situations.js";
 
-/** What a replica must not achieve in a view change, with the lie that tries it. */
+/** Rules for proofs in a view change, each with the lie that tries to break it. */
 const FALSE_EVIDENCE = [
   ["The votes in a proof are for the request that it names.", "perjure"],
   ["The votes in a proof are genuine.", "rewrite"],
@@ -26,7 +26,7 @@ const FALSE_EVIDENCE = [
 ] as const;
 const FALSE_PROOFS = FALSE_EVIDENCE.map(([, lie]) => lie).filter((lie) => lie !== "nonsense");
 
-/** What a new primary must not achieve, with the lie that tries it. */
+/** Rules for the start of a view, each with the lie by which a new primary tries to break it. */
 const FALSE_STARTS = [
   ["A new primary shows what others have said, word for word.", "meddler"],
   ["The others check what follows from that.", "stubborn"],
@@ -57,8 +57,8 @@ export const LYING_PRIMARY = [
       clockRates: [1, 1, 1, 0.01],
     }),
     rule("A primary begins its view only if enough replicas have asked for exactly this view.", lying(0, "restless")),
-    // The primary goes on as before. Many clients ask at the same moment, so its proposals contradict those of the new primary. If
-    // anybody listens to it, the clients wait.
+    // The replaced primary keeps proposing. Many clients ask at the same moment, so its proposals contradict those of the new primary.
+    // If any replica listens to the replaced primary, the clients wait.
     rule("Nobody listens to a primary that has been replaced.", (world) => {
       const replaced = world.viewChanged;
       world.has({ ...lying(0, "dethroned"), clients: 4, endsAt: replaced + 250, withinMs: 250 });
@@ -68,8 +68,8 @@ export const LYING_PRIMARY = [
       for (const time of [0, 60, 120, 180].map((later) => Math.round(replaced) + later))
         for (const client of FOUR) world.at(time, ask(client, `set a ${time + client}`));
     }),
-    // Nobody hears the first primary until all ask for the next view. Replica 3 learns of that before the next primary, and begins the view in its place,
-    // but tells only this primary. If the primary listens, it does not begin the view for the others, and the clients wait for the view after that.
+    // Nobody hears replica 0 until all ask for view 1. Replica 3 hears them before replica 1 does, and begins view 1 itself, but tells only
+    // replica 1. If replica 1 accepts that, it does not begin the view for the other replicas, and the clients must wait for view 2.
     rule("Only its primary begins a view.", (world) => {
       const { patience } = world;
       world.has({ ...lying(3, "usurper"), retryMs: 100, network: { ...STEADY, reorder: true } });
@@ -100,8 +100,8 @@ export const LYING_PRIMARY = [
       world.has({ ...lying(6, behaviour), faults: 2, clients: 3, requests: 9, endsAt: 400, core: without(SEVEN, 0, 6) });
       world.at(300, kill(0));
     }),
-    // Only replica 6 has a proof from the first view, and lies about its age. Replica 5 has heard nothing of what was decided since then.
-    // Replica 2 cannot lead, so there is a view in which nothing was decided. If replica 5 asks what it has missed, nobody answers at first, and its slow
+    // Only replica 6 has a proof from the first view, and claims a later view for it. Replica 5 has heard nothing of what was decided since.
+    // Replica 2 is cut off, so its view decides nothing. If replica 5 asks what it has missed, nobody answers at first, and its slow
     // clock keeps it from asking again.
     rule("A proof is about the view in which the votes were cast.", (world) => {
       const { viewChanged } = world;
@@ -114,8 +114,8 @@ export const LYING_PRIMARY = [
       world.at(viewChanged + 60, secondIsAway);
       world.at(viewChanged + 100, ask(0, "get a"));
     }),
-    // Only the primary and replica 1 learn that a request can be decided. Everything arrives twice, so the primary might take that for enough.
-    // Then it is cut off, and replica 1 has forgotten everything.
+    // Only the primary and replica 1 learn that a request can be decided. Every message arrives twice, so the primary might count a quorum.
+    // Then the primary is cut off, and replica 1 forgets everything.
     rule("A replica counts once, also in the last round.", (world) => {
       const decided = unknownRequest(world);
       world.has({ endsAt: world.viewChanged, core: [], network: { ...IN_STEPS, duplicate: 1 } });
@@ -123,14 +123,14 @@ export const LYING_PRIMARY = [
       world.at(decided + 5, MEND, part([0], BACKUPS), lie(1, "forgetful"));
     }),
     rule("A proof with one vote too few proves nothing.", (world) => twoVotes(world, "echoing")),
-    // Only the old primary executes the second request, and is cut off. Replica 2 leads the third view, and shows what it was told before the second one.
+    // Only the old primary executes the second request, and is cut off. Replica 2 leads view 2, but shows the messages that asked for view 1.
     rule("What a replica said when it asked for an earlier view does not count when this one begins.", (world) => {
       rivals(world);
       const decided = secretDecision(world, 0, [1, 2], part([0], BACKUPS), lie(2, "antiquary"));
       world.has({ endsAt: decided + 6_000, core: [] });
     }),
     // In the third view, the first request is prepared again, now only at replica 1 and the liar 2. With the vote of replica 3 from the first
-    // view, replica 1 has heard three votes, but they don't belong together. Then it is cut off, and the others decide the second request.
+    // view, replica 1 has three votes, but from different views. Then replica 1 is cut off, and the other replicas decide the second request.
     rule("Votes of different views do not count together.", (world) => {
       rivals(world);
       thirdView(world);
@@ -142,7 +142,7 @@ export const LYING_PRIMARY = [
     }),
     rule("A view begins only once.", (world) => twoBeginnings(world, 1)),
     // Only replica 2 executes the other request, and is cut off. Replica 3 asks for a view that is far ahead, and then forgets
-    // everything. The first primary is back, and slow: now it asks for the view that has begun.
+    // everything. The first primary is back. Its clock is slow, so it asks only now for the view that has already begun.
     rule("A primary does not begin its view again.", (world) => {
       world.has({ clockRates: [0.6, 1, 1, 1], retryMs: 100, core: [] });
       lonelyPrimary(world);
@@ -169,8 +169,8 @@ export const LYING_PRIMARY = [
       world.at(decided - 25, world.deafen([0, 1, 2]), lie(3, "confide"));
       world.has({ endsAt: decided, core: [0, 1, 2], clockRates: [1, 1, 1, HASTIER] });
     }),
-    // Replica 3 misses the beginning of the second view, so the others might pass something on to it. Later, it alone hears the primary, which passes on
-    // forged votes in the same way.
+    // Replica 3 misses the start of the second view, so other replicas might pass signed lines on to it. Later, only replica 3 hears the
+    // primary, which passes on forged votes in the same kind of message.
     rule("A line that somebody passes on counts only if it is genuine.", (world) => {
       world.has({ ...lying(1, "courier"), endsAt: world.viewChanged + 300, core: [] });
       world.at(0, cutClient(0, 0), world.deafen([3]));
@@ -179,7 +179,7 @@ export const LYING_PRIMARY = [
       world.at(world.viewChanged, part([0, 2], [1, 3]), cutClient(1, 0), cutClient(1, 2));
       world.at(world.viewChanged + 10, ask(1, "set a 2"));
     }),
-    // A copy begins the view for the witness, replica 2. The liar hears the witness's vote first, and shows that to the others.
+    // The liar's second copy begins the view for replica 2. The liar gets replica 2's vote first, and shows it as a request for the view.
     rule("A vote in a view does not count as asking for this view.", (world) => {
       const asked = world.patience + 15;
       const apart = [cutClient(1, 0), cut([COPY], [0, 3])];
@@ -190,8 +190,8 @@ export const LYING_PRIMARY = [
       world.at(asked + 5, lag([2], [1], 0));
       world.at(asked + 45, MEND, apart);
     }),
-    // Both copies propose a request to replicas 0 and 3 before these hear that the view has begun. Whoever votes at once, and again after the beginning,
-    // gives each copy a proof for the same number. Replica 2 leads the third view, and hears the `slow` replica last.
+    // Both copies propose a request to replicas 0 and 3 before the view's start arrives there. If they vote at once, and again after the start,
+    // each copy gets a proof for the same number. Replica 2 leads the third view, and hears the `slow` replica last.
     rules("Nobody votes in a view before it has begun.", [3, COPY], (world, slow) => {
       const begins = world.patience + 25;
       world.has({ ...TWICE, clients: 3, endsAt: begins + 200 + world.viewChanged });
@@ -205,8 +205,8 @@ export const LYING_PRIMARY = [
       world.at(begins + 50, ask(1, "set a 3"));
       world.at(begins + 200, MEND, clients, part([0, 1], [2, 3, COPY]), lag([slow], [2], 100));
     }),
-    // Only replica 1 learns that the second of two requests was prepared, so it begins its view with an empty number. Its copy begins the view for
-    // replica 3 without any number. If replica 3 confirms what the others vote for, it skips a number that the third view uses again.
+    // Only replica 1 learns that the second of two requests was prepared, so its view leaves the first number empty. Its copy begins the view for
+    // replica 3 without any numbers. If replica 3 confirms what the others vote for, it skips a number that the third view uses again.
     rule("A replica confirms only what it has accepted, even if the number is empty.", (world) => {
       const third = world.patience + 260;
       const clients = [cutClient(0, COPY), cutClient(1, COPY)];
@@ -228,8 +228,8 @@ function wrongNumbers(world: Script, behaviour: string): void {
 }
 
 /**
- * The others decide two requests, while replica 1 hears nothing. Then the primary is cut off, replica 1 leads, and a liar tells it
- * what was decided. The word of replica 2 arrives first, and that of replica 3 last.
+ * The other replicas decide two requests, while replica 1 hears nothing. Then the primary is cut off, replica 1 leads, and `liar` lies to it
+ * about what was decided. The message of replica 2 arrives first, and that of replica 3 last.
  */
 function falseEvidence(world: Script, behaviour: string, liar = 2): void {
   world.has({ endsAt: world.viewChanged, core: [] });
@@ -243,7 +243,7 @@ function falseEvidence(world: Script, behaviour: string, liar = 2): void {
 }
 
 /**
- * The primary alone has executed a request when it is cut off. Replica 3 has heard nothing of it. Replica 1 is the next primary, and lies
+ * The primary is cut off after it alone has executed a request, of which replica 3 knows nothing. Replica 1 is the next primary, and lies
  * about what replica 2 knows.
  */
 function falseStart(world: Script, behaviour: string): void {
@@ -252,8 +252,8 @@ function falseStart(world: Script, behaviour: string): void {
 }
 
 /**
- * The primary tells replica 1 about one request, and the others about another one, which only replica 2 executes. In the next view, the old
- * primary shows the votes for the first request: its own and that of replica 1. A proof needs a third one.
+ * The primary tells replica 1 about one request, and replicas 2 and 3 about another, which only replica 2 executes. In the next view, the old
+ * primary shows two votes for the first request: its own and that of replica 1. But a proof needs three votes.
  */
 function twoVotes(world: Script, behaviour: string): void {
   const decided = 10 + world.decisionMs;
@@ -278,8 +278,8 @@ function onlyHeardBy(world: Script, replica: number) {
 }
 
 /**
- * Replica 1 runs twice, and leads the second view. Its first copy begins this view with what replica 2 knows, and both decide that. Then its
- * second copy begins the same view with what replicas 0 and 3 know.
+ * Replica 1 runs twice, and leads the second view. Its first copy begins this view with what replica 2 knows, and replica 2 executes that.
+ * Then the second copy begins the same view with what replicas 0 and 3 know.
  */
 function twoBeginnings(world: Script, clockRate: number): void {
   const voted = twoProposals(world);
@@ -293,8 +293,8 @@ function twoBeginnings(world: Script, clockRate: number): void {
 
 /**
  * The primary runs twice. Its first copy tells replicas 2 and 3 about one request. Only replica 3 learns that this request was prepared, and
- * replica 2 is killed after its vote. When it is back, the second copy tells it and replica 1 about another request with the same number. Replica 1
- * executes that, and is cut off.
+ * replica 2 is killed after its vote. When replica 2 is back, the second copy proposes another request with the same number to replicas 1 and 2.
+ * Replica 1 executes that request, and is cut off.
  */
 function forgottenVote(world: Script, clockRate: number): void {
   const voted = 50 + world.decisionMs - 2 * STEP_MS;

@@ -5,7 +5,7 @@ import { CROWD, lastWords, lonelyPrimary, rivals, secretDecision, thirdView, unk
 
 /** No client may wait longer (docs/course/protocol.md). */
 const WAIT_MS_MAX = 16_000;
-/** Correct replicas do not wait so long for the second primary. */
+/** A timeout that correct replicas never reach after only one view change. */
 const MUCH_TOO_LONG = 14_000;
 
 export const PRIMARY_DIES = [
@@ -15,20 +15,20 @@ export const PRIMARY_DIES = [
       world.has({ requests: 2, network: { delayMsMin: 8, delayMsMax: 8 }, clockRates: FOUR.map(() => 40) });
       dies(world);
     }),
-    // Nobody hears a proposal, so the replicas change the view. Then all is well for a long time, until this happens again. Replicas that have
-    // changed the view all the time, each time more patiently, wait much too long now.
+    // A proposal is lost, so the replicas change the view. After a long quiet time, another proposal is lost. If replicas have kept changing
+    // the view during the quiet time, their timeouts have doubled so often that they now wait much too long.
     rule("A replica stops waiting when it has what it waited for.", (world) => {
       const { patience } = world;
       const changes = Math.ceil(Math.log2(MUCH_TOO_LONG / patience));
       const again = 1_000 + patience * (2 ** changes + 2);
       world.at(5, ask(0, "set a 1"));
-      // The first answers are lost, so the replicas read a request again that they have executed.
+      // The first answers are lost, so the client repeats a request that the replicas have already executed.
       for (const id of FOUR) world.at(6, cutClient(0, id));
       lostProposal(world, 95, ask(1, "set a 2"));
       lostProposal(world, again - 5, ask(0, "set a 3"));
       world.has({ endsAt: again + 50, withinMs: 2_000 + 6 * patience });
     }),
-    // Whoever leads instead, somebody hears the others' votes before the leader.
+    // Whichever replica leads next, some replica hears the votes of the new view before it hears the new leader.
     rule("Votes for a view count even if they come before it begins.", (world) => {
       world.has({ endsAt: 24_000, network: { reorder: true } });
       world.at(5, ask(0, "set a 1"));
@@ -42,7 +42,7 @@ export const PRIMARY_DIES = [
       world.at(150, ask(0, "set a 1"), isAlone ? [] : ask(1, "set b 2"));
     }),
     // After a view change, replica 3 hears nobody, and its clock is much too fast. If it goes from view to view, it is far ahead when replica 0
-    // dies, and the two others can do nothing without it.
+    // dies. Replicas 1 and 2 can then do nothing, because they need replica 3.
     rule("A replica that nobody answers does not go from view to view alone.", (world) => {
       const alone = world.patience + 200;
       const back = alone + Math.max(3_000, 2 * world.patience);
@@ -59,7 +59,7 @@ export const PRIMARY_DIES = [
       world.has({ ...CROWD, clients: 8 });
       dies(world, 0);
     }),
-    // One proposal after the other is lost, and in between, all is well. A timeout that doubles each time is too long in the end.
+    // Several proposals are lost, with quiet times in between. If a program only ever doubles its timeout, clients finally wait too long.
     rule("When all is well again, the timeout becomes short again.", (world) => {
       for (const index of range(1 + Math.ceil(Math.log2(WAIT_MS_MAX / world.patience)))) {
         const time = 200 + 1_000 * index + world.patience * (2 ** index - 1);
@@ -82,8 +82,8 @@ export const PRIMARY_DIES = [
       world.at(32, MEND);
       world.at(40, ask(1, "set a 2"));
     }),
-    // Replica 3 hears nothing of the second view. Only its primary executes a request there, and replica 0 dies. The only client needs another answer. The
-    // primary waits for nothing, and replica 2 cannot begin a view alone.
+    // Replica 3 hears nothing of the second view. Only replica 1 executes a request in that view, and replica 0 dies. The only client needs a
+    // second answer. Replica 1 waits for nothing, and replica 2 cannot begin a view alone.
     rule("A replica that has missed the beginning of a view is not left waiting.", (world) => {
       world.has({ clients: 1, network: IN_STEPS, core: BACKUPS });
       world.at(0, world.deafen(FOUR, [0]), world.deafen([3]));
@@ -93,8 +93,8 @@ export const PRIMARY_DIES = [
       world.at(decided - 15, world.deafen([0, 2]));
       world.has({ endsAt: decided + 5 });
     }),
-    // The next primary begins its view, but the others hear of it only when the view after that has begun.
-    // The network makes a second view fail, so the limit for a client's wait in the first test would be unfair here.
+    // Replica 1 begins view 1, but the other replicas hear of that only after view 2 has begun.
+    // This rule is not in the first test, whose limit for a client's wait would be unfair, because the network makes a second view fail.
     rule("Nobody goes back to an earlier view.", (world) => {
       const begins = world.patience + 20;
       world.has({ endsAt: 4 * world.viewChanged, network: { ...STEADY, reorder: true } });
@@ -114,7 +114,7 @@ export const PRIMARY_DIES = [
       world.at(0, kill(1));
       world.has({ core: without(SEVEN, 0, 1) });
     }),
-    // Replica 1 has heard nothing of what the others have executed. Then the primary dies, and replica 1 must lead.
+    // Replica 1 has heard nothing of what the other replicas have executed. Then the primary dies, and replica 1 must lead.
     rule("What was executed in earlier views stays in its place.", (world) => {
       world.has({ endsAt: 300, core: BACKUPS });
       world.at(0, cutClient(0, 1), world.deafen([1]));
@@ -132,18 +132,18 @@ export const PRIMARY_DIES = [
       world.at(world.viewChanged + 100, ask(0, "get a"));
       world.has({ endsAt: world.viewChanged + 200, core: [0, 2, 3] });
     }),
-    // The backups vote for a request of the first view, but their votes arrive only after they have asked for the next view. Whoever still
-    // counts them helps to decide something that the new primary does not know.
+    // The backups vote for a request of the first view, but the votes arrive only after the backups have asked for the next view. A replica
+    // that still counts these votes helps to decide something that the new primary does not know.
     rule("Whoever has asked for a view no longer votes in earlier ones.", (world) => {
       const voted = unknownRequest(world) - 2 * STEP_MS;
       world.has({ endsAt: 3_000, network: { ...IN_STEPS, reorder: true } });
       world.at(voted - 5, world.deafen([1]), lag(BACKUPS, [0, 2, 3], world.patience + 20 - voted - STEP_MS));
       world.at(voted + 5, MEND, cutClient(1, 0));
-      // What they say in answer to the late votes reaches only the old primary.
+      // The backups' answers to the late votes reach only the old primary.
       world.at(world.patience + 18, world.deafen(BACKUPS));
       world.at(world.patience + 22, MEND, cutClient(1, 0));
     }),
-    // The next primary dies as well, before the others have voted again for what it proposes.
+    // The next primary also dies, before the other replicas have voted for its repeated proposal.
     rule("A replica remembers what was prepared until the next view has prepared it again.", (world) => {
       const core = without(SEVEN, 0, 1);
       const decided = lastWords(world, 2, [5, 6]);
@@ -168,8 +168,8 @@ export const PRIMARY_DIES = [
       const decided = secretDecision(world, 1, [2, 3], kill(1));
       world.has({ endsAt: decided + 6_000, core: [0, 2, 3] });
     }),
-    // Only replica 6 learns that a request was prepared, and then it is cut off, like the first primary. In the next view, only replica 1 executes another
-    // request, and dies. Replica 6 comes back with what it remembers. So few have voted that it does not matter whether a program repeats its votes.
+    // Only replica 6 learns that a request was prepared, and then it is cut off, like the first primary. In the next view, only replica 1 executes
+    // another request, and dies. Then replica 6 comes back. So few voted for the first request that repeating their votes changes nothing.
     rule("It also wins if most replicas have heard nothing of the earlier one.", (world) => {
       world.has({ faults: 2, core: without(SEVEN, 0, 1) });
       const prepared = unknownRequest(world) - STEP_MS;
@@ -179,7 +179,7 @@ export const PRIMARY_DIES = [
       const decided = secretDecision(world, 1, [2, 3, 4, 5], part([0], without(SEVEN, 0)), resume(6), kill(1));
       world.has({ endsAt: decided + 6_000 });
     }),
-    // In the third view, only replica 1 executes the first request, and dies. Now its vote from the first view arrives, and the old primary is back.
+    // In the third view, only replica 1 executes the first request, and dies. Then its vote from the first view arrives, and the old primary is back.
     rule("A late vote does not replace what a replica knows of a later view.", (world) => {
       const sent = rivals(world) - 25;
       world.has({ network: { ...IN_STEPS, reorder: true } });
@@ -203,7 +203,7 @@ function dies(world: Script, time = world.random.below(800)): void {
   world.at(time, kill(0));
 }
 
-/** For a moment, no replica hears another one. So whoever leads, its proposal for this request is lost. */
+/** For a moment, no replica hears another one. So the proposal for `request` is lost, whichever replica leads. */
 function lostProposal(world: Script, time: number, request: ReturnType<typeof ask>): void {
   world.at(time, world.deafen(FOUR));
   world.at(time + 5, request);

@@ -8,15 +8,15 @@ export interface StageTest {
   readonly title: string;
   readonly points: number;
   readonly worlds: readonly World[];
-  /** In at least one of the worlds, a correct replica must hear a lie. Otherwise, the program has not shown anything. */
+  /** In at least one of the worlds, a correct replica must hear a lie. Otherwise, passing the test proves nothing. */
   readonly hasLiars?: true;
   /** Each answer must come within this time. */
   readonly promptMs?: number;
-  /** The worlds are random, with everything that the simulator has. */
+  /** The worlds are random, and can have every kind of fault that programs must tolerate. */
   readonly isRandom?: true;
 }
 
-/** A world in which a program breaks a promise if it leaves out this rule. docs/course/rules.md lists all of them. */
+/** A world in which a program fails if it doesn't follow `rule`. docs/course/rules.md lists all rules. */
 type World = Readonly<{ rule: string; write: (world: Script) => void }>;
 
 export function test(title: string, about: Omit<StageTest, "title" | "worlds">, all: readonly World[][]): StageTest {
@@ -41,9 +41,9 @@ export interface Pace {
   readonly steps: (faults: number) => number;
   /** The time from a request until a replica complains that the primary does nothing. */
   readonly patienceMs: () => number;
-  /** How many other actions of a single replica come right before it executes a request. */
+  /** In a cluster of one replica: how many other actions the program takes before `execute`, in answer to the same line. */
   readonly actionsBeforeExecution: () => number;
-  /** When this replica first executes something in such a world. */
+  /** When `replica` first executes something in a world with `trouble`. */
   readonly executes: (trouble: Trouble, replica: number) => number;
 }
 
@@ -58,12 +58,12 @@ export const HASTIER = 1.3;
 export const STEP_MS = 10;
 export const STEADY = { delayMsMin: STEP_MS, delayMsMax: STEP_MS } as const;
 /**
- * With this network, messages arrive in steps, and only once. Otherwise, programs that repeat what they have said would soon repair what a world
- * has interrupted on purpose.
+ * With this network, each message takes exactly one step, and repeated messages are lost. Otherwise, a program that retransmits would soon
+ * repair what a world has interrupted on purpose.
  */
 export const IN_STEPS = { ...STEADY, once: true } as const;
 
-/** Describes a world, one event after the other. Say first how many replicas it has, because the times depend on that. */
+/** Describes a world, one event after the other. Set `faults` first, because the measured times depend on the number of replicas. */
 export class Script {
   readonly random: Random;
   readonly pace: Pace;
@@ -97,18 +97,18 @@ export class Script {
     return this.pace.patienceMs();
   }
 
-  /** However patient the replicas are, they have changed the view by now. */
+  /** A time by which the replicas have changed the view, however long their timeout is. */
   get viewChanged(): number {
     return Math.max(4_500, 2.2 * this.patience);
   }
 
-  /** When this replica first executes something, if nothing else happens than the script says so far, and `besides`. */
+  /** When `replica` first executes something, if only the script so far and the actions in `besides` happen. */
   executes(replica: number, besides: Trouble["happens"] = []): number {
     const { endsAt = this.viewChanged, happens = [] } = this.trouble;
     return this.pace.executes({ ...this.trouble, endsAt, happens: [...happens, ...besides] }, replica);
   }
 
-  /** These replicas hear none of the `speakers`. They can still speak. */
+  /** The replicas in `ids` hear none of the `speakers`, but can still send. */
   deafen(ids: readonly number[], speakers = this.all) {
     return ids.map((id) => cut(without(speakers, id), [id]));
   }

@@ -4,14 +4,14 @@ import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
 
 /** The beginnings that the worlds of several stages share. */
 
-/** If the messages of a replica take this much longer, those of the others arrive first. */
+/** A delay that makes one replica's messages arrive after those of the other replicas. */
 export const LATER_MS = 15;
 export const CROWD = { clients: 4, requests: 16, endsAt: 400 };
 
-/** The primary hears only the second of two requests, and proposes that. Returns when it would be executed. */
+/** The primary hears only the second of two requests, and proposes that request. Returns the time at which it would be executed. */
 export function unknownRequest(world: Script): number {
   world.has({ network: IN_STEPS });
-  // Whoever tells the primary about the first request does so in vain.
+  // The primary hears no backup either, so it can't learn of the first request from them.
   world.at(0, cutClient(1, 0), world.deafen([0]));
   world.at(5, ask(1, "set a 1"));
   world.at(42, MEND, cutClient(1, 0));
@@ -19,7 +19,7 @@ export function unknownRequest(world: Script): number {
   return 50 + world.decisionMs;
 }
 
-/** This replica executes something, but the `deaf` ones miss the last votes. Then the links work again. Returns when it executes. */
+/** `replica` executes something, but the `deaf` replicas miss the last votes. Then the links work again. Returns the time of the execution. */
 export function secretDecision(world: Script, replica: number, deaf: readonly number[], ...then: Deeds): number {
   const decided = world.executes(replica);
   world.at(decided - 15, world.deafen(deaf));
@@ -28,8 +28,8 @@ export function secretDecision(world: Script, replica: number, deaf: readonly nu
 }
 
 /**
- * The primary executes a request as the only one, and by default dies. The others have voted for the request, but they have heard another one
- * first. `deaf` replicas have heard nothing at all.
+ * Only the primary executes a request, and by default it then dies. The backups have voted for that request, but had heard another request
+ * first. The `deaf` replicas have heard nothing at all.
  */
 export function lastWords(world: Script, faults: number, deaf: readonly number[], then: Deeds = [kill(0)]): number {
   world.has({ faults, endsAt: 2_500 });
@@ -42,7 +42,7 @@ export function lastWords(world: Script, faults: number, deaf: readonly number[]
   return decided;
 }
 
-/** Only the first primary learns that its request was prepared, and then it is cut off. In the next view, the others execute another request. */
+/** Only the first primary learns that its request was prepared, and then it is cut off. In the next view, the backups execute another request. */
 export function lonelyPrimary(world: Script): void {
   const decided = unknownRequest(world);
   world.at(decided - 25, world.deafen(BACKUPS));
@@ -50,21 +50,21 @@ export function lonelyPrimary(world: Script): void {
 }
 
 /**
- * Only replica 3 learns that a request was prepared. The next primary and replica 3 cannot hear each other, so the others decide another request in
- * the next view, and replica 3 waits for it in vain. Returns when the first request would have been executed.
+ * Only replica 3 learns that a request was prepared. The next primary and replica 3 cannot hear each other, so the next view decides another
+ * request without replica 3. Returns when the first request would have been executed.
  */
 export function rivals(world: Script, clockRate = HASTIER): number {
   const decided = unknownRequest(world);
   world.has({ clockRates: [1, 1, 1, clockRate] });
   world.at(decided - 25, world.deafen([0, 1, 2]));
-  // Its vote reaches replica 1.
+  // The vote of replica 3 still reaches replica 1.
   world.at(decided - 15, mendLink(3, 1));
   world.at(decided, MEND, cutClient(1, 0), world.deafen([3]), cut([3], [1]));
   world.at(12 + world.patience, MEND, cutClient(1, 0), part([1], [3]));
   return decided;
 }
 
-/** After `rivals`: the second request is only prepared, and only at the old primary, which is cut off. The third view returns to the first one. */
+/** After `rivals`: only the old primary learns that the second request was prepared, and is cut off. The third view takes the first request. */
 export function thirdView(world: Script): void {
   const second = world.executes(0);
   world.at(second - 25, world.deafen([1, 2]));
@@ -72,7 +72,7 @@ export function thirdView(world: Script): void {
   world.has({ endsAt: second + world.viewChanged });
 }
 
-/** Two copies of the primary lead different replicas, and each hears another client. The first copy leads the `first` ones. */
+/** Two copies of the primary lead different replicas, and each copy hears a different client. The first copy leads the replicas in `first`. */
 export function twoStories(world: Script, faults: number, first: readonly number[], primary = 0): void {
   world.has({ faults, twins: [primary], endsAt: 900 });
   const copy = world.all.length - 1;
@@ -81,7 +81,7 @@ export function twoStories(world: Script, faults: number, first: readonly number
   world.at(10, ask(0, "set a 1"), ask(1, "set a 2"));
 }
 
-/** As many replicas as allowed are cut off, or dead, while the others work. When they are back, they must execute what they have missed. */
+/** f replicas are cut off, or dead, while the rest work. When the absent replicas are back, they must execute what they have missed. */
 export function absence(world: Script, faults: number, isDead: boolean): void {
   world.has({ faults, clients: 4, catchUp: true, requests: 24 });
   const away = world.all.slice(-faults);
@@ -89,7 +89,7 @@ export function absence(world: Script, faults: number, isDead: boolean): void {
   world.at(900, isDead ? away.map(restart) : MEND);
 }
 
-/** Replica 1 is the first to tell the one that was away what it has missed, and lies. */
+/** Replica 3 was away. Replica 1 is the first to tell it what it has missed, and lies. */
 export function falseHelp(world: Script, catchUp: boolean): void {
   absence(world, 1, false);
   world.at(900, lag([0, 2], [3], LATER_MS), lie(1, "rewrite"));

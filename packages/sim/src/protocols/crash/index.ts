@@ -19,8 +19,8 @@ export function crashProtocol<M extends MessageBase>(messages: CrashMessages<M>)
 }
 
 export function crashBounds({ replicas, clients, checkpointInterval, clientWindow }: ClusterFacts, leadersMax: number): Retained {
-  // A replica keeps up to 16 checkpoint intervals before its snapshot for others (INTERVALS_KEPT in crash/state.ts). Beyond it, a
-  // Raft follower accepts up to 8 more intervals, and a no-op of each leader, at most 1,024 of them (raft/replication.ts).
+  // A replica keeps up to 16 checkpoint intervals before its snapshot for other replicas (INTERVALS_KEPT in crash/state.ts). After the snapshot,
+  // a Raft follower accepts up to 8 intervals, plus one no-op per leader, but at most 1,024 no-ops (raft/replication.ts).
   const slots = 24 * checkpointInterval + Math.min(leadersMax, 1_024);
   return {
     slots,
@@ -35,7 +35,7 @@ export function crashBounds({ replicas, clients, checkpointInterval, clientWindo
   };
 }
 
-/** The corresponding lies in PBFT have the same names; its list says how to add one. `holds` says what each lie breaks, and how PBFT prevents that. */
+/** Lies are named as in PBFT; pbft/index.ts says how to add one. `holds` says what each lie breaks, and how PBFT prevents that. */
 function liesIn(messages: CrashMessages): readonly Lie[] {
   const asLeader = { seat: 0, onlyLeaders: true } as const;
   return [

@@ -23,7 +23,7 @@ class Tally {
   }
 }
 
-/** How many more correct replicas would have to vote for a quorum, even if all liars do. */
+/** How many more correct replicas must vote to complete a quorum, if `correct` ones have voted and all liars vote too. */
 function missing(knowledge: Knowledge, view: number, correct: number): number {
   return knowledge.clusterIn(view).quorum - knowledge.liars.size - correct;
 }
@@ -41,7 +41,7 @@ function voteText({ viewWord }: Knowledge, { view, seq, digest }: Vote): string 
 export function contradictions(knowledge: Knowledge): Checker {
   const said = new Map<string, LatestMap<string, string>>();
   return checkerOf("contradictions", {
-    // Too few have heard this replica to decide anything with its earlier messages, so it begins as a new one (docs/adr/0024).
+    // Forget what the replica has sent. Too few heard it to decide anything with those messages, so it starts as a new replica (docs/adr/0024).
     "never-heard-of"({ replica }) {
       for (const key of said.keys()) if (key.startsWith(`${replica} `)) said.delete(key);
     },
@@ -59,8 +59,8 @@ export function contradictions(knowledge: Knowledge): Checker {
 }
 
 /**
- * A decision is final: no quorum votes for another batch with the same number in a later view. If the liars could complete such a quorum, a
- * replica could execute that batch, even if this run ends before. An epoch's votes decide nothing in others (docs/adr/0024).
+ * A decision is final: no quorum votes for another batch with the same number in a later view. A quorum that the liars could complete also
+ * counts, because a longer run could execute that batch. An epoch's votes decide nothing in other epochs (docs/adr/0024).
  */
 export function finality(knowledge: Knowledge): Checker {
   const [first, second] = [new Tally(), new Tally()];
@@ -100,13 +100,13 @@ export function finality(knowledge: Knowledge): Checker {
 }
 
 /**
- * If a protocol has two rounds of votes, a quorum of the second ones decides, even if no replica has executed the batch yet, and nothing else
- * does. An epoch's votes for numbers above its end decide nothing (docs/adr/0024).
+ * If a protocol has two rounds of votes, a batch is decided exactly when it has a quorum of second-round votes, even if no replica has
+ * executed it yet. An epoch's votes for numbers above its end decide nothing (docs/adr/0024).
  */
 export function decisions(knowledge: Knowledge): Checker {
   const { viewWord } = knowledge;
   const votes = new Tally();
-  /** What each replica has executed, if it has restarted. A crash can keep its votes for that from being sent. */
+  /** The last number that each restarted replica has executed. The crash might have kept its votes up to that number from being sent. */
   const restarted = new Map<number, number>();
   return deferred(knowledge, "decisions", {
     started: ({ replica, lastExecuted }) => void restarted.set(replica, lastExecuted),
@@ -144,8 +144,8 @@ export function decisions(knowledge: Knowledge): Checker {
 }
 
 /**
- * If a protocol has two rounds of votes, a vote of the second round says that a quorum has agreed in the first. So two batches never get such
- * votes in one view. A replica that breaks this rule does harm only in rare situations.
+ * If a protocol has two rounds of votes, a second-round vote says that a quorum has agreed in the first round. So two batches never get such
+ * votes in one view. This rule has its own checker, because breaking it only rarely leads to a disagreement.
  */
 export function agreements(knowledge: Knowledge): Checker {
   if (!knowledge.knowsWhatCameBefore) return checkerOf("agreements", {});
@@ -154,7 +154,7 @@ export function agreements(knowledge: Knowledge): Checker {
   return deferred(knowledge, "agreements", {
     sent({ replica, statement }) {
       if (knowledge.lies(replica) || !is(statement, "pre-prepare", "prepare", "commit")) return null;
-      // A replica can crash before its first vote leaves, and still count it after the restart.
+      // A commit counts as support too, because a replica can crash before its first vote is sent, and still count that vote after the restart.
       const { view, seq, digest, signers } = supporters.add(statement, replica);
       const more = missing(knowledge, view, signers.size);
       if (statement.kind !== "commit" || more <= 0) return null;
@@ -165,8 +165,8 @@ export function agreements(knowledge: Knowledge): Checker {
 }
 
 /**
- * Tendermint, L28: after a replica has precommitted a batch, it prevotes another one only if a quorum has prevoted that since. A replica that
- * breaks this rule does harm only in rare situations, so the others would seldom notice.
+ * Tendermint, L28: after a replica has precommitted a batch, it prevotes another batch only if a quorum has prevoted that batch since then.
+ * This rule has its own checker, because breaking it only rarely leads to a disagreement.
  */
 export function locks(knowledge: Knowledge): Checker {
   if (!knowledge.knowsWhatCameBefore) return checkerOf("locks", {});

@@ -29,7 +29,7 @@ export function inPresentWords(step: unknown): unknown {
   return Object.fromEntries(fields);
 }
 
-/** Replicas were a text or a list, which could contain further lists. Returns null for anything else. */
+/** The first release wrote replicas as a text or as a list, possibly nested. Returns null for anything else. */
 function replicasText(value: unknown): string | null {
   if (Array.isArray(value)) return value.flat(10).join();
   return typeof value === "string" ? value : null;

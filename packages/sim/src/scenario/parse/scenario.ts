@@ -43,7 +43,7 @@ const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field
 
 /**
  * Reads a scenario from an untrusted source. Lists the problems in the order in which they appear in the file.
- * @param guest a protocol that the scenario need not name. What applies to PBFT applies to it, too, if it tolerates lies
+ * @param guest an extra protocol that the scenario need not name. If it tolerates lies, it gets the steps and values for PBFT
  */
 export function parseScenario(source: string, guest: ProtocolName | null = null): ParsedScenario {
   const file = new YamlFile(source);

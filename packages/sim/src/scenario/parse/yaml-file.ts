@@ -84,7 +84,7 @@ export class YamlFile {
   }
 
   /**
-   * Returns a copy in which each choice such as `{ pbft: held, others: broken }` is replaced. Both share one list of problems.
+   * Returns a copy in which each choice such as `{ pbft: held, others: broken }` is replaced by its value. The copy shares the list of problems.
    * @param like the protocol whose values apply if there is none for `protocol` itself
    */
   forProtocol(protocol: ProtocolName, like = protocol): YamlFile {

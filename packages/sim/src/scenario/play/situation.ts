@@ -33,7 +33,7 @@ export class Situation {
   readonly roles = new Map<string, readonly number[]>();
   /** Replicas that lie or have lied. In a run without lies, the replicas that would have lied. */
   readonly liars = new Set<number>();
-  /** The replicas that have been replaced since they lied. The new ones are honest. */
+  /** The ids of liars that a new replica has replaced. The new replicas are honest. */
   readonly #renewed = new Set<number>();
   primaryBefore: Primary | null = null;
   /** The highest slot number just before the most recent request was submitted. Slots with higher numbers belong to that request. */

@@ -98,7 +98,7 @@ export const ELECTIONS: CrashLies = {
   },
 };
 
-/** For each view that has a leader, asks for votes once, in a view higher than `above(view)`. With the votes, it could lead, but stays silent. */
+/** After each view gets a leader, asks once for votes in a view higher than `above(view)`. If the liar wins, it stays silent. */
 function requestingVotes(liar: CrashLiar, above: (view: View) => View): Behaviour {
   const { messages } = liar;
   const abstain = liar.replacing(({ message }) => (messages.isCandidacy(message) || messages.isLeaders(message) ? [] : null));
@@ -114,7 +114,7 @@ function requestingVotes(liar: CrashLiar, above: (view: View) => View): Behaviou
   };
 }
 
-/** If `answersTo` returns null, the answer is honest. This liar never asks for votes, because that would depose its leaders. */
+/** Answers with `answersTo`, or honestly if that returns null. The liar never asks for votes, which would depose the leaders that it deceives. */
 function answering(liar: CrashLiar, answersTo: (message: MessageBase) => readonly MessageBase[] | null): Behaviour {
   return (input, honest) => {
     const received = replicaMessage(input);

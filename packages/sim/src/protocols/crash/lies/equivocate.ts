@@ -5,7 +5,7 @@ import { type Content, type CrashEffect, type CrashLiar, type CrashLies, clientR
 
 const TIMER = "lie: wait for another command";
 
-/** Each half forms a majority with the liar. A snapshot would contain the first half's state, so the second half gets none. */
+/** Each half of the followers forms a majority with the liar. The second half gets no snapshots, which would contain the first half's state. */
 export const equivocate: CrashLies[string] = {
   summary:
     "as leader orders commands one way for half of the others and another way for the rest, and tells each client that it came first",
@@ -20,7 +20,7 @@ export const equivocate: CrashLies[string] = {
     let held: Content | null = null;
     let lied = false;
 
-    /** Returns the message for the second half: null if that half gets the true one, or "open" if it is not known yet. */
+    /** Returns the message for the second half. Null means that this half gets the true message, and "open" that the lie is not known yet. */
     const otherwise = (content: Content): Content | "open" | null => {
       let isOpen = false;
       const lie = liar.replaceValues(content, (value, seq) => {
@@ -79,9 +79,9 @@ export class OtherValues {
   readonly #others = new LatestMap<string, Value>(VALUES_MAX);
   /** A single command that is waiting to swap places with the next value. */
   #waiting: { readonly place: string; readonly value: Value } | null = null;
-  /** Two commands that swap places. `command` was used early. When its turn comes, `instead` is used. */
+  /** Two commands that swap places. `command` was used early, so `instead` takes its place in the honest order. */
   #swapped: { readonly command: string; readonly instead: Command } | null = null;
-  /** Commands that could not be swapped in time. In the other order, they come after the next value's commands. */
+  /** Commands that could not be swapped in time. In the second half's order, they come after the next value's commands. */
   #late: readonly Command[] = [];
 
   constructor(ports: Ports) {

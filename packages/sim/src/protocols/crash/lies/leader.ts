@@ -47,7 +47,7 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
       },
     },
     // If a leader counts only acknowledgements of its true proposal, it can deceive only half of the others, because it still
-    // needs a majority. There, `repeatRequest` would have the same effect as `equivocate`.
+    // needs a majority. In such a protocol, `repeatRequest` would have the same effect as `equivocate`, so it is left out.
     ...(leaderCompares ? {} : { "repeat-request": repeatRequest }),
     "commit-early": {
       summary:
@@ -100,7 +100,7 @@ const repeatRequest: CrashLies[string] = {
   },
 };
 
-/** A window holds fewer values than this limit, so a value that is sent again gets the same replacement. */
+/** How many replacements a liar remembers. A window holds fewer values, so a value that is sent again gets the same replacement. */
 export const VALUES_MAX = 2048;
 
 /** Replaces the commands in a leader's proposals. If `replacing` returns the same array, the liar tells the truth. */

@@ -5,14 +5,14 @@ import { hasty } from "./hasty.js";
 import { forgetting, isReport, numbersIn, otherProof, proofFor, withPadding } from "./proofs.js";
 import { Certificate, type Deceit, fieldsWith, isHash, Proposed, type Said, Speaker, say, withFields } from "./speaker.js";
 
-/** How often a liar lies that changes single messages. If all were false, the others would soon do without it. */
+/** The probability that the liar changes a message. If all its messages were false, the other replicas would soon ignore it. */
 const OFTEN = 0.5;
 const FAR_AHEAD = 1_000;
 
 type ContentLies = Lies<(liar: Liar, speaker: Speaker) => Deceit>;
 
 const DECEITS: ContentLies = {
-  /** Some attacks stop a cluster only if the liar does the same in each round. Lies that are drawn anew for each message hardly ever do that. */
+  /** Some attacks stop a cluster only if the liar does the same in each round. A liar that chooses anew for each message rarely does so. */
   habits: {
     summary: "always hides the same kinds of messages from the same replicas, and gives up on some views before they begin",
     holds: "each attempt ends after a while, and soon a correct replica leads that hears all others",
@@ -46,7 +46,7 @@ const DECEITS: ContentLies = {
         if (speaker.isProposal(truth, toAll)) {
           const lie = speaker.withOtherRequests(truth);
           proposals = [truth, lie];
-          // Some hear both, at once or later. They must vote only once, even if they restart in between.
+          // Some replicas hear both proposals, at once or later. They must vote only once, even if they restart in between.
           const both = others.filter(() => random.chance(0.3));
           const [forTruth, forLie] = [speaker.votesFor(truth), speaker.votesFor(lie)];
           return (to) => {
@@ -78,7 +78,7 @@ const DECEITS: ContentLies = {
         if (!speaker.isProposal(truth, toAll)) {
           const proposals = leader.ahead(truth);
           const vote = speaker.supporting(truth);
-          // What it keeps to itself now, it can show much later.
+          // The liar often hides a certificate of votes, so that it can show the certificate much later.
           const hides = speaker.provesVotes(truth) && liar.random.chance(0.7);
           const claim = isReport(speaker, truth) ? speaker.changed(truth, otherProof(liar, speaker, truth)) : null;
           const said = vote ?? claim;
@@ -95,7 +95,7 @@ const DECEITS: ContentLies = {
     holds: "replicas tell the next leader what they have locked",
     create(liar, speaker) {
       const leader = hasty(liar, speaker);
-      // A liar that repeats what it has heard would tell the others about locks.
+      // A quiet liar proposes nothing, because its proposals could tell the other replicas about locks.
       const isQuiet = liar.random.chance(0.7);
       const back = liar.random.pick([-1, -2]);
       return (truth, toAll) => {
@@ -182,7 +182,7 @@ const DECEITS: ContentLies = {
         const vote = speaker.supporting(truth);
         if (vote !== null) return say(vote);
         const numbers = numbersIn(truth);
-        // A replica that has missed something would not ask again after a true answer.
+        // Always falsify an answer with a batch, because a replica that got the true answer would not ask again.
         const isAnswer = !toAll && truth.fields["batch"] instanceof Proposed;
         if (numbers.length === 0 || !(isAnswer || random.chance(OFTEN))) return null;
         const name = random.pick(numbers);
@@ -261,14 +261,14 @@ const versatile: ContentLies[string] = {
   summary: "tells several of these lies about proposals, votes and certificates, each time another one",
   holds: "what holds despite each of these lies also holds despite all of them",
   create(liar, speaker) {
-    // With all of them in one run, each would be too rare.
+    // Usually choose only a few lies. With all lies in one run, each would be too rare.
     const some = liar.random.sample(Object.values(DECEITS), liar.random.pick([2, 3, 4, 16]));
     const all = some.map((each) => each.create(liar, speaker));
     return (truth, toAll) => {
       const vote = speaker.supporting(truth);
       if (vote !== null && liar.random.chance(0.6)) return say(truth, vote);
       if (liar.random.chance(0.3)) return null;
-      // Some of them have nothing to say about this message.
+      // Try the lies in random order, because some of them leave this message unchanged.
       for (const lie of liar.random.sample(all, all.length)) {
         const instead = lie(truth, toAll);
         if (instead !== null) return instead;
@@ -284,7 +284,7 @@ export const CONTENT_LIES = inGroup("leaders, votes and certificates", { ...DECE
   create: (liar: Liar) => forgetful(liar, Speaker.of(liar), each.create),
 }));
 
-/** Most of these liars also hide what they know from the next leader, because other lies do more harm then. */
+/** Most of these liars also hide what they know from the next leader, because that makes their other lies more harmful. */
 function forgetful(liar: Liar, speaker: Speaker, create: ContentLies[string]["create"]): Behaviour {
   const lie = create(liar, speaker);
   let forgets: boolean | null = null;
@@ -296,7 +296,7 @@ function forgetful(liar: Liar, speaker: Speaker, create: ContentLies[string]["cr
   });
 }
 
-/** Returns a function that says whether it gets this value for the first time. */
+/** Returns a function that returns true the first time that it is called with a value. */
 function novelty(): (value: unknown) => boolean {
   const known = new LatestMap<string, true>(256);
   return (value) => !known.has(JSON.stringify(value)) && Boolean(known.set(JSON.stringify(value), true));

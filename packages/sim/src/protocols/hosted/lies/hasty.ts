@@ -4,21 +4,21 @@ import { isReport, listsIn, otherProof, proofFor } from "./proofs.js";
 import type { Certificate, Said, Speaker } from "./speaker.js";
 
 /**
- * Proposes for views that have not begun yet, and ignores locks. So the proposals arrive in time, even if the liar itself is late. Replicas
- * refuse them in all views that it does not lead.
+ * Proposes for views that have not begun yet, and ignores locks. So the proposals arrive in time, even if the liar itself is late.
+ * Replicas refuse the proposals for views that the liar does not lead.
  */
 export function hasty(liar: Liar, speaker: Speaker) {
   const { random, config } = liar;
   const [view, seq] = [speaker.word("view"), speaker.word("seq")];
   const planned = new LatestMap<string, { readonly proposal: Said; readonly latest: Certificate | undefined }>(256);
   const latest = { view: 0, seq: 0 };
-  /** In some protocols, each number begins with the first view, or there are several numbers in a view. */
+  /** True if the view alone doesn't identify a proposal: each number begins with the first view, or a view has several numbers. */
   let areApart = false;
   const keyOf = (number: unknown, inView: unknown) => (areApart ? `${number} ${inView}` : `${inView}`);
 
   function plan(number: number, inView: number): Said {
     const earlier = speaker.heard.get(speaker.proposal) ?? [];
-    // With its own certificate, an earlier proposal looks as if somebody could have locked it.
+    // Sometimes repeat an earlier proposal with its own certificate, so that it looks like a batch that a replica has locked.
     const isOld = random.chance(0.4);
     const rivals = earlier.filter(({ fields }) => fields[seq] === number);
     const template = isOld ? random.pick(rivals.length > 0 && random.chance(0.6) ? rivals : earlier) : (earlier.at(-1) as Said);
@@ -28,7 +28,7 @@ export function hasty(liar: Liar, speaker: Speaker) {
       : speaker.withOtherRequests(about, otherProof(liar, speaker, about));
   }
 
-  /** If a leader must first prove that its view begins, this proves it for an earlier view. */
+  /** In some protocols, a leader must first prove that its view begins. Sometimes returns an earlier such proof, relabelled for `inView`. */
   function opening(inView: number): readonly Said[] {
     const isOpening = (said: Said) => listsIn(said).length === 0 && isReport(speaker, said);
     const earlier = [...speaker.heard.values()].flat().findLast(isOpening);
@@ -46,7 +46,7 @@ export function hasty(liar: Liar, speaker: Speaker) {
         const key = keyOf(number, each);
         const known = planned.get(key);
         const latest = speaker.certificates.at(-1);
-        // Replicas that have restarted since then need it again. With a new certificate, another proposal can be more convincing.
+        // Sometimes repeat a known proposal, for replicas that have restarted. But a new certificate might allow a more convincing proposal.
         if (known !== undefined && (known.latest === latest || random.chance(0.5)))
           return random.chance(0.3) ? [known.proposal] : [];
         const proposal = plan(number, each);
@@ -54,7 +54,7 @@ export function hasty(liar: Liar, speaker: Speaker) {
         return [...opening(each), proposal];
       });
     },
-    /** What the liar has already proposed in this view. It insists on that. */
+    /** Returns what the liar has already proposed for the view of `truth`, or null. The liar's later votes support that proposal. */
     instead(truth: Said): Said | null {
       const { proposal } = planned.get(keyOf(truth.fields[seq], truth.fields[view])) ?? {};
       return proposal === undefined ? null : speaker.insisting(truth, proposal);

@@ -2,14 +2,14 @@ import type { Liar } from "../../../byzantine/lie.js";
 import { getOrCreate, isObject } from "../../../collections.js";
 import { Certificate, type Fields, fieldsWith, isHash, type Said, type Speaker, withFields } from "./speaker.js";
 
-/** True if the message says what replicas know, and proves no votes directly. The next leader begins with such messages. */
+/** True for a report: a message with a list or certificate, but no direct proof of votes. Reports tell the next leader what replicas know. */
 export function isReport(speaker: Speaker, said: Said): boolean {
   return (
     fieldsWith(said, (value) => Array.isArray(value) || value instanceof Certificate).length > 0 && !speaker.provesVotes(said)
   );
 }
 
-/** What a replica would report that knows of no votes, or has heard the reports of others. */
+/** Returns `truth` as a replica that knows less would report it: with empty lists, and with certificates from other signers. */
 export function forgetting(speaker: Speaker, truth: Said): Said {
   const forget = (value: unknown) => {
     if (Array.isArray(value)) return [];
@@ -31,8 +31,8 @@ export function proofFor(speaker: Speaker, { fields }: Said): Fields {
 }
 
 /**
- * Chooses other certificates for a message: any that are known, or none. Often the message stays plausible: its number follows from the
- * certificate, as the height of a block does, or both are about the same number.
+ * Chooses other certificates for a message: any known ones, or none. To keep the message plausible, its number often keeps the usual
+ * distance from the certificate's number: in a chain of blocks, for example, the height follows from the certificate.
  */
 export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: Said): Fields {
   const { name, fields } = said;
@@ -50,7 +50,7 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: S
     const distance = random.chance(0.9) ? distances.at(-1) : undefined;
     const all = speaker.certificates.filter(({ proof }) => proof.name === place);
     const known = distance === 0 ? all.filter(({ common }) => common[seq] === fields[seq]) : all;
-    // Two certificates about one number can contradict each other.
+    // Certificates about the same number as the present one. They can contradict it.
     const rivals = known.filter(({ common }) => common[seq] === numberIn(fields[place], seq));
     const present = fields[place];
     const isReported = present instanceof Certificate && present.proof.payloads.length > 1;
@@ -66,7 +66,7 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: S
   return changes;
 }
 
-/** A list of what the liar could have proofs of if it had heard less: for each number, any certificate about it, or none. */
+/** Returns a false `list` of proofs, as if the liar had heard less: for each number, any known certificate about it, or none. */
 function otherProofs(random: Liar["random"], speaker: Speaker, { name, fields }: Said, list: string): readonly unknown[] {
   const seq = speaker.word("seq");
   const like = (speaker.heard.get(name) ?? []).flatMap((each) => each.fields[list]).findLast(isObject);

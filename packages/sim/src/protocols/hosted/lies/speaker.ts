@@ -53,7 +53,7 @@ export class Certificate {
   readonly proof: Votes;
   /** The fields that all votes have in common. */
   readonly common: Fields;
-  /** Says what the certificate is about, whoever has signed it. */
+  /** Identifies what the certificate is about, regardless of its signers. */
   readonly topic: string;
 
   constructor(proof: Votes, common: Fields) {
@@ -70,7 +70,7 @@ const CERTIFICATES_MAX = 64;
 const BALLOTS_MAX = 128;
 const BATCHES_MAX = 64;
 const REQUESTS_MAX = 16;
-/** A hash that covers more fields than this is not understood. */
+/** The liar doesn't analyse a hash if the message has more other fields than this. */
 const HASHED_FIELDS_MAX = 8;
 const GUESSES_MAX = 4;
 
@@ -94,10 +94,10 @@ export type Deceit = (truth: Said, toAll: boolean) => Instead | null;
 const SPEAKERS = new WeakMap<Liar["config"], Speaker>();
 
 /**
- * A liar that understands the messages of any protocol with certificates. It can sign whatever it wants, and combine all batches and
- * certificates that it has seen, but it cannot forge the votes of others. It also collects votes, and adds its own. So it can have a
- * certificate that nobody else knows, and show it much later. If a message contains a hash of its other fields, such as the
- * id of a block, the liar finds out how it is computed, so its own messages have the right one.
+ * A liar that understands the messages of any protocol with certificates. It can sign anything, and combine all batches and certificates
+ * that it has seen, but it cannot forge the votes of other replicas. It collects votes and adds its own, so it can build a certificate
+ * that nobody else knows, and show that certificate much later. If a message contains a hash of its other fields, such as the id of a
+ * block, the liar finds out which fields the hash covers. So the liar's own messages have correct hashes.
  */
 export class Speaker extends Liar {
   /** The latest different messages of each kind, whoever sent them. */
@@ -107,7 +107,7 @@ export class Speaker extends Liar {
   readonly highest = new Map<string, number>();
   /** The latest different certificates, and some old ones. */
   readonly certificates: Certificate[] = [];
-  /** By certificate, the latest vote of each replica. */
+  /** For each topic of a certificate, the latest vote of each replica. */
   readonly #ballots = new LatestMap<string, Map<number, Vote>>(BALLOTS_MAX);
   readonly #batches = new LatestMap<string, Proposed>(BATCHES_MAX);
   readonly #requests = new LatestMap<string, Claimed<Request>>(REQUESTS_MAX);
@@ -116,10 +116,10 @@ export class Speaker extends Liar {
   readonly #guesses = new Map<string, number>();
   /** The fields that contain the digest of the batch in the same message. */
   readonly #digests = new Set<string>();
-  /** Hashes in earlier lies, by those that are true. */
+  /** Maps each true hash to the hash that replaced it in an earlier lie. */
   readonly #falsified = new LatestMap<string, string>(256);
   readonly #insisted = new LatestMap<string, true>(256);
-  /** True if others are about to decide a lie. */
+  /** True if other replicas are about to decide a batch that the liar proposed as a lie. */
   #isBehind = false;
   #questions = 0;
 
@@ -128,7 +128,7 @@ export class Speaker extends Liar {
     return getOrCreate(SPEAKERS, liar.config, () => new Speaker(liar.protocol, liar.context));
   }
 
-  /** The protocol's name for this field, such as `height`. If it has none, its word for people is longer than the field's name. */
+  /** The name of the view or number field in the protocol's messages, such as `height`. If the protocol's word has a space, returns `name`. */
   word(name: "view" | "seq"): string {
     const word = this.protocol.words[name];
     return word.includes(" ") ? name : word;
@@ -139,7 +139,7 @@ export class Speaker extends Liar {
     return this.protocol.words.phases[0]?.name ?? "";
   }
 
-  /** Some proposals only name a batch that the others already have. */
+  /** Also checks the message's name, because some proposals only name a batch that the receivers already have. */
   isProposal({ name, fields }: Said, toAll: boolean): boolean {
     return toAll && (name === this.proposal || fields["batch"] instanceof Proposed);
   }
@@ -151,7 +151,7 @@ export class Speaker extends Liar {
     return Object.values(fields).some((value) => value instanceof Certificate && isOfVotes(value.proof.name));
   }
 
-  /** `lie` is called once for each of the liar's messages, because repeating it must repeat the lie. Null tells the truth. */
+  /** `lie` is called only once for each of the liar's messages, so a retransmission repeats the same lie. A null result sends the truth. */
   saying(lie: Deceit): Behaviour {
     const lies = new LatestMap<string, Instead | null>(256);
     const replaceOwn = this.replacing((signed, to, toAll) => {
@@ -173,7 +173,7 @@ export class Speaker extends Liar {
     };
   }
 
-  /** Asks for the latest decisions: to learn how they are proved, or because the liar's own rules do not know what it has proposed. */
+  /** Asks for the latest decisions, to learn what their proofs look like, or because the liar's honest part doesn't know the false proposal. */
   #ask(): readonly Effect<MessageBase>[] {
     const { others } = this;
     const next = others[this.#questions++ % others.length] as ReplicaId;
@@ -191,7 +191,7 @@ export class Speaker extends Liar {
 
   #signed(said: Said, truth: Own): Signed {
     const signed = this.sign<MessageBase>(this.#write(said, truth));
-    // Its own certificates can contain this vote.
+    // Count the false vote, so that the liar's own certificates can contain it.
     this.#count(said, signed as SignedOf<MessageBase>);
     return signed;
   }
@@ -222,7 +222,7 @@ export class Speaker extends Liar {
     }
     const same = getOrCreate(this.heard, said.name, () => []);
     same.push(said);
-    // Keep some old ones, too.
+    // Drop a random message instead of the oldest, so that some old messages stay.
     if (same.length > HEARD_MAX) same.splice(this.random.below(HEARD_MAX), 1);
   }
 
@@ -233,7 +233,7 @@ export class Speaker extends Liar {
     if (this.certificates.length > CERTIFICATES_MAX) this.certificates.splice(random.below(CERTIFICATES_MAX), 1);
   }
 
-  /** The votes of a quorum make a certificate. The liar adds its own to the first one. */
+  /** Collects votes, and makes a certificate once there are enough. With the first vote on a topic, the liar adds its own vote. */
   #count({ name, fields }: Said, { signer, payload, signature }: SignedOf<MessageBase>): void {
     const { ports, config } = this;
     for (const [place, { of, same }] of Object.entries(this.#rules)) {
@@ -254,7 +254,7 @@ export class Speaker extends Liar {
     return votesNeeded(this.#rules[place] ?? {}, this.quorums);
   }
 
-  /** The same certificate, but with the votes of others. If votes say what their senders know, it then proves something else. */
+  /** A certificate on the same topic, from a random choice of signers. If votes say what their senders know, it can prove something else. */
   recounted({ proof: { name }, common, topic }: Certificate): Certificate | null {
     const votes = this.#ballots.get(topic);
     const needed = this.#neededFor(name);
@@ -289,7 +289,7 @@ export class Speaker extends Liar {
     return this.insisting(truth, lie);
   }
 
-  /** From now on, `supporting` says the same about the lie as the truth about this message. */
+  /** Remembers the hashes in `lie`. From now on, `supporting` replaces the hashes of `truth` with them. */
   insisting(truth: Said, lie: Said): Said {
     for (const [name, value] of Object.entries(truth.fields)) {
       const instead = lie.fields[name];
@@ -300,15 +300,15 @@ export class Speaker extends Liar {
     return lie;
   }
 
-  /** Returns the message as if the latest lie were true, or null if it says nothing about that. */
+  /** Returns `said` with the hashes of earlier lies in place of the true hashes, or null if it contains no such hash. */
   supporting(said: Said): Said | null {
-    // Whoever gets a copy of the true proposal has asked for it.
+    // Leave messages with a batch unchanged, because a replica gets a copy of the true proposal only if it has asked for one.
     if ("batch" in said.fields) return null;
     const names = fieldsWith(said, (value) => isHash(value) && this.#falsified.has(value));
     return names.length === 0 ? null : withFields(said, names, (name) => this.#falsified.get(String(said.fields[name])));
   }
 
-  /** Returns a vote for what has been proposed, whatever the liar's own rules say. Null if this is no vote, or if nothing has been proposed. */
+  /** Turns the vote `said` into one for the latest proposal, whatever the liar's own rules say. Null if it is no vote, or has no proposal. */
   agreeing(said: Said): Said | null {
     const { fields } = said;
     const [view, seq] = [this.word("view"), this.word("seq")];
@@ -318,7 +318,7 @@ export class Speaker extends Liar {
     return names.length === 0 ? null : withFields(said, names, (name) => proposed?.fields[name]);
   }
 
-  /** Takes another request that is still known, or changes the order. Clients have signed all of them. */
+  /** Returns a batch with another known request, or else with the same requests reversed or repeated. Clients have signed all these requests. */
   otherBatch(batch: unknown): Proposed {
     const { random } = this;
     const requests = batch instanceof Proposed ? batch.requests : [];
@@ -341,7 +341,7 @@ export class Speaker extends Liar {
     return (isHash(digest) && this.#batches.get(digest)) || null;
   }
 
-  /** The votes of all rounds for a proposal. They look like the latest ones of anybody. */
+  /** The votes of all rounds for a proposal. Each vote is modelled on the latest vote of that round from any replica. */
   votesFor({ fields }: Said): readonly Said[] {
     return this.protocol.words.phases.slice(1).flatMap(({ name }): readonly Said[] => {
       const like = this.heard.get(name)?.at(-1);
@@ -372,7 +372,7 @@ export class Speaker extends Liar {
     return { name: own.name, fields: parts(fields) as Fields };
   }
 
-  /** The protocol does not declare the certificates of checkpoints. Their votes have the same payload. */
+  /** For a checkpoint's certificate, which the protocol doesn't declare. All its votes have the same payload, so the first one gives the topic. */
   #topicOf({ payloads: [payload] }: Votes): Fields {
     const vote = payload === undefined ? null : this.protocol.codec.decode(payload);
     return vote?.ok ? { ...vote.message } : {};
@@ -415,7 +415,7 @@ export class Speaker extends Liar {
     return { ...fields, ...Object.fromEntries(hashes.map(([hash, covered]) => [hash, this.#hash(fields, covered)])) };
   }
 
-  /** As `hash` of a protocol's replica does (core/src/own/host/values.ts). */
+  /** Computes a hash in the same way as a replica's `hash` (core/src/own/host/values.ts). */
   #hash(fields: Fields, covered: readonly string[]): string {
     const text = JSON.stringify(Object.fromEntries(covered.map((name) => [name, fields[name]])), (_, part: unknown) => {
       if (part instanceof Proposed) return { [BATCH]: part.digest };

@@ -15,7 +15,7 @@ export function equivocation(knowledge: Knowledge): Checker {
   /** The latest view-changes and new-views, by kind and replica, then by view. */
   const announced = new Map<string, LatestMap<number, Statement>>();
   const forgetful = new Set<number>();
-  /** If the order of events is approximate, we judge this at the end, because the accused might turn out to be a liar. */
+  /** Evidence against a replica that seems correct. If the order of events is approximate, it is judged at the end: the accused might be a liar. */
   let accusation: EventOf<"evidence"> | null = null;
 
   return checkerOf(

@@ -14,9 +14,9 @@ export function newView(knowledge: Knowledge): Checker {
   const viewChanges = new LatestMap<number, Map<number, ViewChangeClaim>>(VIEWS_KEPT);
   /** For each view, the faults in the new-views that the primary sent. Null stands for a valid new-view. */
   const verdicts = new LatestMap<number, (string | null)[]>(VIEWS_KEPT);
-  /** Liars that sent a short new-view. It doesn't tell what is in its view-changes (core/src/pbft/hardening/short-new-view.ts). */
+  /** Liars that sent a short new-view, which doesn't show the contents of its view-changes (core/src/pbft/hardening/short-new-view.ts). */
   const unclear = new Set<number>();
-  /** The sequence number at which each epoch began. Everything up to there is decided, so O begins above it. */
+  /** The sequence number at which each epoch began. Everything up to that number is decided, so O begins above it. */
   const epochs = new Map([[0, 0]]);
 
   return checkerOf("new-view", {
@@ -29,7 +29,7 @@ export function newView(knowledge: Knowledge): Checker {
     "cluster-entered": ({ seq }) => void getOrCreate(epochs, knowledge.clusterAt(seq + 1).epoch, () => seq),
     "view-entered"({ replica, view, primary }) {
       const sent = verdicts.get(view);
-      // The replica might have used a valid new-view from the primary, or one that a liar forwarded. Then we can't blame it.
+      // Don't blame the replica if it might have used a valid new-view, either from the primary or forwarded by a liar.
       if (!knowledge.knowsWhatCameBefore || sent === undefined || sent.includes(null) || unclear.has(primary)) return null;
       return finding(replica, `entered view ${view} with a new-view from replica ${primary} ${sent[0]}`);
     },
@@ -88,8 +88,8 @@ function whyWrong(
 }
 
 /**
- * O has for each sequence number above `low` the batch that was prepared in the highest view, or else a null request (§4.4). This is the only
- * copy of `computeO` in core/src/pbft/new-view.ts, and liars use it, too. The checker must not call the function that it checks.
+ * For each sequence number above `low`, O has the batch that was prepared in the highest view, or else a null request (§4.4). This repeats
+ * `computeO` in core/src/pbft/new-view.ts on purpose, because a checker must not call the function that it checks. Liars use this copy, too.
  */
 export function orderFrom<D>(
   prepared: readonly Readonly<{ view: number; seq: number; digest: D }>[],

@@ -82,7 +82,7 @@ function givingNodes(liar: PbftLiar, lie: (nodes: Nodes) => Nodes): PbftBehaviou
   return liar.rewriting({ "state-nodes": (truth) => ({ ...truth, nodes: lie(truth.nodes) }) });
 }
 
-/** Returns a multiple of K: one just beyond the window L = 2K, one far beyond it, or the largest possible one. */
+/** Returns a multiple of the checkpoint interval K: one just beyond the window L = 2K, one far beyond it, or the largest possible one. */
 function farFrom({ config, random }: PbftLiar, seq: SeqNum): SeqNum {
   const interval = config.checkpointInterval;
   const last = Math.floor(Number.MAX_SAFE_INTEGER / interval);

@@ -51,7 +51,7 @@ export const collude: PbftLie = {
     /** For each slot in which the accomplices propose two batches, the digests that the liar knows so far (one or two), sorted. */
     const digests = new LatestMap<string, readonly Digest[]>(SLOTS_MAX);
     const proposals = new LatestMap<string, readonly Signed<PrePrepare>[]>(64);
-    /** By digest: the answer to the first request in a batch, as if there were no other batch. */
+    /** By digest: the answer to the first request in a batch, if that batch is executed on the liar's current state. */
     const answers = new LatestMap<string, Reply>(2 * SLOTS_MAX);
     const model = modelOf(liar.context.service, liar.context.state);
     let state = model.initial;
@@ -65,7 +65,7 @@ export const collude: PbftLie = {
       answers.set(digest, { kind: "reply", view, client, session, timestamp, seq, ordered: true, results });
     };
 
-    /** A correct replica that commits will soon answer the client. With f+1 equal answers, the client believes it. */
+    /** When a correct replica commits, sends the client the answer that this replica will soon send. The client believes f+1 equal answers. */
     const confirm = ({ message: { digest }, signer }: Signed<Vote>): readonly PbftEffect[] => {
       const reply = answers.get(digest);
       if (reply === undefined || !victims.some((id) => id === signer.id)) return [];
@@ -147,7 +147,7 @@ export class SecondBatches {
     return this.waiting !== null && !this.#isWaitingIn(batch);
   }
 
-  /** Reverses the order of the requests. Replaces a single one with a waiting or an earlier request, or else repeats it. */
+  /** Reverses the order of the requests. If there is only one, replaces it with a waiting or an earlier request, or else repeats it. */
   of(batch: Batch): readonly Claimed<Request>[] {
     const { requests } = batch;
     const other = this.hasAnotherThan(batch) ? this.waiting : this.#earlier;
@@ -167,7 +167,7 @@ export class SecondBatches {
 const PATIENCE = 0.02;
 const TIMER = "lie: wait for another request";
 
-/** Briefly holds back a proposal with only one request. If another arrives, each half of the replicas can get a different one. */
+/** Briefly holds back a proposal with only one request. If a second request arrives, each half of the replicas can get a different one. */
 function awaitingAnother(liar: PbftLiar, batches: SecondBatches, lie: PbftBehaviour): PbftBehaviour {
   const delayMs = Math.max(1, Math.floor(PATIENCE * liar.config.viewChangeTimeoutMs));
   let held: { readonly effect: PbftEffect; readonly batch: Batch } | null = null;

@@ -11,17 +11,17 @@ export interface Tactics {
   /** The reactions shortly before a backup's timer expires: for one of the victim's requests, and for any other request. */
   readonly onVictimsExpiry: Reaction;
   readonly onExpiry: Reaction;
-  /** The time from this reaction until the timer expires, as a fraction of the timeout. */
+  /** The time from such a reaction until the backup's timer expires, as a fraction of the timeout. */
   readonly lead: number;
   /** The content of batches that the primary orders just to look busy. */
   readonly filler: "empty batches" | "old requests" | "waiting requests";
   /** The pause between such batches, in status intervals. Null if the primary orders them only when it leaves out a backup. */
   readonly fillsEvery: number | null;
-  /** Whether the primary orders requests before those that must execute first. The replicas then skip them. */
+  /** If true, the primary orders a request before an earlier one that must execute first. The replicas then skip the later request. */
   readonly ordersTooEarly: boolean;
 }
 
-/** A left-out backup gets no batches until its timer has fired. It is behind, so it blames no primary (docs/maintainers/patience.md). */
+/** A left-out backup gets no batches until its timer has fired. Since it is then behind, it blames no primary (docs/maintainers/patience.md). */
 type Reaction = "order the request" | "order everything" | "leave it out" | "nothing";
 
 /** Often draws tactics that leave out each backup in turn. Otherwise draws each field on its own, to find other combinations. */
@@ -70,7 +70,7 @@ export class BackupTimers {
     if (waiting !== undefined) waiting.since = now;
   }
 
-  /** Returns the backups whose timers will have fired by then, and the requests for which these timers run. */
+  /** Returns the backups whose timers will have fired by `time`, and the requests for which these timers run. */
   dueBy(time: number) {
     return [...this.#waiting].flatMap(([backup, { requests, since }]) => {
       const at = since + this.#timeoutMs;
@@ -118,7 +118,7 @@ const TICK = "lie: tick";
 /** Ticks per view-change timeout. */
 const TICKS = 50;
 const REQUESTS_MAX = 256;
-/** Without this limit, new checkpoints would keep replacing old ones, and a replica might never finish fetching the state. */
+/** Limits the filler batches. Otherwise, new checkpoints would keep replacing old ones, and a replica might never finish fetching a state. */
 const FILLERS_MAX = 1000;
 /** A left-out replica does not get these messages. So it can tell that the others make progress, but not what they execute. */
 const NEWS: ReadonlySet<string> = new Set(["pre-prepare", "committed", "batch", "state-nodes"]);
@@ -161,7 +161,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
     return [...effects, { kind: "start-timer", timer: TICK, delayMs: tickMs }, ...onTick()];
   };
 
-  /** Watches the honest replica that the liar runs. Its first proposal in a view shows at which number the liar starts. */
+  /** Watches the honest replica that the liar runs. That replica's first proposal in a view gives the number at which the liar starts. */
   function follow(effect: PbftEffect): void {
     if (effect.kind === "view-entered" || effect.kind === "view-change-started") {
       primary = null;
@@ -229,7 +229,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
           // If the liar left out more than f backups, there would be no quorum.
           if (leftOut.size >= faults) return [];
           leftOut.set(backup, at);
-          // Once the others have passed a checkpoint, this backup is behind.
+          // Order enough filler batches to pass a checkpoint, so that the left-out backup counts as behind.
           return Array.from({ length: primary?.acrossCheckpoint() ?? 0 }, fill).flat();
         default:
           return [];

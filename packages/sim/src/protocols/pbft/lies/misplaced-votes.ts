@@ -81,7 +81,7 @@ export const misplacedVotes: PbftLie = {
     const seen = new SeenVotes();
     /** The first node that the liar sent for each path. These nodes are soon out of date. */
     const nodes = new LatestMap<string, Uint8Array>(256);
-    // Votes for other batches exist only if some replicas received a different proposal.
+    // Sometimes also equivocate, because votes for other batches exist only if some replicas received a different proposal.
     const propose = random.chance(0.5) ? equivocate.create(liar) : null;
     const replaceOwn = liar.rewriting({
       "view-change": falseViewChange,
@@ -140,7 +140,7 @@ export const misplacedVotes: PbftLie = {
         const prepared = truth.prepared.filter(({ prePrepare }) => prePrepare.message.seq > stableSeq);
         return { ...truth, stableSeq, checkpoints: falseCheckpoints(truth.stableSeq) ?? truth.checkpoints, prepared };
       }
-      // The liar also signs a null request for each of its own prepared slots. The prepares for the original proposal support it.
+      // The liar also signs a null request for each prepared slot that it proposed itself. As support, it shows the original proposal's prepares.
       const own = truth.prepared
         .map(({ prePrepare }) => prePrepare.message)
         .filter(({ view }) => view % replicas === self)
@@ -158,7 +158,7 @@ export const misplacedVotes: PbftLie = {
       return { ...truth, prepared: prepared.sort((a, b) => a.prePrepare.message.seq - b.prePrepare.message.seq) };
     }
 
-    /** Adds the primary's own prepare if one is missing. It must not count, because the pre-prepare is the primary's vote (§4.2). */
+    /** Adds the primary's own prepare if exactly one is missing. That prepare must not count: the pre-prepare is the primary's vote (§4.2). */
     function withOwnPrepare({ message }: Claimed<PrePrepare>, prepares: readonly Claimed<Prepare>[]) {
       if (message.view % replicas !== self || random.chance(0.5)) return null;
       const right = prepares.filter(({ message: vote }) => vote.view === message.view && vote.digest === message.digest);

@@ -102,8 +102,8 @@ export const PRIMARY: PbftLies = {
     summary: "as primary proposes operations that no client signed",
     holds: "backups check each request's signature, so replicas execute only real requests",
     /**
-     * In half of the cases, one backup gets the true proposal. Its vote must not count as support for the lie. The liar itself supports
-     * the lie with a commit.
+     * In half of the cases, one backup gets the true proposal, and that backup's vote must not count as support for the lie. The liar itself
+     * supports the lie with a commit.
      */
     create(liar) {
       const { random } = liar;

@@ -39,7 +39,7 @@ export const REPLIES: PbftLies = {
         const effects = liar.changeReplies(staggered.hold(honest), (reply) => {
           const { client, timestamp } = reply;
           const isFast = read?.client === client && read.timestamp === timestamp;
-          // The truth can do more harm: one read returns the new value, and a stale reply lets the next read return the old one.
+          // Answer half of the fast reads truthfully. The harm comes when one read returns the new value, and the next read the old one.
           const stale = isFast && liar.random.chance(0.5) ? states.before(client, read.operations, reply.results) : null;
           const results = stale ?? staleResults.get(`${client}/${timestamp}`);
           return results === undefined ? reply : { ...reply, results };
@@ -76,7 +76,7 @@ function staggering(liar: PbftLiar) {
           return [];
         });
       }),
-    /** Sometimes lets a group catch up by one batch: the slower one if it is more than a batch behind, or else the faster one. */
+    /** Sometimes lets one group catch up by one batch: `lower` if it is more than one batch behind, or else `middle`. */
     catchUp(): readonly PbftEffect[] {
       if (!liar.random.chance(STEP_CHANCE)) return [];
       const isTwoBehind = [...lower.values()].some((steps) => steps.length > 1);

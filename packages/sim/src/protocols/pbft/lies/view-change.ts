@@ -9,7 +9,7 @@ type Proposals = readonly Claimed<PrePrepare>[];
 
 const ENORMOUS = [2 ** 32, 2 ** 40, Number.MAX_SAFE_INTEGER];
 
-/** The last view that can follow this one without a new epoch (docs/adr/0024). */
+/** The last view that can follow `view` without a new epoch (docs/adr/0024). */
 function lastOfEpoch(view: View): number {
   let [last, step] = [view as number, 2 ** 30];
   for (; step >= 1; step /= 2) if (epochOf(last + step) === epochOf(view)) last += step;
@@ -80,7 +80,7 @@ export const VIEW_CHANGE: PbftLies = {
   "huge-view": {
     summary: "asks again and again for a view with an enormous number, and never starts a view itself",
     holds: "a correct replica follows only f+1 others, and only to the smallest view that they ask for",
-    // The worst liar is the primary of the last view, which can be any replica.
+    // This lie does the most harm if the liar is the primary of the last view, and that can be any replica.
     occasion: { seat: null },
     create(liar) {
       const huge = (view: View) => (liar.random.chance(0.5) ? lastOfEpoch(view) : liar.random.pick(ENORMOUS));
@@ -214,7 +214,7 @@ function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour
     });
 }
 
-/** Lies in view-changes, and so in a new primary's V, from which O follows (§4.4). `falsify` returns null to tell the truth. */
+/** Lies in view-changes, and as a new primary also in V, from which O follows (§4.4). `falsify` returns null to tell the truth. */
 function falsifying(liar: PbftLiar, falsify: (truth: ViewChange, proposals: Proposals) => ViewChange | null): PbftBehaviour {
   const received = new LatestMap<number, Claimed<PrePrepare>>(2 * liar.config.checkpointInterval);
   const lieAbout = (truth: ViewChange): ViewChange | null => {
@@ -235,8 +235,8 @@ function falsifying(liar: PbftLiar, falsify: (truth: ViewChange, proposals: Prop
 }
 
 /**
- * In half of the runs, the liar never starts the views in which it is the primary. Then no correct replica has certificates of these
- * views, and those that the liar claims to have would win (§4.4, case 1 for O).
+ * In half of the runs, the liar never starts the views in which it is the primary. Then no correct replica has certificates from those
+ * views, so the liar's false certificates would win if they were accepted (§4.4, case 1 for O).
  */
 function claimingPrepared(liar: PbftLiar, claim: (truth: ViewChange, own: Proposals, received: Proposals) => ViewChange) {
   const lie = falsifying(liar, (truth, received) =>
