@@ -102,8 +102,8 @@ async function startFlooding(lab: Lab, id: number, name: string): Promise<() => 
   const command = [fileURLToPath(new URL("../floods/replica.js", import.meta.url))];
   await startReplica({ dir: lab.cluster, id, command });
   const admin = await AdminClient.connect(lab.cluster, id);
-  await admin.behave("listen", []);
+  await admin.ask("behave", { behaviour: "listen", accomplices: [], code: null });
   await fill(lab);
-  await admin.behave(name, []);
+  await admin.ask("behave", { behaviour: name, accomplices: [], code: null });
   return async () => admin.close();
 }

@@ -155,12 +155,12 @@ export class Lab {
 
   /** If `behaviour` is null, the replica becomes honest again. */
   lie(id: number, behaviour: string | null, accomplices: readonly number[] = []): Promise<void> {
-    return this.#admin(id, (admin) => admin.behave(behaviour, accomplices));
+    return this.#admin(id, async (admin) => void (await admin.ask("behave", { behaviour, accomplices, code: null })));
   }
 
   /** Changes the faults of the links from one replica to others, like `bft link --one-way`. */
   link(from: number, change: LinkChange): Promise<void> {
-    return this.#admin(from, (admin) => admin.link(change));
+    return this.#admin(from, async (admin) => void (await admin.ask("link", { change })));
   }
 
   async cutOff(id: number): Promise<void> {

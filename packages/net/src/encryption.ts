@@ -42,12 +42,8 @@ export function accepted(socket: Socket, own: SecureContext | null): Socket {
 
 /** Identifies an encrypted connection (RFC 9266). Call it only when data can be sent and received. */
 export function bindingOf(socket: Socket): Uint8Array {
-  if (!isEncrypted(socket)) return new Uint8Array(0);
-  return socket.exportKeyingMaterial(BINDING_BYTES, BINDING_LABEL, Buffer.alloc(0));
-}
-
-function isEncrypted(socket: Socket): socket is TLSSocket {
-  return "exportKeyingMaterial" in socket;
+  if (!("exportKeyingMaterial" in socket)) return new Uint8Array(0);
+  return (socket as TLSSocket).exportKeyingMaterial(BINDING_BYTES, BINDING_LABEL, Buffer.alloc(0));
 }
 
 /** Makes a key and a certificate that only this process uses. */

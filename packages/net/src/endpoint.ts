@@ -8,28 +8,34 @@ import {
   type ReplicaId,
   replicaPrincipal,
 } from "@bft/core";
-import { type Clock, NamedTimers, systemClock } from "./clock.js";
+import { NamedTimers, systemClock } from "./clock.js";
 import type { Keyring } from "./crypto/keyring.js";
 import type { Encryption } from "./encryption.js";
 import type { FramedSocket, NetContext, Traffic } from "./framed-socket.js";
-import { SESSION_BYTES } from "./handshake.js";
+import { SESSION_BYTES, type Self } from "./handshake.js";
 import { DEFAULT_LIMITS, type NetLimits } from "./limits.js";
 import type { Link, LinkStatus } from "./link.js";
 import { type Received, type ReceiveRules, receive } from "./receive.js";
 
-export interface EndpointOptions<M extends MessageBase> {
-  readonly codec: Codec<M>;
+export interface ConnectionOptions extends Partial<Pick<NetContext, "clock" | "random"> & Omit<Self, "session">> {
   readonly keyring: Keyring;
-  /** Called at most once, after a bug or a disk failure has stopped the host. All connections are already closed. */
-  readonly onFatal: (error: unknown) => void;
   /** By default, connections are not encrypted. */
   readonly encryption?: Encryption;
-  /** See `Self`. */
-  readonly execution?: number;
-  readonly engine?: string;
   readonly limits?: Partial<NetLimits>;
-  readonly clock?: Clock;
-  readonly random?: () => number;
+}
+
+export function contextOf(options: ConnectionOptions, refused: NetContext["refused"]): NetContext {
+  const { keyring, clock = systemClock, random = Math.random, encryption = "none" } = options;
+  const { execution = 0, engine = "", asks = false } = options;
+  const self = { session: randomBytes(SESSION_BYTES), execution, engine, asks };
+  const traffic = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
+  return { keyring, self, encryption, limits: { ...DEFAULT_LIMITS, ...options.limits }, clock, random, traffic, refused };
+}
+
+export interface EndpointOptions<M extends MessageBase> extends ConnectionOptions {
+  readonly codec: Codec<M>;
+  /** Called at most once, after a bug or a disk failure has stopped the host. All connections are already closed. */
+  readonly onFatal: (error: unknown) => void;
 }
 
 export interface EndpointObserver<M extends MessageBase> {
@@ -67,22 +73,9 @@ export abstract class Endpoint<M extends MessageBase> {
   #closing: Promise<void> | null = null;
 
   constructor(options: EndpointOptions<M>, rules: Omit<ReceiveRules<M>, "codec" | "keyring">, observer: EndpointObserver<M>) {
-    const {
-      codec,
-      keyring,
-      onFatal,
-      clock = systemClock,
-      random = Math.random,
-      encryption = "none",
-      execution = 0,
-      engine = "",
-    } = options;
-    const traffic: Traffic = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
-    const refused = (peer: Principal | null, reason: string) => this.refuse(peer, reason);
-    const limits = { ...DEFAULT_LIMITS, ...options.limits };
-    const self = { session: randomBytes(SESSION_BYTES), execution, engine };
-    this.context = { keyring, self, encryption, limits, clock, random, traffic, refused };
-    this.timers = new NamedTimers(clock, (timer) => this.guarded(() => this.step({ kind: "timer-fired", timer })));
+    const { codec, keyring, onFatal } = options;
+    this.context = contextOf(options, (peer, reason) => this.refuse(peer, reason));
+    this.timers = new NamedTimers(this.context.clock, (timer) => this.guarded(() => this.step({ kind: "timer-fired", timer })));
     this.#rules = { ...rules, codec, keyring };
     this.#observer = observer;
     this.#onFatal = onFatal;

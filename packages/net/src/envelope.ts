@@ -64,7 +64,7 @@ export function sealFrame(frame: Uint8Array, macs: Macs, carriesMac: (payload: U
   const payload = body.subarray(PAYLOAD_AT, PAYLOAD_AT + length);
   if (!carriesMac(payload)) return frame;
   const sealed = Uint8Array.from(frame);
-  sealed.set(macs.seal(body.subarray(SIGNATURE_AT, LENGTH_AT), payload), FRAME_HEADER_BYTES + SIGNATURE_AT);
+  macs.seal(sealed.subarray(FRAME_HEADER_BYTES + SIGNATURE_AT, FRAME_HEADER_BYTES + LENGTH_AT), payload);
   return sealed;
 }
 

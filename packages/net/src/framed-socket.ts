@@ -7,20 +7,20 @@ import type { Encryption } from "./encryption.js";
 import { sealFrame } from "./envelope.js";
 import { encodeFrame, FrameParser, type FrameQueue } from "./frame.js";
 import {
+  type Agreed,
   HANDSHAKE_FRAME_BYTES_MAX,
   type Handshake,
   type HandshakeRefusalCode,
   refusalFrame,
   type Self,
-  type ToldRefusal,
+  type ToldByPeer,
   VERSION_WITH_TIME,
 } from "./handshake.js";
 import type { NetLimits } from "./limits.js";
 
 export type CloseReason =
   | HandshakeRefusalCode
-  /** The acceptor has told us why it refuses us. */
-  | `told-${ToldRefusal}`
+  | ToldByPeer
   | "frame-too-large"
   | "client-not-reading"
   | "connection-replaced"
@@ -114,7 +114,7 @@ export class FramedSocket {
     this.#queue = queue;
     this.#onClosed = onClosed;
     this.#heardAt = context.clock.now();
-    socket.on("data", this.#onChunk);
+    socket.on("data", this.#onData);
     socket.on("drain", () => {
       this.#full = false;
       this.flushSoon();
@@ -140,17 +140,11 @@ export class FramedSocket {
     return this.macs === null || carriesMac === null ? frame : sealFrame(frame, this.macs, carriesMac);
   };
 
-  readonly #onChunk = (chunk: Buffer) => this.#onData(chunk);
-
   /**
    * Closes the connection if the handshake fails or takes too long. `onProven` must call `open`, `detach` or `refuse`.
    * @param looksUp see `Dialled`; the peer isn't slow if the name servers are
    */
-  authenticate<Proven extends { readonly macs: Macs | null; readonly version: number }>(
-    handshake: Handshake<Proven>,
-    onProven: (proven: Proven) => void,
-    looksUp = false,
-  ): void {
+  authenticate<Proven extends Agreed>(handshake: Handshake<Proven>, onProven: (proven: Proven) => void, looksUp = false): void {
     if (looksUp) this.#socket.once("lookup", () => this.#startTimeout());
     else this.#startTimeout();
     this.#onFrame = (body) => {
@@ -158,13 +152,10 @@ export class FramedSocket {
       if (done !== true) return;
       this.#cancelTimeout();
       this.#onFrame = () => this.close("handshake-malformed");
-      if (typeof value === "string") this.refuse(value);
-      else if ("told" in value) this.close(`told-${value.told}`);
-      else {
-        this.macs = value.macs;
-        this.#version = value.version;
-        onProven(value);
-      }
+      if (typeof value === "string") return this.refuse(value);
+      this.macs = value.macs;
+      this.#version = value.version;
+      onProven(value);
     };
   }
 
@@ -180,7 +171,7 @@ export class FramedSocket {
   }
 
   /** Tells the peer the reason if it can do something about it, and closes the connection. */
-  refuse(code: HandshakeRefusalCode): void {
+  refuse(code: CloseReason): void {
     const frame = refusalFrame(code);
     if (frame !== null) this.writeNow(frame);
     this.close(code, frame !== null);
@@ -190,7 +181,7 @@ export class FramedSocket {
   detach(): Socket {
     this.isClosed = true;
     this.#cancelTimeout();
-    this.#socket.off("data", this.#onChunk);
+    this.#socket.off("data", this.#onData);
     // The turn that handled the last frame might have paused it.
     return this.#socket.resume();
   }
@@ -304,22 +295,23 @@ export class FramedSocket {
     }
   }
 
-  #onData(chunk: Buffer): void {
+  readonly #onData = (chunk: Buffer): void => {
     if (this.isClosed) return;
     this.#context.traffic.bytesIn += chunk.length;
     this.#heardAt = this.#context.clock.now();
     for (const heard of this.#onHeard) heard();
     this.#parser.push(chunk);
     if (this.#wakeUp === null && !this.#held) this.#handle();
-  }
+  };
 
   #handle(): void {
     const { clock, limits } = this.#context;
     const end = clock.now() + limits.turnMs;
     for (let handled = 0; handled < limits.framesPerTurn && clock.now() < end; handled++) {
       if (this.isClosed || this.#held) return;
-      const body = this.#waiting ?? this.#nextFrame();
-      if (body === null) return void (this.isClosed || this.#socket.resume());
+      const body = this.#waiting ?? this.#parser.next();
+      if (body === "frame-too-large") return this.close(body);
+      if (body === null) return void this.#socket.resume();
       if (this.#open && body.length <= PONG_WITH_TIME_BYTES && (body[0] === PING || body[0] === PONG)) {
         this.#onPing(body);
         continue;
@@ -340,13 +332,6 @@ export class FramedSocket {
     } else if (body.length === PONG_WITH_TIME_BYTES) {
       this.#onTime(Number(Buffer.from(body).readBigUInt64BE(1)));
     }
-  }
-
-  #nextFrame(): Uint8Array | null {
-    const next = this.#parser.next();
-    if (next !== "frame-too-large") return next;
-    this.close(next);
-    return null;
   }
 
   #handleSoon(): void {

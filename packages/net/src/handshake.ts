@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { bytesEqual, INTEGER_MAX, type ReplicaId, replicaPrincipal } from "@bft/core";
 import { CLUSTER_ID_BYTES, type Keyring, type Member } from "./crypto/keyring.js";
-import { KeyAgreement, type Macs } from "./crypto/macs.js";
+import { type Macs, newKeyAgreement } from "./crypto/macs.js";
 import { SIGNATURE_BYTES } from "./crypto/scheme.js";
 import { memberOf, ROLE_CODES } from "./envelope.js";
 
@@ -70,25 +70,22 @@ export interface Self {
 export type Handshake<Proven> = Generator<void, Proven | HandshakeRefusalCode | ToldByPeer, Uint8Array>;
 
 /** The acceptor has refused us. This is unproven, because it could not authenticate itself yet. */
-export interface ToldByPeer {
-  readonly told: ToldRefusal;
-}
+export type ToldByPeer = `told-${ToldRefusal}`;
 
-export interface ProvenAcceptor {
+/** What both sides know after the handshake. */
+export interface Agreed {
   /** Null if the cluster signs all messages. */
   readonly macs: Macs | null;
-  readonly peer: Member;
   readonly version: number;
-  /** See `ProvenDialler.welcome`. */
-  readonly hint: number;
 }
 
-export interface ProvenDialler {
-  readonly macs: Macs | null;
+/** For `hint`, see `ProvenDialler.welcome`. */
+type ProvenAcceptor = Agreed & { readonly hint: number };
+
+export interface ProvenDialler extends Agreed {
   readonly peer: Member;
   /** The keys of the cluster that the dialler named. */
   readonly keyring: Keyring;
-  readonly version: number;
   readonly session: Uint8Array;
   /** See `Self`. */
   readonly asks: boolean;
@@ -120,7 +117,7 @@ export function* dialling(
   hello.writeUInt32BE(to, ACCEPTOR_AT);
   hello.writeUInt32BE(self.execution, EXECUTION_AT);
   hello.set(self.session, SESSION_AT);
-  const agreement = agreementFor(keyring);
+  const agreement = keyring.carriesMac && newKeyAgreement();
   hello.set(agreement?.publicKey ?? randomBytes(NONCE_BYTES), NONCE_AT);
   send(hello);
 
@@ -140,7 +137,7 @@ export function* dialling(
   const hint = new DataView(welcome.buffer, welcome.byteOffset).getBigUint64(1);
   const macs = agreement?.macs(challenge.subarray(2), said, true) ?? null;
   const isMalformed = hint > BigInt(INTEGER_MAX) || (agreement !== null && macs === null);
-  return isMalformed ? "handshake-malformed" : { peer: acceptor, version, hint: Number(hint), macs };
+  return isMalformed ? "handshake-malformed" : { version, hint: Number(hint), macs };
 }
 
 /**
@@ -171,7 +168,7 @@ export function* accepting(
   if (dialler.role === "replica" && isOther) return "handshake-execution";
   const engines = [self.engine ?? "", hello.toString("latin1", ENGINE_AT)];
   if (dialler.role === "replica" && !engines.includes("") && engines[0] !== engines[1]) return "handshake-engine";
-  const agreement = agreementFor(keyring);
+  const agreement = keyring.carriesMac && newKeyAgreement();
   const nonce = agreement?.publicKey ?? randomBytes(NONCE_BYTES);
   const challenge = Buffer.concat([Uint8Array.of(KIND.challenge, version), nonce]);
   send(challenge);
@@ -199,10 +196,6 @@ export function* accepting(
   };
 }
 
-function agreementFor({ carriesMac }: Keyring): KeyAgreement | null {
-  return carriesMac === null ? null : new KeyAgreement();
-}
-
 /** Returns the frame that tells the dialler why it is refused, or null if that concerns only us. */
 export function refusalFrame(code: string): Uint8Array | null {
   const index = TOLD.findIndex((told) => told === code);
@@ -211,5 +204,5 @@ export function refusalFrame(code: string): Uint8Array | null {
 
 function toldBy(refusal: Uint8Array): ToldByPeer | "handshake-malformed" {
   const told = refusal.length === 2 ? TOLD[refusal[1] ?? TOLD.length] : undefined;
-  return told === undefined ? "handshake-malformed" : { told };
+  return told === undefined ? "handshake-malformed" : `told-${told}`;
 }

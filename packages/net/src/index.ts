@@ -23,7 +23,7 @@ export { type Acquaintances, type Behaviour, Host, type HostObserver, type HostS
 export { type NetLimits, tokenBucket } from "./limits.js";
 export type { LinkStatus, PeerAddress, TimeAhead } from "./link.js";
 export * from "./link-faults.js";
-export { askWhetherNew, type DialOptions, dialAsOperator } from "./operator.js";
+export { askWhetherNew, dialAsOperator } from "./operator.js";
 export { afterwards, type DurableLog, type Work } from "./outbox.js";
 export type { ReceiveRefusal } from "./receive.js";
 export { type EndedCluster, ListenError } from "./server.js";

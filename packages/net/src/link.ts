@@ -20,8 +20,8 @@ export interface LinkStatus {
 export interface LinkEvents {
   /** `hint` is the view that the replica reported when the link came up. It is null when the link goes down. */
   readonly onChange: (up: boolean, hint: number | null) => void;
-  /** Called for each frame from the replica. Null means that the replica must not send any frames on this connection. */
-  readonly onFrame: ((body: Uint8Array, connection: FramedSocket) => void) | null;
+  /** Called for each frame from the replica. */
+  readonly onFrame: (body: Uint8Array, connection: FramedSocket) => void;
   /** Called if the connection could not be opened, or ended. */
   readonly onClosed?: (reason: CloseReason) => void;
 }
@@ -89,10 +89,7 @@ export class Link {
     this.#upSince = clock.now();
     this.#problem = null;
     const { onFrame, onChange } = this.#events;
-    connection.open(limits.clientFrameBytesMax, (body) => {
-      if (onFrame === null) connection.close("link-unexpected-frame");
-      else onFrame(body, connection);
-    });
+    connection.open(limits.clientFrameBytesMax, (body) => onFrame(body, connection));
     if (this.#context.encryption === "tls") this.#checkLater(connection);
     onChange(true, hint);
   }

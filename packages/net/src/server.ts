@@ -93,9 +93,7 @@ export class Server {
     const peers = [...this.#peers.values()].map(({ connection }) => connection);
     for (const connection of [...this.#pending, ...peers]) connection.close("closed");
     for (const socket of this.#operators) socket.destroySoon();
-    return new Promise((resolve) => {
-      this.#server.close(() => resolve());
-    });
+    return new Promise((resolve) => this.#server.close(() => resolve()));
   }
 
   #accept(raw: Socket): void {

@@ -92,3 +92,12 @@ export function dirFlag(dir: string): string {
 export function shellWord(word: string): string {
   return /^[\w.,:=/+@%-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
+
+/** Returns null if `work` throws. Use it only where the reason makes no difference, such as for a file that can disappear at any time. */
+export function orNull<T>(work: () => T): T | null {
+  try {
+    return work();
+  } catch {
+    return null;
+  }
+}

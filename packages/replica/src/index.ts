@@ -1,14 +1,14 @@
-export type { ReplicaEvent, ReplicaLink, ReplicaStatus } from "./admin/answers.js";
 export { AdminClient } from "./admin/client.js";
 export type { LinkChange } from "./admin/protocol.js";
+export type { ReplicaEvent, ReplicaLink, ReplicaStatus } from "./admin/status.js";
 export { NotOperatorError, UnreachableError, whyUnreachable } from "./admin/unreachable.js";
-export { ClusterClient, rulesForClients } from "./client/cluster-client.js";
+export { ClusterClient, rulesForClients, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";
 export { refuseIfRunningElsewhere } from "./client/copied-cluster.js";
 export { followExecuted } from "./client/executed.js";
 export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/file.js";
 export { configVersion, FolderClient, mightTakeEffect, ReplacedError } from "./client/folder-client.js";
-export { type ChangedCode, changeServiceCode } from "./client/service-upgrade.js";
-export { NoQuorumError, type SubmitOptions, type SubmitOutcome } from "./client/submission.js";
+export { NoQuorumError } from "./client/request-failures.js";
+export { changeServiceCode } from "./client/service-upgrade.js";
 export { allowCode } from "./cluster/code-in-folder.js";
 export {
   CLIENTS_MAX,
@@ -31,7 +31,6 @@ export {
   replicasIn,
 } from "./cluster/directory.js";
 export { initialState } from "./cluster/initial-state.js";
-export { jsonProblem } from "./cluster/json-problem.js";
 export {
   type CreateClusterOptions,
   type CreateHostFoldersOptions,
@@ -42,7 +41,7 @@ export {
   type ReplicaHost,
 } from "./cluster/new-cluster.js";
 export { builtModule, defaultExportOf, placeInSource, writeLie } from "./cluster/own-module.js";
-export { type Access, accessTo, ClusterPaths, hasEnded } from "./cluster/paths.js";
+export { type Access, accessTo, ClusterPaths, hasEnded, replicaKeyFiles } from "./cluster/paths.js";
 export { keysIn } from "./cluster/replica-keys.js";
 export {
   buildUserService,
@@ -57,15 +56,21 @@ export {
 export { collect, type MissingPart, type Wanted } from "./collection/collect.js";
 export { traceNow } from "./disk/machine-clock.js";
 export { readRecord } from "./disk/replica-record.js";
-export { ClusterError, type ClusterErrorCode, dirFlag, reasonOf, refusalOf, shellWord } from "./errors.js";
+export { ClusterError, type ClusterErrorCode, dirFlag, orNull, reasonOf, refusalOf, shellWord } from "./errors.js";
 export { crossExamine } from "./evidence/cross-examination.js";
 export { EvidenceFolder, type KeptProof, PROOF_BYTES_MAX, type ProofFileVerdict, verifyProofText } from "./evidence/proofs.js";
 export { convertFormat2 } from "./format-2/convert.js";
-export { addressText, isLoopback } from "./ports.js";
+export { addressText, bearerOf, isLoopback, tokenCheck } from "./ports.js";
 export { holdLifeline, openLifeline } from "./processes/lifeline.js";
 export { lockHolder, takeLock } from "./processes/lock.js";
-export { ENGINE, type ReplayProgress, replicaProcess, whyStopped } from "./processes/process-file.js";
-export { refuseOtherResults, resultsDependOn } from "./processes/same-results.js";
+export {
+  ENGINE,
+  type ReplayProgress,
+  refuseOtherResults,
+  replicaProcess,
+  resultsDependOn,
+  whyStopped,
+} from "./processes/process-file.js";
 export {
   killReplica,
   replicaHere,
@@ -98,8 +103,7 @@ export {
 } from "./succession/change-members.js";
 export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./succession/earlier-clusters.js";
 export { clientsToEnd, createNewcomerFolder, newcomerIn, newcomersReady } from "./succession/newcomer-folder.js";
-export { decodeText, jsonOf, LineDecoder, namesIn, requireUtf8, TextError } from "./text.js";
-export { bearerOf, tokenCheck } from "./token.js";
+export { decodeText, jsonOf, jsonProblem, LineDecoder, namesIn, requireUtf8, TextError } from "./text.js";
 export { ClusterTrace } from "./trace/cluster-trace.js";
 export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-file.js";
 export type { TraceWindow } from "./trace/segments.js";

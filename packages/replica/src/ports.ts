@@ -1,7 +1,7 @@
-import { randomInt } from "node:crypto";
+import { createHash, randomInt, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
-import { createServer, isIPv4, isIPv6, type Server, type Socket } from "node:net";
+import { connect, createServer, isIPv4, isIPv6, type NetConnectOpts, type Server, type Socket } from "node:net";
 import { ClusterError, reasonOf, systemCode } from "./errors.js";
 
 /** `bft up` gives this address to all replicas, because a cluster runs on one machine. */
@@ -101,4 +101,27 @@ async function whyTaken(port: number): Promise<unknown> {
   } catch (error) {
     return error;
   }
+}
+
+/** Resolves with null if nothing accepts the connection, or not before `signal` aborts. */
+export async function connected(to: NetConnectOpts, signal?: AbortSignal): Promise<Socket | null> {
+  const socket = connect(to);
+  const isUp = await once(socket, "connect", { signal }).catch(() => void socket.destroy());
+  return isUp ? socket : null;
+}
+
+/** Returns a function that compares a text with the token. It takes the same time for every text. */
+export function tokenCheck(token: string): (sent: string | Uint8Array) => boolean {
+  const expected = digestOf(token);
+  return (sent) => timingSafeEqual(expected, digestOf(sent));
+}
+
+/** Returns the token in the `authorization` header of an HTTP request, or an empty text. */
+export function bearerOf(authorization: string | undefined): string {
+  return /^Bearer +(.+)$/i.exec(authorization ?? "")?.[1] ?? "";
+}
+
+/** Digests all have the same length. */
+function digestOf(text: string | Uint8Array): Buffer {
+  return createHash("sha256").update(text).digest();
 }

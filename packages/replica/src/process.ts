@@ -5,5 +5,4 @@ export { ClusterPaths } from "./cluster/paths.js";
 export { FileLog } from "./disk/durable-log.js";
 export type { BehaviourContext, LocalSettings, ReplicaProcessOptions } from "./replica/options.js";
 export type { ReplicaProcess } from "./replica/replica-process.js";
-export { openReplica, runReplica } from "./replica/run-replica.js";
-export { textLog } from "./replica/text-log.js";
+export { openReplica, runReplica, textLog } from "./replica/run-replica.js";

@@ -1,7 +1,7 @@
 import { isUtf8 } from "node:buffer";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, renameSync, statSync, writeFileSync } from "node:fs";
 import * as v from "valibot";
-import { systemCode } from "./errors.js";
+import { orNull, systemCode } from "./errors.js";
 
 /** Text from a person that cannot be read for certain. The message is a clause that names the line and the column. */
 export class TextError extends Error {
@@ -116,18 +116,19 @@ export function jsonOf(text: string): unknown {
   }
 }
 
-export function readJson<Schema extends v.GenericSchema>(schema: Schema, text: string): v.InferOutput<Schema> | null {
-  const read = v.safeParse(schema, jsonOf(text));
+/** Returns null if the value does not fit the schema. */
+export function readAs<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> | null {
+  const read = v.safeParse(schema, value);
   return read.success ? read.output : null;
+}
+
+export function readJson<Schema extends v.GenericSchema>(schema: Schema, text: string): v.InferOutput<Schema> | null {
+  return readAs(schema, jsonOf(text));
 }
 
 /** Returns an empty list if the folder can't be read. */
 export function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
+  return orNull(() => readdirSync(folder)) ?? [];
 }
 
 /** Returns the numbers that `pattern` finds in the names, in ascending order. */
@@ -148,4 +149,50 @@ export function readIfThere(path: string): Buffer | null {
 
 export function textIfThere(path: string): string | null {
   return readIfThere(path)?.toString() ?? null;
+}
+
+/** Opens a file or a folder. With `using`, it is closed at the end of the block. */
+export function openFile(path: string, flags: string | number = "r"): { readonly fd: number } & Disposable {
+  const fd = openSync(path, flags, 0o600);
+  return { fd, [Symbol.dispose]: () => closeSync(fd) };
+}
+
+/** Readers see either the old file or the whole new one. Several processes can do this at the same time. */
+export function replaceFile(path: string, text: string, flush = false): void {
+  const unfinished = `${path}.new-${process.pid}`;
+  writeFileSync(unfinished, text, { mode: 0o600, flush });
+  renameSync(unfinished, path);
+}
+
+/** Returns null if there is no link. */
+export function linkAt(path: string): string | null {
+  return orNull(() => readlinkSync(path));
+}
+
+/** Returns a clause such as `line 12, column 3: unexpected "}" after a comma`, or null if the text is JSON. */
+export async function jsonProblem(text: string): Promise<string | null> {
+  if (text.trim() === "") return "it is empty";
+  const mistake = thrownBy(() => JSON.parse(text));
+  if (mistake === null) return null;
+  // JSON.parse does not always say where a mistake is. Only damaged files need this parser.
+  const { parse } = await import("@humanwhocodes/momoa");
+  const { message = "", offset, line, column } = thrownBy(() => parse(text)) ?? {};
+  if (offset === undefined) return `it is not JSON: ${mistake.message}`;
+  const isAtEnd = message.startsWith("Unexpected end of input") || /^[,:{[]\s*$/.test(text.slice(offset));
+  return isAtEnd ? "the text ends too early" : `line ${line}, column ${column}: unexpected ${signAt(text, offset)}`;
+}
+
+function thrownBy(parse: () => unknown): (Error & Partial<Record<"offset" | "line" | "column", number>>) | null {
+  try {
+    parse();
+    return null;
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+function signAt(text: string, offset: number): string {
+  const sign = String.fromCodePoint(text.codePointAt(offset) ?? 0);
+  const isAfterComma = (sign === "}" || sign === "]") && text.slice(0, offset).trimEnd().endsWith(",");
+  return `${JSON.stringify(sign)}${isAfterComma ? " after a comma" : ""}`;
 }

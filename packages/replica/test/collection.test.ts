@@ -14,13 +14,13 @@ import { dirname, join } from "node:path";
 import { deflateRawSync } from "node:zlib";
 import { expect } from "chai";
 import { AdminClient } from "../src/admin/client.js";
-import { type AdminRequest, readJsonLines } from "../src/admin/protocol.js";
-import { type AdminTarget, serveAdmin } from "../src/admin/server.js";
+import { readJsonLines } from "../src/admin/protocol.js";
+import { type AdminHandlers, serveAdmin } from "../src/admin/server.js";
 import type { ClusterConfig } from "../src/cluster/config.js";
 import { createCluster } from "../src/cluster/new-cluster.js";
 import { ClusterPaths } from "../src/cluster/paths.js";
 import { collectFrom, type Wanted } from "../src/collection/collect.js";
-import { type OfferedFile, offeredFiles, offeredPiece } from "../src/collection/offered-files.js";
+import { type OfferedFile, offering } from "../src/collection/offered-files.js";
 import { serveSocket } from "../src/ports.js";
 import { pack } from "../src/trace/packing.js";
 import { Folders } from "./support/folders.js";
@@ -44,10 +44,7 @@ describe("copying a replica's files from another machine", () => {
     host = new ClusterPaths(folders.make());
     own = new ClusterPaths(folders.make());
     mkdirSync(host.trace(REPLICA), { recursive: true });
-    const target = {
-      offered: (place) => offeredFiles(host, REPLICA, place),
-      piece: (piece) => offeredPiece(host, REPLICA, piece),
-    } as Partial<AdminTarget> as AdminTarget;
+    const target = offering(host, REPLICA) as Partial<AdminHandlers> as AdminHandlers;
     serve = (socket) => serveAdmin(socket, target);
     server = await serveSocket(host.adminSocket(REPLICA), (socket) => serve(socket));
   });
@@ -114,9 +111,9 @@ describe("copying a replica's files from another machine", () => {
     write("000001.jsonl", large("b"), 2_000);
     let left = 3;
     const target = {
-      offered: (place) => offeredFiles(host, REPLICA, place),
-      piece: (asked) => (left-- > 0 ? offeredPiece(host, REPLICA, asked) : Promise.reject(new Error("the host goes down"))),
-    } as Partial<AdminTarget> as AdminTarget;
+      ...offering(host, REPLICA),
+      piece: (asked) => (left-- > 0 ? offering(host, REPLICA).piece(asked) : Promise.reject(new Error("the host goes down"))),
+    } as Partial<AdminHandlers> as AdminHandlers;
     const honest = serve;
     serve = (socket) => serveAdmin(socket, target);
     expect(await copy(["trace"]).catch((error: Error) => error.message)).to.equal("its files changed while they were copied");
@@ -154,7 +151,7 @@ describe("copying a replica's files from another machine", () => {
     function lie(answers: Readonly<Record<string, object>>): void {
       serve = (socket) =>
         readJsonLines(socket, (value) => {
-          const { request, command } = value as AdminRequest;
+          const { request, command } = value as { request: number; command: string };
           const clock = { clock: { boot: null, nowMs: 0 } };
           socket.write(`${JSON.stringify({ request, ok: true, ...(command === "clock" ? clock : answers[command]) })}\n`);
         });

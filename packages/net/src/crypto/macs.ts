@@ -1,12 +1,4 @@
-import {
-  createHmac,
-  createPublicKey,
-  diffieHellman,
-  generateKeyPairSync,
-  hkdfSync,
-  type KeyObject,
-  timingSafeEqual,
-} from "node:crypto";
+import { createHmac, createPublicKey, diffieHellman, generateKeyPairSync, hkdfSync, timingSafeEqual } from "node:crypto";
 import { SIGNATURE_BYTES } from "./scheme.js";
 
 /**
@@ -16,65 +8,46 @@ import { SIGNATURE_BYTES } from "./scheme.js";
 const MAC_AT = 32;
 
 /** An X25519 key pair (RFC 7748) for one handshake. Its public key also serves as the nonce. */
-export class KeyAgreement {
-  readonly publicKey: Uint8Array;
-  readonly #privateKey: KeyObject;
-
-  constructor() {
-    const { publicKey, privateKey } = generateKeyPairSync("x25519");
-    this.publicKey = Buffer.from(publicKey.export({ format: "jwk" }).x ?? "", "base64url");
-    this.#privateKey = privateKey;
-  }
-
-  /**
-   * Both sides sign the transcript, which contains both public keys. So nobody in between can know the keys of the MACs.
-   * @returns null if the other side's key is unusable
-   */
-  macs(other: Uint8Array, transcript: Uint8Array, isDialler: boolean): Macs | null {
-    try {
-      const x = Buffer.from(other).toString("base64url");
-      const publicKey = createPublicKey({ format: "jwk", key: { kty: "OKP", crv: "X25519", x } });
-      const secret = diffieHellman({ privateKey: this.#privateKey, publicKey });
-      const keys = Buffer.from(hkdfSync("sha256", secret, transcript, "bft macs", 64));
-      const [dialler, acceptor] = [keys.subarray(0, 32), keys.subarray(32)];
-      return isDialler ? new Macs(dialler, acceptor) : new Macs(acceptor, dialler);
-    } catch {
-      // OpenSSL refuses points of small order.
-      return null;
-    }
-  }
+export function newKeyAgreement() {
+  const own = generateKeyPairSync("x25519");
+  return {
+    publicKey: Buffer.from(own.publicKey.export({ format: "jwk" }).x ?? "", "base64url"),
+    /**
+     * Both sides sign the transcript, which contains both public keys. So nobody in between can know the keys of the MACs.
+     * @returns null if the other side's key is unusable
+     */
+    macs(other: Uint8Array, transcript: Uint8Array, isDialler: boolean): Macs | null {
+      try {
+        const x = Buffer.from(other).toString("base64url");
+        const publicKey = createPublicKey({ format: "jwk", key: { kty: "OKP", crv: "X25519", x } });
+        const secret = diffieHellman({ privateKey: own.privateKey, publicKey });
+        const keys = Buffer.from(hkdfSync("sha256", secret, transcript, "bft macs", 64));
+        const [dialler, acceptor] = [keys.subarray(0, 32), keys.subarray(32)];
+        return isDialler ? macsWith(dialler, acceptor) : macsWith(acceptor, dialler);
+      } catch {
+        // OpenSSL refuses points of small order.
+        return null;
+      }
+    },
+  };
 }
 
+export type Macs = ReturnType<typeof macsWith>;
+
 /** Makes and checks the MACs of one connection. */
-export class Macs {
-  readonly #own: Uint8Array;
-  readonly #other: Uint8Array;
-
-  constructor(own: Uint8Array, other: Uint8Array) {
-    this.#own = own;
-    this.#other = other;
-  }
-
-  /**
-   * Fills in the MAC for this connection, if its bytes are still zero. A liar can have written a wrong MAC there, which stays.
-   */
-  seal(placeholder: Uint8Array, payload: Uint8Array): Uint8Array {
-    if (!isOpen(placeholder)) return placeholder;
-    const sealed = Uint8Array.from(placeholder);
-    sealed.set(macOf(this.#own, payload), MAC_AT);
-    return sealed;
-  }
-
-  isGenuine(payload: Uint8Array, sealed: Uint8Array): boolean {
-    return sealed.length === SIGNATURE_BYTES && timingSafeEqual(macOf(this.#other, payload), sealed.subarray(MAC_AT));
-  }
+function macsWith(own: Uint8Array, other: Uint8Array) {
+  return {
+    /** Fills in the MAC for this connection, if its bytes are still zero. A liar can have written a wrong MAC there, which stays. */
+    seal(placeholder: Uint8Array, payload: Uint8Array): void {
+      if (placeholder.subarray(MAC_AT).every((byte) => byte === 0)) placeholder.set(macOf(own, payload), MAC_AT);
+    },
+    isGenuine(payload: Uint8Array, sealed: Uint8Array): boolean {
+      return sealed.length === SIGNATURE_BYTES && timingSafeEqual(macOf(other, payload), sealed.subarray(MAC_AT));
+    },
+  };
 }
 
 /** Replicas of different releases must agree on this, because hosts are upgraded one after the other. */
 function macOf(key: Uint8Array, payload: Uint8Array): Uint8Array {
   return createHmac("sha256", key).update(payload).digest();
-}
-
-function isOpen(placeholder: Uint8Array): boolean {
-  return placeholder.subarray(MAC_AT).every((byte) => byte === 0);
 }

@@ -10,28 +10,15 @@ import { loadSodium, sodiumScheme } from "./sodium.js";
  * @throws TypeError if the implementation is unknown or unavailable, or fails the self-test
  */
 export function selectScheme(name: "auto" | SchemeName): SignatureScheme {
-  switch (name) {
-    case "auto": {
-      const sodium = loadSodium();
-      const scheme = sodium && sodiumScheme(sodium);
-      return scheme !== null && failedSelfTest(scheme) === null ? scheme : passing(nodeScheme());
-    }
-    case "sodium": {
-      const sodium = loadSodium();
-      if (sodium !== null) return passing(sodiumScheme(sodium));
-      throw new TypeError(
-        "signature scheme sodium cannot be used: sodium-native cannot be loaded on this machine; use node or auto",
-      );
-    }
-    case "node":
-      return passing(nodeScheme());
-    case "noble":
-      return passing(nobleScheme());
-    case "none":
-      return noneScheme(selectScheme("auto"));
-    default:
-      throw new TypeError(`unknown signature scheme "${name}"; available schemes: auto, sodium, node, noble, none`);
-  }
+  if (name === "none") return noneScheme(selectScheme("auto"));
+  if (name === "node" || name === "noble") return passing(name === "node" ? nodeScheme() : nobleScheme());
+  if (name !== "auto" && name !== "sodium")
+    throw new TypeError(`unknown signature scheme "${name}"; available schemes: auto, sodium, node, noble, none`);
+  const sodium = loadSodium();
+  const scheme = sodium && sodiumScheme(sodium);
+  if (name === "auto") return scheme !== null && failedSelfTest(scheme) === null ? scheme : passing(nodeScheme());
+  if (scheme !== null) return passing(scheme);
+  throw new TypeError("signature scheme sodium cannot be used: sodium-native cannot be loaded on this machine; use node or auto");
 }
 
 function passing(scheme: SignatureScheme): SignatureScheme {

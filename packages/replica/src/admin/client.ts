@@ -1,48 +1,33 @@
-import { once } from "node:events";
-import { connect, type Socket } from "node:net";
-import { promisify } from "node:util";
-import { inflateRaw } from "node:zlib";
+import type { Socket } from "node:net";
 import { replicaId } from "@bft/core";
 import { dialAsOperator, OPERATOR, type PeerAddress } from "@bft/net";
-import * as v from "valibot";
 import { type ClusterConfig, openKeyring } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { accessTo, ClusterPaths, isRemote } from "../cluster/paths.js";
-import type { OfferedFile, Piece, PlaceName } from "../collection/offered-files.js";
 import { ClusterError, dirFlag } from "../errors.js";
-import { addressText } from "../ports.js";
+import { addressText, connected } from "../ports.js";
 import { replicaProcess } from "../processes/process-file.js";
 import { earlierClustersOf } from "../succession/earlier-clusters.js";
-import { type MeasuredClock, wallClockMs } from "../trace/replica-clock.js";
-import {
-  clockAnswer,
-  digestAnswer,
-  type ExecutedBatch,
-  executedAnswer,
-  filesAnswer,
-  pieceAnswer,
-  type ReplicaEvent,
-  type ReplicaStatus,
-  readAnswer,
-  startAnswer,
-  statusAnswer,
-} from "./answers.js";
-import { type AdminAnswer, type AdminCommand, type LinkChange, readJsonLines, writeJsonLine } from "./protocol.js";
+import { readAs } from "../text.js";
+import { type Answer, type Asked, REQUESTS, type RequestName, readJsonLines, writeJsonLine } from "./protocol.js";
+import type { ReplicaEvent, ReplicaStatus } from "./status.js";
 import { NotOperatorError, UnreachableError } from "./unreachable.js";
-
-const decompress = promisify(inflateRaw);
-
-const NOT_VALID = "its answer is not valid";
 
 const ANSWER_MS = 2_000;
 /** A connection over the network needs five round trips before the first answer. */
 const ANSWER_OVER_NETWORK_MS = 5_000;
 
+type Line = Readonly<{ request: number; ok: boolean; error?: unknown }>;
+
+export function invalidAnswer(): ClusterError {
+  return new ClusterError("no-answer", "its answer is not valid");
+}
+
 export class AdminClient {
   readonly #socket: Socket;
   readonly #noAnswer: () => ClusterError;
   readonly #timeoutMs: number;
-  readonly #requests = new Map<number, { onAnswer(answer: AdminAnswer): void; onClose(): void }>();
+  readonly #requests = new Map<number, { onAnswer(answer: Line): void; onClose(): void }>();
   #count = 0;
 
   private constructor(socket: Socket, noAnswer: () => ClusterError, timeoutMs: number) {
@@ -50,7 +35,7 @@ export class AdminClient {
     this.#noAnswer = noAnswer;
     this.#timeoutMs = timeoutMs;
     readJsonLines(socket, (value) => {
-      const answer = Object(value) as AdminAnswer;
+      const answer = Object(value) as Line;
       this.#requests.get(answer.request)?.onAnswer(answer);
     });
     socket.on("error", () => socket.destroy());
@@ -66,19 +51,14 @@ export class AdminClient {
   static async connect(dir: string, id: number, timeoutMs = ANSWER_MS): Promise<AdminClient> {
     const overNetwork = () => AdminClient.#connectOver(dir, id, Math.max(timeoutMs, ANSWER_OVER_NETWORK_MS));
     if (isRemote(dir, id)) return overNetwork();
-    const socket = connect(new ClusterPaths(dir).adminSocket(id));
+    const socket = await connected({ path: new ClusterPaths(dir).adminSocket(id) }, AbortSignal.timeout(timeoutMs));
     const error = () => noAnswer(dir, id, timeoutMs);
-    try {
-      await once(socket, "connect", { signal: AbortSignal.timeout(timeoutMs) });
-    } catch {
-      socket.destroy();
-      const config = await loadCluster(dir).catch(() => null);
-      const access = config === null ? "here" : accessTo(dir, config, id);
-      // Somebody has put the operator's key into the folder of another replica's host.
-      if (access === "network") return overNetwork();
-      throw access === "none" ? new NotOperatorError(id) : error();
-    }
-    return new AdminClient(socket, error, timeoutMs);
+    if (socket !== null) return new AdminClient(socket, error, timeoutMs);
+    const config = await loadCluster(dir).catch(() => null);
+    const access = config === null ? "here" : accessTo(dir, config, id);
+    // Somebody has put the operator's key into the folder of another replica's host.
+    if (access === "network") return overNetwork();
+    throw access === "none" ? new NotOperatorError(id) : error();
   }
 
   /** Connects, and closes the connection after `work`. @throws the errors of `connect` and `work` */
@@ -110,94 +90,54 @@ export class AdminClient {
       const keyring = openKeyring(config, OPERATOR, new ClusterPaths(dir).operatorKey);
       const socket = await dialAsOperator({ keyring, encryption: config.encryption, replica, timeoutMs });
       if (typeof socket === "string") continue;
-      const noAnswer = () => new ClusterError("no-answer", NOT_VALID);
-      const admin = new AdminClient(socket, noAnswer, timeoutMs);
+      using admin = new AdminClient(socket, invalidAnswer, timeoutMs);
       // Replicas with an earlier release don't know this command.
-      await admin.#ask({ command: "succeed", proof: Buffer.from(proof).toString("base64") }).catch(() => undefined);
-      return admin.close();
+      await admin.ask("succeed", { proof: Buffer.from(proof).toString("base64") }).catch(() => undefined);
+      return;
     }
   }
 
-  status(): Promise<{ readonly status: ReplicaStatus; readonly events: readonly ReplicaEvent[] }> {
-    return this.#answer(statusAnswer, { command: "status" });
+  /** @throws ClusterError `refused` with the replica's reason, or `no-answer` */
+  async ask<Name extends RequestName>(command: Name, asked: Asked<Name>, timeoutMs = this.#timeoutMs): Promise<Answer<Name>> {
+    let request = 0;
+    const line = await new Promise<Line | null>((resolve) => {
+      setTimeout(resolve, timeoutMs, null).unref();
+      request = this.#send({ command, ...asked }, resolve, () => resolve(null));
+    });
+    this.#requests.delete(request);
+    if (line === null) throw this.#noAnswer();
+    if (!line.ok) throw new ClusterError("refused", plainText(line.error));
+    const answer = readAs(REQUESTS[command].answer, line);
+    if (answer === null) throw invalidAnswer();
+    return answer;
+  }
+
+  status(): Promise<Answer<"status">> {
+    return this.ask("status", {});
   }
 
   /** Calls `onUpdate` immediately, and then every `intervalMs`. Calls `onClose` once, when the connection ends. */
-  watch(
-    intervalMs: number,
-    onUpdate: (status: ReplicaStatus, events: readonly ReplicaEvent[]) => void,
+  watch(intervalMs: number, onUpdate: (status: ReplicaStatus, events: readonly ReplicaEvent[]) => void, onClose: () => void) {
+    this.stream("watch", { intervalMs }, ({ status, events }) => onUpdate(status, events), onClose);
+  }
+
+  /** For requests with many answers. Ignores those that are not valid. */
+  stream<Name extends RequestName>(
+    command: Name,
+    asked: Asked<Name>,
+    onAnswer: (answer: Answer<Name>) => void,
     onClose: () => void,
-  ): void {
-    this.#send({ command: "watch", intervalMs }, onClose, (answer) => {
-      const report = readAnswer(statusAnswer, answer);
-      if (report !== null) onUpdate(report.status, report.events);
-    });
-  }
-
-  /**
-   * Calls `onStart` once with the last executed sequence number, and `onExecuted` for each batch.
-   * @param since the last batch from this replica before the connection was lost, or null
-   */
-  follow(
-    since: number | null,
-    onStart: (after: number) => void,
-    onExecuted: (batch: ExecutedBatch) => void,
-    onClose: () => void,
-  ): void {
-    this.#send({ command: "follow", since }, onClose, (answer) => {
-      if (v.is(startAnswer, answer)) onStart(answer.after);
-      if (v.is(executedAnswer, answer)) onExecuted(answer.executed);
-    });
-  }
-
-  /**
-   * @param code the module of a lie that the user wrote, if the replica can't read it from this folder
-   * @throws ClusterError `refused` if a replica or the behaviour is unknown
-   */
-  async behave(behaviour: string | null, accomplices: readonly number[], code: string | null = null): Promise<void> {
-    await this.#ask({ command: "behave", behaviour, accomplices, code });
-  }
-
-  /** @throws ClusterError `refused` if there is no such link or a value is out of range. */
-  async link(change: LinkChange): Promise<void> {
-    await this.#ask({ command: "link", change });
-  }
-
-  /** Returns the digest of the state after `seq`, or null if the replica does not hold it. @throws ClusterError `refused` */
-  async heldState(seq: number, save: boolean, timeoutMs?: number): Promise<string | null> {
-    return (await this.#answer(digestAnswer, { command: "state", seq, save }, timeoutMs)).digest;
-  }
-
-  /** Deletes the state that `heldState` has saved. */
-  async forgetState(): Promise<void> {
-    await this.#ask({ command: "forget-state" });
-  }
-
-  /** Compares the clock of the replica's traces with the wall clock of this machine. */
-  async clock(): Promise<MeasuredClock> {
-    const asked = wallClockMs();
-    const { clock } = await this.#answer(clockAnswer, { command: "clock" });
-    // The answer took half of the time, unless the line is much slower in one direction.
-    return { boot: clock.boot, aheadMs: clock.nowMs - (asked + wallClockMs()) / 2 };
-  }
-
-  async files(place: PlaceName): Promise<readonly OfferedFile[]> {
-    return (await this.#answer(filesAnswer, { command: "files", place })).files;
-  }
-
-  /** Returns at most `piece.length` bytes. @throws ClusterError `refused` if there is no such file */
-  async piece(piece: Piece, timeoutMs: number): Promise<Buffer> {
-    const { piece: text } = await this.#answer(pieceAnswer, { command: "piece", ...piece }, timeoutMs);
-    try {
-      return await decompress(Buffer.from(text, "base64"), { maxOutputLength: Math.max(1, piece.length) });
-    } catch {
-      throw new ClusterError("no-answer", NOT_VALID);
-    }
+  ) {
+    const onLine = (line: Line) => {
+      const answer = readAs(REQUESTS[command].answer, line);
+      if (answer !== null) onAnswer(answer);
+    };
+    this.#send({ command, ...asked }, onLine, onClose);
   }
 
   async kill(): Promise<void> {
     const ended = new Promise((resolve) => this.#socket.once("close", resolve));
-    await this.#ask({ command: "kill" });
+    await this.ask("kill", {});
     await ended;
   }
 
@@ -205,31 +145,15 @@ export class AdminClient {
     this.#socket.destroy();
   }
 
+  readonly [Symbol.dispose] = this.close;
+
   /** Returns the number of the request. */
-  #send(command: AdminCommand, onClose: () => void, onAnswer: (answer: AdminAnswer) => void): number {
+  #send(command: object, onAnswer: (answer: Line) => void, onClose: () => void): number {
     const request = this.#count++;
     this.#requests.set(request, { onAnswer, onClose });
     if (this.#socket.closed) queueMicrotask(onClose);
     else writeJsonLine(this.#socket, { request, ...command });
     return request;
-  }
-
-  async #answer<Schema extends v.GenericSchema>(schema: Schema, command: AdminCommand, timeoutMs = this.#timeoutMs) {
-    const answer = readAnswer(schema, await this.#ask(command, timeoutMs));
-    if (answer === null) throw new ClusterError("no-answer", NOT_VALID);
-    return answer;
-  }
-
-  async #ask(command: AdminCommand, timeoutMs = this.#timeoutMs): Promise<AdminAnswer> {
-    let request = 0;
-    const answer = await new Promise<AdminAnswer | null>((resolve) => {
-      setTimeout(resolve, timeoutMs, null).unref();
-      request = this.#send(command, () => resolve(null), resolve);
-    });
-    this.#requests.delete(request);
-    if (answer === null) throw this.#noAnswer();
-    if (!answer.ok) throw new ClusterError("refused", plainText(answer.error));
-    return answer;
   }
 }
 

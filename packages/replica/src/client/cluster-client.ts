@@ -2,18 +2,21 @@ import { randomInt } from "node:crypto";
 import {
   Client,
   type ClientEffect,
+  type ClientId,
+  type ClientInput,
   type ClientRules,
   clientCodecWithSuccession,
   clientId,
   isWireText,
   type Outcome,
+  type Ports,
   replicaId,
   type SessionId,
   type Timestamp,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { ClientHost, type Keyring, portsOf, type TimeAhead } from "@bft/net";
-import type { ClusterConfig } from "../cluster/config.js";
+import { type ClusterConfig, quorumsOf } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, reasonOf } from "../errors.js";
 import { replyComparison } from "../evidence/proofs.js";
@@ -22,13 +25,13 @@ import { nextCluster } from "../succession/next-cluster.js";
 import { ClientHistory } from "../trace/client-history.js";
 import { homeInFile } from "./file.js";
 import { type ClientHome, homeInFolder } from "./home.js";
-import { noQuorum, whyTooLarge } from "./request-failures.js";
-import { type LyingClient, NoQuorumError, type SubmitOptions, type SubmitOutcome } from "./submission.js";
+import { NoQuorumError, noQuorum, whyTooLarge } from "./request-failures.js";
 
 const LINKS_TIMEOUT_MS = 300;
 /** Wait this long for the remaining answers after accepting a result, in case one of them is a lie. */
 const LINGER_MS = 100;
 const SUBMIT_TIMEOUT_MS = 10_000;
+const CLOSED = "the client was closed before enough replicas had answered";
 
 interface Pending {
   readonly operations: readonly string[];
@@ -209,11 +212,7 @@ export class ClusterClient {
       if (pending.accepted === null && this.#fatal !== null) throw this.#stopped();
       const request = { client: this.id, timestamp: pending.timestamp };
       if (pending.accepted === null && this.#isClosed)
-        throw new NoQuorumError(
-          "the client was closed before enough replicas had answered",
-          "the request might still take effect",
-          request,
-        );
+        throw new NoQuorumError(CLOSED, "the request might still take effect", request);
       if (pending.accepted === null) throw this.#noQuorum(timeoutMs, request);
       if (linger) await this.#conditions.until(() => this.#isComplete(pending.timestamp), LINGER_MS);
       const outcome = (linger ? this.#machine.outcome(pending.timestamp) : null) ?? pending.accepted.outcome;
@@ -262,6 +261,8 @@ export class ClusterClient {
     this.#history?.close();
     this.#home.release();
   }
+
+  readonly [Symbol.asyncDispose] = this.close;
 
   /** True if at least one correct replica says that another program has the same identity. */
   get #isRefused(): boolean {
@@ -321,13 +322,10 @@ export class ClusterClient {
 
   /** @throws ClusterError `operation-too-large` or `refused` if no replica would accept the request. */
   check(operations: readonly string[]): void {
-    if (operations.length === 0)
-      throw new ClusterError("refused", `there is no operation to submit; give one, like: bft submit "set x 1"`);
+    const refuse = (why: string) => new ClusterError("refused", why);
+    if (operations.length === 0) throw refuse(`there is no operation to submit; give one, like: bft submit "set x 1"`);
     if (!operations.every(isWireText))
-      throw new ClusterError(
-        "refused",
-        "an operation must be well-formed Unicode text that does not begin with a byte order mark",
-      );
+      throw refuse("an operation must be well-formed Unicode text that does not begin with a byte order mark");
     const why = whyTooLarge(operations, this.config.limits);
     if (why !== null) throw new ClusterError("operation-too-large", why);
   }
@@ -356,9 +354,8 @@ export class ClusterClient {
   }
 }
 
-export function rulesForClients({ protocol: name, replicas, faults, reads }: ClusterConfig): ClientRules {
-  const protocol = protocolNamed(name);
-  return protocol.clientRules(protocol.quorums(replicas.length, faults), reads);
+export function rulesForClients(config: ClusterConfig): ClientRules {
+  return protocolNamed(config.protocol).clientRules(quorumsOf(config), config.reads);
 }
 
 /** Lets functions wait for conditions that can change with each input. */
@@ -391,4 +388,31 @@ class Conditions {
       this.#checks.add(check);
     });
   }
+}
+
+/**
+ * The accepted answer, and what each replica said. If replicas never lie, one replica's answer is enough. Otherwise, f+1 replicas
+ * must give the same answer. In a cluster with fast reads, a quorum must do so.
+ */
+export type SubmitOutcome = Outcome & { readonly client: number; readonly latencyMs: number };
+
+export interface LyingClient {
+  readonly behaviour: string;
+  /** Returns a function that turns the honest client's effects into the liar's effects. */
+  readonly disguise: (
+    context: Readonly<Record<"replicas" | "faults" | "window", number>> & { readonly self: ClientId; readonly ports: Ports },
+  ) => (input: ClientInput, honest: readonly ClientEffect[]) => readonly ClientEffect[];
+}
+
+export interface SubmitOptions {
+  readonly timeoutMs?: number;
+  /** True if the operations change nothing. Clusters with fast reads then don't order them. */
+  readonly readOnly?: boolean;
+  /**
+   * If true (the default), `submit` waits briefly for the remaining answers, in case one is a lie. If false, it might ask only
+   * some of the replicas to answer.
+   */
+  readonly linger?: boolean;
+  /** The replicas execute `inOrder` requests in the order of submission. The caller need not wait for answers. */
+  readonly inOrder?: boolean;
 }

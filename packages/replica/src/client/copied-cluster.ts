@@ -1,7 +1,6 @@
-import { once } from "node:events";
-import { connect } from "node:net";
 import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterError } from "../errors.js";
+import { connected } from "../ports.js";
 import { replicaProcess } from "../processes/process-file.js";
 import { ClusterClient } from "./cluster-client.js";
 
@@ -10,8 +9,8 @@ import { ClusterClient } from "./cluster-client.js";
  * @throws ClusterError `refused` if replicas of this cluster run, but all from another folder
  */
 export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
-  const answers = await Promise.all(config.replicas.map(({ host, port }) => accepts(host, port)));
-  if (!answers.includes(true)) return;
+  const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
+  if (!answers.some(Boolean)) return;
   // Without a client, nobody can tell whose ports these are.
   const client = await ClusterClient.open(dir).catch(() => null);
   const reachable = client?.reachable ?? 0;
@@ -22,16 +21,4 @@ export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfi
     "refused",
     `${dir} is a copy of a cluster that is running from another folder; stop that one first, because replicas with the same keys could contradict each other`,
   );
-}
-
-async function accepts(host: string, port: number): Promise<boolean> {
-  const socket = connect(port, host);
-  try {
-    await once(socket, "connect");
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
 }

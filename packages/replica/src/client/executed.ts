@@ -1,8 +1,9 @@
-import { EventEmitter, once } from "node:events";
+import { addAbortListener, EventEmitter, once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import type { ExecutedBatch } from "../admin/answers.js";
 import { AdminClient } from "../admin/client.js";
+import type { Answer } from "../admin/protocol.js";
+import type { ExecutedBatch } from "../admin/status.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterError, dirFlag } from "../errors.js";
@@ -24,7 +25,7 @@ export async function followExecuted(
   const ending = new AbortController();
   const ended = AbortSignal.any([signal, ending.signal]);
   const nextReport = (end: AbortSignal) => once(order, "report", { signal: end }).catch(() => undefined);
-  followAll({ dir, order, ended, config, ids: new Set() });
+  feed(order, dir, config, ended);
   const late = AbortSignal.any([ended, AbortSignal.timeout(timeoutMs)]);
   while (!order.hasBegun && !late.aborted) await nextReport(late);
   if (!order.hasBegun) {
@@ -55,65 +56,48 @@ export async function followExecuted(
   })();
 }
 
-interface Following {
-  readonly dir: string;
-  readonly order: AgreedOrder;
-  readonly ended: AbortSignal;
-  /** The cluster that runs now. */
-  config: ClusterConfig;
-  /** The replicas that somebody follows already. */
-  readonly ids: Set<number>;
-}
+/** Tells `order` what all replicas execute, until `ended` aborts. It also follows the clusters that continue this one. */
+function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: AbortSignal): void {
+  let config = first;
+  const followed = new Set<number>();
+  followAll();
 
-function followAll(following: Following): void {
-  const { ids, config } = following;
-  for (const { id } of config.replicas) {
-    if (ids.has(id)) continue;
-    ids.add(id);
-    void followReplica(following, id).finally(() => ids.delete(id));
-  }
-}
-
-/** Returns false if the folder contains a cluster that does not continue the one before. */
-function isSame(following: Following, present: ClusterConfig): boolean {
-  const { order, config } = following;
-  if (present.clusterId === config.clusterId) return true;
-  if (!present.earlier.includes(config.clusterId)) return false;
-  const { liars, quorum } = rulesForClients(present);
-  order.continues(present.start?.seq ?? 0, liars + 1, quorum);
-  following.config = present;
-  followAll(following);
-  return true;
-}
-
-async function followReplica(following: Following, id: number): Promise<void> {
-  const { dir, order, ended } = following;
-  let since: number | null = null;
-  while (!ended.aborted && !order.isReplaced && following.config.replicas[id] !== undefined) {
-    const admin = await AdminClient.connect(dir, id).catch(() => null);
-    const present = admin === null ? null : await loadCluster(dir).catch(() => null);
-    if (admin !== null && (present === null || !isSame(following, present))) {
-      admin.close();
-      if (present !== null) order.replaced();
-    } else if (admin !== null) {
-      const close = () => admin.close();
-      ended.addEventListener("abort", close);
-      await new Promise<void>((resolve) => {
-        const onStart = (after: number) => {
-          since ??= after;
-          order.begins(id, after);
-        };
-        const onExecuted = (batch: ExecutedBatch) => {
-          since = batch.seq;
-          order.reports(id, batch);
-        };
-        admin.follow(since, onStart, onExecuted, resolve);
-        if (ended.aborted) close();
-      });
-      ended.removeEventListener("abort", close);
-      order.ends(id);
+  function followAll(): void {
+    for (const { id } of config.replicas.filter(({ id }) => !followed.has(id))) {
+      followed.add(id);
+      void follow(id).finally(() => followed.delete(id));
     }
-    await setTimeout(RECONNECT_MS, null, { signal: ended }).catch(() => undefined);
+  }
+
+  /** Returns false if the folder contains a cluster that does not continue the one before. */
+  function isSame(present: ClusterConfig): boolean {
+    if (present.clusterId === config.clusterId) return true;
+    if (!present.earlier.includes(config.clusterId)) return false;
+    const { liars, quorum } = rulesForClients(present);
+    order.continues(present.start?.seq ?? 0, liars + 1, quorum);
+    config = present;
+    followAll();
+    return true;
+  }
+
+  async function follow(id: number): Promise<void> {
+    let since: number | null = null;
+    const onAnswer = ({ after, executed }: Answer<"follow">) => {
+      since = executed?.seq ?? since ?? after ?? null;
+      if (after !== undefined) order.begins(id, after);
+      if (executed !== undefined) order.reports(id, executed);
+    };
+    while (!ended.aborted && !order.isReplaced && config.replicas[id] !== undefined) {
+      using admin = await AdminClient.connect(dir, id).catch(() => null);
+      const present = admin && (await loadCluster(dir).catch(() => null));
+      if (present !== null && !isSame(present)) return order.replaced();
+      if (admin !== null && present !== null) {
+        using _ = addAbortListener(ended, () => admin.close());
+        await new Promise<void>((resolve) => admin.stream("follow", { since }, onAnswer, resolve));
+        order.ends(id);
+      }
+      await setTimeout(RECONNECT_MS, null, { signal: ended }).catch(() => undefined);
+    }
   }
 }
 

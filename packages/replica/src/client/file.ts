@@ -1,14 +1,4 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  fstatSync,
-  openSync,
-  readFileSync,
-  realpathSync,
-  writeFileSync,
-} from "node:fs";
+import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { clientId, clientPrincipal, isOwnModule } from "@bft/core";
 import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
 import { parseKeyFile } from "@bft/net";
@@ -20,8 +10,8 @@ import { defaultExportOf } from "../cluster/own-module.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { serviceInUse } from "../cluster/service.js";
 import { ClusterError, reasonOf, shellWord, systemCode } from "../errors.js";
-import { decodeText, jsonOf, namesIn, natural, numbersIn, readJson, textIfThere } from "../text.js";
-import { type ClientHome, type ClientLease, leaseClient, whyNoClient } from "./home.js";
+import { decodeText, jsonOf, namesIn, natural, numbersIn, openFile, readJson, textIfThere } from "../text.js";
+import { type ClientHome, leaseClient, whyNoClient } from "./home.js";
 
 /** Everything that a program on another machine needs to use the cluster as one client. Whoever has the file is that client. */
 const clientFileSchema = v.object({
@@ -71,13 +61,9 @@ export async function clientFile(dir: string, name: string): Promise<{ readonly 
 function giveAway(paths: ClusterPaths, clients: number, name: string): number {
   // The last one stays here. Without it, nobody could take back another.
   if (clientsElsewhere(paths.dir).size >= clients - 1) throw new ClusterError("no-free-client", whyNoClient(paths, clients));
-  const lease: ClientLease = leaseClient(paths, clients);
-  try {
-    writeFileSync(paths.clientGiven(lease.id), name, { mode: 0o600, flush: true });
-    return lease.id;
-  } finally {
-    lease.release();
-  }
+  using lease = leaseClient(paths, clients);
+  writeFileSync(paths.clientGiven(lease.id), name, { mode: 0o600, flush: true });
+  return lease.id;
 }
 
 /** @throws ClusterError `bad-client-file` with a sentence for people */
@@ -100,21 +86,14 @@ export function homeInFile(path: string): ClientHome & { readonly usage: string 
 
 /** Programs save such a file with the encoding and the permissions of their system. */
 function textOf(path: string): { readonly text: string; readonly isOpen: boolean } {
-  let file: number;
   try {
-    file = openSync(path, "r");
+    using file = openFile(path);
+    // Kubernetes gives a group the right to read secrets, so only all other users are refused.
+    const { mode, uid } = fstatSync(file.fd);
+    const isOpen = process.platform !== "win32" && (mode & 0o007) !== 0 && !isMounted(path, uid);
+    return { text: decodeText(readFileSync(file.fd)), isOpen };
   } catch (error) {
     throw bad(path, systemCode(error) === "ENOENT" ? "does not exist" : `cannot be read (${reasonOf(error)})`);
-  }
-  try {
-    // Kubernetes gives a group the right to read secrets, so only all other users are refused.
-    const { mode, uid } = fstatSync(file);
-    const isOpen = process.platform !== "win32" && (mode & 0o007) !== 0 && !isMounted(path, uid);
-    return { text: decodeText(readFileSync(file)), isOpen };
-  } catch (error) {
-    throw bad(path, `cannot be read (${reasonOf(error)})`);
-  } finally {
-    closeSync(file);
   }
 }
 

@@ -3,8 +3,8 @@ import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError } from "../errors.js";
-import { ClusterClient } from "./cluster-client.js";
-import { NoQuorumError, type SubmitOptions, type SubmitOutcome } from "./submission.js";
+import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.js";
+import { NoQuorumError } from "./request-failures.js";
 
 /** How often we check whether waiting for an answer still makes sense. */
 const LOOK_EVERY_MS = 500;
@@ -104,6 +104,8 @@ export class FolderClient
     await this.#following?.catch(() => undefined);
     await this.#client.close();
   }
+
+  readonly [Symbol.asyncDispose] = this.close;
 
   #follow(): Promise<void> | null {
     const version = configVersion(this.#dir);

@@ -5,7 +5,7 @@ import { CLIENTS_MAX, type ClusterConfig, openKeyring } from "../cluster/config.
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
-import { takeLock } from "../processes/lock.js";
+import { type Lock, takeLock } from "../processes/lock.js";
 
 /** Where a client gets its identity from. */
 export interface ClientHome {
@@ -48,10 +48,7 @@ export async function homeInFolder(dir: string, lies: boolean, except: ReadonlyS
 
 const NONE: ReadonlySet<number> = new Set();
 
-export interface ClientLease {
-  readonly id: number;
-  release(): void;
-}
+type ClientLease = Lock & { readonly id: number };
 
 /**
  * Reserves a client identity, because two processes with the same identity would get each other's replies.
@@ -88,7 +85,7 @@ function leaseFirst(paths: ClusterPaths, ids: readonly number[], whyNone: string
   for (const id of ids) {
     if (existsSync(paths.clientGiven(id))) continue;
     const lock = takeLock(paths.clientLease(id));
-    if (lock !== null) return { id, release: lock.release };
+    if (lock !== null) return { ...lock, id };
   }
   throw new ClusterError("no-free-client", whyNone);
 }

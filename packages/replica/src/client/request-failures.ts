@@ -1,9 +1,8 @@
 import { type ClientRules, listed, requestText, utf8Length } from "@bft/core";
 import type { ClusterConfig } from "../cluster/config.js";
 import { isRemote } from "../cluster/paths.js";
-import { dirFlag } from "../errors.js";
+import { ClusterError, dirFlag } from "../errors.js";
 import { type RunningReplica, replicaProcess } from "../processes/process-file.js";
-import { NoQuorumError } from "./submission.js";
 
 /**
  * Returns null if the request is small enough. Otherwise, returns the reason why it is too large. In every protocol, a request
@@ -107,4 +106,18 @@ function stateOf(dir: string | null, id: number): State {
   if (dir === null || isRemote(dir, id)) return "remote";
   const running = replicaProcess(dir, id);
   return running?.elsewhere ? "elsewhere" : (running?.state ?? "down");
+}
+
+export class NoQuorumError extends ClusterError {
+  /** This request might still be executed. Null if none was sent. */
+  readonly request: { readonly client: number; readonly timestamp: number } | null;
+
+  /** What happened. Unlike `message`, this doesn't say what to do next. */
+  readonly what: string;
+
+  constructor(what: string, next: string, request: NoQuorumError["request"]) {
+    super("no-quorum", `${what}; ${next}`);
+    this.what = what;
+    this.request = request;
+  }
 }

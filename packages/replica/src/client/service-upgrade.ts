@@ -1,58 +1,40 @@
-import { CODE_VERSION_OPERATION, codeOperations, toHex } from "@bft/core";
-import { OPERATOR } from "@bft/net";
-import { openKeyring } from "../cluster/config.js";
+import { CODE_VERSION_OPERATION, codeOperations } from "@bft/core";
+import { operatorSigning, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { codeDigest, hasOwnCode, noteServiceInUse } from "../cluster/service.js";
-import { ClusterError, dirFlag } from "../errors.js";
+import { ClusterError } from "../errors.js";
 import type { BuiltService } from "../user-service/build.js";
-import { ClusterClient } from "./cluster-client.js";
-import type { SubmitOutcome } from "./submission.js";
-
-export interface ChangedCode {
-  /** The first version after the original code is 1. */
-  readonly version: number;
-  /** The new code executes everything after the request with this sequence number. */
-  readonly seq: number;
-  readonly isNew: boolean;
-}
+import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
 
 /**
  * Replaces the code of a running cluster's service, and keeps its data. If anything fails, the old code stays.
+ * @returns the `version`, of which the first after the original code is 1; the new code executes everything after `seq`
  * @throws ClusterError `bad-service` if the replicas refuse the code, `refused` if the service is a built-in one, or the errors of `ClusterClient.submit`
  */
-export async function changeServiceCode(dir: string, built: BuiltService): Promise<ChangedCode> {
+export async function changeServiceCode(dir: string, built: BuiltService) {
   const config = await loadCluster(dir);
   if (!hasOwnCode(dir, config))
     throw new ClusterError(
       "refused",
       `the service ${config.service} is part of bft, so its code cannot change; to continue with your own, use bft backup, then bft restore --service`,
     );
-  if (config.operator === null)
-    throw new ClusterError(
-      "refused",
-      `this cluster comes from an earlier release of bft; first restart it: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`,
-    );
+  requireOperator(dir, config);
   // This refuses the folder of a replica's host, which has no key of the operator.
-  const client = await ClusterClient.open(dir);
-  try {
-    const keyring = openKeyring(config, OPERATOR, new ClusterPaths(dir).operatorKey);
-    const sign = (command: string) => toHex(keyring.sign("bft operator", Buffer.from(command)));
-    const digest = codeDigest(built.code);
-    let last = await client.submit([CODE_VERSION_OPERATION]);
-    const [before = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];
-    // If an earlier attempt succeeded without an answer, the data must not be converted again.
-    const isDone = inUse === digest;
-    const operations = isDone ? [] : codeOperations(Number(before), built.code, digest, sign);
-    for (const operation of operations) {
-      last = await client.submit([operation]);
-      resultOf(last);
-    }
-    noteServiceInUse(dir, built);
-    return { version: Number(before) - Number(refusals) + (isDone ? 0 : 1), seq: last.seq, isNew: !isDone };
-  } finally {
-    await client.close();
+  await using client = await ClusterClient.open(dir);
+  const sign = operatorSigning(new ClusterPaths(dir), config);
+  const digest = codeDigest(built.code);
+  let last = await client.submit([CODE_VERSION_OPERATION]);
+  const [before = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];
+  // If an earlier attempt succeeded without an answer, the data must not be converted again.
+  const isDone = inUse === digest;
+  const operations = isDone ? [] : codeOperations(Number(before), built.code, digest, sign);
+  for (const operation of operations) {
+    last = await client.submit([operation]);
+    resultOf(last);
   }
+  noteServiceInUse(dir, built);
+  return { version: Number(before) - Number(refusals) + (isDone ? 0 : 1), seq: last.seq, isNew: !isDone };
 }
 
 function resultOf({ results: [result] }: SubmitOutcome): string | null {

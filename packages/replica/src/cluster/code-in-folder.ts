@@ -1,8 +1,8 @@
-import { closeSync, fstatSync, lstatSync, mkdirSync, openSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { fstatSync, lstatSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { ClusterError, dirFlag } from "../errors.js";
-import { textIfThere } from "../text.js";
+import { openFile, textIfThere } from "../text.js";
 import { ClusterPaths } from "./paths.js";
 
 /** A folder that somebody else has prepared must not run code with the user's rights, unless the user has allowed it. */
@@ -19,18 +19,14 @@ export function allowCode(dir: string): void {
  * run code, or a system error
  */
 export function readCode(dir: string, file: string): Buffer {
-  const opened = openSync(file, "r");
-  try {
-    // A link belongs to whoever made it. The opened file can be another one, if somebody has just replaced it.
-    const owner = [lstatSync(file), fstatSync(opened)].map(({ uid }) => uid).find((uid) => !isTrusted(uid));
-    if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened);
-    throw new ClusterError(
-      "refused",
-      `${file} belongs to another user (id ${owner}), and would run with your rights; if you trust it, first run: bft allow${dirFlag(dir)}`,
-    );
-  } finally {
-    closeSync(opened);
-  }
+  using opened = openFile(file);
+  // A link belongs to whoever made it. The opened file can be another one, if somebody has just replaced it.
+  const owner = [lstatSync(file), fstatSync(opened.fd)].map(({ uid }) => uid).find((uid) => !isTrusted(uid));
+  if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened.fd);
+  throw new ClusterError(
+    "refused",
+    `${file} belongs to another user (id ${owner}), and would run with your rights; if you trust it, first run: bft allow${dirFlag(dir)}`,
+  );
 }
 
 /** Root can do anything anyway, and so can a user who runs `sudo`. */

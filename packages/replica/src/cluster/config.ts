@@ -6,6 +6,7 @@ import {
   isOwnModule,
   macRule,
   type ProtocolName,
+  type QuorumSystem,
   type ReplicaConfig,
   replicaId,
   replicaPrincipal,
@@ -26,8 +27,10 @@ import {
   selectScheme,
 } from "@bft/net";
 import * as v from "valibot";
+import { ClusterError, dirFlag } from "../errors.js";
 import { isLoopback, LOOPBACK } from "../ports.js";
-import { natural } from "../text.js";
+import { natural, readAs } from "../text.js";
+import type { ClusterPaths } from "./paths.js";
 import { regionsSchema } from "./regions.js";
 
 export const CLIENTS_MAX = 1000;
@@ -167,8 +170,8 @@ export function noService(name: string): string {
 
 /** Returns the configuration's version if this release of bft can't use it. Otherwise, returns null. */
 export function otherVersion(json: unknown): number | null {
-  const parsed = v.safeParse(v.object({ version: v.number() }), json);
-  return parsed.success && !VERSIONS.includes(parsed.output.version) ? parsed.output.version : null;
+  const version = readAs(v.object({ version: v.number() }), json)?.version ?? CLUSTER_VERSION;
+  return VERSIONS.includes(version) ? null : version;
 }
 
 /** People can edit the configuration by hand. If it is invalid, `problem` says why in one clause. */
@@ -225,6 +228,18 @@ export function openKeyring(config: ClusterConfig, self: Member, keyFile: string
   return keyringOf(config, self, readKeyFile(keyFile), keyFile);
 }
 
+/** Returns a function that signs an order of the operator. @throws KeyFileError without the operator's key */
+export function operatorSigning({ operatorKey }: ClusterPaths, config: ClusterConfig): (order: string) => string {
+  const keyring = openKeyring(config, OPERATOR, operatorKey);
+  return (order) => toHex(keyring.sign("bft operator", Buffer.from(order)));
+}
+
+/** @throws ClusterError `refused` if nobody could sign an order. The next `bft up` gives such a cluster an operator. */
+export function requireOperator(dir: string, { operator }: ClusterConfig): void {
+  const next = `first restart it: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`;
+  if (operator === null) throw new ClusterError("refused", `this cluster comes from an earlier release of bft; ${next}`);
+}
+
 /** @param source where the key comes from, for messages @throws KeyFileError or TypeError, with a user-facing message */
 export function keyringOf(config: ClusterConfig, self: Member, { seed }: Pick<PrincipalKey, "seed">, source: string): Keyring {
   const options = publicOptions(config);
@@ -259,12 +274,14 @@ function publicOptions({ clusterId, replicas, clients, operator, crypto }: Clust
   return { scheme: selectScheme(crypto === "noble" ? "noble" : "auto"), clusterId: fromHex(clusterId), keys };
 }
 
-export function replicaConfigOf(
-  { replicas, faults, clients, timeouts, limits, start, auth }: ClusterConfig,
-  self: ReplicaConfig["self"],
-): ReplicaConfig {
+export function quorumsOf({ protocol, replicas, faults }: ClusterConfig): QuorumSystem {
+  return protocolNamed(protocol).quorums(replicas.length, faults);
+}
+
+export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaConfig {
+  const { replicas, faults, clients, timeouts, limits, start, auth } = cluster;
   return {
-    self,
+    self: replicaId(self),
     replicas: replicas.length,
     faults,
     clients: clients.length,

@@ -1,17 +1,16 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { isOwnModule, toHex } from "@bft/core";
+import { isOwnModule } from "@bft/core";
 import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
 import { OPERATOR } from "@bft/net";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
 import { checkPorts, freePorts } from "../ports.js";
-import { decodeText, jsonOf, namesIn, numbersIn, TextError } from "../text.js";
+import { decodeText, jsonOf, jsonProblem, namesIn, numbersIn, TextError } from "../text.js";
 import { readCode } from "./code-in-folder.js";
 import { CLUSTER_VERSION, type ClusterConfig, otherVersion, parseClusterConfig } from "./config.js";
 import { newClientKeys, newKey, publicPart, writeConfig, writeKeys } from "./files.js";
-import { jsonProblem } from "./json-problem.js";
 import { defaultExportOf } from "./own-module.js";
-import { ClusterPaths, hasEnded } from "./paths.js";
+import { ClusterPaths, hasEnded, replicaKeyFiles } from "./paths.js";
 
 /**
  * True if `cluster.json` or its backup copy exists. If `cluster.json` is missing, the user can restore it from the copy. Also true
@@ -96,9 +95,7 @@ function withoutCopy(dir: string, file: string): string {
 
 /** True if the keys show that the folder belongs to one of several machines. Works even if the configuration is damaged. */
 export function isOfOneMachine(dir: string): boolean {
-  const { keys, operatorKey } = new ClusterPaths(dir);
-  const replicas = namesIn(keys).filter((name) => /^(next-)?replica-\d+\.json$/.test(name)).length;
-  return replicas === (existsSync(operatorKey) ? 0 : 1);
+  return replicaKeyFiles(dir).length === (existsSync(new ClusterPaths(dir).operatorKey) ? 0 : 1);
 }
 
 /** Returns the command that restores the file, or null if the file has no intact copy. */
@@ -114,8 +111,16 @@ function intactCopy(dir: string, file: string, isWhole: (copy: Buffer) => boolea
 
 export type Settings<Name extends keyof ClusterConfig> = { readonly [Field in Name]?: ClusterConfig[Field] | undefined };
 
+/** Returns those of the named settings that are not undefined. */
+export function given<Name extends keyof ClusterConfig>(settings: Settings<Name>, names: readonly Name[]) {
+  const entries = names.flatMap((name) => (settings[name] === undefined ? [] : [[name, settings[name]]]));
+  return Object.fromEntries(entries) as Partial<Pick<ClusterConfig, Name>>;
+}
+
+const CHANGEABLE = ["reads", "durability", "trace", "regions", "timeouts"] as const;
+
 /** Settings that can change while all replicas are down. A setting that is undefined here keeps its current value. */
-export interface ClusterChanges extends Settings<"reads" | "durability" | "trace" | "regions" | "timeouts"> {
+export interface ClusterChanges extends Settings<(typeof CHANGEABLE)[number]> {
   /** If the cluster has fewer client identities than this, the missing ones are added. */
   readonly clients?: number | undefined;
   readonly basePort?: number | undefined;
@@ -130,28 +135,18 @@ export interface ClusterChanges extends Settings<"reads" | "durability" | "trace
 export async function changeCluster(dir: string, changes: ClusterChanges): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
   const old = await loadCluster(dir);
-  const { reads = old.reads, durability = old.durability, trace = old.trace, clients = 0, basePort, metrics: wish } = changes;
-  const { regions = old.regions, timeouts = old.timeouts } = changes;
+  const { clients = 0, basePort, metrics: wish } = changes;
   const count = old.replicas.length;
   const ports = basePort === undefined ? old.replicas.map(({ port }) => port) : await givenPorts(basePort, count);
   const replicas = old.replicas.map((replica, id) => ({ ...replica, port: ports[id] ?? replica.port }));
   const metrics = await chooseMetrics(wish, ports, old.metrics);
   const added = newClientKeys(old.clients.length, clients);
   // Clusters of earlier releases have no operator.
-  const operator = old.operator === null ? newKey(OPERATOR) : null;
-  if (added.length > 0 || operator !== null) await writeKeys(paths, [...added, ...(operator === null ? [] : [operator])]);
-  const members = { replicas, clients: [...old.clients, ...added.map(publicPart)] };
-  const changed = {
-    ...old,
-    reads,
-    durability,
-    trace,
-    regions,
-    timeouts,
-    metrics,
-    ...members,
-    operator: operator === null ? old.operator : toHex(operator.publicKey),
-  };
+  const operators = old.operator === null ? [newKey(OPERATOR)] : [];
+  if (added.length + operators.length > 0) await writeKeys(paths, [...added, ...operators]);
+  const operator = operators.map(publicPart)[0]?.publicKey ?? old.operator;
+  const members = { replicas, clients: [...old.clients, ...added.map(publicPart)], operator };
+  const changed = { ...old, ...given(changes, CHANGEABLE), ...members, metrics };
   writeConfig(paths, changed);
   return changed;
 }
@@ -190,23 +185,11 @@ export async function removeCluster(dir: string): Promise<void> {
   const sockets = [paths.lifeline, ...replicas.map((id) => paths.adminSocket(id))];
   // Delete the configuration after its copy, but before the data. Otherwise, a half-deleted directory would look like a damaged
   // cluster. The keys show that a deletion was interrupted (`hasRemains`), so delete them after everything that a new cluster could find.
-  const { config, keys, history, evidence, service, serviceInUse, protocol, initialState, converted } = paths;
-  const files = [
-    converted,
-    config,
-    dirname(paths.earlier(1)),
-    history,
-    evidence,
-    service,
-    serviceInUse,
-    protocol,
-    initialState,
-    paths.sockets,
-    keys,
-  ];
   const folders = [paths.copyOf(paths.config), paths.lie("any"), paths.clientLease(0)].map(dirname);
-  for (const path of [...folders, ...files, ...sockets, ...replicas.map(paths.replica)])
-    rmSync(path, { recursive: true, force: true });
+  const records = [dirname(paths.earlier(1)), paths.history, paths.evidence];
+  const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];
+  const files = [...folders, paths.converted, paths.config, ...records, ...code, paths.sockets, paths.keys];
+  for (const path of [...files, ...sockets, ...replicas.map(paths.replica)]) rmSync(path, { recursive: true, force: true });
 }
 
 /** Returns the ids of all replicas that have a folder, in ascending order. Works even if the configuration is damaged. */

@@ -1,10 +1,11 @@
-import { chmodSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, rmSync, statSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { clientId, clientPrincipal, toHex } from "@bft/core";
 import { generateKeyPair, type Member, type PrincipalKey, selectScheme, writeKeyFile } from "@bft/net";
 import { syncFolder } from "../disk/durable-log.js";
 import { ClusterError } from "../errors.js";
+import { replaceFile } from "../text.js";
 import type { ClusterConfig } from "./config.js";
 import type { ClusterPaths } from "./paths.js";
 
@@ -18,12 +19,8 @@ export function writeConfig(paths: ClusterPaths, { start, earlier, ...config }: 
 export function writeWithCopy(paths: ClusterPaths, file: string, text: string): void {
   const copy = paths.copyOf(file);
   makeFolder(dirname(copy));
-  for (const path of [file, copy]) {
-    // Several replicas can write the configuration of the next cluster at the same time.
-    const unfinished = `${path}.new-${process.pid}`;
-    writeFileSync(unfinished, text, { mode: 0o600, flush: true });
-    renameSync(unfinished, path);
-  }
+  // Several replicas can write the configuration of the next cluster at the same time.
+  for (const path of [file, copy]) replaceFile(path, text, true);
 }
 
 export function makeFolder(path: string): void {
@@ -65,9 +62,8 @@ export async function writeKeys(paths: ClusterPaths, keys: readonly PrincipalKey
     writeKeyFile(path, key);
   }
   const syncs = readdirSync(paths.keys).map(async (name) => {
-    const file = await open(join(paths.keys, name));
+    await using file = await open(join(paths.keys, name));
     await file.sync();
-    await file.close();
   });
   await Promise.all(syncs);
   syncFolder(paths.keys);

@@ -1,6 +1,5 @@
-import { rootDigest, type Snapshot } from "@bft/core";
+import { DamageError, rootDigest, type Snapshot } from "@bft/core";
 import { sha256 } from "@bft/net";
-import { DamageError } from "../disk/durable-log.js";
 import { readState, writeState } from "../disk/state-file.js";
 import { ClusterError } from "../errors.js";
 import type { ClusterConfig } from "./config.js";

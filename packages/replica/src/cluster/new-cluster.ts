@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import {
   isOwnModule,
   NEVER_VOTED,
@@ -14,7 +14,7 @@ import {
   windowOf,
 } from "@bft/core";
 import { addProtocol, DEFAULT_PROTOCOL, type OwnProtocol, protocolNamed } from "@bft/core/protocols";
-import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
+import { OPERATOR, type PrincipalKey } from "@bft/net";
 import { syncFolder } from "../disk/durable-log.js";
 import { writeRecord } from "../disk/replica-record.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
@@ -26,8 +26,8 @@ import {
   DEFAULT_LIMITS,
   DEFAULT_TIMEOUTS,
   isSpread,
-  type KeptSettings,
   noService,
+  replicaConfigOf,
   type ServiceModule,
   VERSION_WITH_INITIAL_STATE,
   whyNotRead,
@@ -36,6 +36,7 @@ import {
   type ClusterChanges,
   chooseMetrics,
   clusterExists,
+  given,
   givenPorts,
   hasRemains,
   loadCluster,
@@ -55,14 +56,28 @@ import {
 import { writeInitialState } from "./initial-state.js";
 import { builtModule, defaultExportOf } from "./own-module.js";
 import { ClusterPaths } from "./paths.js";
+import { codeDigest, relativeTo } from "./service.js";
 
 /** Default number of client identities. Each connected client, such as `bft submit`, borrows one. */
 const CLIENTS = 32;
 
 export const FAULTS_MAX = 10;
 
-/** The defaults are PBFT, ordered reads, `fsync`, full traces, signatures and a native signature library. */
-export interface NewClusterOptions extends Settings<Exclude<keyof KeptSettings, "service" | "module" | "faults" | "clients">> {
+/** The settings that a new cluster has unless it is given others. */
+const DEFAULTS = {
+  protocol: DEFAULT_PROTOCOL,
+  reads: "ordered",
+  durability: "fsync",
+  trace: "full",
+  auth: "signatures",
+  crypto: "native",
+  regions: null,
+  timeouts: DEFAULT_TIMEOUTS,
+  limits: DEFAULT_LIMITS,
+} as const;
+type Chosen = keyof typeof DEFAULTS;
+
+export interface NewClusterOptions extends Settings<Chosen> {
   readonly dir: string;
   readonly faults: number;
   readonly service: string | (Pick<BuiltService, "name" | "code"> & { readonly sources: ServiceModule["sources"] });
@@ -78,7 +93,6 @@ export interface CreateClusterOptions extends NewClusterOptions {
   /** Replica i listens on basePort + i. Null picks free ports. */
   readonly basePort: number | null;
   readonly metrics?: ClusterChanges["metrics"];
-  readonly regions?: ClusterConfig["regions"] | undefined;
   /**
    * Whether to replace an existing cluster. The replicas of the existing cluster must be down. If an option is invalid, the
    * existing cluster is kept.
@@ -96,21 +110,13 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
       `${dir} already contains a cluster; to delete it and its data: bft up --fresh${dirFlag(dir)}`,
     );
   const plan = planOf(options);
-  const count = protocolNamed(plan.config.protocol).replicasFor(faults);
-  refuseUnusable(plan.config, faults, count, options.clients);
+  const count = protocolNamed(plan.settings.protocol).replicasFor(faults);
   const ports = basePort === null ? await freePorts(count) : await givenPorts(basePort, count);
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
-  const { replicas, clients, keys } = newMembers(addresses, options.clients);
-  const operator = newKey(OPERATOR);
+  const { config, keys } = withMembers(plan, faults, addresses, options.clients);
   if (exists || hasRemains(dir)) await removeCluster(dir);
-  const { regions = null } = options;
-  await writeFolder(
-    dir,
-    { ...plan.config, faults, replicas, clients, metrics, regions, operator: toHex(operator.publicKey) },
-    [operator, ...keys],
-    plan,
-  );
+  await writeFolder(dir, { ...config, metrics }, keys, plan);
   return loadCluster(dir);
 }
 
@@ -144,17 +150,14 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
     throw new ClusterError("cluster-exists", `${options.dir} already exists; choose the name of a new folder with --dir`);
   // The paths of the sources are relative to the cluster's folder, and each host has one in `dir`.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
-  const faults = faultsFor(plan.config.protocol, hosts.length, options.faults);
-  refuseUnusable(plan.config, faults, hosts.length, options.clients);
-  const { replicas, clients, keys } = newMembers(hosts, options.clients);
-  const operator = newKey(OPERATOR);
-  const encrypted = { encryption: "tls", operator: toHex(operator.publicKey) } as const;
-  const config = { ...plan.config, faults, replicas, clients, ...encrypted };
+  const faults = faultsFor(plan.settings.protocol, hosts.length, options.faults);
+  const { config: plain, keys } = withMembers(plan, faults, hosts, options.clients);
+  const config = { ...plain, encryption: "tls" } as const;
   mkdirSync(dirname(dir), { recursive: true });
   const unfinished = mkdtempSync(join(dirname(dir), `.${basename(dir)}.new-`));
   try {
-    const clientKeys = keys.filter(({ principal }) => principal.role === "client");
-    await writeFolder(join(unfinished, OPERATOR_FOLDER), config, [operator, ...clientKeys], plan);
+    const operators = keys.filter(({ principal }) => principal.role !== "replica");
+    await writeFolder(join(unfinished, OPERATOR_FOLDER), config, operators, plan);
     for (const [id, { folder }] of hosts.entries()) {
       const own = keys.filter(({ principal }) => principal.role === "replica" && principal.id === id);
       await writeFolder(join(unfinished, folder), config, own, plan);
@@ -172,65 +175,37 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
 }
 
 /** What all folders of a new cluster have in common. */
-interface Plan {
-  readonly config: ClusterConfig;
-  readonly serviceCode: string | null;
-  readonly protocolCode: string | null;
-  readonly initial: Snapshot;
-}
+type Plan = ReturnType<typeof planOf>;
 
 /** Writes nothing. @throws ClusterError `bad-service` or `bad-protocol` */
-function planOf(options: Omit<NewClusterOptions, "faults">): Plan {
-  const { timeouts = DEFAULT_TIMEOUTS, limits = DEFAULT_LIMITS, initial = null } = options;
-  const { protocol = DEFAULT_PROTOCOL, reads = "ordered", durability = "fsync" } = options;
-  const { trace = "full", auth = "signatures", crypto = "native" } = options;
-  const service = serviceFields(options);
-  const protocolCode = isOwnModule(protocol) ? ownProtocolCode(protocol, options.protocolCode) : null;
-  return {
-    config: {
-      version: initial === null ? CLUSTER_VERSION : VERSION_WITH_INITIAL_STATE,
-      clusterId: randomBytes(16).toString("hex"),
-      protocol,
-      ...service,
-      initial: null,
-      start: null,
-      earlier: [],
-      faults: 0,
-      replicas: [],
-      clients: [],
-      reads,
-      durability,
-      trace,
-      auth,
-      encryption: "none",
-      operator: null,
-      crypto,
-      regions: null,
-      metrics: null,
-      timeouts,
-      limits,
-    },
-    serviceCode: typeof options.service === "string" ? null : options.service.code,
-    protocolCode,
-    initial,
-  };
+function planOf(options: Omit<NewClusterOptions, "faults">) {
+  const { service, initial = null } = options;
+  const settings = { ...DEFAULTS, ...given(options, Object.keys(DEFAULTS) as Chosen[]), ...serviceFields(options) };
+  const protocolCode = isOwnModule(settings.protocol) ? ownProtocolCode(settings.protocol, options.protocolCode) : null;
+  return { settings, serviceCode: typeof service === "string" ? null : service.code, protocolCode, initial };
 }
 
-function clientsOf(wish: number | undefined): number {
-  return Math.max(CLIENTS, wish ?? 0);
-}
-
-function newMembers(addresses: readonly Readonly<{ host: string; port: number }>[], clients: number | undefined) {
-  const replicas = addresses.map(({ host, port }, id) => {
-    const key = newKey(replicaPrincipal(replicaId(id)));
-    return { key, listed: { id, host, port, publicKey: toHex(key.publicKey) } };
-  });
-  const clientKeys = newClientKeys(0, clientsOf(clients));
-  return {
-    replicas: replicas.map(({ listed }) => listed),
+/** Makes the keys and the configuration of a new cluster. @throws ClusterError `refused` if no replica could start with it */
+function withMembers(plan: Plan, faults: number, addresses: readonly Omit<ReplicaHost, "folder">[], clients = CLIENTS) {
+  const operator = newKey(OPERATOR);
+  const replicas = addresses.map(({ host, port }, id) => ({ id, host, port, key: newKey(replicaPrincipal(replicaId(id))) }));
+  const clientKeys = newClientKeys(0, Math.max(CLIENTS, clients));
+  const config: ClusterConfig = {
+    version: plan.initial === null ? CLUSTER_VERSION : VERSION_WITH_INITIAL_STATE,
+    clusterId: randomBytes(16).toString("hex"),
+    ...plan.settings,
+    initial: null,
+    start: null,
+    earlier: [],
+    faults,
+    replicas: replicas.map(({ key, ...replica }) => ({ ...replica, ...publicPart(key) })),
     clients: clientKeys.map(publicPart),
-    keys: [...replicas.map(({ key }) => key), ...clientKeys],
+    encryption: "none",
+    operator: toHex(operator.publicKey),
+    metrics: null,
   };
+  refuseUnusable(config);
+  return { config, keys: [operator, ...replicas.map(({ key }) => key), ...clientKeys] };
 }
 
 /** Writes a cluster's folder with these keys. */
@@ -277,23 +252,20 @@ function faultsFor(name: ProtocolName, hosts: number, wish: number | undefined):
 }
 
 /** Settings from a backup can be wrong. @throws ClusterError `refused` if no replica could start with them */
-function refuseUnusable(settings: ClusterConfig, faults: number, replicas: number, clients: number | undefined): void {
-  const { protocol, reads, timeouts, limits } = settings;
-  const noReads = whyNotRead(protocol, reads);
+function refuseUnusable(config: ClusterConfig): void {
+  const noReads = whyNotRead(config.protocol, config.reads);
   if (noReads !== null) throw new ClusterError("refused", noReads);
-  const members = { replicas, faults, clients: clientsOf(clients) };
-  const config = { ...members, viewChangeTimeoutMs: timeouts.viewChangeMs, statusIntervalMs: timeouts.statusMs };
   try {
-    windowOf({ self: replicaId(0), ...config, ...limits });
+    windowOf(replicaConfigOf(config, 0));
   } catch (error) {
     throw new ClusterError("refused", `these settings do not work: ${reasonOf(error)}`, { cause: error });
   }
 }
 
 /** @throws ClusterError `bad-protocol` with the problem and its position */
-function ownProtocolCode(name: string, given?: string): string {
+function ownProtocolCode(name: string, kept?: string): string {
   try {
-    const code = given ?? builtModule(name);
+    const code = kept ?? builtModule(name);
     const protocol = defaultExportOf(code, name) as OwnProtocol;
     unknownFields(name, protocol);
     addProtocol(name, protocol);
@@ -304,11 +276,8 @@ function ownProtocolCode(name: string, given?: string): string {
 }
 
 function serviceFields({ service, dir }: Pick<NewClusterOptions, "service" | "dir">): Pick<ClusterConfig, "service" | "module"> {
-  if (typeof service !== "string") {
-    // Relative paths let people move the cluster's folder together with the sources.
-    const sources = service.sources.map(({ path, digest }) => ({ path: relative(resolve(dir), path), digest }));
-    return { service: service.name, module: { digest: sha256(Buffer.from(service.code)), sources } };
-  }
+  if (typeof service !== "string")
+    return { service: service.name, module: { digest: codeDigest(service.code), sources: relativeTo(dir, service.sources) } };
   if (!SERVICES.has(service))
     throw new ClusterError("bad-service", `${noService(service)}; you can also give the path of your own module`);
   return { service, module: null };

@@ -8,13 +8,14 @@ import type { ClusterPaths } from "./paths.js";
 
 const BUILD = { bundle: true, write: false, platform: "node", format: "cjs", target: "node20", logLevel: "silent" } as const;
 
+/** Loads esbuild only when it is needed, because it is slow to load. */
+const esbuild = () => createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
+
 /** Bundles a user's module into one CommonJS script. @throws RangeError that says what is wrong, and where */
 export function builtModule(name: string): string {
-  // Load esbuild only when it is needed, because it is slow to load.
-  const { buildSync } = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
   try {
     requireUtf8File(resolve(name), name);
-    const { outputFiles, metafile } = buildSync({ ...BUILD, entryPoints: [resolve(name)], metafile: true });
+    const { outputFiles, metafile } = esbuild().buildSync({ ...BUILD, entryPoints: [resolve(name)], metafile: true });
     for (const path of Object.keys(metafile.inputs)) requireUtf8File(path);
     return outputFiles[0]?.text ?? "";
   } catch (error) {
@@ -29,8 +30,7 @@ export function builtModule(name: string): string {
 
 /** Returns which place in the user's files became this place in `builtModule(name)`, such as `mine.js:12:7`, or null if there is none. */
 export function placeInSource(name: string, line: number, column: number): string | null {
-  const { buildSync } = createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
-  const built = buildSync({ ...BUILD, entryPoints: [resolve(name)], outfile: "built.js", sourcemap: "external" });
+  const built = esbuild().buildSync({ ...BUILD, entryPoints: [resolve(name)], outfile: "built.js", sourcemap: "external" });
   const map = built.outputFiles.find((file) => file.path.endsWith(".map"));
   const found = new SourceMap(JSON.parse(map?.text ?? "")).findEntry(line - 1, column - 1);
   return "originalSource" in found ? `${found.originalSource}:${found.originalLine + 1}:${found.originalColumn + 1}` : null;

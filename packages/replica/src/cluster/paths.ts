@@ -1,9 +1,9 @@
-import { existsSync, lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, lstatSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { sha256 } from "@bft/net";
-import { ClusterError, systemCode } from "../errors.js";
-import { namesIn } from "../text.js";
+import { ClusterError, orNull, systemCode } from "../errors.js";
+import { linkAt, namesIn } from "../text.js";
 
 /** Longest socket path that works on both Linux and macOS, without the terminating zero. */
 const SOCKET_PATH_BYTES_MAX = 103;
@@ -90,12 +90,9 @@ export class ClusterPaths extends Folder {
     if (known !== null && existsSync(known)) return checkedFolder(known);
     const own = join(tmpdir(), OWN_FOLDER);
     const folder = checkedFolder(Buffer.byteLength(join(own, name)) <= SOCKET_PATH_BYTES_MAX ? own : join("/tmp", OWN_FOLDER));
-    try {
-      rmSync(this.sockets, { force: true });
-      symlinkSync(folder, this.sockets);
-    } catch {
-      // The cluster does not exist, or another process has just created the link.
-    }
+    // This fails if the cluster does not exist, or if another process has just created the link.
+    orNull(() => rmSync(this.sockets, { force: true }));
+    orNull(() => symlinkSync(folder, this.sockets));
     return folder;
   }
 }
@@ -103,6 +100,15 @@ export class ClusterPaths extends Folder {
 /** True if this is the folder of a cluster that has ended. Only its records are left, and another folder contains the one that continues. */
 export function hasEnded(dir: string): boolean {
   return existsSync(new ClusterPaths(dir).proofOfEnd);
+}
+
+/** Returns the files in this folder that have the key of a replica, or of one that is about to join. */
+export function replicaKeyFiles(dir: string): readonly { readonly id: number; readonly file: string }[] {
+  const { keys } = new ClusterPaths(dir);
+  return namesIn(keys).flatMap((name) => {
+    const id = /^(?:next-)?replica-(\d+)\.json$/.exec(name)?.[1];
+    return id === undefined ? [] : { id: Number(id), file: join(keys, name) };
+  });
 }
 
 /** True if the folder belongs to an operator, and the replica runs on another machine. */
@@ -128,15 +134,6 @@ export function accessTo(dir: string, { encryption }: { readonly encryption: "tl
 
 const uid = process.getuid?.() ?? 0;
 const OWN_FOLDER = `bft-${uid}`;
-
-/** Returns null if there is no link. */
-export function linkAt(path: string): string | null {
-  try {
-    return readlinkSync(path);
-  } catch {
-    return null;
-  }
-}
 
 /**
  * Creates the folder if it doesn't exist. @throws ClusterError `refused` if other users might have access to it, because they

@@ -3,7 +3,7 @@ import { relative, resolve } from "node:path";
 import { OperationError, SERVICES, type Service, type ServiceBuilder } from "@bft/core";
 import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
-import { ClusterError, reasonOf } from "../errors.js";
+import { ClusterError, orNull, reasonOf } from "../errors.js";
 import { readJson } from "../text.js";
 import type { BuiltService } from "../user-service/build.js";
 import { ModuleError, UserService } from "../user-service/user-service.js";
@@ -12,11 +12,13 @@ import { type ClusterConfig, publicKeysOf, type ServiceModule } from "./config.j
 import { remedyOf } from "./directory.js";
 import { ClusterPaths } from "./paths.js";
 
+type OnEngineError = ((message: string) => void) | undefined;
+
 /**
  * Returns the service with which the cluster began. If the state contains newer code, the service executes that instead.
  * @throws ClusterError `cluster-damaged` if the user's own service is missing or has changed
  */
-export function serviceOf(dir: string, config: ClusterConfig, onEngineError: (message: string) => void): Service {
+export function serviceOf(dir: string, config: ClusterConfig, onEngineError?: OnEngineError): Service {
   const service = firstServiceOf(dir, config, onEngineError);
   const builder = builderOf(config, onEngineError);
   // In an earlier release, the operator could also replace the built-in services. All clusters share those, so copy them.
@@ -27,7 +29,7 @@ export function serviceOf(dir: string, config: ClusterConfig, onEngineError: (me
 export function firstServiceOf(
   dir: string,
   { service: name, module }: Pick<ClusterConfig, "service" | "module">,
-  onEngineError: (message: string) => void,
+  onEngineError?: OnEngineError,
 ): Service {
   if (module === null) {
     const service = SERVICES.get(name);
@@ -53,7 +55,7 @@ export function firstServiceOf(
 }
 
 /** A cluster without an operator comes from an earlier release. The next `bft up` gives it one. */
-function builderOf(config: ClusterConfig, onEngineError: (message: string) => void): ServiceBuilder | undefined {
+function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
   const keys = new Map<string, PublicKeys>();
@@ -86,7 +88,7 @@ export function codeDigest(code: string): string {
   return sha256(Buffer.from(code));
 }
 
-function builtFrom(code: string, defaultName: string, onEngineError: (message: string) => void): Service {
+function builtFrom(code: string, defaultName: string, onEngineError: OnEngineError): Service {
   try {
     return new UserService({ code, defaultName, onEngineError });
   } catch (error) {
@@ -102,21 +104,20 @@ const inUseSchema = v.object({
   sources: v.array(v.object({ path: v.string(), digest: v.string() })),
 });
 
+/** Relative paths let people move the cluster's folder together with the sources. */
+export function relativeTo(dir: string, sources: ServiceModule["sources"]): ServiceModule["sources"] {
+  return sources.map(({ path, digest }) => ({ path: relative(resolve(dir), path), digest }));
+}
+
 export function noteServiceInUse(dir: string, { name, code, sources }: BuiltService): void {
-  const text = JSON.stringify({
-    name,
-    code,
-    sources: sources.map((source) => ({ ...source, path: relative(resolve(dir), source.path) })),
-  });
+  const text = JSON.stringify({ name, code, sources: relativeTo(dir, sources) });
   writeFileSync(new ClusterPaths(dir).serviceInUse, text, { mode: 0o600 });
 }
 
 /** Returns the service that the cluster executes at the moment. Use it only for its description and its examples. */
 export function serviceInUse(dir: string, config: ClusterConfig): Pick<Service, "name" | "usage" | "examples"> {
   const found = readInUse(dir);
-  return found === null
-    ? firstServiceOf(dir, config, () => undefined)
-    : new UserService({ code: found.code, defaultName: found.name });
+  return found === null ? firstServiceOf(dir, config) : openUserService(found);
 }
 
 /** False for a built-in service, unless an earlier release has replaced its code. */
@@ -140,7 +141,7 @@ export async function buildUserService(path: string): Promise<BuiltService> {
   return build(path);
 }
 
-export function openUserService({ code, name }: BuiltService): Service {
+export function openUserService({ code, name }: Pick<BuiltService, "code" | "name">): Service {
   return new UserService({ code, defaultName: name });
 }
 
@@ -149,13 +150,8 @@ export function isMadeFrom(dir: string, module: ServiceModule | null, path: stri
 }
 
 export function changedSource(dir: string, module: ServiceModule | null): string | null {
-  const changed = sourcesInUse(dir, module).find(({ path, digest }) => {
-    try {
-      return sha256(readFileSync(resolve(dir, path))) !== digest;
-    } catch {
-      // A missing source file doesn't matter, because the cluster has its own copy.
-      return false;
-    }
-  });
+  // A missing source file doesn't matter, because the cluster has its own copy.
+  const digestOf = (path: string) => orNull(() => sha256(readFileSync(resolve(dir, path))));
+  const changed = sourcesInUse(dir, module).find(({ path, digest }) => (digestOf(path) ?? digest) !== digest);
   return changed === undefined ? null : resolve(dir, changed.path);
 }

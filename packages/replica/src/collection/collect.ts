@@ -2,7 +2,9 @@ import { mkdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { type FileHandle, open, readFile, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { AdminClient } from "../admin/client.js";
+import { promisify } from "node:util";
+import { inflateRaw } from "node:zlib";
+import { AdminClient, invalidAnswer } from "../admin/client.js";
 import { UnreachableError } from "../admin/unreachable.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { accessTo, ClusterPaths } from "../cluster/paths.js";
@@ -12,7 +14,7 @@ import { takeLock } from "../processes/lock.js";
 import { keepLostRecords } from "../succession/kept-records.js";
 import { namesIn } from "../text.js";
 import { isPacked } from "../trace/packing.js";
-import { keepClock } from "../trace/replica-clock.js";
+import { keepClock, type MeasuredClock, wallClockMs } from "../trace/replica-clock.js";
 import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "./offered-files.js";
 
 /** What to copy. `events` are the newest segments of the traces, which contain all events. `trace` also includes the packed ones. */
@@ -55,8 +57,8 @@ export async function collect(
     if (access === "here") return [];
     if (access === "none") return [{ replica, why: "only the operator can copy them" }];
     try {
-      const options = { dir, config, replica, deadline, onBytes };
-      await AdminClient.use(dir, replica, (admin) => collectFrom(admin, options, wanted));
+      using admin = await AdminClient.connect(dir, replica);
+      await collectFrom(admin, { dir, config, replica, deadline, onBytes }, wanted);
       return [];
     } catch (error) {
       return [{ replica, why: error instanceof UnreachableError ? error.why : reasonOf(error) }];
@@ -95,73 +97,54 @@ class ChangedError extends Error {}
 
 /** Copies the files of one replica. @throws ClusterError */
 export async function collectFrom(admin: AdminClient, options: CollectorOptions, wanted: readonly Wanted[]): Promise<void> {
-  await new Collector(admin, options).run(wanted);
-}
-
-class Collector {
-  readonly #admin: AdminClient;
-  readonly #options: CollectorOptions;
-  readonly #paths: ClusterPaths;
-
-  constructor(admin: AdminClient, options: CollectorOptions) {
-    this.#admin = admin;
-    this.#options = options;
-    this.#paths = new ClusterPaths(options.dir);
-  }
-
-  async run(wanted: readonly Wanted[]): Promise<void> {
-    const { config, replica } = this.#options;
-    const overwrites = wanted.some((each) => each === "events" || each === "trace" || each === "recording");
-    if (overwrites && (await this.#hasBegunAnew())) keepLostRecords(this.#paths, config, replica);
-    // Two commands would otherwise delete each other's files.
-    const lock = await this.#lock();
-    try {
-      keepClock(this.#paths, this.#options.replica, await this.#admin.clock());
-      for (const each of wanted) await this.#collect(each);
-    } finally {
-      lock.release();
-    }
-  }
+  const { dir, config, replica, deadline, onBytes } = options;
+  const paths = new ClusterPaths(dir);
+  const overwrites = wanted.some((each) => each === "events" || each === "trace" || each === "recording");
+  if (overwrites && (await hasBegunAnew())) keepLostRecords(paths, config, replica);
+  // Two commands would otherwise delete each other's files.
+  using _lock = await lock();
+  keepClock(paths, replica, await measureClock(admin));
+  for (const each of wanted) await copyAll(each);
 
   /** True if the replica's trace does not continue the copy that is here. */
-  async #hasBegunAnew(): Promise<boolean> {
-    const folder = this.#paths.trace(this.#options.replica);
+  async function hasBegunAnew(): Promise<boolean> {
+    const folder = paths.trace(replica);
     const name = namesIn(folder)
       .filter((each) => each.endsWith(".jsonl"))
       .sort()
       .at(-1);
     if (name === undefined) return false;
-    const offered = await this.#offered("trace");
+    const offered = await listed("trace");
     const same = offered.find((file) => file.name === name);
     // If it is not there, it has been packed or deleted, unless there is no later one.
     if (same === undefined) return offered.length > 0 && offered.every((file) => file.name < name);
     const own = (await readFile(join(folder, name))).subarray(0, Math.min(same.bytes, BEGINNING));
-    const there = await pieceOf(this.#admin, same, 0, own.length).catch((error: unknown) => {
+    const there = await pieceOf(admin, same, 0, own.length).catch((error: unknown) => {
       if (error instanceof ChangedError) return own;
       throw error;
     });
     return !own.equals(there);
   }
 
-  async #lock() {
+  async function lock() {
     for (;;) {
-      const lock = takeLock(join(this.#paths.replica(this.#options.replica), "collecting.json"));
+      const lock = takeLock(join(paths.replica(replica), "collecting.json"));
       if (lock !== null) return lock;
-      this.#refuseLate();
+      refuseLate();
       await setTimeout(LOCK_LOOK_MS);
     }
   }
 
-  #refuseLate(): void {
-    if (performance.now() < this.#options.deadline) return;
+  function refuseLate(): void {
+    if (performance.now() < deadline) return;
     throw new ClusterError("no-answer", "there was no time to copy everything; the next command continues");
   }
 
-  async #collect(wanted: Wanted): Promise<void> {
+  async function copyAll(wanted: Wanted): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
-        if (wanted === "log" || wanted === "backup") return await this.#single(wanted);
-        return await (wanted === "evidence" ? this.#proofs() : this.#segments(wanted));
+        if (wanted === "log" || wanted === "backup") return await copySingle(wanted);
+        return await (wanted === "evidence" ? copyProofs() : copySegments(wanted));
       } catch (error) {
         if (!(error instanceof ChangedError)) throw error;
         if (attempt === ATTEMPTS) throw new ClusterError("no-answer", "its files changed while they were copied");
@@ -169,9 +152,9 @@ class Collector {
     }
   }
 
-  async #offered(place: PlaceName): Promise<readonly Remote[]> {
+  async function listed(place: PlaceName): Promise<readonly Remote[]> {
     const { names, bytesMax } = PLACES[place];
-    const valid = (await this.#admin.files(place)).filter(({ name }) => names.test(name));
+    const valid = (await admin.ask("files", { place })).files.filter(({ name }) => names.test(name));
     let bytes = 0;
     const within = newestFirst(valid)
       .slice(0, FILES_MAX)
@@ -186,11 +169,11 @@ class Collector {
    * Copies the newest segments first, because most commands need only these. A missing segment then looks like one that was deleted
    * to save space. The end of a segment must never be missing if later ones are there.
    */
-  async #segments(wanted: "events" | "trace" | "recording"): Promise<void> {
+  async function copySegments(wanted: "events" | "trace" | "recording"): Promise<void> {
     const place = wanted === "events" ? "trace" : wanted;
-    const folder = PLACES[place].folderOf(this.#paths, this.#options.replica);
+    const folder = PLACES[place].folderOf(paths, replica);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
-    const offered = await this.#offered(place);
+    const offered = await listed(place);
     // If the other machine cannot read its files, these copies might be the only ones.
     if (offered.length === 0) return;
     const names = new Set(offered.map(({ name }) => name));
@@ -204,64 +187,56 @@ class Collector {
       const path = join(folder, file.name);
       // Readers expect that the newest segment is incomplete.
       const isOpen = file === newest;
-      await this.#copy(file, isOpen ? path : path + PART);
+      await copy(file, isOpen ? path : path + PART);
       if (!isOpen) renameSync(path + PART, path);
     }
   }
 
-  async #single(place: "log" | "backup"): Promise<void> {
+  async function copySingle(place: "log" | "backup"): Promise<void> {
     const { folderOf, names, bytesMax } = PLACES[place];
-    const found = (await this.#admin.files(place)).find(({ name }) => names.test(name));
+    const found = (await admin.ask("files", { place })).files.find(({ name }) => names.test(name));
     if (found === undefined) return;
-    const path = join(folderOf(this.#paths, this.#options.replica), found.name);
+    const path = join(folderOf(paths, replica), found.name);
     const bytes = Math.min(found.bytes, bytesMax);
     const file = { ...found, place, bytes, skipped: found.bytes - bytes };
-    if (!isSame(path, file)) await this.#copy(file, path);
+    if (!isSame(path, file)) await copy(file, path);
   }
 
   /** Keeps only proofs that are valid, because anybody on the other machine can have written them. */
-  async #proofs(): Promise<void> {
-    const { config, replica } = this.#options;
-    const known = new Set(namesIn(this.#paths.evidence));
-    const folder = new EvidenceFolder(this.#paths.evidence, config);
-    const path = join(this.#paths.replica(replica), `proof${PART}`);
-    for (const file of await this.#offered("evidence")) {
+  async function copyProofs(): Promise<void> {
+    const known = new Set(namesIn(paths.evidence));
+    const folder = new EvidenceFolder(paths.evidence, config);
+    const path = join(paths.replica(replica), `proof${PART}`);
+    for (const file of await listed("evidence")) {
       if (known.has(file.name) || file.bytes > PROOF_BYTES_MAX) continue;
       rmSync(path, { force: true });
-      await this.#copy(file, path);
+      await copy(file, path);
       folder.keepText(await readFile(path, "utf8"), file.modifiedMs);
     }
     rmSync(path, { force: true });
   }
 
-  async #copy(file: Remote, path: string): Promise<void> {
-    const admin = this.#admin;
-    const { onBytes } = this.#options;
+  async function copy(file: Remote, path: string): Promise<void> {
     const before = sizeOf(path) ?? 0;
-    const handle = await open(path, before > 0 && before <= file.bytes ? "r+" : "w", 0o600);
-    try {
-      const kept = before <= file.bytes && (await continues(admin, file, handle, before)) ? before : 0;
-      onBytes(0, file.bytes - kept);
-      const pieces: { readonly length: number; readonly bytes: Promise<Buffer> }[] = [];
-      let asked = kept;
-      for (let at = kept; at < file.bytes; ) {
-        this.#refuseLate();
-        for (; pieces.length < AT_ONCE && asked < file.bytes; asked += pieces.at(-1)?.length ?? 0) {
-          const length = Math.min(PIECE_BYTES_MAX, file.bytes - asked);
-          const bytes = pieceOf(admin, file, asked, length);
-          // If an earlier piece fails, nobody waits for this one.
-          bytes.catch(() => undefined);
-          pieces.push({ length, bytes });
-        }
-        const bytes = (await pieces.shift()?.bytes) ?? Buffer.alloc(0);
-        await handle.write(bytes, 0, bytes.length, at);
-        at += bytes.length;
-        onBytes(bytes.length, 0);
+    await using handle = await open(path, before > 0 && before <= file.bytes ? "r+" : "w", 0o600);
+    const kept = before <= file.bytes && (await continues(admin, file, handle, before)) ? before : 0;
+    onBytes(0, file.bytes - kept);
+    const pieces: Promise<Buffer>[] = [];
+    let asked = kept;
+    for (let at = kept; at < file.bytes; ) {
+      refuseLate();
+      for (; pieces.length < AT_ONCE && asked < file.bytes; asked += PIECE_BYTES_MAX) {
+        const piece = pieceOf(admin, file, asked, Math.min(PIECE_BYTES_MAX, file.bytes - asked));
+        // If an earlier piece fails, nobody waits for this one.
+        piece.catch(() => undefined);
+        pieces.push(piece);
       }
-      await handle.truncate(file.bytes);
-    } finally {
-      await handle.close();
+      const bytes = (await pieces.shift()) ?? Buffer.alloc(0);
+      await handle.write(bytes, 0, bytes.length, at);
+      at += bytes.length;
+      onBytes(bytes.length, 0);
     }
+    await handle.truncate(file.bytes);
     await utimes(path, file.modifiedMs / 1000, file.modifiedMs / 1000);
   }
 }
@@ -277,8 +252,12 @@ async function continues(admin: AdminClient, file: Remote, handle: FileHandle, b
 /** @throws ChangedError if the file has been packed, deleted or cut */
 async function pieceOf(admin: AdminClient, file: Remote, at: number, length: number): Promise<Buffer> {
   const { place, name, skipped = 0 } = file;
-  const bytes = await admin.piece({ place, name, from: skipped + at, length }, PIECE_MS).catch((error: unknown) => {
+  const asked = { place, name, from: skipped + at, length };
+  const { piece } = await admin.ask("piece", asked, PIECE_MS).catch((error: unknown) => {
     throw error instanceof ClusterError && error.code === "refused" ? new ChangedError(error.message) : error;
+  });
+  const bytes = await promisify(inflateRaw)(Buffer.from(piece, "base64"), { maxOutputLength: Math.max(1, length) }).catch(() => {
+    throw invalidAnswer();
   });
   if (bytes.length !== length) throw new ChangedError(`${name} is shorter than before`);
   return bytes;
@@ -297,4 +276,12 @@ function sizeOf(path: string): number | null {
 function isSame(path: string, { bytes, modifiedMs }: OfferedFile): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   return found?.size === bytes && Math.abs(found.mtimeMs - modifiedMs) < 1;
+}
+
+/** Compares the clock of the replica's traces with the wall clock of this machine. */
+async function measureClock(admin: AdminClient): Promise<MeasuredClock> {
+  const asked = wallClockMs();
+  const { clock } = await admin.ask("clock", {});
+  // The answer took half of the time, unless the line is much slower in one direction.
+  return { boot: clock.boot, aheadMs: clock.nowMs - (asked + wallClockMs()) / 2 };
 }

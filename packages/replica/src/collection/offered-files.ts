@@ -57,30 +57,29 @@ export type Piece = v.InferOutput<typeof pieceSchema>;
 
 const compress = promisify(deflateRaw);
 
-/** Never fails. */
-export async function offeredFiles(paths: ClusterPaths, replica: number, place: PlaceName): Promise<readonly OfferedFile[]> {
-  const { folderOf, names } = PLACES[place];
-  const folder = folderOf(paths, replica);
-  const present = await readdir(folder).catch(() => []);
-  const found = present
-    .filter((name) => names.test(name))
-    .map(async (name) => {
-      // The file might have just been packed or deleted.
-      const stats = await stat(join(folder, name)).catch(() => null);
-      return stats === null ? [] : { name, bytes: stats.size, modifiedMs: Math.floor(stats.mtimeMs) };
-    });
-  return (await Promise.all(found)).flat();
-}
+/** How a replica answers the requests for its files. */
+export function offering(paths: ClusterPaths, replica: number) {
+  return {
+    /** Never fails. */
+    async files({ place }: Pick<Piece, "place">) {
+      const folder = PLACES[place].folderOf(paths, replica);
+      const present = await readdir(folder).catch(() => []);
+      const found = present
+        .filter((name) => PLACES[place].names.test(name))
+        .map(async (name) => {
+          // The file might have just been packed or deleted.
+          const stats = await stat(join(folder, name)).catch(() => null);
+          return stats === null ? [] : { name, bytes: stats.size, modifiedMs: Math.floor(stats.mtimeMs) };
+        });
+      return { files: (await Promise.all(found)).flat() };
+    },
 
-/** Returns a compressed piece of a file. It is shorter than `length` if the file ends before. @throws RangeError or a system error */
-export async function offeredPiece(paths: ClusterPaths, replica: number, { place, name, from, length }: Piece): Promise<Buffer> {
-  const { folderOf, names } = PLACES[place];
-  if (!names.test(name)) throw new RangeError(`${name} is not a file that replicas show`);
-  const file = await open(join(folderOf(paths, replica), name), "r");
-  try {
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, from);
-    return await compress(buffer.subarray(0, bytesRead), { level: constants.Z_BEST_SPEED });
-  } finally {
-    await file.close();
-  }
+    /** The piece is shorter than `length` if the file ends before. @throws RangeError or a system error */
+    async piece({ place, name, from, length }: Piece) {
+      if (!PLACES[place].names.test(name)) throw new RangeError(`${name} is not a file that replicas show`);
+      await using file = await open(join(PLACES[place].folderOf(paths, replica), name));
+      const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, from);
+      return { piece: (await compress(buffer.subarray(0, bytesRead), { level: constants.Z_BEST_SPEED })).toString("base64") };
+    },
+  };
 }

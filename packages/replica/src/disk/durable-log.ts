@@ -16,6 +16,7 @@ import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { DamageError } from "@bft/core";
 import type { Work } from "@bft/net";
+import { openFile } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 import { makesRoom } from "./ring.js";
 
@@ -83,8 +84,8 @@ export class FileLog {
 
   /** Call `readLog` first. It removes torn groups and the zeros at the end, and makes the rest durable. */
   static open(path: string, durability: Durability): FileLog {
-    const mark = reading(path, (log) => log.mark);
-    return new FileLog(path, openSync(path, "r+"), durability, mark);
+    using log = new GroupFile(path);
+    return new FileLog(path, openSync(path, "r+"), durability, log.mark);
   }
 
   /**
@@ -192,82 +193,52 @@ function partsOf(records: readonly Uint8Array[]): readonly (readonly Uint8Array[
   return parts;
 }
 
-export { DamageError };
-
 /** The records of a log. They stay on the disk, and are read again whenever somebody iterates over them. */
-export class LogRecords implements Iterable<Buffer> {
-  readonly #path: string;
+export interface LogRecords extends Iterable<Buffer> {
   /** The size of the log when it was opened. */
   readonly bytes: number;
   readonly count: number;
-
-  constructor(path: string, bytes: number, count: number) {
-    this.#path = path;
-    this.bytes = bytes;
-    this.count = count;
-  }
-
-  *[Symbol.iterator](): Generator<Buffer> {
-    const file = new GroupFile(this.#path);
-    try {
-      for (const { records, end } of file.groups()) {
-        if (end > this.bytes) return;
-        yield* records;
-      }
-    } finally {
-      file.close();
-    }
-  }
 }
 
-function reading<T>(path: string, read: (file: GroupFile) => T): T {
-  const file = new GroupFile(path);
-  try {
-    return read(file);
-  } finally {
-    file.close();
+function* recordsIn(path: string, bytes: number): Generator<Buffer> {
+  using file = new GroupFile(path);
+  for (const { records, end } of file.groups()) {
+    if (end > bytes) return;
+    yield* records;
   }
 }
 
 /** Cuts off an unfinished write. @param durableBytes known to be durable @throws DamageError if such a write can't explain the damage */
 export function readLog(path: string, durableBytes = 0): { readonly records: LogRecords; readonly tornBytes: number } {
-  return reading(path, (log) => {
-    let [count, goodBytes] = [0, 0];
-    for (const { records, end } of log.groups()) [count, goodBytes] = [count + records.length, end];
-    if (goodBytes === 0 || goodBytes < durableBytes || log.wasDurable(goodBytes))
-      throw new DamageError(`${basename(path)} ${goodBytes < log.bytes ? "is damaged" : "is truncated"} at byte ${goodBytes}`);
-    const tornBytes = log.dataEnd(goodBytes) - goodBytes;
-    const file = openSync(path, "r+");
-    // After a failed sync, Linux still shows the lost records, but considers them synced. So write them again.
-    for (let at = durableBytes; at < goodBytes; ) {
-      const piece = log.from(at);
-      at += writeSync(file, piece, 0, Math.min(piece.length, goodBytes - at), at);
-    }
-    ftruncateSync(file, goodBytes);
-    // The records might not be on disk yet, if they were written in `buffered` mode.
-    fdatasyncSync(file);
-    closeSync(file);
-    return { records: new LogRecords(path, goodBytes, count), tornBytes };
-  });
+  using log = new GroupFile(path);
+  let [count, goodBytes] = [0, 0];
+  for (const { records, end } of log.groups()) [count, goodBytes] = [count + records.length, end];
+  if (goodBytes === 0 || goodBytes < durableBytes || log.wasDurable(goodBytes))
+    throw new DamageError(`${basename(path)} ${goodBytes < log.bytes ? "is damaged" : "is truncated"} at byte ${goodBytes}`);
+  const tornBytes = log.dataEnd(goodBytes) - goodBytes;
+  using file = openFile(path, "r+");
+  // After a failed sync, Linux still shows the lost records, but considers them synced. So write them again.
+  for (let at = durableBytes; at < goodBytes; ) {
+    const piece = log.from(at);
+    at += writeSync(file.fd, piece, 0, Math.min(piece.length, goodBytes - at), at);
+  }
+  ftruncateSync(file.fd, goodBytes);
+  // The records might not be on disk yet, if they were written in `buffered` mode.
+  fdatasyncSync(file.fd);
+  return { records: { bytes: goodBytes, count, [Symbol.iterator]: () => recordsIn(path, goodBytes) }, tornBytes };
 }
 
 /** Reads a log of an earlier release without changing it. @throws DamageError if a durable group is invalid */
 export function readWholeLog(path: string): readonly Buffer[] {
-  return reading(path, (log) => {
-    const read: Buffer[] = [];
-    let goodBytes = 0;
-    for (const { records, end } of log.groups()) {
-      for (const record of records) read.push(record);
-      goodBytes = end;
-    }
-    if (log.wasDurable(goodBytes)) throw new DamageError(`${basename(path)} is damaged at byte ${goodBytes}`);
-    return read;
-  });
+  using log = new GroupFile(path);
+  const groups = [...log.groups()];
+  const goodBytes = groups.at(-1)?.end ?? 0;
+  if (log.wasDurable(goodBytes)) throw new DamageError(`${basename(path)} is damaged at byte ${goodBytes}`);
+  return groups.flatMap(({ records }) => records);
 }
 
 /** Makes the names of new files in a folder durable. */
 export function syncFolder(path: string): void {
-  const folder = openSync(path, "r");
-  fsyncSync(folder);
-  closeSync(folder);
+  using folder = openFile(path);
+  fsyncSync(folder.fd);
 }

@@ -55,7 +55,7 @@ export class GroupFile {
   #piece = Buffer.alloc(0);
   #pieceAt = 0;
 
-  /** Call `close` after use. @throws a system error */
+  /** @throws a system error */
   constructor(path: string) {
     this.#file = openSync(path, "r");
     this.bytes = fstatSync(this.#file).size;
@@ -63,7 +63,7 @@ export class GroupFile {
     this.mark = (header.length < HEADER_BYTES ? 0 : header.readUInt32BE(MARK_AT)) || MAGIC;
   }
 
-  close(): void {
+  [Symbol.dispose](): void {
     closeSync(this.#file);
   }
 

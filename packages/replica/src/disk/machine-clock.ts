@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
+import { orNull } from "../errors.js";
 
 let boot: string | null = null;
 
@@ -8,14 +9,11 @@ let boot: string | null = null;
  * both have the same id.
  */
 export function bootId(): string | null {
-  try {
-    boot ??=
-      process.platform === "darwin"
-        ? execFileSync("sysctl", ["-n", "kern.bootsessionuuid"], { encoding: "utf8" }).trim()
-        : readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
-  } catch {
-    // The system has no such id.
-  }
+  boot ??= orNull(() =>
+    process.platform === "darwin"
+      ? execFileSync("sysctl", ["-n", "kern.bootsessionuuid"], { encoding: "utf8" }).trim()
+      : readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim(),
+  );
   return boot;
 }
 

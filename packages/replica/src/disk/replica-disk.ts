@@ -2,13 +2,13 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from
 import { basename, dirname, join } from "node:path";
 import {
   type Change,
+  DamageError,
   type Disk,
   isLogName,
   type Machine,
   type MessageBase,
   type NamedLog,
   type ReplicaRecord,
-  replicaId,
   rootDigest,
   type SavedState,
   type SeqNum,
@@ -16,18 +16,18 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { SIGNATURE_BYTES, sha256 } from "@bft/net";
-import { type ClusterConfig, publicKeysOf, replicaConfigOf } from "../cluster/config.js";
+import { type ClusterConfig, isSpread, publicKeysOf, replicaConfigOf } from "../cluster/config.js";
 import { makeFolder } from "../cluster/files.js";
 import { initialState } from "../cluster/initial-state.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { keysIn } from "../cluster/replica-keys.js";
 import { serviceOf } from "../cluster/service.js";
-import { ClusterError } from "../errors.js";
+import { ClusterError, orNull } from "../errors.js";
 import { earlierClusters } from "../succession/earlier-clusters.js";
-import { DamageError, syncFolder } from "./durable-log.js";
-import { recordOfEarlierRelease } from "./earlier-release.js";
+import { namesIn } from "../text.js";
+import { readWholeLog, syncFolder } from "./durable-log.js";
 import { readRecord, recordPath, replaceRecord, writeRecord } from "./replica-record.js";
-import { createLog } from "./segmented-log.js";
+import { createLog, readLogEnd, segmentPath, segmentsIn } from "./segmented-log.js";
 import { readState } from "./state-file.js";
 import { logFilesIn, Storage } from "./storage.js";
 
@@ -101,7 +101,7 @@ export class ReplicaDisk implements Disk {
       // The replica signs its votes again, but nobody gets them.
       sign: () => new Uint8Array(SIGNATURE_BYTES),
     };
-    const service = serviceOf(dir, config, () => undefined);
+    const service = serviceOf(dir, config);
     const options = {
       folder: this.logFolder(log.name),
       durability: config.durability,
@@ -112,7 +112,7 @@ export class ReplicaDisk implements Disk {
       lost: log.lost,
     };
     const { storage, recovered } = Storage.open(options, (saved) =>
-      protocolNamed(config.protocol).replica(replicaConfigOf(config, replicaId(this.#id)), ports, service, saved),
+      protocolNamed(config.protocol).replica(replicaConfigOf(config, this.#id), ports, service, saved),
     );
     void storage.close();
     return recovered;
@@ -171,4 +171,38 @@ export class ReplicaDisk implements Disk {
     const folder = this.logFolder(name);
     for (const file of logFilesIn(folder)) renameSync(join(folder, file), join(aside, file));
   }
+}
+
+/**
+ * Replicas of earlier releases had no record. Their first log was in the replica's folder, and each later one in `data-` and the beginning of
+ * the cluster's id. Returns a record that names these logs, or null if that release would have taken the replica for a new or a lost one.
+ */
+function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConfig): ReplicaRecord | null {
+  // This release has been here before, so the record is lost.
+  if (namesIn(folder).some(isLogName)) return null;
+  const logs = [...cluster.earlier, cluster.clusterId]
+    .map((clusterId, i): NamedLog => ({ cluster: clusterId, name: i === 0 ? "." : `data-${clusterId.slice(0, 8)}`, lost: false }))
+    .filter(({ name }) => hasBegun(join(folder, name)));
+  const last = logs.at(-1);
+  if (last === undefined) return null;
+  const isOwn = last.cluster === cluster.clusterId;
+  if (isOwn && isSpread(cluster) && !hasVoted(join(folder, last.name))) return null;
+  // Nobody has kept of whom it has heard.
+  return { key: cluster.replicas[id]?.publicKey ?? "", logs, heard: null };
+}
+
+/** Earlier releases created `protocol.end` before the log. A crash could come between them. */
+function hasBegun(log: string): boolean {
+  if (!existsSync(log)) return false;
+  const names = logFilesIn(log);
+  if (names.length !== 1 || names[0] !== "protocol.end") return names.length > 0;
+  return orNull(() => readLogEnd(log, "fsync").bytes) !== 0;
+}
+
+/** On several machines, a log without records could also come from a replica that was about to ask the others whether it was new. */
+function hasVoted(log: string): boolean {
+  if (existsSync(join(log, "known-to-be-new")) || existsSync(join(log, "state"))) return true;
+  const segments = segmentsIn(log);
+  // The first record of each segment is about the segment.
+  return segments.length !== 1 || readWholeLog(segmentPath(log, segments[0] ?? 0)).length > 1;
 }

@@ -1,7 +1,7 @@
 import { closeSync, mkdirSync, openSync, rmSync, type Stats, statfsSync, statSync, write, writeSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { isDiskFull } from "../errors.js";
+import { isDiskFull, orNull } from "../errors.js";
 import { namesIn } from "../text.js";
 
 /** One of the numbered files in a folder. The oldest files are deleted to make room for new ones. */
@@ -294,10 +294,7 @@ export class RingWriter {
     if (this.#timer !== null) clearTimeout(this.#timer);
     await this.#writing;
     this.#buffer = Buffer.alloc(0);
-    try {
-      this.#closeFile();
-    } catch {
-      // Nothing more is written, so this error has no effect.
-    }
+    // Nothing more is written, so an error has no effect.
+    orNull(() => this.#closeFile());
   }
 }

@@ -3,9 +3,10 @@ import { closeSync, fsyncSync, openSync, readdirSync, rmSync, writeFileSync, wri
 import { unlink } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
+import { DamageError } from "@bft/core";
 import { afterwards, type Work } from "@bft/net";
 import { numbersIn, readIfThere } from "../text.js";
-import { DamageError, type Durability, FileLog, type LogRecords, readLog, syncFolder } from "./durable-log.js";
+import { type Durability, FileLog, type LogRecords, readLog, syncFolder } from "./durable-log.js";
 import { encodeGroup } from "./group-file.js";
 import { bootId } from "./machine-clock.js";
 
@@ -20,33 +21,22 @@ function firstRecord(before: LogPlace): Uint8Array {
 }
 
 /** The records of several segments, without the first record of each. They stay on the disk until they are needed. */
-class SavedRecords implements Iterable<Uint8Array> {
-  readonly #segments: readonly LogRecords[];
-
-  constructor(segments: readonly LogRecords[]) {
-    this.#segments = segments;
-  }
-
-  get count(): number {
-    return this.#segments.reduce((sum, { count }) => sum + count - 1, 0);
-  }
-
-  get bytes(): number {
-    return this.#segments.reduce((sum, { bytes }) => sum + bytes, 0);
-  }
-
-  *[Symbol.iterator](): Generator<Uint8Array> {
-    for (const segment of this.#segments) {
-      const records = segment[Symbol.iterator]();
-      records.next();
-      yield* records;
-    }
-  }
+function joined(segments: readonly LogRecords[]): LogRecords {
+  return {
+    count: segments.reduce((sum, { count }) => sum + count - 1, 0),
+    bytes: segments.reduce((sum, { bytes }) => sum + bytes, 0),
+    *[Symbol.iterator]() {
+      for (const segment of segments) {
+        let index = 0;
+        for (const record of segment) if (index++ > 0) yield record;
+      }
+    },
+  };
 }
 
 interface OpenedLog {
   readonly log: SegmentedLog;
-  readonly records: SavedRecords;
+  readonly records: LogRecords;
   readonly tornBytes: number;
   /** True if the power might have failed, and destroyed records that were not synced. */
   readonly powerFailed: boolean;
@@ -114,7 +104,7 @@ export class SegmentedLog {
     // The log is in use again, and a power failure could destroy records. So replace the mark `CLOSED` with the boot id.
     if (end.boot === CLOSED) log.#moveEnd(true);
     const powerFailed = end.boot !== CLOSED && (end.boot === null || end.boot !== bootId());
-    return { log, records: new SavedRecords(read), tornBytes, powerFailed };
+    return { log, records: joined(read), tornBytes, powerFailed };
   }
 
   append(records: readonly Uint8Array[], sync: boolean): Work {

@@ -2,6 +2,7 @@ import { existsSync, rmSync } from "node:fs";
 import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
+  DamageError,
   type Digest,
   decodeNode,
   type Entry,
@@ -15,8 +16,7 @@ import {
   trieAppend,
 } from "@bft/core";
 import * as v from "valibot";
-import { jsonOf, natural } from "../text.js";
-import { DamageError } from "./durable-log.js";
+import { jsonOf, natural, readAs } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 
 /** Encoding a group blocks the replica for about a millisecond. */
@@ -65,9 +65,8 @@ export async function writeState(path: string, { seq, root, head = [], signal }:
     await file.close();
   }
   await rename(unnamed, path);
-  const names = await open(dirname(path), "r");
+  await using names = await open(dirname(path), "r");
   await names.sync();
-  await names.close();
   return bytes;
 }
 
@@ -137,7 +136,7 @@ export function readOwnState(path: string): ReadState | null {
  * @throws DamageError if the file is incomplete or damaged
  */
 export function readState(path: string, heads = 0): (ReadState & { readonly head: readonly Buffer[] }) | null {
-  const state = readWith(path, heads, (root, _, encoded) => withEntries(root, encoded.flatMap(entriesIn)));
+  const state = readWith(path, heads, (root, _, encoded) => withEntries(root, encoded.flatMap(entriesIn).flat()));
   if (state !== null && sizeOf(state.root) !== state.entries) throw new DamageError("the saved state is incomplete");
   return state;
 }
@@ -147,38 +146,34 @@ type AddLeaves = (root: Snapshot, about: v.InferOutput<typeof leavesSchema>["lea
 /** Reads the file piece by piece, because it can be larger than the largest buffer. */
 function readWith(path: string, heads: number, addLeaves: AddLeaves) {
   if (!existsSync(path)) return null;
-  const file = new GroupFile(path);
+  using file = new GroupFile(path);
   const head: Buffer[] = [];
   let root: Snapshot = null;
   let last: v.InferOutput<typeof endSchema> | null = null;
   let goodBytes = 0;
-  try {
-    for (const { records, end } of file.groups()) {
-      if (last !== null) break;
-      if (head.length < heads) head.push(...records.map((record) => Buffer.from(record)));
-      else {
-        const [first, ...encoded] = records;
-        const content = jsonOf(String(first));
-        const group = v.safeParse(leavesSchema, content);
-        const read = v.safeParse(endSchema, content);
-        if (group.success && group.output.leaves.length === encoded.length) root = addLeaves(root, group.output.leaves, encoded);
-        else if (Array.isArray(content)) root = withEntries(root, content);
-        else if (read.success) last = read.output;
-      }
-      goodBytes = end;
+  for (const { records, end } of file.groups()) {
+    if (last !== null) break;
+    if (head.length < heads) head.push(...records.map((record) => Buffer.from(record)));
+    else {
+      const [first, ...encoded] = records;
+      const content = jsonOf(String(first));
+      const about = readAs(leavesSchema, content)?.leaves;
+      if (about?.length === encoded.length) root = addLeaves(root, about, encoded);
+      else if (Array.isArray(content)) root = withEntries(root, content);
+      else last = readAs(endSchema, content);
     }
-    if (goodBytes < file.bytes || last === null) throw new DamageError(`the saved state is damaged at byte ${goodBytes}`);
-    return { head, root, ...last, bytes: file.bytes };
-  } finally {
-    file.close();
+    goodBytes = end;
   }
+  if (goodBytes < file.bytes || last === null) throw new DamageError(`the saved state is damaged at byte ${goodBytes}`);
+  return { head, root, ...last, bytes: file.bytes };
 }
 
-function entriesIn(encoded: Uint8Array): readonly string[] {
+/** @throws DamageError unless these bytes are a leaf */
+export function entriesIn(encoded: Uint8Array): readonly Entry[] {
   const node = decodeNode(encoded);
   if (!node.ok || node.message.kind !== "leaf") throw new DamageError("the saved state cannot be read");
   const { keys, values } = node.message;
-  return keys.flatMap((key, i) => [key, values[i] as string]);
+  return keys.map((key, i) => [key, values[i] as string]);
 }
 
 /** @param flat each key with its value after it; earlier releases wrote the entries like this */

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import type { ClientMessage, SignedOf } from "@bft/core";
 import { type ProofRefusal, type ProofVerdict, type SignedBytes, verifyProof } from "@bft/core/evidence";
@@ -6,7 +6,8 @@ import { protocolNamed } from "@bft/core/protocols";
 import { type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
-import { namesIn, natural, readJson } from "../text.js";
+import { orNull } from "../errors.js";
+import { namesIn, natural, readJson, replaceFile } from "../text.js";
 import { beginningOf } from "../trace/packing.js";
 
 /** Enough for two frames of 8 MiB. Base64 turns three bytes into four. */
@@ -54,15 +55,8 @@ export function proofText({ accused, rule, first, second }: FoundProof, { cluste
     payload: Buffer.from(payload).toString("base64"),
     signature: Buffer.from(signature).toString("base64"),
   });
-  const file: v.InferInput<typeof proofFileSchema> = {
-    version: 1,
-    clusterId,
-    protocol,
-    accused,
-    rule,
-    first: part(first),
-    second: part(second),
-  };
+  const messages = { first: part(first), second: part(second) };
+  const file: v.InferInput<typeof proofFileSchema> = { version: 1, clusterId, protocol, accused, rule, ...messages };
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 
@@ -116,10 +110,8 @@ export class EvidenceFolder {
     const file = join(this.#folder, name);
     if (names.includes(name)) return file;
     if (this.#isEnough(againstIn(names, proof.accused), proof.accused)) return null;
-    // Readers must never see half a proof. The name contains the process id, because other processes might write the same proof.
-    const part = `${file}.${process.pid}`;
-    writeFileSync(part, proofText(proof, this.#config), { mode: 0o600 });
-    renameSync(part, file);
+    // Readers must never see half a proof, and other processes might write the same one.
+    replaceFile(file, proofText(proof, this.#config));
     return file;
   }
 
@@ -156,16 +148,14 @@ export class EvidenceFolder {
 
   #read(name: string, keys: PublicKeys): KeptProof | null {
     const file = join(this.#folder, name);
-    try {
+    return orNull(() => {
       const { size, mtimeMs: foundAtMs } = statSync(file);
       if (size > PROOF_BYTES_MAX) return null;
       const verdict = verifyProofText(readFileSync(file, "utf8"), this.#config, keys);
       if (!verdict.ok) return null;
       const { ok: _, ...proof } = verdict;
       return { file, ...proof, foundAtMs };
-    } catch {
-      return null;
-    }
+    });
   }
 
   #names(): readonly string[] {
@@ -211,20 +201,16 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
       if (replies.size > REQUESTS_MAX) replies.delete(replies.keys().next().value as number);
       return;
     }
-    const found = contradictionOf({ accused: signer.id, first, second }, config);
-    if (found === null) return;
+    const pair = { accused: signer.id, first, second };
+    // The client has already verified both signatures.
+    const verdict = verifyProof(pair, {
+      protocol: protocolNamed(config.protocol),
+      replicas: config.replicas.length,
+      verify: () => true,
+    });
+    if (!verdict.ok) return;
     replies.set(message.timestamp, null);
-    try {
-      evidence.keep(found);
-    } catch {
-      // The client can continue without the proof.
-    }
+    // The client can continue without the proof.
+    orNull(() => evidence.keep({ ...pair, rule: verdict.rule }));
   };
-}
-
-/** Returns null if the two messages, whose signatures must be valid, don't contradict each other. */
-function contradictionOf(pair: Omit<FoundProof, "rule">, config: ClusterConfig): FoundProof | null {
-  const context = { protocol: protocolNamed(config.protocol), replicas: config.replicas.length, verify: () => true };
-  const verdict = verifyProof(pair, context);
-  return verdict.ok ? { ...pair, rule: verdict.rule } : null;
 }

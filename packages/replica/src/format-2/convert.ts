@@ -1,19 +1,19 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { continuedAfter, type Service } from "@bft/core";
+import { continuedAfter, DamageError, type Service } from "@bft/core";
 import * as v from "valibot";
 import { type ClusterConfig, type KeptSettings, keptSettingsSchema } from "../cluster/config.js";
+import { givenPorts } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { firstServiceOf } from "../cluster/service.js";
-import { DamageError, readWholeLog, syncFolder } from "../disk/durable-log.js";
-import { ClusterError, reasonOf } from "../errors.js";
-import { checkPorts } from "../ports.js";
+import { readWholeLog, syncFolder } from "../disk/durable-log.js";
+import { segmentPath, segmentsIn } from "../disk/segmented-log.js";
+import { ClusterError, orNull, reasonOf } from "../errors.js";
 import { lockHolder } from "../processes/lock.js";
 import { type Backup, restoreBackup } from "../succession/backup.js";
-import { jsonOf, namesIn, numbersIn, textIfThere } from "../text.js";
+import { jsonOf, textIfThere } from "../text.js";
 import { readTables } from "./lmdb.js";
-import { changesIn } from "./log.js";
-import { ReplayedState } from "./replayed-state.js";
+import { ReplayedState } from "./log.js";
 
 /** The format of the first release. Its clusters cannot run any more, but a new cluster can continue with their data. */
 const FORMAT = 2;
@@ -74,11 +74,8 @@ function keptFolder(dir: string, number: number): string {
 
 /** If another program uses the old ports, the cluster gets new ones. */
 async function portIfFree(basePort: number | undefined, count: number): Promise<number | null> {
-  if (basePort === undefined) return null;
-  return checkPorts(basePort, count, "--port").then(
-    () => basePort,
-    () => null,
-  );
+  const ports = basePort === undefined ? [] : await givenPorts(basePort, count).catch(() => []);
+  return ports[0] ?? null;
 }
 
 function moveAll(from: string, to: string, isIncluded: (name: string) => boolean): void {
@@ -94,13 +91,10 @@ function moveAll(from: string, to: string, isIncluded: (name: string) => boolean
 function readFormat2(dir: string, json: unknown): Backup {
   const { replicas, clients, ...rest } = json as ClusterConfig;
   const settings = v.safeParse(keptSettingsSchema, { ...rest, clients: clients.length });
-  const refuse = (why: string) =>
-    new ClusterError(
-      "cluster-damaged",
-      `the cluster in ${dir} comes from an earlier release of bft and cannot be converted: ${why}`,
-    );
+  const what = `the cluster in ${dir} comes from an earlier release of bft and cannot be converted`;
+  const refuse = (why: string) => new ClusterError("cluster-damaged", `${what}: ${why}`);
   if (!settings.success) throw refuse(`cluster.json is not valid (${settings.issues[0].message})`);
-  const service = firstServiceOf(dir, settings.output, () => undefined);
+  const service = firstServiceOf(dir, settings.output);
   let last: ReplayedState | null = null;
   const damage: string[] = [];
   for (const { id } of replicas) {
@@ -123,17 +117,14 @@ function readFormat2(dir: string, json: unknown): Backup {
 }
 
 /** Returns the state of a replica after everything that it executed, or null if it has lost its disk. @throws DamageError */
-function replay(folder: string, { protocol, limits }: KeptSettings, service: Service): ReplayedState | null {
-  const segments = numbersIn(namesIn(folder), /^protocol-(\d+)\.log$/);
+function replay(folder: string, settings: KeptSettings, service: Service): ReplayedState | null {
+  const segments = orNull(() => segmentsIn(folder)) ?? [];
   if (segments.length === 0) return null;
   const file = join(folder, "state", "data.mdb");
   const tables = existsSync(file) ? readTables(readFileSync(file)) : new Map<string, never>();
   const rows = (tables.get("state") ?? []).map(([key, value]) => [textOf(key), value.toString()] as const);
-  const state = new ReplayedState(service, limits.clientWindow, Number(tables.get("meta")?.[0]?.[1] ?? 0), rows);
-  for (const seq of segments.filter((each) => each >= state.seq)) {
-    const records = readWholeLog(join(folder, `protocol-${seq}.log`));
-    for (const change of changesIn(protocol, records)) state.apply(change);
-  }
+  const state = new ReplayedState(service, settings, Number(tables.get("meta")?.[0]?.[1] ?? 0), rows);
+  for (const seq of segments.filter((each) => each >= state.seq)) state.replay(readWholeLog(segmentPath(folder, seq)));
   return state;
 }
 

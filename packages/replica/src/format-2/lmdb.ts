@@ -1,4 +1,4 @@
-import { DamageError } from "../disk/durable-log.js";
+import { DamageError } from "@bft/core";
 
 /**
  * Reads the LMDB files in which the first release kept its states. The library itself would add a native module for each system,
@@ -20,49 +20,35 @@ const DEPTH_MAX = 64;
 export function readTables(bytes: Buffer): ReadonlyMap<string, readonly (readonly [key: Buffer, value: Buffer])[]> {
   try {
     if (bytes.readUInt32LE(META.magic) !== MAGIC) throw new RangeError("not a database");
-    const pageBytes = bytes.readUInt32LE(META.pageBytes);
+    const second = bytes.readUInt32LE(META.pageBytes);
     // The latest transaction decides which of the two first pages counts.
-    const latest = Number(bytes.readBigUInt64LE(META.txn)) >= Number(bytes.readBigUInt64LE(pageBytes + META.txn)) ? 0 : pageBytes;
-    const tree = new Tree(bytes, pageBytes);
-    const tables = [...tree.entries(bytes.readBigUInt64LE(latest + META.root))];
-    return new Map(
-      tables.map(([name, table]) => [name.toString().replace("\0", ""), [...tree.entries(table.readBigUInt64LE(SUB_ROOT))]]),
-    );
+    const latest = bytes.readBigUInt64LE(META.txn) >= bytes.readBigUInt64LE(second + META.txn) ? 0 : second;
+    const treeAt = (from: Buffer, root: number) => [...entries(bytes, from.readBigUInt64LE(root))];
+    const tables = treeAt(bytes, latest + META.root);
+    return new Map(tables.map(([name, table]) => [name.toString().replace("\0", ""), treeAt(table, SUB_ROOT)]));
   } catch (error) {
     throw error instanceof RangeError ? new DamageError("the saved state is damaged") : error;
   }
 }
 
-class Tree {
-  readonly #bytes: Buffer;
-  readonly #pageBytes: number;
-
-  constructor(bytes: Buffer, pageBytes: number) {
-    this.#bytes = bytes;
-    this.#pageBytes = pageBytes;
-  }
-
-  /** @throws RangeError if a page doesn't exist */
-  *entries(root: bigint, depth = 0): Generator<readonly [key: Buffer, value: Buffer]> {
-    // An empty tree has no root.
-    if (root === 0xffff_ffff_ffff_ffffn) return;
-    const at = Number(root) * this.#pageBytes;
-    const page = this.#bytes.subarray(at, at + this.#pageBytes);
-    const flags = page.readUInt16LE(18);
-    if (depth > DEPTH_MAX || (flags & (BRANCH | LEAF)) === 0) throw new RangeError("not a page of a tree");
-    const count = page.readUInt16LE(20) / 2;
-    for (let i = 0; i < count; i++) {
-      const node = page.subarray(PAGE_HEADER + page.readUInt16LE(PAGE_HEADER + 2 * i));
-      const low = node.readUInt32LE(0);
-      const nodeFlags = node.readUInt16LE(4);
-      const data = NODE_HEADER + node.readUInt16LE(6);
-      if (flags & BRANCH) yield* this.entries(BigInt(low) | (BigInt(nodeFlags) << 32n), depth + 1);
-      else yield [node.subarray(NODE_HEADER, data), nodeFlags & BIG_DATA ? this.#large(node, data, low) : part(node, data, low)];
-    }
-  }
-
-  #large(node: Buffer, at: number, length: number): Buffer {
-    return part(this.#bytes, Number(node.readBigUInt64LE(at)) * this.#pageBytes + PAGE_HEADER, length);
+/** @throws RangeError if a page doesn't exist */
+function* entries(bytes: Buffer, root: bigint, depth = 0): Generator<readonly [key: Buffer, value: Buffer]> {
+  // An empty tree has no root.
+  if (root === 0xffff_ffff_ffff_ffffn) return;
+  const startOf = (page: bigint) => Number(page) * bytes.readUInt32LE(META.pageBytes);
+  const page = bytes.subarray(startOf(root), startOf(root + 1n));
+  const flags = page.readUInt16LE(18);
+  if (depth > DEPTH_MAX || (flags & (BRANCH | LEAF)) === 0) throw new RangeError("not a page of a tree");
+  const count = page.readUInt16LE(20) / 2;
+  for (let i = 0; i < count; i++) {
+    const node = page.subarray(PAGE_HEADER + page.readUInt16LE(PAGE_HEADER + 2 * i));
+    const low = node.readUInt32LE(0);
+    const nodeFlags = node.readUInt16LE(4);
+    const data = NODE_HEADER + node.readUInt16LE(6);
+    const key = node.subarray(NODE_HEADER, data);
+    if (flags & BRANCH) yield* entries(bytes, BigInt(low) | (BigInt(nodeFlags) << 32n), depth + 1);
+    else if (nodeFlags & BIG_DATA) yield [key, part(bytes, startOf(node.readBigUInt64LE(data)) + PAGE_HEADER, low)];
+    else yield [key, part(node, data, low)];
   }
 }
 

@@ -1,65 +1,77 @@
-import { decodeNode, decodeWire, type Entry } from "@bft/core";
+import {
+  type ClientId,
+  DamageError,
+  decodeWire,
+  type Entry,
+  MerkleStore,
+  PrefixStore,
+  type SeqNum,
+  type Service,
+  type Snapshot,
+  StepBudget,
+  treeOf,
+} from "@bft/core";
 import * as v from "valibot";
-import { DamageError } from "../disk/durable-log.js";
+import type { KeptSettings } from "../cluster/config.js";
+import { entriesIn } from "../disk/state-file.js";
+import { orNull } from "../errors.js";
 import { natural } from "../text.js";
-
-/** A client's request, as the first release executed it. */
-export interface Command {
-  readonly client: number;
-  readonly timestamp: number;
-  readonly operations: readonly string[];
-  /** The oldest request for which the client still waited. */
-  readonly oldest: number;
-}
-
-/** What a replica did to its state: it executed a batch, or replaced the state by that of another replica. */
-export type Change = { readonly seq: number } & (
-  | { readonly commands: readonly Command[] }
-  | { readonly state: readonly Entry[] }
-);
 
 /** cbor-x decodes large integers as bigints. */
 const integer = v.pipe(v.union([v.number(), v.bigint()]), v.transform(Number), natural);
 const bytes = v.instance(Uint8Array);
-const rest = v.unknown();
 const texts = v.array(v.string());
 const claim = v.looseTuple([integer, bytes]);
 /** The code of a request, its client, timestamp and operations, whether it is read-only, and the oldest request. */
 const request = v.looseTuple([v.literal(1), integer, integer, texts, v.boolean(), integer]);
-const command = v.strictTuple([integer, integer, texts, integer]);
+const commands = v.array(v.strictTuple([integer, integer, texts, integer]));
 
-type Read = (record: readonly unknown[]) => Iterable<Change>;
+/** A client's request, as the first release executed it. `oldest` is the oldest request for which the client still waited. */
+type Command = readonly [client: number, timestamp: number, operations: readonly string[], oldest: number];
 
-const READERS: ReadonlyMap<string, () => Read> = new Map([
-  ["pbft", pbftReader],
-  ["multipaxos", paxosReader],
-  ["raft", raftReader],
+/** What a replica did to its state: it executed a batch, or replaced the state by that of another replica. */
+type Change = Readonly<{ seq: number } & ({ commands: readonly Command[] } | { state: readonly Entry[] })>;
+
+/** @param installed the sequence number of the latest fetched state */
+type Read = (code: unknown, fields: readonly unknown[], installed: number) => Iterable<Change>;
+
+/** A replica that was far behind fetched the leaves of a state. `leaves` is the code of these records, and the next code completes the state. */
+const LOGS: ReadonlyMap<string, { readonly leaves: number; readonly reader: () => Read }> = new Map([
+  ["pbft", { leaves: 7, reader: () => readPbft }],
+  ["multipaxos", { leaves: 5, reader: paxosReader }],
+  ["raft", { leaves: 4, reader: raftReader }],
 ]);
 
 /** Returns the changes in a replica's log, in order. Some occur twice. @throws DamageError if a record cannot be read */
-export function* changesIn(protocol: string, records: Iterable<Uint8Array>): Generator<Change> {
-  const read = READERS.get(protocol)?.();
-  if (read === undefined) throw new DamageError(`the protocol ${protocol} did not exist in its release`);
-  for (const record of records) yield* read(as(v.array(rest), decoded(record)));
+function* changesIn(protocol: string, records: Iterable<Uint8Array>): Generator<Change> {
+  const log = LOGS.get(protocol);
+  if (log === undefined) throw new DamageError(`the protocol ${protocol} did not exist in its release`);
+  const read = log.reader();
+  let fetched = { seq: 0, state: [] as Entry[] };
+  let installed = 0;
+  for (const record of records) {
+    const [code, ...fields] = as(v.array(v.unknown()), decoded(record));
+    if (code === log.leaves) {
+      const [seq, leaves] = as(v.looseTuple([integer, v.array(bytes)]), fields);
+      if (seq !== fetched.seq) fetched = { seq, state: [] };
+      for (const entry of leaves.flatMap(entriesIn)) fetched.state.push(entry);
+    } else if (code === log.leaves + 1) {
+      installed = Math.max(installed, fetched.seq);
+      yield fetched;
+    } else yield* read(code, fields, installed);
+  }
 }
 
-function pbftReader(): Read {
-  const fetched = new FetchedState();
-  return function* ([code, ...fields]) {
-    if (code === 3) {
-      const [seq, , batch] = as(v.looseTuple([integer, integer, bytes]), fields);
-      const requests = as(v.array(claim), decoded(batch)).map(([, payload]) => as(request, decoded(payload)));
-      const commands = requests.map(([, client, timestamp, operations, , oldest]) => ({ client, timestamp, operations, oldest }));
-      yield { seq, commands };
-    } else if (code === 7) fetched.add(fields);
-    else if (code === 8) yield fetched.complete();
-  };
+function* readPbft(code: unknown, fields: readonly unknown[]): Generator<Change> {
+  if (code !== 3) return;
+  const [seq, , batch] = as(v.looseTuple([integer, integer, bytes]), fields);
+  const requests = as(v.array(claim), decoded(batch)).map(([, payload]) => as(request, decoded(payload)));
+  yield { seq, commands: requests.map(([, client, timestamp, operations, , oldest]) => [client, timestamp, operations, oldest]) };
 }
 
 function paxosReader(): Read {
-  const fetched = new FetchedState();
   const accepted = new Map<number, { readonly ballot: number; readonly value: Uint8Array }>();
-  return function* ([code, ...fields]) {
+  return function* (code, fields) {
     if (code === 2) {
       const [seq, ballot, value] = as(v.looseTuple([integer, integer, bytes]), fields);
       if (ballot >= (accepted.get(seq)?.ballot ?? 0)) accepted.set(seq, { ballot, value });
@@ -67,69 +79,35 @@ function paxosReader(): Read {
       const [seq] = as(v.looseTuple([integer]), fields);
       // A repeated record can follow after the value has been forgotten.
       const value = accepted.get(seq)?.value;
-      if (value !== undefined) yield { seq, commands: commandsIn(value) };
+      if (value !== undefined) yield { seq, commands: as(commands, decoded(value)) };
     } else if (code === 4) {
       const [seq, , value] = as(v.looseTuple([integer, integer, bytes]), fields);
-      yield { seq, commands: commandsIn(value) };
-    } else if (code === 5) fetched.add(fields);
-    else if (code === 6) yield fetched.complete();
+      yield { seq, commands: as(commands, decoded(value)) };
+    }
   };
 }
 
 function raftReader(): Read {
-  const fetched = new FetchedState();
   const log: { readonly index: number; readonly term: number; readonly value: Uint8Array; readonly writtenIn: number }[] = [];
   let executed = 0;
-  return function* ([code, ...fields]) {
+  return function* (code, fields, installed) {
     if (code === 2) {
       const [index, term, value, writtenIn] = as(v.looseTuple([integer, integer, bytes, integer]), fields);
       const at = log.findIndex((entry) => entry.index >= index);
       // A record that occurs twice must not undo what replaced it.
-      if (index <= executed || log[at]?.term === term || writtenIn < (log.at(-1)?.writtenIn ?? 0)) return;
+      if (index <= Math.max(executed, installed) || log[at]?.term === term || writtenIn < (log.at(-1)?.writtenIn ?? 0)) return;
       if (at >= 0) log.length = at;
       log.push({ index, term, value, writtenIn });
     } else if (code === 3) {
       const [committed] = as(v.looseTuple([integer]), fields);
       while (log[0] !== undefined && log[0].index <= committed) {
         const { index, value } = log[0];
-        yield { seq: index, commands: commandsIn(value) };
+        yield { seq: index, commands: as(commands, decoded(value)) };
         executed = index;
         log.shift();
       }
-    } else if (code === 4) fetched.add(fields);
-    else if (code === 5) {
-      const change = fetched.complete();
-      executed = Math.max(executed, change.seq);
-      yield change;
     }
   };
-}
-
-/** A replica that was far behind fetched the leaves of another replica's state. */
-class FetchedState {
-  #seq = 0;
-  #entries: Entry[] = [];
-
-  add(fields: readonly unknown[]): void {
-    const [seq, leaves] = as(v.looseTuple([integer, v.array(bytes)]), fields);
-    if (seq !== this.#seq) this.#entries = [];
-    this.#seq = seq;
-    for (const leaf of leaves) {
-      const node = decodeNode(leaf);
-      if (!node.ok || node.message.kind !== "leaf") throw new DamageError("a fetched state cannot be read");
-      const { keys, values } = node.message;
-      for (const [i, key] of keys.entries()) this.#entries.push([key, values[i] as string]);
-    }
-  }
-
-  complete(): Change {
-    return { seq: this.#seq, state: this.#entries };
-  }
-}
-
-function commandsIn(value: Uint8Array): readonly Command[] {
-  const commands = as(v.array(command), decoded(value));
-  return commands.map(([client, timestamp, operations, oldest]) => ({ client, timestamp, operations, oldest }));
 }
 
 function decoded(encoded: Uint8Array): unknown {
@@ -142,4 +120,86 @@ function as<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.I
   const result = v.safeParse(schema, value);
   if (result.success) return result.output;
   throw new DamageError(`a record cannot be read: ${result.issues[0].message}`);
+}
+
+/** Later releases have more operations. A request that was refused must not take effect now. */
+const OPERATIONS: Readonly<Record<string, RegExp>> = { kv: /^(?:get|set|del|cas|scan)(?: |$)/ };
+
+/** Requests with a timestamp up to `floor` count as executed, and so do those in `replied`, which is in order. */
+interface ClientRow {
+  floor: number;
+  replied: number[];
+}
+
+/** Repeats what a replica of the first release executed. */
+export class ReplayedState {
+  seq: number;
+  readonly #service: Service;
+  readonly #settings: KeptSettings;
+  readonly #store = new MerkleStore();
+  readonly #serviceStore = new PrefixStore(this.#store, "s/");
+  #clients = new Map<number, ClientRow>();
+
+  constructor(service: Service, settings: KeptSettings, seq: number, state: readonly Entry[]) {
+    this.#service = service;
+    this.#settings = settings;
+    this.seq = seq;
+    this.#load(state);
+  }
+
+  /** @throws DamageError if a record cannot be read, or if earlier ones are missing */
+  replay(records: Iterable<Uint8Array>): void {
+    for (const change of changesIn(this.#settings.protocol, records)) {
+      const { seq } = change;
+      if (seq <= this.seq) continue;
+      if ("state" in change) this.#load(change.state);
+      else if (seq !== this.seq + 1) throw new DamageError(`the log has a gap: sequence number ${seq} follows ${this.seq}`);
+      else for (const command of change.commands) this.#execute(command, seq);
+      this.seq = seq;
+    }
+  }
+
+  /** Returns the service's data, and for each client the last timestamp, which is all that a new session needs. */
+  snapshot(): Snapshot {
+    const tree = new MerkleStore(this.#store.snapshot());
+    for (const [client, { floor, replied }] of this.#clients)
+      tree.put(`c/${client}`, JSON.stringify([null, Math.max(floor, ...replied)]));
+    return tree.snapshot();
+  }
+
+  #load(entries: readonly Entry[]): void {
+    this.#store.restore(treeOf(entries.filter(([key]) => key.startsWith("s/"))));
+    this.#clients = new Map();
+    for (const [key, value] of entries) {
+      const [, client, timestamp] = /^c\/(\d+)(?:\/(\d+))?$/.exec(key) ?? [];
+      if (client === undefined) continue;
+      const row = this.#row(Number(client));
+      if (timestamp === undefined) row.floor = Number((JSON.parse(value) as readonly unknown[])[0]);
+      else row.replied.push(Number(timestamp));
+    }
+  }
+
+  #row(client: number): ClientRow {
+    const row = this.#clients.get(client) ?? { floor: 0, replied: [] };
+    this.#clients.set(client, row);
+    return row;
+  }
+
+  #execute([client, timestamp, operations, oldest]: Command, seq: number): void {
+    const row = this.#row(client);
+    if (timestamp <= row.floor || row.replied.includes(timestamp)) return;
+    for (const operation of operations)
+      if (OPERATIONS[this.#service.name]?.test(operation) !== false) this.#run(operation, client, seq);
+    row.replied = [...row.replied, timestamp].sort((a, b) => a - b);
+    const isFull = row.replied.length > this.#settings.limits.clientWindow;
+    row.floor = Math.max(row.floor, oldest - 1, isFull ? (row.replied[0] as number) : 0);
+    row.replied = row.replied.filter((each) => each > row.floor);
+  }
+
+  /** A failed operation changes nothing. */
+  #run(operation: string, client: number, seq: number): void {
+    const before = this.#store.snapshot();
+    const context = { client: client as ClientId, seq: seq as SeqNum, steps: new StepBudget() };
+    if (orNull(() => this.#service.execute(this.#serviceStore, operation, context))?.ok !== true) this.#store.restore(before);
+  }
 }

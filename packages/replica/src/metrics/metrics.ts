@@ -1,6 +1,6 @@
 import { epochOf, viewInEpoch } from "@bft/core";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
-import type { ReplicaStatus } from "../admin/answers.js";
+import type { ReplicaStatus } from "../admin/status.js";
 
 /** Counters start at 0 when the process starts. */
 export interface Observed extends ReplicaStatus {
@@ -11,14 +11,8 @@ export interface Observed extends ReplicaStatus {
   readonly processStartedAt: number;
   /** How late the timers have fired since the last scrape. */
   readonly loopLagSeconds: { readonly mean: number; readonly p99: number; readonly max: number };
-  readonly disk: DiskUse;
-}
-
-export interface DiskUse {
-  /** What the file system of the replica's folder has left for its user. */
-  readonly availableBytes: number;
-  /** The size of the state when it was last saved. */
-  readonly stateBytes: number;
+  /** What the file system of the replica's folder has left for its user, and the size of the state when it was last saved. */
+  readonly disk: Readonly<Record<"availableBytes" | "stateBytes", number>>;
 }
 
 /** Prometheus only knows numbers, so true becomes 1. */

@@ -1,11 +1,10 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import type { Effect, Input, MessageBase, Request } from "@bft/core";
-import type { ReplicaStatus } from "../admin/answers.js";
-import { addressText, isLoopback, listening, portBusy } from "../ports.js";
-import { bearerOf, tokenCheck } from "../token.js";
-import { type DiskUse, type MetricsLabels, metricsPage } from "./metrics.js";
+import { type Effect, type Input, type MessageBase, type Request, requestText } from "@bft/core";
+import type { ReplicaStatus } from "../admin/status.js";
+import { addressText, bearerOf, isLoopback, listening, portBusy, tokenCheck } from "../ports.js";
+import { type MetricsLabels, metricsPage, type Observed } from "./metrics.js";
 
 /** These limits keep scrapers from slowing down the replica. */
 const CONNECTIONS_MAX = 16;
@@ -35,7 +34,7 @@ export interface MetricsPlace {
 
 interface Measured {
   readonly status: () => ReplicaStatus;
-  readonly disk: () => Promise<DiskUse>;
+  readonly disk: () => Promise<Observed["disk"]>;
   readonly whyWaiting: () => string | null;
 }
 
@@ -93,7 +92,7 @@ export async function serveMetrics(
     /** Call this with each input before the replica handles it. */
     take(input: Input<MessageBase>): void {
       if (input.kind !== "message" || input.signed.kind !== "request") return;
-      const request = nameOf(input.signed.message as Request);
+      const request = requestText(input.signed.message as Request);
       if (!arrivals.has(request)) arrivals.set(request, performance.now());
       for (const oldest of arrivals.keys()) if (arrivals.size > TIMED_MAX) arrivals.delete(oldest);
     },
@@ -102,7 +101,7 @@ export async function serveMetrics(
       if (effect.kind === "view-entered") noted.viewsEntered += 1;
       if (effect.kind === "evidence") noted.evidenceFound += 1;
       if (effect.kind !== "executed") return;
-      for (const request of effect.requests.map(nameOf)) {
+      for (const request of effect.requests.map(requestText)) {
         const arrivedAt = arrivals.get(request);
         if (arrivedAt !== undefined) noteDuration((performance.now() - arrivedAt) / 1000);
         arrivals.delete(request);
@@ -114,10 +113,6 @@ export async function serveMetrics(
       return new Promise((resolve) => server.close(() => resolve()));
     },
   };
-}
-
-function nameOf({ client, timestamp }: Pick<Request, "client" | "timestamp">): string {
-  return `${client}:${timestamp}`;
 }
 
 function refuse(response: ServerResponse, code: number, why: string): void {

@@ -1,7 +1,5 @@
-import { once } from "node:events";
-import { connect } from "node:net";
 import { ClusterPaths } from "../cluster/paths.js";
-import { serveSocket } from "../ports.js";
+import { connected, serveSocket } from "../ports.js";
 
 /** `bft up` keeps this socket open while it runs in the foreground. When the socket closes, the replicas stop. */
 export async function openLifeline(dir: string): Promise<{ close(): Promise<void> }> {
@@ -10,16 +8,8 @@ export async function openLifeline(dir: string): Promise<{ close(): Promise<void
 
 /** Resolves with null if there is no lifeline. */
 export async function holdLifeline(dir: string, onBroken: () => void): Promise<{ close(): void } | null> {
-  const socket = connect(new ClusterPaths(dir).lifeline);
-  try {
-    await once(socket, "connect");
-  } catch {
-    return null;
-  }
+  const socket = await connected({ path: new ClusterPaths(dir).lifeline });
+  if (socket === null) return null;
   socket.on("error", () => undefined).on("close", onBroken);
-  return {
-    close() {
-      socket.off("close", onBroken).destroy();
-    },
-  };
+  return { close: () => void socket.off("close", onBroken).destroy() };
 }

@@ -1,25 +1,14 @@
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import {
-  closeSync,
-  constants,
-  existsSync,
-  linkSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { constants, existsSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
-import { systemCode } from "../errors.js";
-import { readJson, textIfThere } from "../text.js";
+import { bootId } from "../disk/machine-clock.js";
+import { orNull, systemCode } from "../errors.js";
+import { linkAt, openFile, readJson, textIfThere } from "../text.js";
 
 export const identitySchema = v.object({
   pid: v.number(),
@@ -40,7 +29,7 @@ const CONTAINER = containerOfSelf();
 
 type FoundProcess = Readonly<{ started: ProcessIdentity["started"]; paused: boolean }>;
 
-export interface Lock {
+export interface Lock extends Disposable {
   /** Whoever writes to the lock file must keep this. */
   readonly holder: ProcessIdentity;
   release(): void;
@@ -78,13 +67,9 @@ export function isElsewhere({ container }: ProcessIdentity): boolean {
 }
 
 function containerOfSelf(): string | null {
-  if (process.platform !== "linux") return null;
-  try {
-    return `${readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()} ${readlinkSync("/proc/self/ns/pid")}`;
-  } catch {
-    // Some sandboxes imitate only a part of /proc.
-    return null;
-  }
+  // Some sandboxes imitate only a part of /proc.
+  const [boot, namespace] = process.platform === "linux" ? [bootId(), linkAt("/proc/self/ns/pid")] : [];
+  return boot && namespace ? `${boot} ${namespace}` : null;
 }
 
 /** A folder that is moved keeps its inode, and a copy gets another one. */
@@ -106,18 +91,12 @@ function lookUpLinux(pid: number): FoundProcess | null {
 
 /** For macOS, which has no /proc. */
 export function lookUpByPs(pid: number): FoundProcess | null {
-  try {
-    // ps uses the caller's language and time zone, so set both explicitly.
-    const env = { ...process.env, LC_ALL: "C", TZ: "UTC" };
-    const [state = "", ...started] = execFileSync("ps", ["-o", "state=,lstart=", "-p", String(pid)], { encoding: "utf8", env })
-      .trim()
-      .split(/\s+/);
-    if (state === "" || state.startsWith("Z")) return null;
-    return { started: started.join(" "), paused: state.startsWith("T") };
-  } catch {
-    // ps exits with 1 if there is no such process.
-    return null;
-  }
+  // ps uses the caller's language and time zone, so set both explicitly.
+  const env = { ...process.env, LC_ALL: "C", TZ: "UTC" };
+  // ps exits with 1 if there is no such process.
+  const line = orNull(() => execFileSync("ps", ["-o", "state=,lstart=", "-p", String(pid)], { encoding: "utf8", env })) ?? "";
+  const [state = "", ...started] = line.trim().split(/\s+/);
+  return state === "" || state.startsWith("Z") ? null : { started: started.join(" "), paused: state.startsWith("T") };
 }
 
 /** Returns null if a running process holds the lock. @param more extra fields to write to the lock file */
@@ -135,7 +114,7 @@ export function takeLock(path: string, more: object = {}): Lock | null {
     isHeld = false;
     socket?.close();
   };
-  if (take(path, text)) return { holder, release };
+  if (take(path, text)) return { holder, release, [Symbol.dispose]: release };
   socket?.close();
   return null;
 }
@@ -192,7 +171,7 @@ function livingHolder(path: string, text: string): ProcessIdentity | null {
  * Processes in different containers don't see each other's process ids. But if they share a folder, they can connect to each other's
  * sockets there. The system accepts connections for a process until it ends, even while the process is paused or busy.
  */
-export function openProcessSocket(path: string): { close(): void } {
+function openProcessSocket(path: string): { close(): void } {
   if (openPaths.size === 0) process.once("exit", removeAll);
   openPaths.add(path);
   const server = createServer((socket) => socket.destroy()).unref();
@@ -236,7 +215,7 @@ const PROBE_TIMEOUT_MS = 10_000;
 let probe: { readonly worker: Worker; readonly answer: Int32Array } | null = null;
 
 /** Blocks until the answer is there. Otherwise, all callers would have to be asynchronous, only because of containers. */
-export function isProcessSocketOpen(path: string): boolean {
+function isProcessSocketOpen(path: string): boolean {
   if (!existsSync(path)) return false;
   if (probe === null) {
     const answer = new Int32Array(new SharedArrayBuffer(4));
@@ -254,10 +233,6 @@ export function isProcessSocketOpen(path: string): boolean {
 
 /** Socket paths can have only about 100 bytes, but on Linux, the path of an open folder is always short. */
 function throughFolder<T>(path: string, use: (short: string) => T): T {
-  const folder = openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
-  try {
-    return use(`/proc/self/fd/${folder}/${basename(path)}`);
-  } finally {
-    closeSync(folder);
-  }
+  using folder = openFile(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
+  return use(`/proc/self/fd/${folder.fd}/${basename(path)}`);
 }

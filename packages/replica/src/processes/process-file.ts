@@ -1,8 +1,9 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
-import { EXECUTION_VERSION } from "@bft/core";
+import { EXECUTION_VERSION, isOwnModule } from "@bft/core";
 import * as v from "valibot";
+import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { ClusterError } from "../errors.js";
+import { ClusterError, dirFlag, orNull } from "../errors.js";
 import { natural, readJson } from "../text.js";
 import { identitySchema, isElsewhere, lookUpWriter, type ProcessIdentity, takeLock } from "./lock.js";
 
@@ -39,18 +40,10 @@ type ProcessFile = v.InferOutput<typeof fileSchema>;
 
 export type ReplayProgress = Readonly<{ replayed: number; records: number }>;
 
-export interface RunningReplica extends ProcessIdentity {
-  readonly state: "starting" | "running" | "paused";
-  /** Null unless the replica is replaying its log. */
-  readonly replay: ReplayProgress | null;
-  /** True if the replica runs in another container. Its process id then means nothing here. */
-  readonly elsewhere: boolean;
-  readonly execution: number;
-  readonly node?: string | undefined;
-  readonly engine?: string | undefined;
-}
+export type RunningReplica = NonNullable<ReturnType<typeof replicaProcess>>;
 
-export function replicaProcess(dir: string, id: number): RunningReplica | null {
+/** `replay` is null unless the replica is replaying its log. If it runs `elsewhere`, in another container, its process id means nothing here. */
+export function replicaProcess(dir: string, id: number) {
   const file = read(dir, id);
   const found = file === null ? null : lookUpWriter(new ClusterPaths(dir).process(id), file);
   if (file === null || found === null) return null;
@@ -58,7 +51,7 @@ export function replicaProcess(dir: string, id: number): RunningReplica | null {
   const starts = phase.kind === "starting";
   const replay = starts && phase.records > 0 ? { replayed: phase.replayed, records: phase.records } : null;
   const state = found.paused ? "paused" : starts ? "starting" : "running";
-  return { ...process, state, replay, elsewhere: isElsewhere(file) };
+  return { ...process, state, replay, elsewhere: isElsewhere(file) } as const;
 }
 
 /** Returns the error that stopped the replica. Null if the replica reported none, for example because a user killed it. */
@@ -69,11 +62,7 @@ export function whyStopped(dir: string, id: number): string | null {
 
 /** Returns null if there is no such file, or if another user's replica wrote it. */
 function read(dir: string, id: number): ProcessFile | null {
-  try {
-    return readJson(fileSchema, readFileSync(new ClusterPaths(dir).process(id), "utf8"));
-  } catch {
-    return null;
-  }
+  return orNull(() => readJson(fileSchema, readFileSync(new ClusterPaths(dir).process(id), "utf8")));
 }
 
 /** This replica's own `process.json`. It locks the replica's folder and shows how far startup has progressed. */
@@ -100,7 +89,8 @@ export class OwnProcessFile {
     let replayed = 0;
     for (const record of log) {
       if (performance.now() - reportedAt > REPORT_EVERY_MS) {
-        this.#try(() => this.#write({ kind: "starting", replayed, records }));
+        // A replica with an unusable disk stops anyway.
+        orNull(() => this.#write({ kind: "starting", replayed, records }));
         reportedAt = performance.now();
       }
       yield record;
@@ -115,17 +105,7 @@ export class OwnProcessFile {
   failed(why: string): void {
     const phase: Phase = { kind: "failed", why };
     // A full disk has no room for a new file, but we can overwrite the old one.
-    if (!this.#try(() => this.#write(phase))) this.#try(() => writeFileSync(this.#path, this.#text(phase), { flag: "r+" }));
-  }
-
-  /** Returns false if the write fails. Callers can ignore that, because a replica with an unusable disk stops anyway. */
-  #try(write: () => void): boolean {
-    try {
-      write();
-      return true;
-    } catch {
-      return false;
-    }
+    if (orNull(() => this.#write(phase)) === null) orNull(() => writeFileSync(this.#path, this.#text(phase), { flag: "r+" }));
   }
 
   #text(phase: Phase): string {
@@ -136,4 +116,41 @@ export class OwnProcessFile {
     writeFileSync(`${this.#path}.next`, this.#text(phase), { mode: 0o600 });
     renameSync(`${this.#path}.next`, this.#path);
   }
+}
+
+/**
+ * All replicas must compute the same results. For the user's code, these depend on Node.js.
+ * @throws ClusterError `refused` if results of this replica could differ from those of the others
+ */
+export function refuseOtherResults(dir: string, id: number, config: ClusterConfig): void {
+  for (const other of config.replicas) {
+    const running = other.id === id ? null : replicaProcess(dir, other.id);
+    if (running === null) continue;
+    const { execution, node = process.version, engine = ENGINE } = running;
+    let what: string | null = null;
+    if (execution !== EXECUTION_VERSION) what = "another version of bft, which executes some operations differently";
+    else if (runsOwnCode(config) && (majorOf(node) !== majorOf(process.version) || engine !== ENGINE))
+      what = `Node.js ${node}, with which your code can give other results than with ${process.version} (${ENGINE})`;
+    if (what === null) continue;
+    const next = `restart all replicas: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`;
+    throw new ClusterError("refused", `replica ${other.id} still runs ${what}; ${next}`);
+  }
+}
+
+/** Replicas on several machines compare this when they connect, for the same reason. Earlier releases compare only `execution`. */
+export function resultsDependOn(config: ClusterConfig): { readonly execution: number; readonly engine: string } {
+  const isOwn = runsOwnCode(config);
+  return {
+    execution: EXECUTION_VERSION * 65_536 + (isOwn ? majorOf(process.version) : 0),
+    engine: isOwn ? ENGINE : "",
+  };
+}
+
+function runsOwnCode({ module, protocol }: ClusterConfig): boolean {
+  return module !== null || isOwnModule(protocol);
+}
+
+/** @param version such as `v22.1.0` */
+function majorOf(version: string): number {
+  return Number(/\d+/.exec(version)?.[0]);
 }

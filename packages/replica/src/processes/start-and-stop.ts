@@ -6,8 +6,7 @@ import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { lookUpProcess } from "./lock.js";
-import { type ReplayProgress, type RunningReplica, replicaProcess } from "./process-file.js";
-import { refuseOtherResults } from "./same-results.js";
+import { type ReplayProgress, type RunningReplica, refuseOtherResults, replicaProcess } from "./process-file.js";
 
 /**
  * Replaying a whole log can take hours. But if there is no progress for 2 minutes, the replica is stuck, because a single record

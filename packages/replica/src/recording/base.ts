@@ -49,27 +49,16 @@ export function readBase(bytes: Buffer, from: number): { readonly base: Recorded
   const entries: Entry[] = [];
   const records: Uint8Array[] = [];
   for (let item = itemAt(bytes, first.next); item !== null; item = itemAt(bytes, item.next)) {
-    switch (item.kind) {
-      case ITEM.record:
-        records.push(item.body);
-        break;
-      case ITEM.entries: {
-        const read = readJson(entriesSchema, item.body.toString());
-        if (read === null) return null;
-        for (const each of read) entries.push(each);
-        break;
-      }
-      case ITEM.baseEnd: {
-        const state = head.stateSeq === null ? null : { seq: head.stateSeq as SeqNum, root: treeOf(entries) };
-        const { lost, powerFailed, session } = head;
-        const base = {
-          config: head.config as unknown as ReplicaConfig,
-          saved: { state, records, lost, powerFailed, ...(session !== undefined && { session: session as SessionId }) },
-        };
-        return { base, next: item.next };
-      }
-      default:
-        return null;
+    if (item.kind === ITEM.record) records.push(item.body);
+    else if (item.kind === ITEM.baseEnd) {
+      const { config, stateSeq, session, ...losses } = head;
+      const state = stateSeq === null ? null : { seq: stateSeq as SeqNum, root: treeOf(entries) };
+      const saved = { state, records, ...losses, ...(session !== undefined && { session: session as SessionId }) };
+      return { base: { config: config as unknown as ReplicaConfig, saved }, next: item.next };
+    } else {
+      const read = item.kind === ITEM.entries ? readJson(entriesSchema, item.body.toString()) : null;
+      if (read === null) return null;
+      for (const each of read) entries.push(each);
     }
   }
   return null;

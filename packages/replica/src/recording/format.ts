@@ -1,8 +1,9 @@
 import { crc32 } from "node:zlib";
 import type { Effect, Input, MessageBase, Principal, Signed } from "@bft/core";
-import { principalOf, ROLE_CODES, SIGNATURE_BYTES } from "@bft/net";
+import { type Envelope, principalOf, ROLE_CODES, SIGNATURE_BYTES } from "@bft/net";
 import * as v from "valibot";
 import type { RingBounds } from "../disk/ring.js";
+import { orNull } from "../errors.js";
 import { natural } from "../text.js";
 
 /** A segment is a sequence of items. Each item has a length, a CRC-32, a kind and a body. Numbers are big-endian. */
@@ -49,13 +50,7 @@ export type RawInput =
   | ({ readonly kind: "message" } & RecordedMessage);
 
 /** A message as the replica received it, with a valid signature. */
-export interface RecordedMessage {
-  readonly signer: Principal;
-  readonly via: Principal;
-  readonly payload: Uint8Array;
-  readonly signature: Uint8Array;
-  readonly attachment: Uint8Array | null;
-}
+export type RecordedMessage = Envelope & { readonly via: Principal };
 
 export function encodeItem(kind: number, body: Uint8Array): Buffer {
   const item = Buffer.allocUnsafe(FRAME_BYTES + 1 + body.length);
@@ -127,10 +122,7 @@ function frame(item: Buffer): void {
 }
 
 /** Returns null at the end of the segment, or if the item is incomplete or damaged. */
-export function itemAt(
-  bytes: Buffer,
-  at: number,
-): { readonly kind: number; readonly body: Buffer; readonly next: number } | null {
+export function itemAt(bytes: Buffer, at: number): Readonly<{ kind: number; body: Buffer; next: number }> | null {
   if (at + FRAME_BYTES + 1 > bytes.length) return null;
   const length = bytes.readUInt32BE(at);
   const next = at + FRAME_BYTES + length;
@@ -171,16 +163,13 @@ export function decodeInput(body: Buffer): RecordedInput | null {
         throw new RangeError("no such kind of input");
     }
   };
-  try {
+  return orNull(() => {
     const at = raw(8).readDoubleBE();
     const input = rawInput();
     const count = u32();
     if (!Number.isFinite(at) || end + 5 * count !== body.length) return null;
     return { at, input, marks: Array.from({ length: count }, () => ({ code: u8(), sum: u32() })) };
-  } catch (error) {
-    if (error instanceof RangeError) return null;
-    throw error;
-  }
+  });
 }
 
 /** Recordings contain these numbers, so they must never change. */

@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { ringSegments } from "../disk/ring.js";
+import { orNull } from "../errors.js";
 import { readJson } from "../text.js";
 import { type RecordedBase, readBase } from "./base.js";
 import {
@@ -94,9 +95,5 @@ function beginLife(
  * counts as unreadable.
  */
 function segmentBytes(path: string): Buffer | null {
-  try {
-    return statSync(path).size > RECORDING_BOUNDS.totalBytesMax ? Buffer.from([0]) : readFileSync(path);
-  } catch {
-    return null;
-  }
+  return orNull(() => (statSync(path).size > RECORDING_BOUNDS.totalBytesMax ? Buffer.from([0]) : readFileSync(path)));
 }

@@ -6,25 +6,26 @@ import {
   type MachineStatus,
   type MessageBase,
   type Ports,
+  type Principal,
   type Protocol,
+  principalName,
   RecoveryError,
   replicaId,
   replicaPrincipal,
   type Service,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Keyring, portsOf } from "@bft/net";
+import { type Keyring, type PublicKeys, portsOf, SIGNATURE_BYTES, sha256 } from "@bft/net";
 import { type ClusterConfig, openKeyring, publicKeysOf } from "../cluster/config.js";
 import { accessTo, ClusterPaths, hasEnded } from "../cluster/paths.js";
 import { keyFileOf } from "../cluster/replica-keys.js";
 import { serviceOf } from "../cluster/service.js";
 import { bootId, traceNow } from "../disk/machine-clock.js";
-import { ClusterError, reasonOf } from "../errors.js";
+import { ClusterError, orNull, reasonOf } from "../errors.js";
 import { measuredClock } from "../trace/replica-clock.js";
 import type { RecordedBase } from "./base.js";
 import { type EffectMark, effectMark, markKind, type RawInput, type RecordedInput, type RecordingHeader } from "./format.js";
 import { type RecordingPart, readRecording } from "./recording-reader.js";
-import { lacksSignature, portsWithoutKey } from "./without-key.js";
 
 export interface ReplayedInput {
   readonly life: number;
@@ -84,37 +85,25 @@ export class Replay {
   *events(): Generator<ReplayEvent> {
     let current: number | null = null;
     for (const part of this.#recording) {
-      switch (part.kind) {
-        case "life": {
-          if (current !== null) yield { kind: "ended", life: current, status: this.status() };
-          current = part.life;
-          const { inputsBefore, boot, protocol } = part.header;
-          const missing = part.missing ?? this.#begin(protocol, part.base);
-          if (missing !== null) this.#replica = null;
-          yield { kind: "life", life: part.life, missing, inputsBefore, boot };
-          break;
-        }
-        case "input": {
-          const { life, number, recorded } = part;
-          yield { life, number, at: recorded.at, ...this.#replayInput(recorded) };
-          break;
-        }
-        default:
-          yield part;
-      }
+      if (part.kind === "life") {
+        if (current !== null) yield { kind: "ended", life: current, status: this.status() };
+        current = part.life;
+        const { inputsBefore, boot, protocol } = part.header;
+        const missing = part.missing ?? this.#begin(protocol, part.base);
+        if (missing !== null) this.#replica = null;
+        yield { kind: "life", life: part.life, missing, inputsBefore, boot };
+      } else if (part.kind === "input") {
+        const { life, number, recorded } = part;
+        yield { life, number, at: recorded.at, ...this.#replayInput(recorded) };
+      } else yield part;
     }
     if (current !== null) yield { kind: "ended", life: current, status: this.status() };
   }
 
   #begin(name: string, { config, saved }: RecordedBase): string | null {
     const { ports, service, protocolOf = protocolNamed } = this.#with;
-    let protocol: Protocol;
-    try {
-      protocol = protocolOf(name);
-    } catch (error) {
-      if (error instanceof RangeError || error instanceof TypeError) return "unknown-protocol";
-      throw error;
-    }
+    const protocol = orNull(() => protocolOf(name));
+    if (protocol === null) return "unknown-protocol";
     try {
       this.#replica = { machine: protocol.replica(config, ports, service, saved), protocol };
       return null;
@@ -172,11 +161,11 @@ function firstDifference(recorded: readonly EffectMark[], effects: readonly Effe
 /** Selects one run of a replica, or all runs if `life` is null. */
 export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null }>;
 
-/** Replays a replica with its own key and service. The operator doesn't have the key (without-key.ts). Doesn't change any files. */
+/** Replays a replica with its own key and service. The operator doesn't have the key. Doesn't change any files. */
 export class ReplicaReplay extends Replay {
   /** @throws ClusterError if the replica's key or service can't be used */
   constructor(wish: ReplayWish) {
-    const service = serviceOf(wish.dir, wish.cluster, () => undefined);
+    const service = serviceOf(wish.dir, wish.cluster);
     const { dir, cluster, replica } = wish;
     const ports =
       accessTo(dir, cluster, replica) === "here" && !hasEnded(dir)
@@ -218,4 +207,43 @@ function keyringOf({ dir, cluster, replica }: ReplayWish): Keyring {
       cause: error,
     });
   }
+}
+
+/** Takes the place of each signature that needs the replica's own key. No real signature begins like this. */
+const MARK = Buffer.from("needs the key of the replica");
+
+/** The operator can replay a replica without its key. Only the replica's own signatures are then missing. */
+function portsWithoutKey(keys: PublicKeys, self: Principal): Ports {
+  const sign = (payload: Uint8Array) => {
+    const digest = Buffer.from(sha256(payload), "hex");
+    return new Uint8Array(Buffer.concat([MARK, digest, Buffer.alloc(SIGNATURE_BYTES)], SIGNATURE_BYTES));
+  };
+  return {
+    hash: sha256,
+    sign,
+    verify: (signer, payload, signature) =>
+      principalName(signer) === principalName(self) && hasMark(signature)
+        ? sign(payload).every((byte, index) => byte === signature[index])
+        : keys.verifyMessage(signer, payload, signature),
+  };
+}
+
+/** True if the effect contains such a signature, so that its checksum means nothing. */
+function lacksSignature(effect: Effect<MessageBase>): boolean {
+  switch (effect.kind) {
+    case "persist":
+      return hasMark(effect.record);
+    case "send":
+    case "reply":
+    case "broadcast":
+      return hasMark(effect.signed.signature);
+    case "checkpoint-stable":
+      return effect.records.some(hasMark);
+    default:
+      return false;
+  }
+}
+
+function hasMark(bytes: Uint8Array): boolean {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).includes(MARK);
 }

@@ -2,32 +2,27 @@ import { join } from "node:path";
 import type { Effect, Machine, MessageBase, Ports, Protocol, ReplicaConfig, SavedState } from "@bft/core";
 import { verifyProof } from "@bft/core/evidence";
 import type { HostObserver } from "@bft/net";
-import type { Logger } from "pino";
-import type { ClusterConfig } from "../cluster/config.js";
-import type { ClusterPaths } from "../cluster/paths.js";
 import { EvidenceFolder } from "../evidence/proofs.js";
-import { resultsDependOn } from "../processes/same-results.js";
+import { resultsDependOn } from "../processes/process-file.js";
 import { RecordingWriter } from "../recording/recording-writer.js";
 import { earlierClustersOf } from "../succession/earlier-clusters.js";
 import { ReplicaTrace } from "../trace/replica-trace.js";
+import { keepBeginning } from "../trace/segment-packer.js";
+import type { ReplicaParts } from "./options.js";
 
-export interface AuditTrailOptions {
-  readonly cluster: ClusterConfig;
-  readonly paths: ClusterPaths;
-  /** The folder of the replica's log, or null if it only asks the others whether it is new. */
-  readonly logFolder: string | null;
+interface AuditTrailOptions {
   readonly config: ReplicaConfig;
   readonly protocol: Protocol;
   readonly ports: Ports;
   readonly machine: Machine<MessageBase>;
   readonly saved: SavedState;
-  readonly text: Logger;
 }
 
 export type AuditTrail = ReturnType<typeof auditTrail>;
 
 /** A replica's trace, recording and evidence. If these files can't be written, the replica continues without them. */
-export function auditTrail({ cluster, paths, logFolder, config, protocol, ports, machine, saved, text }: AuditTrailOptions) {
+export function auditTrail({ cluster, paths, log, text }: ReplicaParts, options: AuditTrailOptions) {
+  const { config, protocol, ports, machine, saved } = options;
   const { clusterId } = cluster;
   const { self } = config;
   const traced = cluster.trace === "full";
@@ -38,7 +33,7 @@ export function auditTrail({ cluster, paths, logFolder, config, protocol, ports,
     folder: paths.trace(self),
     clusterId,
     before: earlierClustersOf(paths.dir, cluster, self).map((earlier) => earlier.config.clusterId),
-    state: join(logFolder ?? paths.replica(self), "state"),
+    state: join(paths.replica(self), log?.name ?? ".", "state"),
     config,
     protocol,
     machine,
@@ -47,9 +42,13 @@ export function auditTrail({ cluster, paths, logFolder, config, protocol, ports,
     memoryLost: saved.lost,
     onStopped: (error) => text.warn({ err: error }, "could not write the trace, so tracing has stopped"),
   });
+  const { start } = cluster;
+  // `bft check` needs the state with which the cluster began. The machine does not begin with a state that nobody has proven.
+  if (traced && start !== null && saved.state?.seq === start.seq && machine.inspect().lastExecuted >= start.seq)
+    keepBeginning(paths.trace(self), saved.state).catch((error) => text.warn({ err: error }, "could not keep the first state"));
   // A replica that only asks has no life that `bft replay` could repeat.
   const recording =
-    traced && logFolder !== null
+    traced && log !== null
       ? new RecordingWriter({
           folder: paths.recording(self),
           clusterId,

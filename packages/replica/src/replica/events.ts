@@ -1,5 +1,5 @@
 import { type Effect, type MessageBase, type Principal, principalName } from "@bft/core";
-import type { ExecutedBatch, ReplicaEvent } from "../admin/answers.js";
+import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
 
 /** If more events than this happen between two updates, a watcher misses the oldest ones. */
 const EVENTS_KEPT = 400;
@@ -7,17 +7,22 @@ const EVENTS_KEPT = 400;
 /** Keeps the latest events, and numbers them so that a watcher gets each event only once. */
 export class EventFeed {
   #events: ReplicaEvent[] = [];
-  end = 0;
+  #end = 0;
 
   add(event: ReplicaEvent["event"]): void {
     this.#events.push({ atMs: Date.now(), event });
-    this.end += 1;
+    this.#end += 1;
     if (this.#events.length > 2 * EVENTS_KEPT) this.#events = this.#events.slice(-EVENTS_KEPT);
   }
 
-  since(from: number): readonly ReplicaEvent[] {
-    const wanted = Math.min(this.end - from, EVENTS_KEPT);
-    return wanted <= 0 ? [] : this.#events.slice(-wanted);
+  /** Returns a function that returns the events since its last call. */
+  reader(): () => readonly ReplicaEvent[] {
+    let read = 0;
+    return () => {
+      const wanted = Math.min(this.#end - read, EVENTS_KEPT);
+      read = this.#end;
+      return wanted === 0 ? [] : this.#events.slice(-wanted);
+    };
   }
 }
 

@@ -1,33 +1,40 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type QuorumSystem, type Verdict, verdictOn } from "@bft/core";
-import { askWhetherNew, type DialOptions, type PeerAddress } from "@bft/net";
+import { ASKS_TOO, verdictOn } from "@bft/core";
+import { askWhetherNew, type LinkStatus, type PeerAddress } from "@bft/net";
+import { quorumsOf } from "../cluster/config.js";
+import { resultsDependOn } from "../processes/process-file.js";
+import type { ReplicaParts } from "./options.js";
 
 const ASK_EVERY_MS = 250;
 const ANSWER_TIMEOUT_MS = 2_000;
 
-interface Asking extends Omit<DialOptions, "replica" | "timeoutMs"> {
-  readonly others: readonly PeerAddress[];
-  readonly system: QuorumSystem;
-  /** Gets null if the replica has answered, or else the reason of `askWhetherNew`. */
-  readonly onAsked: (replica: number, problem: string | null) => void;
-  readonly onVerdict: (verdict: Verdict) => void;
-}
+/** A replica without records asks the others whether it is new (core/src/disk/first-start.ts). */
+export class FirstStart {
+  /** What the replica answers to others that ask the same, until it knows whether it is new itself. */
+  answer: number = ASKS_TOO;
+  /** Before the start, these stand for the links to the others. */
+  readonly links = new Map<number, LinkStatus>();
 
-/** Asks the other replicas until their answers suffice. Returns whether this replica is new. */
-export async function askOthers({ others, system, onAsked, onVerdict, ...dialling }: Asking): Promise<boolean> {
-  const answers = new Map<number, number>();
-  let { isNew } = verdictOn([], system);
-  const ask = async (replica: PeerAddress) => {
-    while (isNew === null) {
-      const answer = await askWhetherNew({ ...dialling, replica, timeoutMs: ANSWER_TIMEOUT_MS });
-      onAsked(replica.id, typeof answer === "string" ? answer : null);
-      if (typeof answer === "number") answers.set(replica.id, answer);
-      const verdict = verdictOn([...answers.values()], system);
-      isNew ??= verdict.isNew;
-      onVerdict(verdict);
-      if (isNew === null) await sleep(ASK_EVERY_MS);
-    }
-    return isNew;
-  };
-  return isNew ?? Promise.race(others.map(ask));
+  /** Asks until the answers suffice. */
+  async isNew({ cluster, keyring }: ReplicaParts, others: readonly PeerAddress[]): Promise<boolean> {
+    const dialling = { keyring, encryption: cluster.encryption, ...resultsDependOn(cluster), timeoutMs: ANSWER_TIMEOUT_MS };
+    const answers = new Map<number, number>();
+    let { isNew } = verdictOn([], quorumsOf(cluster));
+    const ask = async (replica: PeerAddress) => {
+      const note = (connected: boolean, problem: string | null) =>
+        this.links.set(replica.id, { replica: replica.id, connected, queuedBytes: 0, problem });
+      note(false, null);
+      while (isNew === null) {
+        const answer = await askWhetherNew({ ...dialling, replica });
+        note(typeof answer === "number", typeof answer === "string" ? answer : null);
+        if (typeof answer === "number") answers.set(replica.id, answer);
+        const verdict = verdictOn([...answers.values()], quorumsOf(cluster));
+        isNew ??= verdict.isNew;
+        this.answer = verdict.answer;
+        if (isNew === null) await sleep(ASK_EVERY_MS);
+      }
+      return isNew;
+    };
+    return isNew ?? Promise.race(others.map(ask));
+  }
 }

@@ -1,7 +1,7 @@
 import { type ReplicaId, replicaId } from "@bft/core";
 import { type HostStats, type LinkFault, LinkFaults, SOUND_LINK, sameFault } from "@bft/net";
-import type { ReplicaEvent, ReplicaStatus } from "../admin/answers.js";
 import type { LinkChange } from "../admin/protocol.js";
+import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 
 type LinkFaultEvent = Extract<ReplicaEvent["event"], { kind: "link-fault" }>;
 

@@ -1,6 +1,7 @@
 import { constants, PerformanceObserver } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
 import type { Service } from "@bft/core";
+import type { ReplicaStatus } from "../admin/status.js";
 
 /** Returns a service that does the same, and reports how many milliseconds each operation took. */
 export function timedService(service: Service, onExecuted: (ms: number) => void): Service {
@@ -34,12 +35,12 @@ const ALMOST_FULL = 0.75;
 
 /** Node.js ends a process whose heap is full, so people must know before. Between full garbage collections, garbage counts too. */
 export class HeapWatch {
-  readonly limitBytes: number;
+  readonly #heapLimitBytes: number;
   isAlmostFull = false;
 
   /** Calls `onAlmostFull` whenever the heap becomes almost full. */
   constructor(onAlmostFull: () => void, limitBytes = getHeapStatistics().heap_size_limit) {
-    this.limitBytes = limitBytes;
+    this.#heapLimitBytes = limitBytes;
     const observer = new PerformanceObserver((list) => {
       const kinds = list.getEntries().map(({ detail }) => (detail as { readonly kind: number }).kind);
       if (!kinds.includes(constants.NODE_PERFORMANCE_GC_MAJOR)) return;
@@ -48,5 +49,10 @@ export class HeapWatch {
       if (this.isAlmostFull && !wasAlmostFull) onAlmostFull();
     });
     observer.observe({ entryTypes: ["gc"] });
+  }
+
+  get memory(): ReplicaStatus["memory"] {
+    const used = { residentBytes: process.memoryUsage.rss(), heapUsedBytes: getHeapStatistics().used_heap_size };
+    return { ...used, heapLimitBytes: this.#heapLimitBytes, heapAlmostFull: this.isAlmostFull };
   }
 }

@@ -1,28 +1,19 @@
-import type {
-  Beginning,
-  Identity,
-  MessageBase,
-  NamedLog,
-  ProtocolName,
-  ReplicaConfig,
-  ReplicaId,
-  Service,
-  Snapshot,
-} from "@bft/core";
-import type { Behaviour, EndedCluster, Keyring, portsOf } from "@bft/net";
+import type { Beginning, Identity, MessageBase, NamedLog, Ports, ReplicaConfig, ReplicaId, Service, Snapshot } from "@bft/core";
+import type { Behaviour, EndedCluster, Keyring, PeerAddress } from "@bft/net";
 import type { Logger } from "pino";
-import type { ReplicaEvent } from "../admin/answers.js";
+import type { ReplicaEvent } from "../admin/status.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import type { ClusterPaths } from "../cluster/paths.js";
 import type { ReplicaDisk } from "../disk/replica-disk.js";
 import type { MetricsPlace } from "../metrics/server.js";
 import type { OwnProcessFile } from "../processes/process-file.js";
+import type { HeapWatch } from "./load.js";
 
 export interface BehaviourContext {
-  readonly protocol: ProtocolName;
+  readonly protocol: string;
   readonly config: ReplicaConfig;
   /** Contains only this replica's key, so a liar can't forge the signatures of other replicas. */
-  readonly ports: ReturnType<typeof portsOf>;
+  readonly ports: Ports;
   readonly service: Service;
   readonly state: Snapshot;
   /** All replicas that lie together, including this one, in ascending order of id. */
@@ -43,13 +34,8 @@ export interface LocalSettings {
   /** By default, the replica listens on its port of all addresses, or only on its own address if that is a loopback address. */
   readonly listen?: { readonly host: string | null; readonly port: number } | undefined;
   /** Addresses at which this machine finds other replicas, if those in `cluster.json` are wrong here. */
-  readonly peers?: ReadonlyMap<number, Place> | undefined;
+  readonly peers?: ReadonlyMap<number, Omit<PeerAddress, "id">> | undefined;
   readonly metrics?: MetricsPlace | undefined;
-}
-
-export interface Place {
-  readonly host: string;
-  readonly port: number;
 }
 
 /** The log that the replica's record names. */
@@ -65,6 +51,7 @@ export interface ReplicaParts {
   readonly keyring: Keyring;
   readonly own: OwnProcessFile;
   readonly text: Logger;
+  readonly heap: HeapWatch;
 }
 
 /** How the cluster has ended (docs/adr/0077). */

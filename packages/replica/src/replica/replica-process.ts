@@ -1,9 +1,7 @@
 import { rmSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
-import { getHeapStatistics } from "node:v8";
 import {
-  ASKS_TOO,
   answerTo,
   type Effect,
   type Heritage,
@@ -19,26 +17,27 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Acquaintances, type DurableLog, Host, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
-import type { ReplicaStatus } from "../admin/answers.js";
-import { type AdminTarget, serveAdmin } from "../admin/server.js";
+import type { Asked } from "../admin/protocol.js";
+import { type AdminHandlers, serveAdmin } from "../admin/server.js";
+import type { ReplicaStatus } from "../admin/status.js";
 import { type ClusterConfig, isSpread, metricsPorts, replicaConfigOf } from "../cluster/config.js";
 import { writeLie } from "../cluster/own-module.js";
 import { withDistance } from "../cluster/regions.js";
 import { serviceOf } from "../cluster/service.js";
-import { offeredFiles, offeredPiece } from "../collection/offered-files.js";
+import { offering } from "../collection/offered-files.js";
 import { Storage, type StorageOptions } from "../disk/storage.js";
 import { isDiskFull, reasonOf, systemCode } from "../errors.js";
 import type { MetricsServer } from "../metrics/server.js";
 import { isLoopback, LOOPBACK, serveSocket } from "../ports.js";
-import { resultsDependOn } from "../processes/same-results.js";
+import { resultsDependOn } from "../processes/process-file.js";
 import type { StartedProcess } from "../processes/start-and-stop.js";
 import { beginningAfter } from "../succession/earlier-clusters.js";
 import { type AuditTrail, auditTrail } from "./audit-trail.js";
 import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
-import { askOthers } from "./first-start.js";
+import { FirstStart } from "./first-start.js";
 import { HeldState } from "./held-state.js";
 import { faultText, LinkControl } from "./link-control.js";
-import { HeapWatch, timedService } from "./load.js";
+import { timedService } from "./load.js";
 import type { LocalSettings, ReplicaLog, ReplicaParts, ReplicaProcessOptions, Succeeded } from "./options.js";
 
 /** A replica that only asks the others whether it is new has nothing to write. */
@@ -69,22 +68,18 @@ export class ReplicaProcess {
   readonly #linkControl: LinkControl;
   readonly #auditTrail: AuditTrail;
   readonly #storage: Storage | null;
-  /** What the replica answers to others that ask whether they are new, until it knows whether it is new itself. */
-  #answer: number = ASKS_TOO;
-  readonly #adminTarget: AdminTarget;
+  readonly #firstStart = new FirstStart();
+  readonly #handlers: AdminHandlers;
   #admin: Awaited<ReturnType<typeof serveSocket>> | null = null;
   #metrics: MetricsServer | null = null;
   readonly #events = new EventFeed();
   readonly #held: HeldState;
-  readonly #heap: HeapWatch;
   #executed = new ExecutedFeed();
-  #behaviour: string | null = null;
-  #lie: { readonly name: string; readonly others: readonly number[] } | null = null;
+  #lie: Asked<"behave"> | null = null;
+  readonly #behave: (lie: Asked<"behave">) => void;
   #operationsExecuted = 0;
   #executedMs = 0;
   #hasStarted = false;
-  /** Before the start, these stand for the links to the others. */
-  readonly #asked = new Map<number, LinkStatus>();
   #ending = false;
   #failure: string | null = null;
   #end: (failure: string | null) => void = () => undefined;
@@ -101,12 +96,9 @@ export class ReplicaProcess {
     this.succeeded = new Promise((resolve) => {
       this.#succeed = resolve;
     });
-    this.#heap = new HeapWatch(() =>
-      text.warn({ limitBytes: this.#heap.limitBytes }, "the heap is almost full (see bft status)"),
-    );
     this.#id = id;
     this.#parts = parts;
-    const config = replicaConfigOf(cluster, replicaId(id));
+    const config = replicaConfigOf(cluster, id);
     const protocol = protocolNamed(cluster.protocol);
     const ports = portsOf(keyring);
     const service = timedService(
@@ -128,17 +120,8 @@ export class ReplicaProcess {
     this.#storage = storage;
     this.#machine = machine;
     this.#held = new HeldState(machine);
-    const logFolder = parts.log?.disk.logFolder(parts.log.name) ?? null;
-    this.#auditTrail = auditTrail({ cluster, paths, logFolder, config, protocol, ports, machine, saved, text });
+    this.#auditTrail = auditTrail(parts, { config, protocol, ports, machine, saved });
     const { lastExecuted, abstaining } = machine.inspect();
-    // The machine does not begin with a state that nobody has proven.
-    if (
-      cluster.start !== null &&
-      cluster.trace === "full" &&
-      saved.state?.seq === cluster.start.seq &&
-      lastExecuted >= cluster.start.seq
-    )
-      this.#auditTrail.trace.keepBeginning(saved.state);
     text.info({ lastExecuted }, "recovered");
     this.recovers = damage ?? (abstaining === null ? null : "it lost its log earlier, so it must join again before it votes");
     this.#linkControl = new LinkControl(id, cluster.replicas.length, (event) => {
@@ -157,7 +140,7 @@ export class ReplicaProcess {
       faults: cluster.faults,
       ended: parts.ended,
       ...(isSpread(cluster) && { acquaintances: this.#acquaintances(parts.log) }),
-      ...(cluster.encryption === "tls" && { onOperator: (socket) => serveAdmin(socket, this.#adminTarget) }),
+      ...(cluster.encryption === "tls" && { onOperator: (socket) => serveAdmin(socket, this.#handlers) }),
       onFatal: (error) => this.#onFatal(error),
       observer: {
         ...this.#auditTrail.observer,
@@ -173,38 +156,47 @@ export class ReplicaProcess {
         onLink: (replica, up) => this.#report({ kind: "link", replica, up }),
       },
     });
-    this.#adminTarget = {
-      events: this.#events,
-      follow: (onExecuted, since) => ({
-        after: machine.inspect().lastExecuted,
-        stop: this.#executed.follow(onExecuted, since),
-      }),
-      status: () => this.#status(),
-      link: (change) => this.#linkControl.apply(change),
-      behave: (name, others, code) => {
-        const accomplices = accomplicesOf(id, others, config.replicas);
-        if (name !== null && code !== null) writeLie(paths, name, code);
-        const context = { protocol: protocol.name, config, ports, service, state: machine.state(), accomplices };
-        const lie = name === null ? null : behaviour(name, context);
-        this.#auditTrail.trace.behaviourChanged(name);
-        this.#host.setBehaviour(lie);
-        this.#behaviour = name;
-        this.#lie = name === null ? null : { name, others };
-        this.#report({ kind: "behaviour", behaviour: name });
+    this.#behave = ({ behaviour: name, accomplices: others, code }) => {
+      const accomplices = accomplicesOf(id, others, config.replicas);
+      if (name !== null && code !== null) writeLie(paths, name, code);
+      const context = { protocol: protocol.name, config, ports, service, state: machine.state(), accomplices };
+      const lie = name === null ? null : behaviour(name, context);
+      this.#auditTrail.trace.behaviourChanged(name);
+      this.#host.setBehaviour(lie);
+      this.#lie = name === null ? null : { behaviour: name, accomplices: others, code: null };
+      this.#report({ kind: "behaviour", behaviour: name });
+    };
+    const forgetState = () => rmSync(paths.heldState(id), { force: true });
+    this.#handlers = {
+      status: () => ({ status: this.#status(), events: this.#events.reader()() }),
+      watch: ({ intervalMs }, { socket, send }) => {
+        const newEvents = this.#events.reader();
+        const report = () => ({ status: this.#status(), events: newEvents() });
+        const timer = setInterval(() => send(report()), intervalMs);
+        socket.on("close", () => clearInterval(timer));
+        return report();
       },
-      heldState: async (seq, save) => {
+      follow: ({ since }, { socket, send }) => {
+        const stop = this.#executed.follow((executed) => send({ executed }), since);
+        socket.on("close", stop);
+        return { after: machine.inspect().lastExecuted };
+      },
+      behave: this.#behave,
+      link: ({ change }) => this.#linkControl.apply(change),
+      state: async ({ seq, save }, { socket }) => {
         if (save) await this.#held.save(seq, paths.heldState(id));
-        return this.#held.digest(seq);
+        // Whoever wanted the file has gone, and cannot delete it.
+        if (save && socket.destroyed) forgetState();
+        return { digest: this.#held.digest(seq) };
       },
-      forgetState: () => rmSync(paths.heldState(id), { force: true }),
-      offered: (place) => offeredFiles(paths, id, place),
-      piece: (piece) => offeredPiece(paths, id, piece),
-      succeed: (proof) => {
+      "forget-state": forgetState,
+      ...offering(paths, id),
+      succeed: (asked) => {
+        const proof = Buffer.from(asked.proof, "base64");
         const beginning = beginningAfter(cluster, proof);
         if (beginning === null) throw new Error("this does not prove how the cluster has continued");
         this.#succeed({ beginning, proof });
       },
-      kill: () => process.kill(process.pid, "SIGKILL"),
     };
   }
 
@@ -233,7 +225,7 @@ export class ReplicaProcess {
     return {
       note: (id) => log?.identity.update((record) => withHeard(record, keyOf(id), keys)),
       answerTo: (id, asks) => {
-        if (log === null) return asks ? this.#answer : 0;
+        if (log === null) return asks ? this.#firstStart.answer : 0;
         const executed = this.#machine.inspect().lastExecuted - (start?.seq ?? 0);
         return answerTo(keyOf(id), log.identity.record, executed);
       },
@@ -255,7 +247,7 @@ export class ReplicaProcess {
     const { cluster, paths, own } = this.#parts;
     const { host, port } = this.listensAt;
     await this.#host.listen(host, port);
-    this.#admin = await serveSocket(paths.adminSocket(this.#id), (socket) => serveAdmin(socket, this.#adminTarget));
+    this.#admin = await serveSocket(paths.adminSocket(this.#id), (socket) => serveAdmin(socket, this.#handlers));
     const metricsPort = metricsPorts(cluster)[this.#id];
     const remedy = "run bft down, then use free ports with: bft up --metrics auto";
     const ofCluster = metricsPort === undefined ? null : { host: LOOPBACK, port: metricsPort, token: null, remedy };
@@ -278,23 +270,8 @@ export class ReplicaProcess {
 
   /** Call this instead of `start` if nobody knows yet whether this replica is new. */
   isNew(): Promise<boolean> {
-    const { cluster, keyring } = this.#parts;
-    const { protocol, replicas, faults, encryption } = cluster;
     const others = this.peers().filter(({ id }) => id !== this.#id);
-    const note = (replica: number, problem: string | null) =>
-      this.#asked.set(replica, { replica, connected: problem === null, queuedBytes: 0, problem });
-    for (const { id } of others) this.#asked.set(id, { replica: id, connected: false, queuedBytes: 0, problem: null });
-    return askOthers({
-      keyring,
-      encryption,
-      ...resultsDependOn(cluster),
-      others,
-      system: protocolNamed(protocol).quorums(replicas.length, faults),
-      onAsked: note,
-      onVerdict: ({ answer }) => {
-        this.#answer = answer;
-      },
-    });
+    return this.#firstStart.isNew(this.#parts, others);
   }
 
   start(): void {
@@ -305,16 +282,14 @@ export class ReplicaProcess {
 
   /** Where this machine finds all replicas. */
   peers(): readonly PeerAddress[] {
-    return this.#parts.cluster.replicas.map(({ id, host, port }) => {
-      const { host: at, port: on } = this.#local.peers?.get(id) ?? { host, port };
-      return { id: replicaId(id), host: at, port: on };
-    });
+    const { replicas } = this.#parts.cluster;
+    return replicas.map(({ id, host, port }) => ({ id: replicaId(id), host, port, ...this.#local.peers?.get(id) }));
   }
 
   /** Returns why the replica cannot help to answer requests at the moment, as a clause about "it". Null if it can. */
   whyWaiting(): string | null {
     if (!this.#hasStarted) {
-      const silent = [...this.#asked.values()].filter(({ connected }) => !connected).map(({ replica }) => replica);
+      const silent = this.links().flatMap(({ replica, connected }) => (connected ? [] : replica));
       const missing = silent.length === 0 ? "" : `; no answer yet from ${silent.join(", ")}`;
       return `it has no records, so it first asks the others whether it has voted before${missing}`;
     }
@@ -335,11 +310,11 @@ export class ReplicaProcess {
   takeOver(before: ReplicaProcess): void {
     this.#executed = before.#executed;
     this.#linkControl.copy(before.#linkControl);
-    if (before.#lie !== null) this.#adminTarget.behave(before.#lie.name, before.#lie.others, null);
+    if (before.#lie !== null) this.#behave(before.#lie);
   }
 
   links(): readonly LinkStatus[] {
-    return this.#hasStarted ? this.#host.stats().links : [...this.#asked.values()];
+    return this.#hasStarted ? this.#host.stats().links : [...this.#firstStart.links.values()];
   }
 
   /** Call this before a planned stop. Resolves once another replica leads, so that no client has to wait for a timeout. */
@@ -415,17 +390,12 @@ export class ReplicaProcess {
       pid: process.pid,
       protocol: cluster.protocol,
       service: cluster.service,
-      behaviour: this.#behaviour,
+      behaviour: this.#lie?.behaviour ?? null,
       asks: this.#parts.log === null,
       canChangeMembers: true,
       refusesForGood: true,
       uptimeMs: Math.round(process.uptime() * 1000),
-      memory: {
-        residentBytes: process.memoryUsage.rss(),
-        heapUsedBytes: getHeapStatistics().used_heap_size,
-        heapLimitBytes: this.#heap.limitBytes,
-        heapAlmostFull: this.#heap.isAlmostFull,
-      },
+      memory: this.#parts.heap.memory,
       cpuMs: (user + system) / 1000,
       diskMs: this.#storage?.waitedMs ?? 0,
       signatures: cluster.auth === "none" ? { made: 0, checked: 0 } : { ...keyring.signatures },

@@ -1,23 +1,31 @@
-import { fstatSync, openSync } from "node:fs";
-import { type ClusterHere, type Decision, Identity, RecoveryError, replicaId, replicaPrincipal } from "@bft/core";
+import { fstatSync, openSync, writeSync } from "node:fs";
+import {
+  type ClusterHere,
+  DamageError,
+  type Decision,
+  Identity,
+  type NamedLog,
+  RecoveryError,
+  replicaId,
+  replicaPrincipal,
+} from "@bft/core";
 import { KeyFileError, type Keyring } from "@bft/net";
-import { type DestinationStream, type Logger, pino } from "pino";
+import { type DestinationStream, pino } from "pino";
 import { type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { keyFileOf, removeKey } from "../cluster/replica-keys.js";
-import { DamageError } from "../disk/durable-log.js";
 import { ReplicaDisk } from "../disk/replica-disk.js";
-import { ClusterError } from "../errors.js";
+import { ClusterError, orNull } from "../errors.js";
 import { holdLifeline } from "../processes/lifeline.js";
 import { OwnProcessFile } from "../processes/process-file.js";
 import { reportStart } from "../processes/start-and-stop.js";
 import { adoptNext, answersOf, clusterAfter } from "../succession/earlier-clusters.js";
 import { Newcomer } from "../succession/newcomer.js";
 import { nextCluster } from "../succession/next-cluster.js";
-import type { ReplicaLog, ReplicaProcessOptions, Succeeded } from "./options.js";
+import { HeapWatch } from "./load.js";
+import type { ReplicaLog, ReplicaParts, ReplicaProcessOptions, Succeeded } from "./options.js";
 import { ReplicaProcess, whyDown } from "./replica-process.js";
-import { textLog } from "./text-log.js";
 
 const FOLDER_MS = 1_000;
 
@@ -62,13 +70,10 @@ export async function runReplica(options: ReplicaProcessOptions): Promise<void> 
 const LOGS_MAX = 3;
 
 /** What every cluster of this process has in common. */
-interface Context {
+interface Context extends Pick<ReplicaParts, "paths" | "own" | "text" | "heap"> {
   readonly options: ReplicaProcessOptions;
-  readonly paths: ClusterPaths;
   readonly disk: ReplicaDisk;
   readonly identity: Identity;
-  readonly own: OwnProcessFile;
-  readonly text: Logger;
   readonly onListening: (replica: ReplicaProcess) => void;
 }
 
@@ -92,7 +97,8 @@ export async function openReplica(
     own = new OwnProcessFile(paths.process(id));
     const disk = new ReplicaDisk(paths, id, cluster);
     const identity = new Identity(disk, isSpread(cluster));
-    const running = new RunningReplica({ options, paths, disk, identity, own, text, onListening });
+    const heap: HeapWatch = new HeapWatch(() => text.warn(heap.memory, "the heap is almost full (see bft status)"));
+    const running = new RunningReplica({ options, paths, disk, identity, own, text, heap, onListening });
     await running.enter(cluster, null);
     return running;
   } catch (error) {
@@ -151,7 +157,7 @@ export class RunningReplica {
       const decision = identity.enter(clusterHere(cluster, options.id), isNew);
       if (decision.role === "asks") isNew = await this.#ask(cluster);
       else if (decision.role === "member") {
-        if (await this.#runAs(decision, cluster, before)) return;
+        if (await this.#runAs(decision.record.logs.at(-1), cluster, before)) return;
         // The replica has just created the last one.
         logs += 1;
         if (logs === LOGS_MAX) throw new ClusterError("start-failed", `it cannot read a new log: ${identity.whyLost}`);
@@ -170,13 +176,8 @@ export class RunningReplica {
     return isNew;
   }
 
-  async #runAs(
-    { record }: Extract<Decision, { role: "member" }>,
-    cluster: ClusterConfig,
-    before: ReplicaProcess | null,
-  ): Promise<boolean> {
+  async #runAs(log: NamedLog | undefined, cluster: ClusterConfig, before: ReplicaProcess | null): Promise<boolean> {
     const { identity, disk, onListening } = this.#context;
-    const log = record.logs.at(-1);
     if (log === undefined) throw new TypeError("the replica's record names no log");
     try {
       const replica = this.#open(cluster, { ...log, identity, disk });
@@ -196,10 +197,10 @@ export class RunningReplica {
   }
 
   #open(cluster: ClusterConfig, log: ReplicaLog | null): ReplicaProcess {
-    const { options, paths, own, text } = this.#context;
+    const { options, paths } = this.#context;
     const keyring = openOwnKeyring(cluster, paths, options.id);
     const ended = answersOf(paths, cluster, options.id);
-    return new ReplicaProcess(options, { cluster, ended, log, paths, keyring, own, text });
+    return new ReplicaProcess(options, { ...this.#context, cluster, ended, log, keyring });
   }
 
   async #stayOut(decision: Exclude<Decision, { role: "member" | "asks" }>, cluster: ClusterConfig): Promise<void> {
@@ -286,4 +287,20 @@ function openOwnKeyring(cluster: ClusterConfig, paths: ClusterPaths, id: number)
     const why = `it needs its private key, but ${error.message}; if there is none, give the replica a new key: bft replace ${id}`;
     throw new ClusterError("start-failed", why, { cause: error });
   }
+}
+
+/**
+ * Writes lines to a file, and drops those for which the disk has no room. The usual destination of pino would try to write them
+ * forever, so a replica with a full disk could neither continue nor stop.
+ */
+export function textLog(file: number): DestinationStream {
+  /** True if only a part of the last line was written. */
+  let isTorn = false;
+  return {
+    write(line) {
+      const bytes = Buffer.from(isTorn ? `\n${line}` : line);
+      // If this fails, there is nobody to tell.
+      isTorn = orNull(() => writeSync(file, bytes) < bytes.length) ?? isTorn;
+    },
+  };
 }

@@ -23,7 +23,7 @@ import { type ClusterConfig, type KeptSettings, keptSettingsSchema } from "../cl
 import { loadCluster } from "../cluster/directory.js";
 import { type CreateClusterOptions, createCluster, type NewClusterOptions } from "../cluster/new-cluster.js";
 import { accessTo, ClusterPaths } from "../cluster/paths.js";
-import { sourcesInUse } from "../cluster/service.js";
+import { codeDigest, sourcesInUse } from "../cluster/service.js";
 import { collectFrom } from "../collection/collect.js";
 import { entryGroups, readState, writeState } from "../disk/state-file.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
@@ -42,8 +42,6 @@ const ATTEMPTS = 10;
 const FOLLOW_MS = 500;
 /** No answer that a replica keeps for a client is longer. */
 const REPLY_LENGTH_MAX = 1 << 20;
-/** A paused replica never answers. */
-const ANSWER_TIMEOUT_MS = 2_000;
 const COPY_ANSWER_MS = 20_000;
 /** A replica needs time to write a large state. */
 const SAVE_TIMEOUT_MS = 600_000;
@@ -61,10 +59,9 @@ export async function takeBackup(dir: string): Promise<Backup> {
  */
 export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
   const config = await loadCluster(dir);
-  const { seq, digest } = await AdminClient.use(dir, id, async (admin) => {
-    const { lastExecuted } = (await admin.status()).status.machine;
-    return { seq: lastExecuted, digest: await admin.heldState(lastExecuted, false) };
-  });
+  using admin = await AdminClient.connect(dir, id);
+  const seq = (await admin.status()).status.machine.lastExecuted;
+  const { digest } = await admin.ask("state", { seq, save: false });
   if (seq < (config.start?.seq ?? 0))
     throw new ClusterError("no-answer", `replica ${id} is new, and does not have the data yet; save those of another one`);
   const backup = digest && (await useStateOf(dir, config, { id, seq, digest }, (saved) => backupIn(dir, config, saved)));
@@ -76,7 +73,16 @@ export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
 function backupIn(dir: string, config: ClusterConfig, { file, seq, digest }: SavedByReplica): Backup | null {
   const state = readState(file);
   if (state === null || rootDigest(state.root, sha256) !== digest) return null;
-  return { ...backupOf(dir, config, state.root), state: continuedAfter(seq, state.root) };
+  const paths = new ClusterPaths(dir);
+  // If the code of the service has changed, it is in the state.
+  const changed = codeIn(new MerkleStore(state.root));
+  const module = changed === null ? config.module : { digest: codeDigest(changed), sources: sourcesInUse(dir, config.module) };
+  return {
+    settings: v.parse(keptSettingsSchema, { ...config, module, clients: config.clients.length }),
+    serviceCode: changed ?? (config.module === null ? null : textIfThere(paths.service)),
+    protocolCode: isOwnModule(config.protocol) ? textIfThere(paths.protocol) : null,
+    state: continuedAfter(seq, state.root),
+  };
 }
 
 /** Copies the current state of a running cluster to this file. Its reader must check the content. @throws ClusterError */
@@ -95,35 +101,18 @@ interface SavedByReplica {
 
 /** Lets a replica save a state that includes everything before the call. `use` returns null if the file is wrong. @throws ClusterError */
 async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: SavedByReplica) => T | null): Promise<T> {
-  const client = await ClusterClient.open(dir);
+  await using client = await ClusterClient.open(dir);
   const failures: unknown[] = [];
-  try {
-    for (let attempt = 0, seq = 0; attempt < ATTEMPTS; attempt++) {
-      // Followers of a leader execute the operation later. So if the leader can't help, ask again for the same state.
-      if (attempt % 2 === 0) ({ seq } = await client.submit([NO_OPERATION]));
-      else await setTimeout(FOLLOW_MS);
-      const { digest, holders } = await agreedState(dir, config, seq);
-      const used = await useFirst(holders, failures, (id, signal) => useStateOf(dir, config, { id, seq, digest }, use, signal));
-      if (used !== null) return used;
-    }
-  } finally {
-    await client.close();
+  for (let attempt = 0, seq = 0; attempt < ATTEMPTS; attempt++) {
+    // Followers of a leader execute the operation later. So if the leader can't help, ask again for the same state.
+    if (attempt % 2 === 0) ({ seq } = await client.submit([NO_OPERATION]));
+    else await setTimeout(FOLLOW_MS);
+    const { digest, holders } = await agreedState(dir, config, seq);
+    const used = await useFirst(holders, failures, (id, signal) => useStateOf(dir, config, { id, seq, digest }, use, signal));
+    if (used !== null) return used;
   }
   const busy = `the replicas were too busy to agree on a state; try again later, or first run: bft down${dirFlag(dir)}`;
   throw failures.at(-1) ?? new ClusterError("no-answer", busy);
-}
-
-/** Returns the settings and the code of a cluster. If the code of the service has changed, it is in the state. */
-function backupOf(dir: string, config: ClusterConfig, state: Snapshot): Omit<Backup, "state"> {
-  const paths = new ClusterPaths(dir);
-  const changed = codeIn(new MerkleStore(state));
-  const sources = [...sourcesInUse(dir, config.module)];
-  const module = changed === null ? config.module : { digest: sha256(Buffer.from(changed)), sources };
-  return {
-    settings: { ...v.parse(keptSettingsSchema, { ...config, module, clients: config.clients.length }) },
-    serviceCode: changed ?? (config.module === null ? null : textIfThere(paths.service)),
-    protocolCode: isOwnModule(config.protocol) ? textIfThere(paths.protocol) : null,
-  };
 }
 
 /** There are no holders if too few replicas hold the state after `seq`. @throws ClusterError `diverged` if replicas have different states */
@@ -131,7 +120,8 @@ async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   const { liars } = rulesForClients(config);
   const holders = new Map<string, number[]>();
   const answers = config.replicas.map(async ({ id }) => {
-    const digest = await AdminClient.use(dir, id, (admin) => admin.heldState(seq, false), ANSWER_TIMEOUT_MS);
+    // A paused replica never answers, so this has a time limit.
+    const { digest } = await AdminClient.use(dir, id, (admin) => admin.ask("state", { seq, save: false }));
     const ids = [...(holders.get(digest ?? "") ?? []), id];
     if (digest !== null) holders.set(digest, ids);
     if (digest === null || liars === 0 || ids.length <= liars) throw new Error("the other answers are needed, too");
@@ -182,16 +172,14 @@ async function useStateOf<T>(
 ): Promise<T | null> {
   const file = new ClusterPaths(dir).heldState(id);
   try {
-    const save = async (admin: AdminClient) => {
-      signal?.throwIfAborted();
-      signal?.addEventListener("abort", () => admin.close());
-      await admin.heldState(seq, true, SAVE_TIMEOUT_MS);
-      if (accessTo(dir, config, id) === "here") return;
-      const deadline = performance.now() + SAVE_TIMEOUT_MS;
-      const copying = collectFrom(admin, { dir, config, replica: id, deadline, onBytes: () => undefined }, ["backup"]);
-      await copying.finally(() => admin.forgetState());
-    };
-    await AdminClient.use(dir, id, save, COPY_ANSWER_MS);
+    using admin = await AdminClient.connect(dir, id, COPY_ANSWER_MS);
+    signal?.throwIfAborted();
+    signal?.addEventListener("abort", () => admin.close());
+    await admin.ask("state", { seq, save: true }, SAVE_TIMEOUT_MS);
+    if (accessTo(dir, config, id) !== "here") {
+      const options = { dir, config, replica: id, deadline: performance.now() + SAVE_TIMEOUT_MS, onBytes: () => undefined };
+      await collectFrom(admin, options, ["backup"]).finally(() => admin.ask("forget-state", {}));
+    }
     return use({ file, seq, digest });
   } finally {
     rmSync(file, { force: true });

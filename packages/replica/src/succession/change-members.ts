@@ -1,20 +1,18 @@
 import { rmSync } from "node:fs";
-import { basename } from "node:path";
 import { isOwnModule, listed, NEVER_VOTED, NO_OPERATION, replicaId, replicaPrincipal, toHex, whyNoSuccession } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { PrincipalKey } from "@bft/net";
-import { writeKeyFile } from "@bft/net";
+import { type PrincipalKey, writeKeyFile } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
-import type { ClusterConfig } from "../cluster/config.js";
+import { type ClusterConfig, metricsPorts, quorumsOf, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { makeFolder, newKey } from "../cluster/files.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { keysIn, renameKeys } from "../cluster/replica-keys.js";
 import { syncFolder } from "../disk/durable-log.js";
 import { writeRecord } from "../disk/replica-record.js";
-import { ClusterError, dirFlag } from "../errors.js";
+import { ClusterError } from "../errors.js";
 import { freePorts, LOOPBACK } from "../ports.js";
-import { namesIn } from "../text.js";
+import { namesIn, numbersIn } from "../text.js";
 import { copyState } from "./backup.js";
 import { hasBeenMember, latestCluster } from "./earlier-clusters.js";
 import { type MemberAddress, orderFor, whoStays } from "./next-cluster.js";
@@ -76,10 +74,7 @@ export async function planChange(
   const refuse = (why: string) => new ClusterError("refused", why);
   if (config.auth === "none")
     throw refuse("this cluster does not sign its messages (bft up --auth none), so the replicas cannot know who orders a change");
-  if (config.operator === null)
-    throw refuse(
-      `this cluster comes from an earlier release of bft; first restart it: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`,
-    );
+  requireOperator(dir, config);
   if (isOwnModule(config.protocol) && !protocol.isHosted)
     throw refuse(
       `${config.protocol} declares no certificates, so the members of its cluster cannot change; see docs/protocols.md`,
@@ -95,18 +90,14 @@ export async function planChange(
   const places = hosts ?? (await placesHere(config, added));
   const replicas = ids.map((id): MemberAddress => {
     const at = added.indexOf(id);
-    const { host = "", port = 0 } = (at < 0 ? config.replicas[id] : places[at]) ?? {};
-    return {
-      host,
-      port,
-      publicKey: at < 0 ? (config.replicas[id]?.publicKey ?? "") : toHex((keys[at] as PrincipalKey).publicKey),
-    };
+    const { host, port } = (places[at] ?? config.replicas[id]) as MemberAddress;
+    const key = keys[at];
+    return { host, port, publicKey: key === undefined ? (config.replicas[id]?.publicKey ?? "") : toHex(key.publicKey) };
   });
   const stay = whoStays(config.replicas, replicas);
-  const system = protocol.quorums(config.replicas.length, config.faults);
   // The leader of the moment works. If it goes, any other can be the first.
   const leader = stay.find((id) => id === leaderNow) ?? stay[0] ?? 0;
-  const why = whyNoSuccession(system, { replicas: count, faults, stay, leader, about: "" });
+  const why = whyNoSuccession(quorumsOf(config), { replicas: count, faults, stay, leader, about: "" });
   if (why !== null) throw refuse(why);
   // The cluster would end, and the next one could not begin before they are back (`isEnough`).
   const silent = stay.filter((id) => !up.includes(id));
@@ -120,13 +111,10 @@ export async function planChange(
 /** On one machine, a replica takes over the port of the one that it replaces. */
 async function placesHere(config: ClusterConfig, added: readonly number[]) {
   const missing = added.filter((id) => config.replicas[id] === undefined).length;
-  const taken = [...config.replicas.map(({ port }) => port), ...metricsPortsFor(config, config.replicas.length + missing)];
+  const withMetrics = added.flatMap((id) => (config.metrics === null ? [] : config.metrics.basePort + id));
+  const taken = [...config.replicas.map(({ port }) => port), ...metricsPorts(config), ...withMetrics];
   const ports = missing === 0 ? [] : await freePorts(missing, taken);
   return added.map((id) => ({ host: LOOPBACK, port: config.replicas[id]?.port ?? ports[id - config.replicas.length] ?? 0 }));
-}
-
-function metricsPortsFor({ metrics }: ClusterConfig, count: number): readonly number[] {
-  return metrics === null ? [] : Array.from({ length: count }, (_, id) => metrics.basePort + id);
 }
 
 /**
@@ -176,13 +164,9 @@ export function forgetNewcomers(dir: string, { keys }: Pick<PlannedChange, "keys
 
 /** Returns the cluster that runs now. The folder then contains its configuration, too. @throws ClusterError if the cluster doesn't answer */
 export async function presentCluster(dir: string): Promise<ClusterConfig> {
-  const client = await ClusterClient.open(dir);
-  try {
-    await client.submit([NO_OPERATION]);
-    return client.config;
-  } finally {
-    await client.close();
-  }
+  await using client = await ClusterClient.open(dir);
+  await client.submit([NO_OPERATION]);
+  return client.config;
 }
 
 /**
@@ -192,10 +176,8 @@ export async function presentCluster(dir: string): Promise<ClusterConfig> {
 export async function afterInterruptedChange(dir: string, config: ClusterConfig): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
   renameKeys(paths, config);
-  const keys = namesIn(paths.keys).flatMap((name) => {
-    const id = /^next-replica-(\d+)\.json$/.exec(name)?.[1];
-    return id === undefined ? [] : keysIn(paths, Number(id)).filter(({ path }) => basename(path) === name);
-  });
+  const ids = numbersIn(namesIn(paths.keys), /^next-replica-(\d+)\.json$/);
+  const keys = ids.flatMap((id) => keysIn(paths, id).filter(({ path }) => path === paths.nextReplicaKey(id)));
   if (keys.length === 0) {
     // If somebody has restored an old cluster.json, the replicas have just replaced it.
     const now = latestCluster(dir, await loadCluster(dir));
@@ -215,15 +197,11 @@ const CHANGE_TIMEOUT_MS = 60_000;
  */
 export async function orderChange(dir: string, config: ClusterConfig, plan: PlannedChange): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
-  const client = await ClusterClient.open(dir);
-  try {
-    renameKeys(paths, config);
-    const order = orderFor(paths, config, plan);
-    const { results, timestamp } = await client.submit([order], { timeoutMs: CHANGE_TIMEOUT_MS, linger: false });
-    if (!results[0]?.ok)
-      throw new ClusterError("refused", `the replicas refused the change, and nothing has changed: ${results[0]?.value ?? ""}`);
-    return await client.nextCluster(config.clusterId, CHANGE_TIMEOUT_MS, timestamp);
-  } finally {
-    await client.close();
-  }
+  await using client = await ClusterClient.open(dir);
+  renameKeys(paths, config);
+  const order = orderFor(paths, config, plan);
+  const { results, timestamp } = await client.submit([order], { timeoutMs: CHANGE_TIMEOUT_MS, linger: false });
+  if (!results[0]?.ok)
+    throw new ClusterError("refused", `the replicas refused the change, and nothing has changed: ${results[0]?.value ?? ""}`);
+  return await client.nextCluster(config.clusterId, CHANGE_TIMEOUT_MS, timestamp);
 }

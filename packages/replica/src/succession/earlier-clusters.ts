@@ -1,10 +1,9 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { type Beginning, provenBeginning, replicaId, replicaPrincipal, successionCodec, toHex } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
 import { type EndedCluster, encodeEnvelopeFrame, type PrincipalKey, sha256 } from "@bft/net";
 import * as v from "valibot";
-import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKeysOf } from "../cluster/config.js";
+import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKeysOf, quorumsOf } from "../cluster/config.js";
 import { remedyOf } from "../cluster/directory.js";
 import { makeFolder, writeConfig } from "../cluster/files.js";
 import { ClusterPaths } from "../cluster/paths.js";
@@ -70,9 +69,8 @@ export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig
 export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginning | null {
   const decoded = successionCodec.decode(proof);
   if (!decoded.ok || decoded.message.kind !== "successor") return null;
-  const { replicas, faults, protocol } = config;
-  const system = protocolNamed(protocol).quorums(replicas.length, faults);
-  return provenBeginning({ ports: { hash: sha256, verify: publicKeysOf(config).verifyMessage }, system }, decoded.message);
+  const ports = { hash: sha256, verify: publicKeysOf(config).verifyMessage };
+  return provenBeginning({ ports, system: quorumsOf(config) }, decoded.message);
 }
 
 /**

@@ -1,7 +1,8 @@
 import { existsSync, renameSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import { type ClusterConfig, isSpread } from "../cluster/config.js";
-import { ClusterPaths, linkAt } from "../cluster/paths.js";
+import { ClusterPaths } from "../cluster/paths.js";
+import { linkAt } from "../text.js";
 
 /**
  * If the replicas run on several machines, the operator's folder has copies of what they have recorded. Each replica that leaves now gets a

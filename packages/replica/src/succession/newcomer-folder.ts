@@ -1,5 +1,4 @@
 import { copyFileSync, existsSync, writeFileSync } from "node:fs";
-import { basename } from "node:path";
 import { NO_OPERATION, replicaId, replicaPrincipal, toHex } from "@bft/core";
 import { type PrincipalKey, readKeyFile, writeKeyFile } from "@bft/net";
 import { followExecuted } from "../client/executed.js";
@@ -48,9 +47,9 @@ export async function createNewcomerFolder(
   const key = newKey(replicaPrincipal(replicaId(id)));
   const [from, to] = [new ClusterPaths(dir), new ClusterPaths(folder)];
   for (const path of [to.dir, to.keys, to.replica(id)]) makeFolder(path);
-  for (const name of [from.service, from.protocol].map((path) => basename(path))) {
-    const text = textIfThere(`${from.dir}/${name}`);
-    if (text !== null) writeWithCopy(to, `${to.dir}/${name}`, text);
+  for (const file of ["service", "protocol"] as const) {
+    const text = textIfThere(from[file]);
+    if (text !== null) writeWithCopy(to, to[file], text);
   }
   await copyState(dir, to.copiedState(id));
   if (existsSync(from.serviceInUse)) copyFileSync(from.serviceInUse, to.serviceInUse);

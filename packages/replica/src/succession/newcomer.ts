@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { listed, NO_OPERATION, toHex } from "@bft/core";
 import { ClusterClient } from "../client/cluster-client.js";
-import { NoQuorumError } from "../client/submission.js";
+import { NoQuorumError } from "../client/request-failures.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { writeConfig } from "../cluster/files.js";
 import type { ClusterPaths } from "../cluster/paths.js";

@@ -1,7 +1,7 @@
-import { type Beginning, readSuccession, type Succession, successionOperation, toHex } from "@bft/core";
-import { OPERATOR, sha256 } from "@bft/net";
+import { type Beginning, readSuccession, type Succession, successionOperation } from "@bft/core";
+import { sha256 } from "@bft/net";
 import * as v from "valibot";
-import { type ClusterConfig, openKeyring, parseClusterConfig, VERSION_WITH_START } from "../cluster/config.js";
+import { type ClusterConfig, operatorSigning, parseClusterConfig, VERSION_WITH_START } from "../cluster/config.js";
 import { publicPart } from "../cluster/files.js";
 import type { ClusterPaths } from "../cluster/paths.js";
 import { nextClientKeyIn } from "../cluster/replica-keys.js";
@@ -24,7 +24,7 @@ export function orderFor(
   next: Pick<Succession, "faults" | "leader"> &
     Readonly<{ replicas: readonly MemberAddress[]; endedClients?: readonly number[] }>,
 ): string {
-  const keyring = openKeyring(config, OPERATOR, paths.operatorKey);
+  const sign = operatorSigning(paths, config);
   const about: v.InferInput<typeof aboutSchema> = {
     ends: config.clusterId,
     replicas: next.replicas.map(({ host, port, publicKey }) => ({ host, port, publicKey })),
@@ -37,7 +37,7 @@ export function orderFor(
     leader: next.leader,
     about: JSON.stringify(about),
   };
-  return successionOperation(succession, (text) => toHex(keyring.sign("bft operator", Buffer.from(text))));
+  return successionOperation(succession, sign);
 }
 
 /** Returns the ids of the replicas that are in both clusters. They keep their ids. */

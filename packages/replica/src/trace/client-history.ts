@@ -14,9 +14,10 @@ import {
 import { join } from "node:path";
 import type { ClientHappening, OperationResult } from "@bft/core";
 import { bootId, traceNow } from "../disk/machine-clock.js";
-import { readJson } from "../text.js";
+import { orNull } from "../errors.js";
+import { openFile, readJson } from "../text.js";
 import { type HistoryHeader, historyHeaderSchema, lineOf, TRACE_VERSION } from "./format.js";
-import { isPacked, pack, removeUnfinished } from "./packing.js";
+import { beginningOf, isPacked, pack, removeUnfinished } from "./packing.js";
 
 /** Limit on the total size of a cluster's histories. */
 const HISTORY_BYTES_MAX = 64 << 20;
@@ -146,11 +147,7 @@ export class ClientHistory {
   }
 
   #trying(work: () => void): void {
-    try {
-      work();
-    } catch {
-      this.#end();
-    }
+    if (orNull(work) === null) this.#end();
   }
 
   #end(): void {
@@ -163,16 +160,11 @@ export class ClientHistory {
 /** Returns the number in the file's header, and whether its last line is complete. */
 function stateOf(path: string): { readonly part: number; readonly isFinished: boolean } {
   if (!existsSync(path)) return { part: 0, isFinished: true };
-  const fd = openSync(path, "r");
-  try {
-    const { size } = fstatSync(fd);
-    const bytes = Buffer.alloc(HEADER_BYTES_MAX);
-    const [header = ""] = bytes.toString("utf8", 0, readSync(fd, bytes, 0, bytes.length, 0)).split("\n");
-    readSync(fd, bytes, 0, 1, Math.max(0, size - 1));
-    return { part: readJson(historyHeaderSchema, header)?.part ?? 0, isFinished: size === 0 || bytes[0] === NEWLINE };
-  } finally {
-    closeSync(fd);
-  }
+  const [header = ""] = beginningOf(path, HEADER_BYTES_MAX).split("\n");
+  using file = openFile(path);
+  const last = Buffer.of(NEWLINE);
+  readSync(file.fd, last, 0, 1, Math.max(0, fstatSync(file.fd).size - 1));
+  return { part: readJson(historyHeaderSchema, header)?.part ?? 0, isFinished: last[0] === NEWLINE };
 }
 
 function bytesIn(folder: string): number {

@@ -1,10 +1,10 @@
-import { NO_OPERATION, rootDigest, type Snapshot, type TraceEvent } from "@bft/core";
+import { NO_OPERATION, requestText, rootDigest, type Snapshot, type TraceEvent } from "@bft/core";
 import { sha256 } from "@bft/net";
 import { clientsElsewhere } from "../client/file.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/machine-clock.js";
-import { historiesSince, OPEN_MS_MAX, type ReadHistories, readHistories, requestName, requestOf } from "./history-reader.js";
+import { historiesSince, OPEN_MS_MAX, type ReadHistories, readHistories, requestOf } from "./history-reader.js";
 import { mergedByTime, mergedCausally } from "./merge.js";
 import { clockOf, type TraceClock } from "./replica-clock.js";
 import { keptState } from "./segment-packer.js";
@@ -223,7 +223,7 @@ export class UnknownRequests {
     for (const event of events) {
       for (const request of requestOf(event)) this.#known.add(request);
       for (const { client, timestamp, operations } of event.kind === "executed" ? event.requests : []) {
-        const request = requestName(client, timestamp);
+        const request = requestText({ client, timestamp });
         if (this.#known.has(request) || this.#isCovered(client, timestamp)) continue;
         this.#known.add(request);
         const isOlder = event.at < (this.#histories.since ?? Number.NEGATIVE_INFINITY) + OPEN_MS_MAX;

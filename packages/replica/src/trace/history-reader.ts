@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import type { TraceEvent } from "@bft/core";
+import { requestText, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
 import { jsonOf, namesIn, readJson } from "../text.js";
 import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderSchema } from "./format.js";
@@ -108,12 +108,8 @@ function completeSince(
   return times.length === 0 ? null : Math.max(...times);
 }
 
-export function requestName(client: number, timestamp: number): string {
-  return `${client}:${timestamp}`;
-}
-
 export function requestOf(event: TraceEvent): readonly string[] {
-  return event.kind === "invoked" || event.kind === "fell-back" ? [requestName(event.client, event.timestamp)] : [];
+  return event.kind === "invoked" || event.kind === "fell-back" ? [requestText(event)] : [];
 }
 
 /**
@@ -139,8 +135,7 @@ function sectionsIn(path: string): readonly Section[] {
       section.events.push(event);
       continue;
     }
-    const ended = v.safeParse(endedSchema, value);
-    if (ended.success) section.ended = ended.output.ended;
+    if (v.is(endedSchema, value)) section.ended = value.ended;
     // A killed process can leave an unfinished line. The next process then starts a new line with its own header.
     else if (value !== undefined || headerOf(lines[index + 1] ?? "") === null)
       section.damage = `line ${index + 1} of ${basename(path)} cannot be read`;

@@ -1,7 +1,7 @@
-import { closeSync, openSync, readSync } from "node:fs";
+import { readSync } from "node:fs";
 import type { TraceEvent } from "@bft/core";
 import * as v from "valibot";
-import { jsonOf, LineDecoder, natural, readJson, TextError } from "../text.js";
+import { jsonOf, LineDecoder, natural, openFile, readJson, TextError } from "../text.js";
 import { eventOf, TRACE_VERSION } from "./format.js";
 
 /** The first line of a merged trace, from a real or a simulated cluster (docs/trace-format.md). */
@@ -59,7 +59,7 @@ function* eventsOf(path: string, onDamage: (what: string) => void): Generator<Tr
 
 /** Skips empty lines. Doesn't read the whole file at once, and stops at a line that is longer than any event. */
 function* linesOf(path: string): Generator<{ readonly number: number; readonly text: string }> {
-  const file = openSync(path, "r");
+  using file = openFile(path);
   let number = 0;
   function* numbered(lines: readonly string[]) {
     for (const text of lines) {
@@ -67,15 +67,11 @@ function* linesOf(path: string): Generator<{ readonly number: number; readonly t
       if (text.trim() !== "") yield { number, text };
     }
   }
-  try {
-    const piece = Buffer.alloc(PIECE_BYTES);
-    const lines = new LineDecoder();
-    for (let count = 1; count > 0 && lines.restBytes <= LINE_BYTES_MAX; ) {
-      count = readSync(file, piece);
-      yield* numbered(lines.add(piece.subarray(0, count)));
-    }
-    yield* numbered(lines.end());
-  } finally {
-    closeSync(file);
+  const piece = Buffer.alloc(PIECE_BYTES);
+  const lines = new LineDecoder();
+  for (let count = 1; count > 0 && lines.restBytes <= LINE_BYTES_MAX; ) {
+    count = readSync(file.fd, piece);
+    yield* numbered(lines.add(piece.subarray(0, count)));
   }
+  yield* numbered(lines.end());
 }

@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { closeSync, createWriteStream, existsSync, openSync, readSync } from "node:fs";
+import { createWriteStream, existsSync, readSync } from "node:fs";
 import { open, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createGzip, gunzipSync } from "node:zlib";
-import { readIfThere } from "../text.js";
+import { openFile, readIfThere } from "../text.js";
 
 /** The suffix of compressed files. */
 const PACKED = ".gz";
@@ -50,20 +50,16 @@ export async function pack(path: string, omitted: RegExp | null = null): Promise
 
 /** Yields whole lines. All pieces use the same memory, because getting new memory would take longer than the compression. */
 async function* piecesOf(path: string): AsyncGenerator<Buffer> {
-  const file = await open(path);
-  try {
-    let buffer = Buffer.alloc(PIECE_BYTES);
-    let filled = 0;
-    for (let read = await file.read(buffer); read.bytesRead > 0; read = await file.read(buffer, filled, buffer.length - filled)) {
-      filled += read.bytesRead;
-      const end = buffer.lastIndexOf(NEWLINE, filled - 1) + 1;
-      if (end > 0) yield buffer.subarray(0, end);
-      buffer.copyWithin(0, end, filled);
-      filled -= end;
-      if (filled === buffer.length) buffer = Buffer.concat([buffer], 2 * filled);
-    }
-  } finally {
-    await file.close();
+  await using file = await open(path);
+  let buffer = Buffer.alloc(PIECE_BYTES);
+  let filled = 0;
+  for (let read = await file.read(buffer); read.bytesRead > 0; read = await file.read(buffer, filled, buffer.length - filled)) {
+    filled += read.bytesRead;
+    const end = buffer.lastIndexOf(NEWLINE, filled - 1) + 1;
+    if (end > 0) yield buffer.subarray(0, end);
+    buffer.copyWithin(0, end, filled);
+    filled -= end;
+    if (filled === buffer.length) buffer = Buffer.concat([buffer], 2 * filled);
   }
 }
 
@@ -107,12 +103,8 @@ export function textOf(path: string): string | null {
 /** Returns the text of at most the first `length` bytes. It is empty if the file has just been deleted. @throws a system error */
 export function beginningOf(path: string, length: number): string {
   if (!existsSync(path)) return isPacked(path) ? "" : beginningOf(path + PACKED, length);
-  const file = openSync(path, "r");
-  try {
-    const bytes = Buffer.alloc(length);
-    const beginning = bytes.subarray(0, readSync(file, bytes));
-    return (isPacked(path) ? gunzipSync(beginning, { finishFlush: constants.Z_SYNC_FLUSH }) : beginning).toString();
-  } finally {
-    closeSync(file);
-  }
+  using file = openFile(path);
+  const bytes = Buffer.alloc(length);
+  const beginning = bytes.subarray(0, readSync(file.fd, bytes));
+  return (isPacked(path) ? gunzipSync(beginning, { finishFlush: constants.Z_SYNC_FLUSH }) : beginning).toString();
 }

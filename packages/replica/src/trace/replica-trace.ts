@@ -10,7 +10,6 @@ import {
   type ReplicaConfig,
   type ReplicaHappening,
   type ReplicaId,
-  type SavedState,
 } from "@bft/core";
 import { afterwards, type DurableLog, systemClock, tokenBucket } from "@bft/net";
 import { bootId } from "../disk/machine-clock.js";
@@ -66,11 +65,6 @@ export class ReplicaTrace {
           this.#writer.recordsDurable += entries.length;
         }),
     };
-  }
-
-  /** Keeps the state with which the cluster began, because `bft check` needs it. */
-  keepBeginning(state: NonNullable<SavedState["state"]>): void {
-    this.#writer.keepBeginning(state);
   }
 
   /** Call this with each input, before you call `note` with the input's effects. */

@@ -4,6 +4,7 @@ import { setTimeout } from "node:timers/promises";
 import type { SavedState, Snapshot } from "@bft/core";
 import { ringSegments } from "../disk/ring.js";
 import { isLonger, readState, writeState } from "../disk/state-file.js";
+import { orNull } from "../errors.js";
 import { namesIn, numbersIn } from "../text.js";
 import { UNJUDGED } from "./format.js";
 import { isPacked, pack, removeUnfinished } from "./packing.js";
@@ -40,7 +41,8 @@ export class SegmentPacker {
   async run(): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
-    keepState(this.#folder, this.#state);
+    // Some file systems have no hard links.
+    orNull(() => keepState(this.#folder, this.#state));
     try {
       await removeUnfinished(this.#folder);
       for (const path of this.#old()) {
@@ -53,16 +55,6 @@ export class SegmentPacker {
       // The disk might be full, or the segment has just been deleted to make room.
     } finally {
       this.#isBusy = false;
-    }
-  }
-
-  /** Keeps the state with which the cluster began, unless it is large. Never fails. */
-  async keepBeginning(state: NonNullable<SavedState["state"]>): Promise<void> {
-    try {
-      if (isLonger(state.root, STATES_BYTES_MAX / 4) || keptState(this.#folder, state.seq)?.seq === state.seq) return;
-      await writeState(nextState(this.#folder), state);
-    } catch {
-      // The disk might be full.
     }
   }
 
@@ -83,20 +75,22 @@ export class SegmentPacker {
 
 /** Keeps the state that the replica saved last, under the number of the segment that begins now. This needs no copy. */
 function keepState(folder: string, path: string): void {
-  try {
-    const segments = ringSegments(folder);
-    const first = segments[0]?.number ?? 0;
-    for (const old of statesIn(folder)) if (old.number < first) rmSync(old.path);
-    const saved = statSync(path, { throwIfNoEntry: false });
-    if (saved === undefined || saved.size > STATES_BYTES_MAX / 4) return;
-    const before = statesIn(folder).map((state) => ({ ...state, ...statSync(state.path) }));
-    if (saved.mtimeMs < (before.at(-1)?.mtimeMs ?? 0) + BETWEEN_STATES_MS) return;
-    const bytes = before.reduce((sum, { size }) => sum + size, saved.size);
-    if (bytes > STATES_BYTES_MAX) for (const [i, state] of before.entries()) if (i % 2 === 1) rmSync(state.path);
-    linkSync(path, nextState(folder));
-  } catch {
-    // Some file systems have no hard links.
-  }
+  const segments = ringSegments(folder);
+  const first = segments[0]?.number ?? 0;
+  for (const old of statesIn(folder)) if (old.number < first) rmSync(old.path);
+  const saved = statSync(path, { throwIfNoEntry: false });
+  if (saved === undefined || saved.size > STATES_BYTES_MAX / 4) return;
+  const before = statesIn(folder).map((state) => ({ ...state, ...statSync(state.path) }));
+  if (saved.mtimeMs < (before.at(-1)?.mtimeMs ?? 0) + BETWEEN_STATES_MS) return;
+  const bytes = before.reduce((sum, { size }) => sum + size, saved.size);
+  if (bytes > STATES_BYTES_MAX) for (const [i, state] of before.entries()) if (i % 2 === 1) rmSync(state.path);
+  linkSync(path, nextState(folder));
+}
+
+/** Keeps the state with which the cluster began, unless it is large. @throws a system error */
+export async function keepBeginning(folder: string, state: NonNullable<SavedState["state"]>): Promise<void> {
+  if (isLonger(state.root, STATES_BYTES_MAX / 4) || keptState(folder, state.seq)?.seq === state.seq) return;
+  await writeState(nextState(folder), state);
 }
 
 function nextState(folder: string): string {
@@ -107,12 +101,9 @@ function nextState(folder: string): string {
 /** Returns the oldest kept state that includes everything up to `seq`, or null. */
 export function keptState(folder: string, seq: number): { readonly seq: number; readonly root: Snapshot } | null {
   for (const { path } of statesIn(folder)) {
-    try {
-      const state = readState(path);
-      if (state !== null && state.seq >= seq) return state;
-    } catch {
-      // A damaged file is as good as none.
-    }
+    // A damaged file is as good as none.
+    const state = orNull(() => readState(path));
+    if (state !== null && state.seq >= seq) return state;
   }
   return null;
 }

@@ -1,6 +1,7 @@
-import type { ReplicaHappening, SavedState } from "@bft/core";
+import type { ReplicaHappening } from "@bft/core";
 import { traceNow } from "../disk/machine-clock.js";
 import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";
+import { orNull } from "../errors.js";
 import { headerIn, lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION, UNPACKED_BYTES_MAX } from "./format.js";
 import { textOf } from "./packing.js";
 import { SegmentPacker } from "./segment-packer.js";
@@ -53,11 +54,6 @@ export class TraceWriter extends RingWriter {
     return super.close();
   }
 
-  /** Keeps the state with which the cluster began. */
-  keepBeginning(state: NonNullable<SavedState["state"]>): void {
-    void this.#packer.keepBeginning(state);
-  }
-
   add(event: ReplicaHappening): void {
     this.#write(traceNow(), event);
   }
@@ -99,23 +95,14 @@ const UTF8_BYTES_MAX = 3;
  */
 function everLied(folder: string, clusters: readonly string[]): boolean {
   for (const { path } of ringSegments(folder).toReversed()) {
-    const text = readable(path);
-    const cluster = headerIn(text)?.clusterId;
-    if (cluster !== undefined && !clusters.includes(cluster)) return false;
-    if (/"kind":"behaves",[^{}\n]*"behaviour":"/.test(text)) return true;
+    // A damaged segment must not prevent new ones.
+    const text = orNull(() => textOf(path)) ?? "";
     const header = headerIn(text);
+    if (header !== null && !clusters.includes(header.clusterId)) return false;
+    if (/"kind":"behaves",[^{}\n]*"behaviour":"/.test(text)) return true;
     if (header !== null) return header.standing.lied;
   }
   return false;
-}
-
-/** A damaged segment must not prevent new ones. */
-function readable(path: string): string {
-  try {
-    return textOf(path) ?? "";
-  } catch {
-    return "";
-  }
 }
 
 function stateAfter(state: SegmentHeader["standing"], event: ReplicaHappening): SegmentHeader["standing"] {

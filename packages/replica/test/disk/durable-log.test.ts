@@ -1,8 +1,9 @@
 import fs, { appendFileSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
+import { DamageError } from "@bft/core";
 import { expect } from "chai";
-import { DamageError, type Durability, FileLog, readLog } from "../../src/disk/durable-log.js";
+import { type Durability, FileLog, readLog } from "../../src/disk/durable-log.js";
 import { encodeGroup } from "../../src/disk/group-file.js";
 import { Folders } from "../support/folders.js";
 

@@ -1,9 +1,8 @@
 import { existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ClusterHere, Identity, type ReplicaRecord } from "@bft/core";
+import { type ClusterHere, DamageError, Identity, type ReplicaRecord } from "@bft/core";
 import { type ClusterConfig, ClusterPaths, createCluster } from "@bft/replica";
 import { expect } from "chai";
-import { DamageError } from "../../src/disk/durable-log.js";
 import { ReplicaDisk } from "../../src/disk/replica-disk.js";
 import { readRecord, recordPath } from "../../src/disk/replica-record.js";
 import { adoptNext } from "../../src/succession/earlier-clusters.js";

@@ -1,4 +1,4 @@
-import type { ReplicaStatus } from "../../src/admin/answers.js";
+import type { ReplicaStatus } from "../../src/admin/status.js";
 import type { Observed } from "../../src/metrics/metrics.js";
 
 const NO_FAULTS = { cut: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0, overflowed: 0 };

@@ -6,8 +6,13 @@ import { createCluster } from "../../src/cluster/new-cluster.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";
 import { ClusterError } from "../../src/errors.js";
 import { takeLock } from "../../src/processes/lock.js";
-import { OwnProcessFile, type ReplayProgress, replicaProcess, whyStopped } from "../../src/processes/process-file.js";
-import { refuseOtherResults } from "../../src/processes/same-results.js";
+import {
+  OwnProcessFile,
+  type ReplayProgress,
+  refuseOtherResults,
+  replicaProcess,
+  whyStopped,
+} from "../../src/processes/process-file.js";
 import { startReplica } from "../../src/processes/start-and-stop.js";
 import { Folders } from "../support/folders.js";
 

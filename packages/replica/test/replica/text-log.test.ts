@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { pino } from "pino";
-import { textLog } from "../../src/replica/text-log.js";
+import { textLog } from "../../src/replica/run-replica.js";
 import { Folders } from "../support/folders.js";
 
 describe("a replica's text log", () => {

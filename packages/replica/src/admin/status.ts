@@ -1,11 +1,7 @@
 import type { ExecutedRequest } from "@bft/core";
 import * as v from "valibot";
-import { offeredFileSchema } from "../collection/offered-files.js";
 
-/**
- * What replicas answer (protocol.ts). A replica on another machine might lie, and one here can run another release, so answers are checked before
- * anything uses them. replica-process.ts fills in the status. A value that earlier releases don't report must be optional.
- */
+/** What a replica reports about itself. replica-process.ts fills it in. A value that earlier releases don't report must be optional. */
 
 const number = v.pipe(v.number(), v.finite());
 /** For names and reasons. Control characters could change what a terminal shows. */
@@ -13,7 +9,7 @@ const word = v.pipe(v.string(), v.maxLength(1_000), v.regex(/^\P{Cc}*$/u, "expec
 const counts = v.record(word, number);
 const ids = listOf(number);
 
-function listOf<Item extends v.GenericSchema>(item: Item) {
+export function listOf<Item extends v.GenericSchema>(item: Item) {
   return v.pipe(v.array(item), v.readonly());
 }
 
@@ -22,7 +18,8 @@ function numbers<const Name extends string>(...names: readonly Name[]) {
 }
 
 const requestName = v.object(numbers("client", "timestamp"));
-const fault = v.nullable(v.object({ cut: v.boolean(), ...numbers("delayMs", "jitterMs", "drop", "duplicate", "reorder") }));
+export const impairmentSchema = v.object(numbers("delayMs", "jitterMs", "drop", "duplicate", "reorder"));
+const fault = v.nullable(v.object({ cut: v.boolean(), ...impairmentSchema.entries }));
 
 const slot = v.object({
   ...numbers("seq", "view", "requests", "operations"),
@@ -113,7 +110,7 @@ export type ReplicaEvent = v.InferOutput<typeof event>;
 /** The requests that a replica executed under one sequence number. A no-op has none. */
 export type ExecutedBatch = Readonly<{ seq: number; requests: readonly ExecutedRequest[] }>;
 
-export const statusAnswer = v.object({
+export const reportSchema = v.object({
   status,
   /** Later releases can have other events. */
   events: v.pipe(
@@ -121,27 +118,3 @@ export const statusAnswer = v.object({
     v.transform((all): readonly ReplicaEvent[] => all.filter((each) => v.is(event, each))),
   ),
 });
-/** A batch counts only after enough replicas have reported the same one, so its requests need no check. */
-export const executedAnswer = v.object({
-  executed: v.looseObject({ seq: number, requests: v.custom<ExecutedBatch["requests"]>(Array.isArray) }),
-});
-export const startAnswer = v.object({ after: number });
-export const digestAnswer = v.object({ digest: v.nullable(v.string()) });
-export const clockAnswer = v.object({ clock: v.object({ boot: v.nullable(v.string()), nowMs: number }) });
-export const filesAnswer = v.object({ files: listOf(offeredFileSchema) });
-/** The bytes are compressed (RFC 1951), and encoded in base64. */
-export const pieceAnswer = v.object({ piece: v.string() });
-export function readAnswer<Schema extends v.GenericSchema>(schema: Schema, answer: unknown): v.InferOutput<Schema> | null {
-  const read = v.safeParse(schema, answer);
-  return read.success ? read.output : null;
-}
-
-export type Answered = v.InferOutput<
-  | typeof statusAnswer
-  | typeof executedAnswer
-  | typeof startAnswer
-  | typeof digestAnswer
-  | typeof clockAnswer
-  | typeof filesAnswer
-  | typeof pieceAnswer
->;
