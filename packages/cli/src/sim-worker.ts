@@ -3,7 +3,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { drawPlan, simulate, whyDifferent } from "@bft/sim";
 import { watchProgramsWith } from "./command-line/own-code.js";
 import type { SeedOutcome } from "./sim/hunt.js";
-import type { WorkerSeed } from "./sim/run.js";
+import type { WorkerSeed } from "./sim/pool.js";
 import { type PinTexts, pinsOf } from "./sim/subject.js";
 
 /** A worker thread of `bft sim run`. It runs each seed that it receives, and sends back the outcome. */

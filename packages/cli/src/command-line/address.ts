@@ -1,4 +1,5 @@
 import { isIPv4, isIPv6 } from "node:net";
+import { isLoopback } from "@bft/replica";
 import { misuse } from "./errors.js";
 
 export interface Address {
@@ -24,4 +25,10 @@ export function addressOf(text: string, port: number | null, what: string): Addr
   if (given === null) throw misuse(`${what}: "${text}" has no port; write something like ${example}`);
   if (given < 1 || given > 65_535) throw misuse(`${what}: port ${given} does not exist; choose one from 1 to 65535`);
   return { host, port: given };
+}
+
+/** @param command how the user has named this address, such as `gateway --host 0.0.0.0` @throws CliError */
+export function requireToken(host: string, token: string | null, command: string): void {
+  if (token !== null || isLoopback(host)) return;
+  throw misuse(`other machines can reach ${host}, so a token is needed; write: BFT_TOKEN=<secret> bft ${command} …`);
 }

@@ -29,6 +29,15 @@ export function misuse(message: string): CliError {
   return new CliError("misuse", message, 2);
 }
 
+/** The simulator throws a RangeError for what a user must not ask for. This makes it a usage error. @param about begins the message */
+export function asMisuse<T>(act: () => T, about = "", code = "misuse"): T {
+  try {
+    return act();
+  } catch (error) {
+    throw error instanceof RangeError ? new CliError(code, about + error.message, 2) : error;
+  }
+}
+
 /** Returns text such as `; did you mean --seed`, or an empty string if no known word is similar. */
 export function didYouMean(word: string, known: readonly string[], prefix = "", others: OtherWords = {}): string {
   const similar = ownWord(word, known, others);

@@ -5,11 +5,6 @@ import { parseDuration } from "@bft/sim/faults";
 import { Args, Flags, type Interfaces } from "@oclif/core";
 import { misuse } from "./errors.js";
 
-export const jsonFlag = Flags.boolean({
-  summary: "print JSON, one object per line; errors are {error: {code, message}}",
-  helpGroup: "GLOBAL",
-});
-
 type Other = Pick<Partial<Interfaces.OptionFlag<string>>, "helpValue" | "exclusive" | "dependsOn" | "aliases">;
 
 /** The value can be undefined only if the flag has no default. */

@@ -32,13 +32,19 @@ export class Output {
     if (this.json) writeRows(`${JSON.stringify(value)}\n`);
   }
 
+  /** Gives the same answer to programs and to people. */
+  answer(value: unknown, lines: string | readonly Line[]): void {
+    this.object(value);
+    this.lines(typeof lines === "string" ? [[span(lines)]] : lines);
+  }
+
   note(...line: Line): void {
     process.stderr.write(`${this.#onStderr(line)}\n`);
   }
 
-  progress(doing: string): void {
+  readonly progress = (doing: string): void => {
     if (process.stderr.isTTY) this.note(span(`${doing} ...`, "dim"));
-  }
+  };
 }
 
 function painterFor(stream: NodeJS.WriteStream) {

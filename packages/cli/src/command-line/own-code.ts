@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import path from "node:path";
 import { isMainThread } from "node:worker_threads";
 import { isOwnModule, warningAbout } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, type OwnProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
@@ -8,7 +9,7 @@ import { lieOf, readLiesWith } from "@bft/sim/byzantine";
 import { addSimProtocol, type Program, type ProgramProtocol, programProtocol } from "@bft/sim/program";
 import { commandFor, directCommand } from "../grade/command.js";
 import { Programs } from "../grade/programs.js";
-import { misuse } from "./errors.js";
+import { asMisuse, misuse } from "./errors.js";
 
 const modules = new Map<string, unknown>();
 
@@ -32,11 +33,7 @@ export function allowOwnModules(): void {
 export function loadOwnProtocol(name: string): void {
   if (!isOwnModule(name)) throw misuse(`"${name}" is not a module of your own, such as ./mine.js`);
   allowOwnModules();
-  try {
-    protocolNamed(name);
-  } catch (error) {
-    throw error instanceof RangeError ? misuse(error.message) : error;
-  }
+  asMisuse(() => protocolNamed(name));
 }
 
 /** If `name` is the path to the user's own service, lets the simulator in this process use it. */
@@ -56,6 +53,12 @@ let programs: Programs | null = null;
 /** Says where the bundled watchdog is. Each thread that runs programs must know it. */
 export function watchProgramsWith(file: string): void {
   watchdogFile = file;
+}
+
+/** Lets the simulator in the main thread run the user's modules and programs. @param root the folder of this installation of bft */
+export function allowOwnCode(root: string): void {
+  allowOwnModules();
+  watchProgramsWith(path.join(root, "bundle", "watchdog.js"));
 }
 
 type Listener = (replica: number, text: string) => void;

@@ -10,7 +10,7 @@ import { runBench } from "../bench/run.js";
 import { KEY_DISTRIBUTIONS } from "../bench/workload.js";
 import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import { noteUnauthenticated, refuseIdleCrypto } from "../cluster/unauthenticated.js";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import {
   choiceFlag,
@@ -21,24 +21,23 @@ import {
   shareFlag,
   wholeNumberFlag,
 } from "../command-line/flags.js";
-import { Output, outputWidth, writingTo } from "../command-line/output.js";
+import { outputWidth, writingTo } from "../command-line/output.js";
 import { loadOwnProtocol } from "../command-line/own-code.js";
 import { COLUMN_MM } from "../picture/size.js";
 import { span } from "../terminal/line.js";
-import { catchSignals } from "../terminal/signals.js";
 import { serviceToReplicate } from "../up/own-service.js";
 
 const withFresh = { dependsOn: ["fresh"] };
 
-export default class Bench extends ClusterCommand {
-  static override summary = "measure how fast the cluster is, and what limits it";
-  static override description = [
+export default folderCommand({
+  summary: "measure how fast the cluster is, and what limits it",
+  description: [
     "By default, each client waits for its answer before it sends the next request (closed loop). With --rate, requests are due at a fixed rate (open loop), and latency is measured from the moment when a request was due.",
     "The benchmark runs on your cluster, or with --fresh on a temporary one. Clients and replicas share this machine. At the end, the report lists the injected faults that are still in effect. If you interrupt the benchmark, it undoes its faults.",
     "With --json: {plan, cluster, clients: {operationsPerSecond, latencyMs, timeline, ...}, replicas, perOperation, operationsPerBatch, faults, interrupted, left: [{what, undo}], limit}. With --compare: {commands, rounds, first, second, ratio: {median, min, max}}.",
     "Exit codes: 0 for success; 1 if the cluster stopped answering before the end; 2 for a usage error, or if a fault could not be injected.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft bench",
     "bft bench --fresh --clients 200 # run 200 clients against a temporary cluster",
     "bft bench --clients 16 --ops-per-request 100 --reads 0.5",
@@ -47,8 +46,8 @@ export default class Bench extends ClusterCommand {
     "bft bench --rate 300 --duration 30s # send 300 requests per second (open loop)",
     'bft bench --fault "kill 0 @5s" --fault "restart 0 @10s" --duration 15s --plot plot.svg # crash the primary, and plot the effect',
     'bft bench --compare "bft bench --fresh" "bft bench --fresh --trace off" # what do traces cost?',
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     clients: wholeNumberFlag("number of clients", 1, 1000, { default: 16 }),
     rate: wholeNumberFlag("total requests per second from all clients (open loop)", 1, 100_000),
     duration: durationFlag("length of the measurement", "10s"),
@@ -91,18 +90,16 @@ export default class Bench extends ClusterCommand {
       withFresh,
     ),
     crypto: choiceFlag(["native", "noble"], "with --fresh: compute signatures natively or in JavaScript (noble)", withFresh),
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Bench);
-    if (flags.compare !== undefined) return compareCommands(flags.compare, flags.rounds, new Output(flags.json));
+  },
+  async run({ flags, open, output, root, replicaCommand, signals }) {
+    if (flags.compare !== undefined) return compareCommands(flags.compare, flags.rounds, output);
     refuseIdleCrypto(flags.auth, flags.crypto);
     const plotFormat = flags.plot === undefined ? "svg" : plotFormatOf(flags.plot);
     const readShare = flags.reads ?? 0;
     if (flags["fast-reads"] && readShare === 0)
       throw misuse("--fast-reads has no effect without reads; add --reads, such as --reads 0.5");
     const faults = flags.f ?? 1;
-    const running = flags.fresh ? null : await this.openCluster(flags.dir);
+    const running = flags.fresh ? null : await open();
     const { protocol = DEFAULT_PROTOCOL } = flags;
     if (running === null && isOwnModule(protocol)) loadOwnProtocol(protocol);
     const size =
@@ -124,29 +121,25 @@ export default class Bench extends ClusterCommand {
     };
     const service = await serviceToReplicate(flags.service ?? "kv");
     const options = { ...flags, faults, service, reads: flags["fast-reads"] ? "fast" : "ordered" } as const;
-    const output = new Output(flags.json);
-    const signals = catchSignals();
+    const { stopped } = signals();
     const { cluster, close } =
-      running === null ? await startTemporaryCluster(options, this.replicaCommand) : { cluster: running, close: async () => {} };
+      running === null ? await startTemporaryCluster(options, replicaCommand) : { cluster: running, close: async () => {} };
     try {
       noteUnauthenticated(output, cluster.config);
-      const measured = await runBench({ cluster, plan, stopped: signals.stopped, output });
+      const measured = await runBench({ cluster, plan, stopped, output });
       // Nobody has to undo faults in a temporary cluster.
       const report = flags.fresh ? { ...measured, left: [] } : measured;
-      output.object(report);
-      output.lines(benchLines(report, outputWidth(80)));
+      output.answer(report, benchLines(report, outputWidth(80)));
       const save = (file: string, flag: string, content: string | Uint8Array) => {
         writingTo(file, flag, () => writeFileSync(file, content));
         output.note(span(`saved ${file}`, "dim"));
       };
       if (flags.csv !== undefined) save(flags.csv, "--csv", benchCsv(report));
       const plotFile = flags.plot ?? flags.svg;
-      if (plotFile !== undefined)
-        save(plotFile, "--plot", await benchPlotFile(report, plotFormat, flags.width, this.config.root));
-      this.exit(benchExitCode(report));
+      if (plotFile !== undefined) save(plotFile, "--plot", await benchPlotFile(report, plotFormat, flags.width, root));
+      return benchExitCode(report);
     } finally {
       await close(false);
-      signals.dispose();
     }
-  }
-}
+  },
+});

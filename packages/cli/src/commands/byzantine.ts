@@ -1,16 +1,15 @@
-import path from "node:path";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { clusterExists, dirFlag } from "@bft/replica";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
 import { Args, Flags } from "@oclif/core";
-import { refuseIfStopped } from "../cluster/cluster.js";
+import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
 import { currentPrimary, isLying } from "../cluster/model/model.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { wholeNumberFlag } from "../command-line/flags.js";
-import { Output, outputWidth } from "../command-line/output.js";
-import { allowOwnModules, allowProgram, watchProgramsWith } from "../command-line/own-code.js";
+import { type Output, outputWidth } from "../command-line/output.js";
+import { allowOwnCode, allowProgram } from "../command-line/own-code.js";
 import { behaviourLines, clientLiesLines, grouped, honestLines, lieLines, tooManyLiars } from "../faults/behaviour-lines.js";
 import { behaviourNamed, clientBehaviourNamed } from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
@@ -20,14 +19,14 @@ import { explaining } from "../sim/subject.js";
 import { lookAt } from "../status/status.js";
 import { span } from "../terminal/line.js";
 
-export default class Byzantine extends ClusterCommand {
-  static override summary = "turn replicas or a client into liars";
-  static override description = [
+export default folderCommand({
+  summary: "turn replicas or a client into liars",
+  description: [
     "A lying replica runs the normal protocol but changes the messages that it sends. It can sign only with its own key. Replicas named in the same command share a plan. A restarted replica is honest again.",
     "With client instead of an id, a client sends a burst of deceptive requests, and the command reports how the replicas responded.",
     "With --json: {replica, replicas, behaviour, liars}, where liars contains all replicas that are lying now. For a client: {client, behaviour, liesTold, messages, replies, answered, contradicted, reasons, ...}. With --list: {behaviours: [{group, name, summary, holds}]}.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft byzantine 0 # while replica 0 is the primary, it sends conflicting proposals",
     "bft byzantine 2 wrong-reply",
     "bft byzantine 2 --off",
@@ -36,15 +35,15 @@ export default class Byzantine extends ClusterCommand {
     "bft byzantine --list",
     "bft byzantine --list --protocol raft # list the lies that break Raft",
     'bft byzantine --list --protocol "python3 replica.py" # list what a copy of your program can do to the others',
-  ].map(example);
-  static override args = {
+  ],
+  args: {
     replica: Args.string({ description: "a replica id (0), several ids (0,1), or the word client" }),
     behaviour: Args.string({
       description:
         "name of a lie, or a file that defines your own, such as ./attack.js (default: equivocate, or same-timestamp for a client)",
     }),
-  };
-  static override flags = {
+  },
+  flags: {
     off: Flags.boolean({ summary: "make the replicas honest again" }),
     list: Flags.boolean({ summary: "list all lies, with their effects" }),
     protocol: Flags.string({
@@ -52,25 +51,20 @@ export default class Byzantine extends ClusterCommand {
       helpValue: "<name|./file.js|command>",
     }),
     requests: wholeNumberFlag("number of requests that a lying client sends", 1, 10_000, { default: 20 }),
-  };
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(Byzantine);
-    const output = new Output(flags.json);
+  },
+  async run({ args, flags, open, output, root }) {
     if (flags.list) {
-      const cluster = flags.protocol === undefined && clusterExists(flags.dir) ? await this.openCluster(flags.dir) : null;
+      const cluster = flags.protocol === undefined && clusterExists(flags.dir) ? await open() : null;
       const protocol = flags.protocol ?? cluster?.config.protocol ?? DEFAULT_PROTOCOL;
-      watchProgramsWith(path.join(this.config.root, "bundle", "watchdog.js"));
+      allowOwnCode(root);
       const program = allowProgram(protocol);
-      allowOwnModules();
       const lies = explaining("--protocol", () => behavioursOf(protocol));
       // Programs run only in the simulator, where all their clients are honest.
       const behaviours = grouped([...lies, ...(program === null ? CLIENT_BEHAVIOURS : [])]);
-      output.object({ behaviours });
-      return output.lines(behaviourLines(behaviours, outputWidth(80), protocol));
+      return output.answer({ behaviours }, behaviourLines(behaviours, outputWidth(80), protocol));
     }
     if (flags.protocol !== undefined) throw misuse("--protocol works only with --list, because a cluster has its own protocol");
-    if (args.replica === "client") return this.#client(args.behaviour ?? "same-timestamp", flags, output);
+    if (args.replica === "client") return lieAsClient(args.behaviour ?? "same-timestamp", flags, open, output);
     if (flags.off && args.behaviour !== undefined) throw misuse("--off makes the replica honest; omit the behaviour");
     if (args.behaviour !== undefined && /^[\d,]+$/.test(args.behaviour))
       throw misuse(
@@ -80,7 +74,7 @@ export default class Byzantine extends ClusterCommand {
       );
     if (args.replica === undefined)
       throw misuse("name the replica that should lie, such as: bft byzantine 0; to see all lies: bft byzantine --list");
-    const cluster = await this.openCluster(flags.dir);
+    const cluster = await open();
     const { protocol } = cluster.config;
     const behaviour = flags.off ? null : behaviourNamed(protocol, args.behaviour ?? "equivocate");
     const replicas = [...new Set(groupOf(args.replica, cluster.config))];
@@ -97,16 +91,20 @@ export default class Byzantine extends ClusterCommand {
     const warning = tooManyLiars(liars, cluster.config.faults, protocol);
     if (warning !== null) output.note(span(warning, "warn"));
     noteUnauthenticated(output, cluster.config);
-  }
+  },
+});
 
-  async #client(name: string, flags: { dir: string; off: boolean; requests: number }, output: Output): Promise<void> {
-    if (flags.off) throw misuse("a client stops lying when the command ends, so there is nothing to switch off");
-    const behaviour = clientBehaviourNamed(name);
-    const cluster = await this.openCluster(flags.dir);
-    refuseIfStopped(cluster);
-    const lies = await runLyingClient(cluster, behaviour.name, flags.requests);
-    output.object(lies);
-    output.lines(clientLiesLines(lies, behaviour));
-    noteUnauthenticated(output, cluster.config);
-  }
+async function lieAsClient(
+  name: string,
+  flags: { off: boolean; requests: number },
+  open: () => Promise<Cluster>,
+  output: Output,
+) {
+  if (flags.off) throw misuse("a client stops lying when the command ends, so there is nothing to switch off");
+  const behaviour = clientBehaviourNamed(name);
+  const cluster = await open();
+  refuseIfStopped(cluster);
+  const lies = await runLyingClient(cluster, behaviour.name, flags.requests);
+  output.answer(lies, clientLiesLines(lies, behaviour));
+  noteUnauthenticated(output, cluster.config);
 }

@@ -3,44 +3,39 @@ import { checkCluster } from "../check/check.js";
 import { checkHistoryFile } from "../check/history.js";
 import { checkExitCode, checkLines } from "../check/lines.js";
 import { authWarning } from "../cluster/unauthenticated.js";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { folderCommand } from "../command-line/command.js";
 import { durationFlag } from "../command-line/flags.js";
-import { Output, outputWidth } from "../command-line/output.js";
+import { outputWidth } from "../command-line/output.js";
 
-export default class Check extends ClusterCommand {
-  static override summary = "check whether the cluster has behaved correctly so far";
-  static override description = [
+export default folderCommand({
+  summary: "check whether the cluster has behaved correctly so far",
+  description: [
     "The command reads what all replicas and clients have recorded, and asks the running replicas for their state. It checks agreement, linearizability, liveness and other properties. It changes nothing, and it does not judge replicas that have lied.",
     'The recordings have a size limit. If the oldest entries have been deleted, the verdict is "unknown".',
     "If the members of the cluster have changed, the command judges the time since then. For the time before, use --dir .bft/earlier/1 (docs/members.md).",
     'With --json: {dir, auth, verdict, summary, liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". With --history, dir and auth are null.',
     "Exit codes: 0 if every property holds; 1 if any is violated; 2 if the result is unknown, or for a usage error.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft check",
     "bft check --json",
     "bft check --within 30s # give a slow machine more time",
     "bft check --history history.json # check a client history in a file (docs/history-format.md)",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     history: Flags.string({ summary: "check only the client history in this file, without a cluster", helpValue: "<file>" }),
     within: durationFlag("time limit for a request, view change or election", "10s", { exclusive: ["history"] }),
-  };
-
-  protected override readonly givesVerdict = true;
-  protected override readonly readsRecords = true;
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Check);
-    const output = new Output(flags.json);
+  },
+  givesVerdict: true,
+  readsRecords: true,
+  async run({ flags, open, output }) {
     const width = outputWidth(120);
     const report =
       flags.history === undefined
-        ? await checkCluster(await this.openCluster(flags.dir), flags.within, (doing) => output.progress(doing))
+        ? await checkCluster(await open(), flags.within, output.progress)
         : await checkHistoryFile(flags.history);
-    output.object(report);
     const { auth } = report;
-    output.lines([...(auth === null ? [] : authWarning({ auth }, width)), ...checkLines(report, width)]);
-    this.exit(checkExitCode(report));
-  }
-}
+    output.answer(report, [...(auth === null ? [] : authWarning({ auth }, width)), ...checkLines(report, width)]);
+    return checkExitCode(report);
+  },
+});

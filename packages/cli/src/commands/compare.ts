@@ -1,34 +1,51 @@
 import { Flags } from "@oclif/core";
-import { example } from "../command-line/base-command.js";
+import { command } from "../command-line/command.js";
 import { isProgram } from "../command-line/own-code.js";
-import { runCompareCommand } from "../scenario/command.js";
-import { playFlags, ScenarioCommand, scenarioArg } from "../scenario/scenario-command.js";
+import { interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../scenario/command.js";
+import { compareJson, compareLines } from "../scenario/compare-lines.js";
+import { entryLines, introLines, scenarioExitCode, stageLines } from "../scenario/lines.js";
+import type { Line } from "../terminal/line.js";
 
-export default class Compare extends ScenarioCommand {
-  static override summary = "run a scenario on PBFT, Multi-Paxos and Raft, and compare the results";
-  static override description = [
+export default command({
+  summary: "run a scenario on PBFT, Multi-Paxos and Raft, and compare the results",
+  description: [
     "Each protocol runs the same steps, with the same liar, on its own temporary cluster. A table then shows what the clients were told and whether the correct replicas agree. Your own cluster is not affected.",
     'With --json: {scenario, withoutLies, place: "real" | "sim", compared: [{protocol, verdict, agreement, linearizable, why, liars, answered, requests, told: [{client, operations, results, ...}], ...}]}.',
     "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, or if its liar never got a chance to lie; 130 if you interrupted it.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft compare equivocating-primary # a lying primary breaks Multi-Paxos and Raft, but not PBFT",
     "bft compare equivocating-primary --honest # the same steps without the lie, for comparison",
     "bft compare ./mine.yaml --sim # run your own scenario in the simulator",
     'bft compare equivocating-primary --protocol "python3 replica.py" # add the program that you wrote for bft grade',
-  ].map(example);
-  static override args = { scenario: scenarioArg };
-  static override flags = {
+  ],
+  args: { scenario: scenarioArg },
+  flags: {
     ...playFlags,
     protocol: Flags.string({
       summary: "also run this protocol; if it is a program in another language, all protocols run in the simulator",
       helpValue: "<name|./file.js|command>",
     }),
-  };
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(Compare);
+  },
+  givesVerdict: true,
+  async run({ args, flags, ...context }) {
     const sim = flags.sim || (flags.protocol !== undefined && isProgram(flags.protocol));
-    this.exit(await runCompareCommand(await this.requestFor(args.scenario, { ...flags, sim }, flags.protocol)));
-  }
-}
+    const request = await requestFor(args.scenario, { ...flags, sim }, context, flags.protocol);
+    const { scenario, place, withoutLies, columns } = request;
+    const { output } = context;
+    const note = (lines: readonly Line[]) => {
+      for (const line of lines) output.note(...line);
+    };
+    output.lines(introLines({ ...scenario, question: null }, columns));
+    const outcomes = await playScenario({
+      ...request,
+      protocol: null,
+      onStage: (stage) => note(stageLines(stage)),
+      onEntry: (entry) => note(entryLines({ ...entry, say: null }, columns)),
+    });
+    if (outcomes === null) return interrupted(output);
+    const compared = { scenario: scenario.name, outcomes, withoutLies, place };
+    output.answer(compareJson(compared), compareLines(compared, columns));
+    return scenarioExitCode(outcomes);
+  },
+});

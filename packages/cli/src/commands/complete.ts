@@ -2,12 +2,13 @@ import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { loadCluster } from "@bft/replica";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
 import { Args } from "@oclif/core";
-import { example } from "../command-line/base-command.js";
+import { command } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { writeRows } from "../command-line/output.js";
+import { allowOwnCode } from "../command-line/own-code.js";
 import { completions } from "../complete/completions.js";
+import { scenarioFolder } from "../scenario/command.js";
 import { shippedScenarios } from "../scenario/load.js";
-import { ScenarioCommand } from "../scenario/scenario-command.js";
 
 /** Each script calls `bft complete -- <words>`, which prints one completion per line: the word, a tab and its meaning. */
 const SCRIPTS: Readonly<Record<string, string>> = {
@@ -27,41 +28,40 @@ compdef _bft bft`,
 };
 const SHELLS = Object.keys(SCRIPTS);
 
-export default class Complete extends ScenarioCommand {
-  static override summary = "print a shell script that enables tab completion for bft";
-  static override description =
-    "Load the script when your shell starts. Tab then completes commands, flags, replicas, lies and scenarios.";
-  static override examples = [
+export default command({
+  summary: "print a shell script that enables tab completion for bft",
+  description: ["Load the script when your shell starts. Tab then completes commands, flags, replicas, lies and scenarios."],
+  examples: [
     'eval "$(bft complete bash)" # add this line to ~/.bashrc',
     'eval "$(bft complete zsh)" # add this line to ~/.zshrc, after compinit',
     "bft complete fish > ~/.config/fish/completions/bft.fish # run this once",
-  ].map(example);
-  static override args = { shell: Args.string({ description: "bash, zsh or fish" }) };
-  static override strict = false;
-
-  async run(): Promise<void> {
-    const [shell = "", ...words] = this.argv;
+  ],
+  args: { shell: Args.string({ description: "bash, zsh or fish" }) },
+  strict: false,
+  async run({ root, oclif }) {
+    const [shell = "", ...words] = oclif.argv;
     if (shell !== "--") {
       const script = SCRIPTS[shell];
       if (script === undefined) throw misuse(`name your shell (${SHELLS.join(", ")}), such as: bft complete bash`);
       return writeRows(`${script}\n`);
     }
-    const found = completions(words, this.config.commands, await this.#values());
+    const found = completions(words, oclif.config.commands, await values(root));
     writeRows(found.map(({ word, about }) => `${word}\t${about}\n`).join(""));
-  }
+  },
+});
 
-  async #values(): Promise<Readonly<Record<string, readonly string[]>>> {
-    const cluster = await loadCluster(process.env["BFT_DIR"] ?? ".bft").catch(() => null);
-    const behaviours = [...behavioursOf(cluster?.protocol ?? DEFAULT_PROTOCOL), ...CLIENT_BEHAVIOURS];
-    const scenarios = await shippedScenarios(this.scenarioFolder);
-    const replicas = cluster?.replicas.map(({ id }) => `${id}`) ?? [];
-    return {
-      replica: replicas,
-      from: replicas,
-      to: replicas,
-      behaviour: behaviours.map(({ name }) => name),
-      scenario: scenarios.map(({ name }) => name),
-      shell: SHELLS,
-    };
-  }
+async function values(root: string): Promise<Readonly<Record<string, readonly string[]>>> {
+  allowOwnCode(root);
+  const cluster = await loadCluster(process.env["BFT_DIR"] ?? ".bft").catch(() => null);
+  const behaviours = [...behavioursOf(cluster?.protocol ?? DEFAULT_PROTOCOL), ...CLIENT_BEHAVIOURS];
+  const scenarios = await shippedScenarios(scenarioFolder(root));
+  const replicas = cluster?.replicas.map(({ id }) => `${id}`) ?? [];
+  return {
+    replica: replicas,
+    from: replicas,
+    to: replicas,
+    behaviour: behaviours.map(({ name }) => name),
+    scenario: scenarios.map(({ name }) => name),
+    shell: SHELLS,
+  };
 }

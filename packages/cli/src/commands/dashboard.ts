@@ -2,29 +2,27 @@ import { writeFileSync } from "node:fs";
 import { Flags } from "@oclif/core";
 import { parseReplicaId } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag, wholeNumberFlag } from "../command-line/flags.js";
 import { writingTo } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { pages } from "../dashboard/state.js";
-import { span } from "../terminal/line.js";
-import { catchSignals } from "../terminal/signals.js";
 
-export default class Dashboard extends ClusterCommand {
-  static override summary = "watch and control a running cluster";
-  static override description = [
+export default folderCommand({
+  summary: "watch and control a running cluster",
+  description: [
     "The dashboard has five pages: overview, slot grid, replica, links and message chart. Tab changes the page, and ? explains it. When you leave, the cluster keeps running.",
     "Without a terminal, the command prints events line by line. With --svg, it watches the cluster for a moment and saves one frame as a picture.",
     'With --json, it prints one object per line: {event: "feed", atMs, replicas, text} or {event: "verdict", ...}. With --svg: {svg, page}.',
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft dashboard",
     "bft dashboard --page slots # start with the slot grid",
     "bft dashboard --svg screen.svg # save the overview as a picture",
     "bft dashboard --svg chart.svg --page chart --slot 12 --columns 100 # save the message chart of slot 12 as a picture",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     page: Flags.option({ options: pages, summary: "page to show first", default: "overview" as const })(),
     replica: wholeNumberFlag("replica to select first (default: 0)", 0, 99, { helpValue: "<id>" }),
     slot: wholeNumberFlag("slot to select first (default: the newest)", 1, Number.MAX_SAFE_INTEGER, { helpValue: "<seq>" }),
@@ -32,23 +30,20 @@ export default class Dashboard extends ClusterCommand {
     columns: wholeNumberFlag("width of the picture (default: 120)", 20, 400, { helpValue: "<20-400>" }),
     rows: wholeNumberFlag("height of the picture (default: 36)", 5, 200, { helpValue: "<5-200>" }),
     watch: durationFlag("how long to watch before saving the picture (default: 3s)"),
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Dashboard);
+  },
+  async run({ flags, open, output, signals }) {
     if (flags.svg === undefined && (flags.columns ?? flags.rows ?? flags.watch) !== undefined)
       throw misuse("--columns, --rows and --watch work only with --svg");
-    const { cluster, output } = await this.open(flags);
+    const cluster = await open();
     const selected = parseReplicaId(String(flags.replica ?? 0), cluster.config);
     const view = { page: flags.page, selected, cursor: flags.slot ?? null };
-    const until = catchSignals().first;
+    const until = signals().first;
     if (flags.svg !== undefined) {
       const { pictureOf } = await import("../dashboard/picture.js");
       const { svg: file, page, columns = 120, rows = 36, watch: watchMs = 3000 } = flags;
       const picture = await pictureOf(cluster, { columns, rows }, watchMs, until, view);
       writingTo(file, "--svg", () => writeFileSync(file, picture));
-      output.lines([[span(`${file}: ${page} page, ${columns}x${rows}`)]]);
-      return output.object({ svg: file, page });
+      return output.answer({ svg: file, page }, `${file}: ${page} page, ${columns}x${rows}`);
     }
     if (flags.json || !hasScreen()) {
       noteUnauthenticated(output, cluster.config);
@@ -56,5 +51,5 @@ export default class Dashboard extends ClusterCommand {
     }
     const { runDashboard } = await import("../dashboard/run-dashboard.js");
     await runDashboard(cluster, false, until, view);
-  }
-}
+  },
+});

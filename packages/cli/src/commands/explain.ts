@@ -1,5 +1,5 @@
 import { Args } from "@oclif/core";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { clusterCommand } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
 import { explainIn } from "../explain/explain.js";
 import { explainLines } from "../explain/lines.js";
@@ -7,41 +7,35 @@ import { reasonText } from "../explain/reasons.js";
 import { subjectOf } from "../explain/subject.js";
 import { paragraph } from "../terminal/line.js";
 
-export default class Explain extends ClusterCommand {
-  static override summary = "explain the state of a request, and what it is waiting for";
-  static override description = [
+export default clusterCommand({
+  summary: "explain the state of a request, and what it is waiting for",
+  description: [
     "The output shows the progress at each replica, missing votes, refused messages, and what will happen next. For each rule, it cites the section of the protocol's paper. The command changes nothing. docs/explain.md describes the output.",
     "With --json: {subject, kind, verdict: {text, section}, seq, requests, replicas: [{replica, phase, view, votes, ...}], causes: [{text, section}], refusals, next: [{replicas, inMs, text, section}], advice, chart, ...}.",
     "Exit codes: 0 if the request could be explained, even if it is stuck; 1 if no replica or trace mentions the request.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft explain # explain the request that has waited longest",
     "bft explain 12 # explain sequence number 12",
     "bft explain 0:523411 # explain the request 0:523411",
     "bft explain view-old # explain why replicas refuse messages, as counted by bft status",
     "bft explain 12 --json",
-  ].map(example);
-  static override args = {
+  ],
+  args: {
     subject: Args.string({
       description:
         "a sequence number, such as 12, the id of a request from bft submit, such as 0:523411, or a reason from bft status (default: the request that has waited longest or, if none is waiting, the last sequence number)",
     }),
-  };
-
-  protected override readonly readsRecords = true;
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(Explain);
-    const { cluster, output } = await this.open(flags);
+  },
+  readsRecords: true,
+  async run({ args, cluster, output }) {
     const meaning = reasonText(cluster.config.protocol, args.subject ?? "");
     if (meaning !== null) {
-      output.object({ reason: args.subject, text: meaning });
-      return output.lines(paragraph(meaning, outputWidth(80)));
+      return output.answer({ reason: args.subject, text: meaning }, paragraph(meaning, outputWidth(80)));
     }
     const subject = args.subject === undefined ? null : subjectOf(args.subject);
-    const explanation = await explainIn(cluster, subject, (doing) => output.progress(doing));
-    output.object(explanation);
-    output.lines(explainLines(explanation, outputWidth(80)));
-    this.exit(explanation.known ? 0 : 1);
-  }
-}
+    const explanation = await explainIn(cluster, subject, output.progress);
+    output.answer(explanation, explainLines(explanation, outputWidth(80)));
+    return explanation.known ? 0 : 1;
+  },
+});

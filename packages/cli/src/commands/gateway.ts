@@ -1,28 +1,42 @@
-import { isLoopback } from "@bft/replica";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { addressText, ClusterClient, FolderClient, isLoopback, serviceInUse } from "@bft/replica";
 import { Flags } from "@oclif/core";
+import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { requireToken } from "../command-line/address.js";
+import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag, tokenFlag, wholeNumberFlag } from "../command-line/flags.js";
-import { Output } from "../command-line/output.js";
-import { clientInFolder, clientWithFile, runGateway } from "../gateway/gateway.js";
-import { catchSignals } from "../terminal/signals.js";
+import { Access } from "../gateway/access.js";
+import { openapi } from "../gateway/http/openapi.js";
+import { httpServer } from "../gateway/http/server.js";
+import { listen } from "../gateway/listen.js";
+import { redisServer } from "../gateway/redis/server.js";
+import { healthOf, Requests } from "../gateway/requests.js";
+import { clusterTime } from "../gateway/time.js";
+import { span } from "../terminal/line.js";
 
-export default class Gateway extends ClusterCommand {
-  static override summary = "let programs in any language use the cluster, over HTTP or the Redis protocol";
-  static override description = [
+const TIMEOUT_MS = 10_000;
+/** Many Redis clients repeat a command after 3 seconds without an answer. A repeated write could then count twice. */
+const REDIS_WRITE_TIMEOUT_MS = 2500;
+/** Maximum time to wait for running operations when the gateway shuts down. */
+const DRAIN_MS = 2000;
+
+export default folderCommand({
+  summary: "let programs in any language use the cluster, over HTTP or the Redis protocol",
+  description: [
     "The gateway is a client of the cluster: in PBFT it accepts an answer only when f+1 replicas give the same one, so a replica's lie never reaches your program. HTTP works with every service; the Redis protocol works only with the kv service. docs/gateway.md lists the Redis commands and the limits.",
     "Only programs on this machine can connect. With --host others can too, and then they need a token. Ctrl-C ends the gateway; the cluster keeps running.",
     'With --json: {event: "up", host, http, redis} with the ports, once the gateway is ready.',
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft gateway --http 8080 # serve JSON over HTTP; /openapi.json describes the API",
     "bft gateway --redis 6380 # the Redis protocol; try: redis-cli -p 6380 set x 1",
     "bft gateway --http 0 --redis 0 # both, on free ports",
     "bft gateway --client web1.json --http 8080 # on another machine than the cluster; see bft client add --help",
     "BFT_TOKEN=<secret> bft gateway --redis 6380 --host 0.0.0.0 # accept connections from other machines too; Redis clients send the token as their password",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     http: wholeNumberFlag("serve JSON on this port; 0 picks any free port", 0, 65_535, { helpValue: "<port>" }),
     redis: wholeNumberFlag("serve the Redis protocol on this port; 0 picks any free port", 0, 65_535, { helpValue: "<port>" }),
     host: Flags.string({ summary: "address to listen on", default: "127.0.0.1", helpValue: "<address>" }),
@@ -31,23 +45,56 @@ export default class Gateway extends ClusterCommand {
     timeout: durationFlag(
       "how long an operation waits for its answer before the program gets an error; by default 10s, but 2.5s for writes of Redis clients, because many repeat them after 3s",
     ),
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Gateway);
-    const { http = null, redis = null, host, token = null, timeout: timeoutMs } = flags;
+  },
+  async run({ flags, open, output, version, signals }) {
+    const { http = null, redis = null, host, token = null } = flags;
     if (http === null && redis === null) throw misuse("say what to serve: bft gateway --http 8080, --redis 6380, or both");
     if (token !== null && !/^[!-~]+$/.test(token))
       throw misuse("the token has to consist of visible ASCII characters, without spaces");
-    if (token === null && !isLoopback(host))
+    requireToken(host, token, `gateway --host ${host}`);
+    await using client = await (flags.client === undefined ? clientOf(await open()) : ClusterClient.openFile(flags.client));
+    const usage = "usage" in client ? client.usage : serviceInUse(flags.dir, client.config).usage;
+    noteUnauthenticated(output, client.config);
+    const until = signals().first;
+    const { config } = client;
+    const isKv = config.service === "kv" && config.module === null;
+    if (redis !== null && !isKv)
       throw misuse(
-        `other machines can reach ${host}, so a token is needed; write: BFT_TOKEN=<secret> bft gateway --host ${host} …`,
+        `the Redis protocol works with the service kv, and this cluster has ${config.service}; use --http instead of --redis`,
       );
-    const output = new Output(flags.json);
-    const source =
-      flags.client === undefined ? await clientInFolder(await this.openCluster(flags.dir)) : await clientWithFile(flags.client);
-    noteUnauthenticated(output, source.client.config);
-    const options = { http, redis, host, token, timeoutMs, version: this.config.version };
-    await runGateway(source, options, output, catchSignals().first).finally(() => source.client.close());
-  }
+    const access = new Access(token, !isLoopback(host));
+    const time = await clusterTime(client);
+    const requests = new Requests(client, { limits: config.limits, isKv, now: time.now });
+    const { timeout: readTimeoutMs = TIMEOUT_MS, timeout: timeoutMs = REDIS_WRITE_TIMEOUT_MS } = flags;
+    const health = () => healthOf(client, requests);
+    const description = openapi(version, config.service, usage, access.needsToken);
+    const web = httpServer({ access, requests, timeoutMs: readTimeoutMs, health, openapi: description });
+    const store = redisServer({ access, requests, timeoutMs, readTimeoutMs });
+    try {
+      const httpPort = http === null ? null : await listen(web.server, http, host, "--http");
+      const redisPort = redis === null ? null : await listen(store.server, redis, host, "--redis");
+      const announce = (name: string, port: number, hint: string) =>
+        output.lines([
+          [span(name.padEnd(7)), span(`${name}://${addressText({ host, port })}`, "strong"), span(`   ${hint}`, "dim")],
+        ]);
+      if (httpPort !== null) announce("http", httpPort, "described in /openapi.json");
+      if (redisPort !== null) announce("redis", redisPort, `redis-cli -p ${redisPort}${access.needsToken ? " -a <token>" : ""}`);
+      output.object({ event: "up", host, http: httpPort, redis: redisPort });
+      await until;
+      // Let running operations finish. If an operation gets no answer, a program cannot know whether it took effect.
+      await Promise.race([Promise.all([web.finish(), store.finish()]), sleep(DRAIN_MS, null, { ref: false })]);
+    } finally {
+      // Each unfinished operation gets an error, which must be sent before the connections close.
+      requests.close();
+      time.close();
+      await setImmediate();
+      web.close();
+      store.close();
+    }
+  },
+});
+
+function clientOf(cluster: Cluster): Promise<FolderClient> {
+  refuseIfStopped(cluster);
+  return FolderClient.open(cluster.dir);
 }

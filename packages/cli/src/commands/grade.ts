@@ -1,10 +1,8 @@
-import path from "node:path";
 import { STAGES } from "@bft/sim/program";
 import { Args, Flags } from "@oclif/core";
-import { BftCommand, example } from "../command-line/base-command.js";
+import { bundled, command } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { choiceFlag, durationFlag, wholeNumberFlag } from "../command-line/flags.js";
-import { Output } from "../command-line/output.js";
 import { commandFor, directCommand } from "../grade/command.js";
 import { type Grade, reportToClassroom, writeReports } from "../grade/reports.js";
 import { runGrade, type Subject } from "../grade/run.js";
@@ -13,18 +11,16 @@ import { pageFileIn } from "../play/page.js";
 
 const LANGUAGES = Object.keys(STARTERS) as readonly (keyof typeof STARTERS)[];
 
-export default class GradePrograms extends BftCommand {
-  protected override readonly givesVerdict = true;
-
-  static override summary = "grade a replica that you wrote in any language";
-  static override description = [
+export default command({
+  summary: "grade a replica that you wrote in any language",
+  description: [
     "Your program reads one line of JSON and answers with one line of JSON. The simulator runs it as every replica of a cluster, in test cases (worlds) with more and more faults. docs/course teaches how to write it, stage by stage.",
     "This is not a sandbox. If you don't trust the author of a program, grade it in a container without a network.",
     "If you name several programs, it prints one line for each.",
     "With --json, for each program: {program, points, unusable, tests: [{stage, test, title, points, maximum, failed: {world, because}}]}.",
     "Exit codes: 0 if the program passed all tests, or with --classroom; 1 if it did not; 2 for a usage error.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft grade --starter python > replica.py # a program that reads and answers, and does nothing else yet",
     "bft grade replica.py # all stages",
     "bft grade replica.py --stage 2 # one stage",
@@ -32,11 +28,12 @@ export default class GradePrograms extends BftCommand {
     "bft grade replica.py --stage 5 --test 3 --world 1 # one world, with everything that happened there",
     'bft grade --run "java -cp out Replica" # any command',
     "bft grade submissions/*/replica.py --csv grades.csv # a whole class",
-  ].map(example);
+  ],
   /** Allows several programs. */
-  static override strict = false;
-  static override args = { program: Args.string({ description: "file with your program, or several files" }) };
-  static override flags = {
+  strict: false,
+  givesVerdict: true,
+  args: { program: Args.string({ description: "file with your program, or several files" }) },
+  flags: {
     run: Flags.string({ summary: "shell command that runs your program", helpValue: "<command>" }),
     stage: wholeNumberFlag("grade only this stage", 1, STAGES.length, { helpValue: "<number>" }),
     test: wholeNumberFlag("grade only this test of the stage", 1, 9, { helpValue: "<number>", dependsOn: ["stage"] }),
@@ -61,11 +58,8 @@ export default class GradePrograms extends BftCommand {
     gradescope: Flags.string({ summary: "write the results for Gradescope", helpValue: "<file>" }),
     classroom: Flags.boolean({ summary: "report to GitHub Classroom, through $GITHUB_OUTPUT" }),
     starter: choiceFlag(LANGUAGES, "print a program to begin with", { exclusive: ["run", "stage"] }),
-  };
-
-  async run(): Promise<void> {
-    const { argv, flags } = await this.parse(GradePrograms);
-    const output = new Output(flags.json);
+  },
+  async run({ argv, flags, output, root }) {
     if (flags.starter !== undefined) {
       const text = STARTERS[flags.starter];
       output.object({ language: flags.starter, text });
@@ -77,9 +71,9 @@ export default class GradePrograms extends BftCommand {
     const worlds = test === null ? 0 : (tests[test - 1]?.worlds.length ?? 0);
     if (world !== null && world > worlds) throw misuse(`this test has only ${worlds} worlds`);
     const { svg: svgTo, page: pageTo, budget } = flags;
-    const watchdog = path.join(this.config.root, "bundle", "watchdog.js");
-    const files = { watchdog, page: pageFileIn(this.config.root), svgTo, pageTo };
-    const subjects = subjectsOf(argv as string[], flags.run);
+    const watchdog = bundled(root, "watchdog.js");
+    const files = { watchdog, page: pageFileIn(root), svgTo, pageTo };
+    const subjects = subjectsOf(argv, flags.run);
     if (subjects.length > 1 && (flags.gradescope !== undefined || flags.classroom))
       throw misuse("--gradescope and --classroom report about one program; name only one, or use --csv");
     // A grader that stops bft after its own time limit finds what was graded until then.
@@ -89,11 +83,11 @@ export default class GradePrograms extends BftCommand {
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);
       // After a failed step, GitHub would skip the one that reads the report.
-      this.exit(0);
+      return 0;
     }
-    this.exit(grades.every(({ results }) => results.every(({ failed }) => failed === null)) ? 0 : 1);
-  }
-}
+    return grades.every(({ results }) => results.every(({ failed }) => failed === null)) ? 0 : 1;
+  },
+});
 
 /** @throws CliError unless the user named programs that can be run */
 function subjectsOf(files: readonly string[], command: string | undefined): readonly Subject[] {

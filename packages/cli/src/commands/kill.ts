@@ -1,15 +1,14 @@
-import { ReplicaCommand } from "../command-line/base-command.js";
-import { kill } from "../faults/faults.js";
+import { clusterCommand } from "../command-line/command.js";
+import { replicasArg } from "../command-line/flags.js";
+import { actingOn, kill } from "../faults/faults.js";
 
-export default class Kill extends ReplicaCommand {
-  static override summary = "kill a replica immediately, as if it had crashed (SIGKILL)";
-  static override description = [
+export default clusterCommand({
+  summary: "kill a replica immediately, as if it had crashed (SIGKILL)",
+  description: [
     "The other replicas continue as long as enough of them are up. To bring the replica back, use bft restart. If it runs on another machine, systemd, Docker or Kubernetes starts it again there.",
     'With --json: {replica, did: "killed"}.',
-  ].join("\n\n");
-  static override examples = ["bft kill 0", "bft kill 0,1"];
-
-  run(): Promise<void> {
-    return this.actOn(kill, "killed", "restart");
-  }
-}
+  ],
+  examples: ["bft kill 0", "bft kill 0,1"],
+  args: { replica: replicasArg },
+  run: actingOn(kill, "killed", "restart"),
+});

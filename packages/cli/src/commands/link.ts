@@ -1,30 +1,30 @@
 import { dirFlag } from "@bft/replica";
 import { Args, Flags } from "@oclif/core";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag, shareFlag } from "../command-line/flags.js";
 import { linkLines, unreachedNotes } from "../faults/link-fault-lines.js";
 import { directionsOf, impair, impairmentOf } from "../faults/link-faults.js";
 import { span } from "../terminal/line.js";
 
-export default class Link extends ClusterCommand {
-  static override summary = "make the link between two replicas slow or unreliable";
-  static override description = [
+export default folderCommand({
+  summary: "make the link between two replicas slow or unreliable",
+  description: [
     "The new faults replace earlier ones on this link. If bft partition has cut the link, it stays cut until bft heal or --off. Messages stay in order unless you use --reorder. A restarted replica has no link faults.",
     "With --json: {links: [{from, to}], impairment, told, notTold: [{replica, state}], done}. With --off, impairment is null.",
     "Exit codes: 0 if the link was changed; 1 if not, because a replica is down, paused or busy (with --json, done is false).",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft link 0 2 --delay 50ms --jitter 10ms",
     "bft link 0 2 --drop 0.1 --duplicate 0.05 --reorder 0.1",
     "bft link 0 2 --drop 1 --one-way # replica 2 hears nothing from replica 0, but replica 0 still hears replica 2",
     "bft link 0 2 --off",
-  ].map(example);
-  static override args = {
+  ],
+  args: {
     from: Args.string({ required: true, description: "id of a replica, such as 0" }),
     to: Args.string({ required: true, description: "id of the other replica" }),
-  };
-  static override flags = {
+  },
+  flags: {
     delay: durationFlag("how long to delay every message"),
     jitter: durationFlag("maximum random delay in addition to --delay"),
     drop: shareFlag({ summary: "share of messages that are lost" }),
@@ -32,22 +32,20 @@ export default class Link extends ClusterCommand {
     reorder: shareFlag({ summary: "share of messages that arrive after later ones" }),
     "one-way": Flags.boolean({ summary: "affect only messages from the first replica to the second" }),
     off: Flags.boolean({ summary: "remove all faults from this link" }),
-  };
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(Link);
+  },
+  async run({ args, flags, open, output }) {
     const { delay: delayMs, jitter: jitterMs, drop, duplicate, reorder, off } = flags;
     const asked = { delayMs, jitterMs, drop, duplicate, reorder };
     if (off && Object.values(asked).some((value) => value !== undefined))
       throw misuse("--off removes all faults from the link; omit the other flags");
     const impairment = off ? null : impairmentOf(asked);
-    const { cluster, output } = await this.open(flags);
+    const cluster = await open();
     const links = directionsOf(args.from, args.to, flags["one-way"], cluster.config);
     const result = await impair(cluster, links, impairment);
     const flag = dirFlag(cluster.dir);
     output.object({ links, impairment, ...result });
     if (result.told.length > 0) output.lines(linkLines(links, impairment && { ...impairment, cut: false }, flag));
     for (const note of unreachedNotes(result, flag, impairment === null)) output.note(span(note, "warn"));
-    if (!result.done) this.exit(1);
-  }
-}
+    return result.done ? 0 : 1;
+  },
+});

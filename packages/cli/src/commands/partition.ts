@@ -1,40 +1,37 @@
 import { dirFlag } from "@bft/replica";
 import { Args, Flags } from "@oclif/core";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { clusterCommand } from "../command-line/command.js";
 import { partitionLines, unreachedNotes } from "../faults/link-fault-lines.js";
 import { partition, planPartition } from "../faults/link-faults.js";
 import { span } from "../terminal/line.js";
 
-export default class Partition extends ClusterCommand {
-  static override summary = "split the cluster into groups that cannot reach each other";
-  static override description = [
+export default clusterCommand({
+  summary: "split the cluster into groups that cannot reach each other",
+  description: [
     "Replicas that you do not name form one more group. A new partition replaces the old one, and bft heal removes it. Clients still reach every replica. If you restart a replica during a partition, run the command again.",
     "With --json: {groups, notNamed, oneWay, told, notTold: [{replica, state}], done}.",
     "Exit codes: 0 if the cluster is partitioned; 1 if a link could not be cut because a replica was down, paused or busy.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft partition 0,1 2,3 # two halves: neither has a quorum, so the cluster stops",
     "bft partition 0 # cut off replica 0; if it was the leader, the others choose a new one",
     "bft partition 0 1,2,3 --one-way # replica 0 hears the others, but they do not hear it",
-  ].map(example);
-  static override args = {
+  ],
+  args: {
     group: Args.string({
       required: true,
       multiple: true,
       description: "ids of replicas that can still reach each other, such as 0,1",
     }),
-  };
-  static override flags = { "one-way": Flags.boolean({ summary: "drop only messages from the first group to the second" }) };
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(Partition);
-    const { cluster, output } = await this.open(flags);
+  },
+  flags: { "one-way": Flags.boolean({ summary: "drop only messages from the first group to the second" }) },
+  async run({ args, flags, cluster, output }) {
     const plan = planPartition([args.group].flat(), flags["one-way"], cluster.config);
     const result = await partition(cluster, plan);
     const { groups, notNamed, oneWay } = plan;
     output.object({ groups, notNamed, oneWay, ...result });
     if (result.told.length > 0) output.lines(partitionLines(plan, dirFlag(cluster.dir)));
     for (const note of unreachedNotes(result, dirFlag(cluster.dir), false)) output.note(span(note, "warn"));
-    if (!result.done) this.exit(1);
-  }
-}
+    return result.done ? 0 : 1;
+  },
+});

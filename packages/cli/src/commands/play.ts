@@ -1,31 +1,29 @@
-import path from "node:path";
 import { Flags } from "@oclif/core";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { folderCommand } from "../command-line/command.js";
 import { wholeNumberFlag } from "../command-line/flags.js";
-import { Output } from "../command-line/output.js";
-import { allowOwnModules, watchProgramsWith } from "../command-line/own-code.js";
+import { allowOwnCode } from "../command-line/own-code.js";
 import { pageFileIn } from "../play/page.js";
 import { play, playLive } from "../play/play.js";
 
 const PORT_MAX = 65_535;
 const CHAPTERS = 8;
 
-export default class Play extends ClusterCommand {
-  static override summary = "break a cluster in the browser, and see why it survives or fails";
-  static override description = [
+export default folderCommand({
+  summary: "break a cluster in the browser, and see why it survives or fails",
+  description: [
     "The command writes one HTML file and opens it. The page runs a simulated cluster in slow motion, with the same code as a real one. Eight short chapters show what replicas do when one of them crashes or lies. The file works offline.",
     "With --live, the page follows the running cluster instead, and whatever you do on the page happens to the real cluster.",
     "With --json: {output}, or {url} with --live.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft play # play with a simulated cluster",
     "bft play --output lesson.html --no-open # write the file without opening it, for example to share it with students",
     "bft play --protocol hotstuff # play with another protocol",
     "bft play --protocol ./mine.js # play with your own protocol",
     'bft play --protocol "python3 replica.py" # watch the program that you wrote for bft grade',
     "bft play --live # watch and disrupt the running cluster",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     output: Flags.string({ summary: "the file to write", default: "bft-play.html", helpValue: "<file>", exclusive: ["live"] }),
     protocol: Flags.string({
       summary: "protocol to begin with: a built-in one, your own module, or a program in another language",
@@ -44,16 +42,13 @@ export default class Play extends ClusterCommand {
       dependsOn: ["live"],
     }),
     open: Flags.boolean({ summary: "open the page in the browser", default: true, allowNo: true }),
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Play);
-    const options = { pageFile: pageFileIn(this.config.root), isOpened: flags.open, output: new Output(flags.json) };
-    if (flags.live) await playLive(await this.openCluster(flags.dir), flags.port ?? 0, options);
+  },
+  async run({ flags, open, output, root }) {
+    const options = { pageFile: pageFileIn(root), isOpened: flags.open, output };
+    if (flags.live) await playLive(await open(), flags.port ?? 0, options);
     else {
-      allowOwnModules();
-      watchProgramsWith(path.join(this.config.root, "bundle", "watchdog.js"));
+      allowOwnCode(root);
       await play(flags.output, flags.chapter ?? null, flags, options);
     }
-  }
-}
+  },
+});

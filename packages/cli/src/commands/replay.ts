@@ -2,9 +2,9 @@ import { Flags } from "@oclif/core";
 import { beforeOf, beforeText, parseReplicaId } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { clusterCommand } from "../command-line/command.js";
 import { replicaArg, wholeNumberFlag } from "../command-line/flags.js";
-import { Output, outputWidth } from "../command-line/output.js";
+import { outputWidth } from "../command-line/output.js";
 import { inputJson, inputLines, LISTED_MAX, listInputs, listJson, listLines, replayTo } from "../replay/input.js";
 import { replayAll, replayExitCode, replayJson, replayLines } from "../replay/replay.js";
 import { span } from "../terminal/line.js";
@@ -12,23 +12,23 @@ import { span } from "../terminal/line.js";
 const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
 const LISTED = 20;
 
-export default class Replay extends ClusterCommand {
-  static override summary = "replay a replica's recorded inputs, and check that it behaves the same way";
-  static override description = [
+export default clusterCommand({
+  summary: "replay a replica's recorded inputs, and check that it behaves the same way",
+  description: [
     "A replica records every input, such as a message or a timer. The same inputs must always have the same effects, so a difference is a bug in bft. The command changes nothing, and the replica can keep running.",
     "A run begins when the process of the replica starts, and ends with it. Recordings are limited to 64 MiB per replica. A run whose beginning has been deleted cannot be replayed; bft restart begins a new one.",
     "With --json: {replica, protocol, verdict, lives: [{life, inputs, effects, divergence, ...}], ...}. With --to: {replica, life, number, input, effects: [{kind, text}], divergence, status, ...}. With --list: {replica, protocol, life, recorded, inputs}.",
     "Exit codes: 0 if all effects are the same; 1 if one differs; 2 if not everything could be replayed.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft replay 0 # replay everything that replica 0 has recorded",
     "bft replay 0 --list # list its last inputs",
     "bft replay 0 --list --from 100 --count 50 # list inputs 100 to 149",
     "bft replay 0 --to 120 # stop after input 120, and show the state",
     "bft replay 0 --run 1 --to 120 --json # the same in an earlier run, with all details",
-  ].map(example);
-  static override args = { replica: replicaArg };
-  static override flags = {
+  ],
+  args: { replica: replicaArg },
+  flags: {
     run: wholeNumberFlag("replay only this run (default: all runs; with --to or --list, the last run)", 0, NUMBER_MAX, {
       aliases: ["life"],
       helpValue: "<number>",
@@ -46,38 +46,30 @@ export default class Replay extends ClusterCommand {
       helpValue: "<number>",
       dependsOn: ["list"],
     }),
-  };
-
-  protected override readonly givesVerdict = true;
-  protected override readonly readsRecords = true;
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(Replay);
-    const cluster = await this.openCluster(flags.dir);
+  },
+  givesVerdict: true,
+  readsRecords: true,
+  async run({ args, flags, cluster, output }) {
     const { dir, config } = cluster;
     const replica = parseReplicaId(args.replica, config);
-    const output = new Output(flags.json);
     noteUnauthenticated(output, config);
     const width = outputWidth(120);
-    const collected = { wanted: ["recording"], replicas: [replica], onStep: (doing: string) => output.progress(doing) } as const;
+    const collected = { wanted: ["recording"], replicas: [replica], onStep: output.progress } as const;
     for (const what of await collectFiles(cluster, collected)) output.note(span(what, "warn"));
     const request = { dir, cluster: config, replica, life: flags.run ?? null };
     if (flags.list) {
       const list = listInputs(request, flags.from ?? null, flags.count ?? LISTED);
-      output.object(listJson(list));
-      return output.lines(listLines(list, width));
+      return output.answer(listJson(list), listLines(list, width));
     }
     if (flags.to !== undefined) {
       const seen = replayTo(request, flags.to);
-      output.object(inputJson(seen));
-      output.lines(inputLines(seen, width));
-      this.exit(seen.divergence === null ? 0 : 1);
+      output.answer(inputJson(seen), inputLines(seen, width));
+      return seen.divergence === null ? 0 : 1;
     }
     const { report, facts } = replayAll(request, (life) => output.progress(`run ${life}`));
-    output.object(replayJson(report, facts));
-    output.lines(replayLines(report, facts, width));
+    output.answer(replayJson(report, facts), replayLines(report, facts, width));
     const before = await beforeOf(cluster);
     if (before !== null) output.note(span(beforeText(before, `replay ${replica}`), "dim"));
-    this.exit(replayExitCode(report));
-  }
-}
+    return replayExitCode(report);
+  },
+});

@@ -1,22 +1,19 @@
 import { replayNotes } from "../cluster/replicas.js";
-import { ClusterCommand } from "../command-line/base-command.js";
+import { clusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
 import { restart } from "../faults/faults.js";
 import { idsIn } from "../faults/link-faults.js";
 import { span } from "../terminal/line.js";
 
-export default class Restart extends ClusterCommand {
-  static override summary = "start a replica, or restart it if it is running";
-  static override description = [
+export default clusterCommand({
+  summary: "start a replica, or restart it if it is running",
+  description: [
     "The command returns when the replica answers. The replica continues with the data on its disk. If it was lying or had link faults, the restart ends them.",
     'With --json: {replica, did: "started" | "restarted", pid, recovers}. If the replica has to fetch its state from the others, the field "recovers" gives the reason; otherwise it is null.',
-  ].join("\n\n");
-  static override examples = ["bft restart 0", "bft restart 0,1"];
-  static override args = { replica: replicasArg };
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(Restart);
-    const { cluster, output } = await this.open(flags);
+  ],
+  examples: ["bft restart 0", "bft restart 0,1"],
+  args: { replica: replicasArg },
+  async run({ args, cluster, output }) {
     for (const replica of idsIn(args.replica, cluster.config)) {
       const { pid, recovers, wasRunning } = await restart(cluster, replica, replayNotes(output));
       const did = wasRunning ? "restarted" : "started";
@@ -24,5 +21,5 @@ export default class Restart extends ClusterCommand {
       const why = span(recovers === null ? "" : `; it has to recover: ${recovers}`, "warn");
       output.lines([[span(`${did} replica ${replica} (process ${pid})`), why]]);
     }
-  }
-}
+  },
+});

@@ -1,12 +1,11 @@
-import { ReplicaCommand } from "../command-line/base-command.js";
-import { resume } from "../faults/faults.js";
+import { clusterCommand } from "../command-line/command.js";
+import { replicasArg } from "../command-line/flags.js";
+import { actingOn, resume } from "../faults/faults.js";
 
-export default class Resume extends ReplicaCommand {
-  static override summary = "let a paused replica continue (SIGCONT)";
-  static override description = 'With --json: {replica, did: "resumed"}.';
-  static override examples = ["bft resume 2"];
-
-  run(): Promise<void> {
-    return this.actOn(resume, "resumed", null);
-  }
-}
+export default clusterCommand({
+  summary: "let a paused replica continue (SIGCONT)",
+  description: ['With --json: {replica, did: "resumed"}.'],
+  examples: ["bft resume 2"],
+  args: { replica: replicasArg },
+  run: actingOn(resume, "resumed", null),
+});

@@ -1,23 +1,44 @@
+import { existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
+import path from "node:path";
+import { ListenError } from "@bft/net";
+import {
+  type ClusterConfig,
+  ClusterError,
+  ClusterPaths,
+  dirFlag,
+  loadCluster,
+  namesIn,
+  readRecord,
+  replicaKeyFiles,
+  replicaProcess,
+  replicasIn,
+  shellWord,
+} from "@bft/replica";
+import { type LocalSettings, openReplica, textLog } from "@bft/replica/process";
 import { Flags } from "@oclif/core";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { parseReplicaId } from "../cluster/cluster.js";
+import { addressOf, requireToken } from "../command-line/address.js";
+import { folderCommand } from "../command-line/command.js";
+import { CliError, misuse } from "../command-line/errors.js";
 import { tokenFlag } from "../command-line/flags.js";
-import { Output } from "../command-line/output.js";
-import { runHere } from "../run/run.js";
+import { liesIn } from "../run/lies.js";
+import { narrator } from "../run/narrator.js";
+import { span } from "../terminal/line.js";
 
-export default class Run extends ClusterCommand {
-  static override summary = "run one replica of a cluster on several machines";
-  static override description = [
+export default folderCommand({
+  summary: "run one replica of a cluster on several machines",
+  description: [
     "Use this command on each host, in the folder that bft init has written for it. It runs in the foreground until SIGTERM or Ctrl-C, so that systemd, Docker or Kubernetes can start, watch and restart it.",
     "The replica listens on its port at all addresses of the machine. It looks up the names of the others whenever it connects.",
     'With --json, each line is {event: "feed", atMs, replicas: [id], text}.',
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft run --dir /etc/bft",
     "bft run --listen 10.0.0.1:7000 # use only one address of this machine",
     "bft run --peer 2=192.168.7.3:7000 # from here, replica 2 has another address",
     "BFT_TOKEN=<secret> bft run --metrics 0.0.0.0:9464 # serve /metrics and /health to programs that send the token",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     listen: Flags.string({
       summary: "address to listen on (default: all addresses, with the port from bft init)",
       helpValue: "<address[:port]>",
@@ -32,10 +53,106 @@ export default class Run extends ClusterCommand {
       helpValue: "<[address:]port>",
     }),
     token: tokenFlag("token that programs must send to read the metrics"),
-  };
+  },
+  async run({ flags: { dir, ...flags }, output }) {
+    const config = await loadCluster(dir).catch((error: unknown) => withoutCluster(dir, error));
+    refuseIfOtherInside(dir);
+    const id = replicaOf(dir, config);
+    const { listen, peer = [], metrics, token = null } = flags;
+    const local = {
+      listen: listen === undefined ? undefined : addressOf(listen, config.replicas[id]?.port ?? null, "--listen"),
+      peers: new Map(peer.map((text) => peerOf(text, config, id))),
+      metrics: metrics === undefined ? undefined : metricsAt(metrics, token),
+    };
+    refuseSecond(dir, id);
+    // As the first process of a container, this one would ignore signals for which it has no handler.
+    const stopped = new Promise<NodeJS.Signals>((resolve) => {
+      for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, resolve);
+    });
+    const paths = new ClusterPaths(dir);
+    mkdirSync(paths.replica(id), { recursive: true, mode: 0o700 });
+    const log = textLog(openSync(paths.textLog(id), "a", 0o600));
+    const { onEvent, follow, end } = narrator(config, id, output);
+    const options = { dir, id, behaviour: liesIn(dir), local, onEvent };
+    const starting = openReplica(options, log, follow).catch((error: unknown) => {
+      throw error instanceof ListenError ? new CliError("port-busy", error.message) : error;
+    });
+    const replica = await Promise.race([starting, stopped]);
+    if (typeof replica !== "string" && replica.isWaiting)
+      output.note(span(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`));
+    // A replica that is still starting can end at any time, because it recovers from a crash.
+    if (typeof replica === "string") return;
+    void stopped.then((signal) => replica.stop(signal));
+    const failure = await replica.ended;
+    end();
+    if (replica.hasLeft) output.note(span(`replica ${id} is no member of the cluster any more, which does not need ${dir} now`));
+    if (failure !== null) throw new CliError("stopped", `replica ${id} has stopped: ${failure}`);
+  },
+});
 
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Run);
-    await runHere(flags, new Output(flags.json));
-  }
+function withoutCluster(dir: string, error: unknown): never {
+  if (!(error instanceof ClusterError && error.code === "no-cluster")) throw error;
+  throw new CliError("no-cluster", `there is no cluster in ${dir}; name the folder of this host, from bft init, with --dir`);
+}
+
+/** Returns the replica whose key is in the folder. @throws CliError unless there is exactly one */
+function replicaOf(dir: string, config: ClusterConfig): number {
+  const paths = new ClusterPaths(dir);
+  const [id, ...others] = new Set(replicaKeyFiles(dir).map(({ id }) => id));
+  if (others.length > 0)
+    throw new CliError(
+      "several-replicas",
+      `${dir} has the keys of ${others.length + 1} replicas; start them together with: bft up${dirFlag(dir)}`,
+    );
+  if (id !== undefined) return id;
+  if (existsSync(paths.operatorKey))
+    throw new CliError("no-replica", `${dir} is the folder of the operator; use bft run in the folder of a host`);
+  const removed = `the replica of ${dir} has been removed from the cluster, which does not need this folder now`;
+  if (hasLeft(paths, config)) throw new CliError("no-replica", removed, 2);
+  throw new CliError("no-replica", `there is no replica's key in ${paths.keys}; copy it again from the operator's machine`);
+}
+
+/** Its last log then has no name (core/src/disk/record.ts). In earlier releases, the record had no key. A new replica still has its copy of the data. */
+function hasLeft(paths: ClusterPaths, { earlier }: ClusterConfig): boolean {
+  return replicasIn(paths.dir).some((id) => {
+    const record = readRecord(paths.replica(id));
+    return record?.logs.at(-1)?.name === "" || (record?.key === null && earlier.length > 0 && !existsSync(paths.copiedState(id)));
+  });
+}
+
+/**
+ * People copy the folder of a new replica to the place of an older one. If that one is still there, `scp` and `cp` put the new folder into it.
+ * The older replica must not start instead of the new one. @throws CliError if the folder contains the one of another replica
+ */
+function refuseIfOtherInside(dir: string): void {
+  const keysIn = (folder: string) => replicaKeyFiles(folder).map(({ file }) => readFileSync(file, "utf8"));
+  const own = keysIn(dir);
+  const inside = namesIn(dir)
+    .map((name) => path.join(dir, name))
+    .find((folder) => existsSync(new ClusterPaths(folder).config) && keysIn(folder).some((key) => !own.includes(key)));
+  if (inside === undefined) return;
+  const why = `${dir} has an older replica, and the folder of another one was copied into it`;
+  const next = `to start the new one: bft run${dirFlag(inside)}; to continue with the older one, first move ${shellWord(inside)} elsewhere`;
+  throw new CliError("other-replica-inside", `${why}; ${next}`, 2);
+}
+
+function refuseSecond(dir: string, id: number): void {
+  const running = replicaProcess(dir, id);
+  if (running === null) return;
+  const where = running.elsewhere ? "in another container" : `as process ${running.pid}`;
+  throw new CliError("already-running", `replica ${id} is already running from ${dir}, ${where}`);
+}
+
+function peerOf(text: string, config: ClusterConfig, self: number) {
+  const [, name = "", address = ""] = /^([^=]*)=(.*)$/.exec(text) ?? [];
+  if (address === "") throw misuse(`--peer: "${text}" names no replica and address; write something like 2=node3:7000`);
+  const id = parseReplicaId(name, config);
+  if (id === self) throw misuse(`--peer: replica ${id} is the one that you start here; use --listen for its own address`);
+  return [id, addressOf(address, config.replicas[id]?.port ?? null, "--peer")] as const;
+}
+
+function metricsAt(text: string, token: string | null): LocalSettings["metrics"] {
+  const { host, port } = addressOf(/^\d+$/.test(text) ? `127.0.0.1:${text}` : text, null, "--metrics");
+  requireToken(host, token, `run --metrics ${text}`);
+  return { host, port, token, remedy: "choose another one with --metrics" };
 }

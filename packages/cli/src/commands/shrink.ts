@@ -1,23 +1,20 @@
 import { protocolNamed } from "@bft/core/protocols";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { clusterCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { faultsFlag } from "../command-line/flags.js";
 import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
 
-export default class Shrink extends ClusterCommand {
-  static override summary = "remove the replicas with the highest ids, so that the cluster tolerates fewer faults";
-  static override description = [
+export default clusterCommand({
+  summary: "remove the replicas with the highest ids, so that the cluster tolerates fewer faults",
+  description: [
     "The replicas with the lowest ids stay: 3f+1 in PBFT, 2f+1 in Multi-Paxos and Raft. The records of the others are kept for bft check and bft explain. To get rid of one particular replica, use bft replace.",
     ...ABOUT_CHANGE,
-  ].join("\n\n");
-  static override examples = ["bft shrink # tolerate one fault less", "bft shrink --f 1 # tolerate only one"].map(example);
-  static override flags = {
+  ],
+  examples: ["bft shrink # tolerate one fault less", "bft shrink --f 1 # tolerate only one"],
+  flags: {
     f: faultsFlag("one fewer than now"),
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Shrink);
-    const { cluster, output } = await this.open(flags);
+  },
+  async run({ flags, cluster, output }) {
     const { faults, protocol, replicas } = cluster.config;
     const next = flags.f ?? faults - 1;
     // An interrupted `bft grow` leaves more replicas than this f needs.
@@ -27,5 +24,5 @@ export default class Shrink extends ClusterCommand {
     if (next > faults) throw misuse(`the cluster has f = ${faults}; to add replicas: bft grow --f ${next}`);
     if (next === faults && !hasSpare) throw misuse(`the cluster already has f = ${faults}`);
     await changeMembers(cluster, { kind: "resize", faults: next }, output);
-  }
-}
+  },
+});

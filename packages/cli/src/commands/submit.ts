@@ -2,7 +2,7 @@ import { NoQuorumError } from "@bft/replica";
 import { Args, Flags } from "@oclif/core";
 import type { Cluster } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
-import { ClusterCommand } from "../command-line/base-command.js";
+import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
@@ -12,35 +12,33 @@ import { refuseMistyped } from "../submit/mistyped.js";
 import { outcomeLines, requestsOf, submitAll, submittedText, tooFewWarning } from "../submit/submit.js";
 import { span } from "../terminal/line.js";
 
-export default class Submit extends ClusterCommand {
-  static override summary = "submit operations to the cluster and print the results";
-  static override description = [
+export default folderCommand({
+  summary: "submit operations to the cluster and print the results",
+  description: [
     "Several operations in one command form one request: the cluster executes them in order, with nothing in between.",
     "With -, the operations come from standard input, one per line, and each line is a separate request. The requests are executed in order. If one of them is not answered in time, the command stops and reports how many were executed.",
     "In PBFT, a result is accepted as soon as f+1 replicas report it. Clients of Multi-Paxos and Raft trust the leader.",
     "With --json, the command prints one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, explanation}}, where explanation is the output of bft explain --json or null.",
     "Exit codes: 0 if the service accepted every operation; 1 if it refused one, or if a request was not answered in time.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     'bft submit "set x 1"',
     'bft submit "get x" --quiet',
     'bft submit "set x 1" "set y 2"',
     "bft submit - < operations.txt",
-  ];
-  static override args = {
+  ],
+  args: {
     operation: Args.string({ required: true, multiple: true, description: 'an operation, such as "set x 1"' }),
-  };
-  static override flags = {
+  },
+  flags: {
     timeout: durationFlag("how long to wait for an answer", "10s"),
     read: Flags.boolean({
       char: "r",
       summary: "for operations that only read: if the cluster was started with --reads fast, it answers without ordering them",
     }),
     quiet: Flags.boolean({ char: "q", summary: "print only the results, one per line" }),
-  };
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(Submit);
+  },
+  async run({ args, flags, open, output }) {
     const operations = [args.operation].flat();
     const fromInput = operations.length === 1 && operations[0] === "-";
     if (!fromInput && operations.some((operation) => operation.trim() === ""))
@@ -48,7 +46,7 @@ export default class Submit extends ClusterCommand {
     // Node.js replaces bytes that are not UTF-8 by this character.
     if (operations.some((operation) => operation.includes("\ufffd")))
       throw misuse("the operation contains \ufffd, so a part of it was not UTF-8; to submit it as it is, use: bft submit -");
-    const { cluster, output } = await this.open(flags);
+    const cluster = await open();
     if (!fromInput) refuseMistyped(cluster, operations);
     if (!flags.quiet) noteUnauthenticated(output, cluster.config);
     const warning = tooFewWarning(cluster);
@@ -71,21 +69,20 @@ export default class Submit extends ClusterCommand {
     });
     process.off("SIGINT", interrupt);
     if (failure !== null && fromInput) output.note(span(submittedText(counts), "warn"));
-    if (failure !== null) await this.#unanswered(failure, cluster, output);
-    if (!accepted) this.exit(1);
-  }
+    if (failure !== null) await explainFailure(failure, cluster, output);
+    return accepted && failure === null ? 0 : 1;
+  },
+});
 
-  async #unanswered(error: unknown, cluster: Cluster, output: Output): Promise<never> {
-    if (!(error instanceof NoQuorumError)) throw error;
-    const { code, what, request } = error;
-    const explanation = request === null ? null : await explainUnanswered(cluster, request);
-    // The replicas' reports are more helpful than the client's error message.
-    const message = explanation?.advice ? `${what}; try: ${explanation.advice}` : error.message;
-    output.object({ error: { code, message, explanation } });
-    if (!output.json) {
-      output.note(span(`error: ${message}`));
-      for (const line of explanation === null ? [] : shortLines(explanation)) output.note(span(`  ${line}`));
-    }
-    this.exit(1);
+async function explainFailure(error: unknown, cluster: Cluster, output: Output): Promise<void> {
+  if (!(error instanceof NoQuorumError)) throw error;
+  const { code, what, request } = error;
+  const explanation = request === null ? null : await explainUnanswered(cluster, request);
+  // The replicas' reports are more helpful than the client's error message.
+  const message = explanation?.advice ? `${what}; try: ${explanation.advice}` : error.message;
+  output.object({ error: { code, message, explanation } });
+  if (!output.json) {
+    output.note(span(`error: ${message}`));
+    for (const line of explanation === null ? [] : shortLines(explanation)) output.note(span(`  ${line}`));
   }
 }

@@ -7,9 +7,8 @@ import { chartFrom, chartInAny, clusterSource, fileSource } from "../chart/trace
 import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../chart/trace-output.js";
 import { beforeOf, beforeText, clusterAt } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
-import { ClusterCommand, example } from "../command-line/base-command.js";
+import { folderCommand } from "../command-line/command.js";
 import { choiceFlag, pictureWidthFlag, viewFlag, wholeNumberFlag } from "../command-line/flags.js";
-import { Output } from "../command-line/output.js";
 import { loadOwnProtocol } from "../command-line/own-code.js";
 import { unknownExtension } from "../picture/extension.js";
 import { PAGE_MM } from "../picture/size.js";
@@ -17,24 +16,24 @@ import { span } from "../terminal/line.js";
 
 const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
 
-export default class Trace extends ClusterCommand {
-  static override summary = "show who sent what to whom, as a message sequence chart";
-  static override description = [
+export default folderCommand({
+  summary: "show who sent what to whom, as a message sequence chart",
+  description: [
     "The chart shows one sequence number or view change, with a lane for each client and replica. Lies and lost messages are marked. By default, it shows the last sequence number.",
     "The chart is text unless you choose another format, with --format or with the extension of --output (.txt, .svg, .png, .html, .mmd or .json). The HTML page also shows the state of each replica at every step.",
     "With --events, the command saves the whole trace instead. Use --file to draw charts from it later, or from a trace saved by bft sim replay.",
     "With --json, it prints the chart as data (docs/charts.md): {version, title, protocol, replicas, faults, lanes, rows, messages, marks, bands, executions, states, notes}. With --output: {output, format, bytes}.",
     "Exit codes: 0 for success; 1 if the trace does not contain what you asked for; 2 for a usage error.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft trace # the last sequence number",
     "bft trace --seq 12 # sequence number 12",
     "bft trace --view 1 --output view-1.html # the view change that begins view 1, as an interactive page",
     "bft trace --last 6 --output chart.svg # the last 6 sequence numbers, as a picture for a page",
     "bft trace --events --output run.jsonl # save the whole trace",
     "bft trace --file run.jsonl --seq 3 # draw from a saved trace, even on another machine",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     seq: wholeNumberFlag("draw this sequence number", 1, NUMBER_MAX, { helpValue: "<number>", exclusive: ["view", "last"] }),
     view: viewFlag({
       summary: "draw the view change that begins this view",
@@ -56,18 +55,13 @@ export default class Trace extends ClusterCommand {
       helpValue: "<./file.js>",
       dependsOn: ["file"],
     }),
-  };
-
-  protected override readonly readsRecords = true;
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Trace);
-    const output = new Output(flags.json);
+  },
+  readsRecords: true,
+  async run({ flags, open, output, root }) {
     const file = flags.output === undefined || flags.output === "-" ? null : flags.output;
-    const opened = flags.file === undefined ? await this.openCluster(flags.dir) : null;
+    const opened = flags.file === undefined ? await open() : null;
     const cluster = opened === null || flags.seq === undefined ? opened : await clusterAt(opened, flags.seq);
-    const onStep = (doing: string) => output.progress(doing);
-    const missing = cluster === null ? [] : await collectFiles(cluster, { wanted: ["events"], onStep });
+    const missing = cluster === null ? [] : await collectFiles(cluster, { wanted: ["events"], onStep: output.progress });
     if (flags.protocol !== undefined) loadOwnProtocol(flags.protocol);
     const source = cluster === null ? fileSource(flags.file ?? "") : clusterSource(cluster);
     if (flags.events) {
@@ -80,7 +74,7 @@ export default class Trace extends ClusterCommand {
       const { seq, view, last: count = 1 } = flags;
       const one: Selection = view === undefined ? { kind: "last", count } : { kind: "view", view };
       const selection: Selection = seq === undefined ? one : { kind: "seq", seq };
-      const setting = { root: this.config.root, widthMm: flags.width };
+      const setting = { root, widthMm: flags.width };
       const chart = cluster === null ? chartFrom(source, selection) : await chartInAny(cluster, source, selection);
       await writeChart(chart, format, file, setting, output);
       // Anybody can write a path into a file, so this does not load the module.
@@ -90,5 +84,5 @@ export default class Trace extends ClusterCommand {
     for (const what of [...missing, ...source.damage()]) output.note(span(what, "warn"));
     const before = cluster === null || flags.seq !== undefined ? null : await beforeOf(cluster);
     if (before !== null && flags.events) output.note(span(beforeText(before, "trace --events"), "dim"));
-  }
-}
+  },
+});

@@ -1,19 +1,18 @@
 import { Flags } from "@oclif/core";
 import { refuseIdleCrypto } from "../cluster/unauthenticated.js";
-import { ClusterCommand, example } from "../command-line/base-command.js";
-import { choiceFlag, faultsFlag, portsFlag, serviceFlag, settingFlags, wholeNumberFlag } from "../command-line/flags.js";
-import { Output } from "../command-line/output.js";
-import { regionsOf, runCluster } from "../up/up.js";
+import { folderCommand } from "../command-line/command.js";
+import { choiceFlag, faultsFlag, portsFlag, serviceFlag, settingFlags } from "../command-line/flags.js";
+import { regionsOf, runCluster, startFlags } from "../up/up.js";
 
-export default class Up extends ClusterCommand {
-  static override summary = "start a cluster of replicas and watch it";
-  static override description = [
+export default folderCommand({
+  summary: "start a cluster of replicas and watch it",
+  description: [
     "The command resumes the cluster in the folder, or creates a new one. PBFT, the default protocol, runs 3f+1 replicas, of which f can crash or lie. Multi-Paxos and Raft run 2f+1 replicas, of which f can crash. Settings that you omit stay as they are in an existing cluster.",
     "In a terminal, you see the dashboard. Ctrl-C or q stops all replicas, and the next bft up continues with their data. If some replicas cannot start, the others run without them.",
     'With --json, the command prints one object per line. The first is {event: "up", ..., replicas: [{id, pid, address, metrics, recovers}], failed: [{id, why}]}. With --detach, it is the only one.',
     "Exit codes: 0 after an orderly stop; 1 if no replica could start or, with --detach, if too few are running to answer requests.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft up # four replicas, one of which can crash or lie",
     "bft up --f 2 --detach # seven replicas in the background",
     "bft up --protocol raft # three replicas that trust their leader",
@@ -22,8 +21,8 @@ export default class Up extends ClusterCommand {
     "bft up --regions us-west-2,eu-west-1,ap-southeast-2 # delay messages as if the replicas were on three continents",
     "bft up --metrics 9464 # serve metrics for Prometheus on ports 9464, 9465, … (docs/metrics.md)",
     "bft up --fresh # delete the cluster in the folder and start a new one",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     f: faultsFlag("1"),
     ...settingFlags,
     service: serviceFlag("service to replicate: kv, bank, counter or your own module (default: kv)"),
@@ -36,19 +35,13 @@ export default class Up extends ClusterCommand {
       helpValue: "<a,b,…|off>",
     }),
     fresh: Flags.boolean({ summary: "delete the existing cluster and its data, and create a new one" }),
-    detach: Flags.boolean({ char: "d", summary: "return when the replicas are up, and keep them running" }),
-    port: wholeNumberFlag("replica i listens on port <base> + i (default: free ports)", 1024, 65_535, { helpValue: "<base>" }),
+    ...startFlags,
     metrics: portsFlag({
       summary: "replica i serves metrics for Prometheus on port <port> + i; auto uses free ports (default: off)",
     }),
-    dashboard: Flags.boolean({ summary: "show the dashboard when running in a terminal", default: true, allowNo: true }),
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(Up);
+  },
+  async run({ flags, ...context }) {
     refuseIdleCrypto(flags.auth, flags.crypto);
-    const request = { ...flags, faults: flags.f, basePort: flags.port, ...regionsOf(flags.regions) };
-    const serves = await runCluster(request, this.replicaCommand, new Output(flags.json));
-    if (!serves) this.exit(1);
-  }
-}
+    return runCluster({ ...flags, faults: flags.f, basePort: flags.port, ...regionsOf(flags.regions) }, context);
+  },
+});

@@ -1,7 +1,7 @@
 import { isOwnModule, type ProtocolName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
-import { CliError, didYouMean } from "../command-line/errors.js";
+import { asMisuse, CliError, didYouMean } from "../command-line/errors.js";
 import { allowOwnModules } from "../command-line/own-code.js";
 
 type Behaviours = readonly BehaviourInfo[];
@@ -13,11 +13,7 @@ export function behaviourNamed(protocol: ProtocolName, name: string): BehaviourI
     return find(name, behavioursOf(protocol), protocolNamed(protocol).title, CLIENT_BEHAVIOURS, hint);
   }
   allowOwnModules();
-  try {
-    return behaviourOf(protocol, name);
-  } catch (error) {
-    throw error instanceof RangeError ? new CliError("bad-lie", error.message, 2) : error;
-  }
+  return asMisuse(() => behaviourOf(protocol, name), "", "bad-lie");
 }
 
 export function clientBehaviourNamed(name: string): BehaviourInfo {

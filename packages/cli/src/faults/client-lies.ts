@@ -22,7 +22,7 @@ export type ClientLies = Awaited<ReturnType<typeof runLyingClient>>;
 export async function runLyingClient(cluster: Cluster, behaviour: string, count: number) {
   const monitor = monitorClient(rulesForClients(cluster.config).answers);
   const before = await lookAt(cluster);
-  const client = await ClusterClient.open(cluster.dir, {
+  await using client = await ClusterClient.open(cluster.dir, {
     behaviour,
     disguise: (context) => {
       const lie = createClientBehaviour(behaviour, { ...context, random: new Random(randomInt(2 ** 32)) });
@@ -37,21 +37,15 @@ export async function runLyingClient(cluster: Cluster, behaviour: string, count:
   // they are invalid and have no effect.
   const operation = (number: number) =>
     cluster.config.service === "kv" ? `set liar-${client.id}-${number} ${number}` : `liar ${client.id} ${number}`;
-  try {
-    for (let from = 0; from < count; from += TOGETHER) {
-      const all = Array.from({ length: Math.min(TOGETHER, count - from) }, (_, index) =>
-        answered(client, operation(from + index)),
-      );
-      // The liar might send other requests instead of the honest ones. `answered` waits only for answers to the honest requests.
-      // `monitor` waits for answers to the requests that the liar really sent.
-      await Promise.race([Promise.all(all), monitor.allAnswered()]);
-    }
-    await setTimeout(LINGER_MS);
-    const after = await lookAt(cluster);
-    return { client: client.id, behaviour, ...monitor.tally, reasons: newReasons(before, after, `client ${client.id}`) };
-  } finally {
-    await client.close();
+  for (let from = 0; from < count; from += TOGETHER) {
+    const all = Array.from({ length: Math.min(TOGETHER, count - from) }, (_, index) => answered(client, operation(from + index)));
+    // The liar might send other requests instead of the honest ones. `answered` waits only for answers to the honest requests.
+    // `monitor` waits for answers to the requests that the liar really sent.
+    await Promise.race([Promise.all(all), monitor.allAnswered()]);
   }
+  await setTimeout(LINGER_MS);
+  const after = await lookAt(cluster);
+  return { client: client.id, behaviour, ...monitor.tally, reasons: newReasons(before, after, `client ${client.id}`) };
 }
 
 async function answered(client: ClusterClient, operation: string): Promise<void> {

@@ -20,9 +20,10 @@ import { faultAt, type Selector } from "@bft/sim/perf";
 import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
 import type { StartReport } from "../cluster/replicas.js";
 import { CliError } from "../command-line/errors.js";
+import type { Output } from "../command-line/output.js";
 import { lookAt } from "../status/status.js";
 import { replicasNamed } from "../terminal/text.js";
-import { groupOf, heal, impair, linksBetween, partition, planPartition } from "./link-faults.js";
+import { groupOf, heal, idsIn, impair, linksBetween, partition, planPartition } from "./link-faults.js";
 
 const POLL_MS = 50;
 
@@ -96,6 +97,20 @@ export function refuseElsewhere(cluster: Cluster, id: number, command: "restart"
   throw new CliError("other-machine", `${what}: use it on ${host}, in the replica's folder`);
 }
 
+/** Returns what `bft kill`, `bft pause` and `bft resume` do. @param undo the command that undoes this one */
+export function actingOn(act: (cluster: Cluster, id: number) => Promise<void>, did: string, undo: string | null) {
+  return async ({ args, cluster, output }: { args: { replica: string | string[] }; cluster: Cluster; output: Output }) => {
+    for (const replica of idsIn(args.replica, cluster.config)) {
+      await act(cluster, replica);
+      const how =
+        undo === "restart" && isSpread(cluster.config)
+          ? "its host starts it again if systemd, Docker or Kubernetes runs it"
+          : `${undo} it with: bft ${undo} ${replica}${dirFlag(cluster.dir)}`;
+      output.answer({ replica, did }, `${did} replica ${replica}${undo === null ? "" : `; ${how}`}`);
+    }
+  };
+}
+
 export async function restart(cluster: Cluster, id: number, onReplay?: StartReport["onReplay"]) {
   refuseElsewhere(cluster, id, "restart");
   const { dir, config, replicaCommand: command } = cluster;
@@ -139,7 +154,9 @@ export async function behave(cluster: Cluster, ids: readonly number[], behaviour
   try {
     const failed = connected.find((each) => each.status === "rejected");
     if (failed !== undefined) throw failed.reason;
-    const told = admins.map((admin, index) => admin.behave(behaviour, ids, isHere(cluster, ids[index] ?? 0) ? null : code));
+    const told = ids.map((id, i) =>
+      admins[i]?.ask("behave", { behaviour, accomplices: ids, code: isHere(cluster, id) ? null : code }),
+    );
     await Promise.all(told);
   } finally {
     for (const admin of admins) admin.close();

@@ -125,7 +125,7 @@ type UnreachableState = "down" | "paused" | "silent" | "unknown";
 async function applyChange(dir: string, id: number, change: LinkChange): Promise<UnreachableState | null> {
   if (replicaProcess(dir, id)?.state === "paused") return "paused";
   try {
-    await AdminClient.use(dir, id, (admin) => admin.link(change));
+    await AdminClient.use(dir, id, (admin) => admin.ask("link", { change }));
     return null;
   } catch (error) {
     if (error instanceof UnreachableError) return "unknown";

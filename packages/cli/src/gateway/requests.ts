@@ -1,13 +1,15 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { isIdempotencyOperation, lacksRoom, type OperationResult, utf8Length } from "@bft/core";
 import {
   type ClusterClient,
   type ClusterConfig,
   ClusterError,
+  type FolderClient,
   mightTakeEffect,
   NoQuorumError,
   ReplacedError,
 } from "@bft/replica";
+import { quorumOf } from "../cluster/cluster.js";
 import { reasonOf } from "../command-line/errors.js";
 import { expiryOf } from "./expiry.js";
 import { canWrite } from "./kv-operations.js";
@@ -290,4 +292,15 @@ export class Requests {
   #end(unit: Waiting): void {
     if (this.#open.delete(unit)) this.#bytes -= unit.bytes;
   }
+}
+
+/** If the cluster gives no answer for longer than this, the gateway reports that the cluster is unhealthy. */
+const SICK_MS = 5000;
+
+/** Another cluster can have taken the place of the first one, so this always asks the client which one it is. */
+export function healthOf(client: Pick<FolderClient, "config" | "reachable">, requests: Pick<Requests, "oldestMs" | "silentMs">) {
+  const { config, reachable } = client;
+  const needed = quorumOf(config);
+  const waitingMs = Math.round(Math.max(requests.oldestMs, requests.silentMs));
+  return { ok: reachable >= needed && waitingMs < SICK_MS, replicas: config.replicas.length, reachable, needed, waitingMs };
 }

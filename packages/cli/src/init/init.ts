@@ -41,12 +41,7 @@ export async function runInit(request: InitRequest, output: Pick<Output, "object
   const auth = kept?.auth === "none" ? "signatures" : kept?.auth;
   // The hosts probably still have the folders of the old cluster.
   const suffixOf = (clusterId: string) => (kept === null ? "" : `-${clusterId.slice(0, 6)}`);
-  const {
-    clusterId,
-    protocol,
-    faults,
-    service: name,
-  } = await createHostFolders({
+  const config = await createHostFolders({
     ...request,
     ...(kept && { ...kept, auth, faults: request.faults }),
     hosts,
@@ -56,6 +51,7 @@ export async function runInit(request: InitRequest, output: Pick<Output, "object
       for (const tool of request.tools) writeDeployment(tool, deployment);
     },
   });
+  const { clusterId, protocol, faults, service: name } = config;
   const operator = path.join(dir, OPERATOR_FOLDER);
   const replicas = hosts.map(({ folder, ...address }, id) => ({
     id,

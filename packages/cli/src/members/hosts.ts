@@ -11,10 +11,10 @@ import {
   isLoopback,
   keysIn,
   type MemberChange,
-  namesIn,
   newcomerIn,
   newcomersReady,
   type ReplicaHost,
+  replicaKeyFiles,
   replicaProcess,
   shellWord,
 } from "@bft/replica";
@@ -137,8 +137,7 @@ export function addUnit({ replicas }: ClusterConfig, { host, port, folder, id }:
 
 /** True if an interrupted command has begun to write this folder. */
 function isUnfinished(folder: string): boolean {
-  const { keys } = new ClusterPaths(folder);
-  return existsSync(keys) && !namesIn(keys).some((name) => /replica-\d+\.json$/.test(name));
+  return existsSync(new ClusterPaths(folder).keys) && replicaKeyFiles(folder).length === 0;
 }
 
 function aboutRenamed(host: string, folder: string, renamed: string): readonly string[] {

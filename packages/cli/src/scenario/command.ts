@@ -1,106 +1,60 @@
 import path from "node:path";
 import type { ProtocolName } from "@bft/core";
 import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
+import { Args, Flags } from "@oclif/core";
 import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
+import type { Context } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import type { Output } from "../command-line/output.js";
-import { allowService } from "../command-line/own-code.js";
-import { writeRunPage } from "../play/page.js";
-import { type Line, span } from "../terminal/line.js";
+import { wholeNumberFlag } from "../command-line/flags.js";
+import { type Output, outputWidth } from "../command-line/output.js";
+import { allowOwnCode, allowProgram, allowService } from "../command-line/own-code.js";
+import { SEED_MAX } from "../sim/flags.js";
+import { span } from "../terminal/line.js";
 import { catchSignals, type Signals } from "../terminal/signals.js";
 import { serviceToReplicate } from "../up/own-service.js";
-import { compareJson, compareLines } from "./compare-lines.js";
-import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "./lines.js";
+import { loadScenario } from "./load.js";
 import { realStage } from "./real-stage.js";
 
-export interface PlayRequest {
-  readonly scenario: Scenario;
-  readonly place:
-    | { readonly kind: "real"; readonly replicaCommand: readonly string[]; readonly keep: boolean }
-    | { readonly kind: "sim"; readonly seed: number };
-  readonly withoutLies: boolean;
-  readonly columns: number;
-  readonly output: Output;
+/** Maximum width of the output in columns, even on a wider terminal. */
+const COLUMNS = 110;
+
+export const scenarioColumns = () => Math.min(outputWidth(COLUMNS), COLUMNS);
+export const scenarioFolder = (root: string) => path.join(root, "scenarios");
+
+type PlayFlags = Readonly<{ sim: boolean; honest: boolean; seed: number; keep?: boolean }>;
+
+/** Returns what to play, and where. @param guest a protocol to add. @throws CliError if the scenario does not exist or is not valid */
+export async function requestFor(nameOrFile: string, flags: PlayFlags, context: Context, guest?: string) {
+  const { sim, seed, honest, keep = false } = flags;
+  const { root, replicaCommand, output } = context;
+  allowOwnCode(root);
+  allowProgram(guest);
+  const scenario = await loadScenario(nameOrFile, scenarioFolder(root), (problem) => output.note(span(problem, "bad")), guest);
+  const { faults, service } = scenario;
+  async function stageFor(protocol: ProtocolName): Promise<Stage> {
+    if (sim) {
+      await allowService(service);
+      return new SimStage({ protocol, faults, service, seed });
+    }
+    // A scenario kills processes but never cuts the power, so buffered writes are safe enough.
+    const options = { protocol, faults, service: await serviceToReplicate(service), durability: "buffered" } as const;
+    const own = await startTemporaryCluster(options, replicaCommand);
+    if (keep) output.note(span(`the folder of this cluster will be kept: ${own.cluster.dir}`, "dim"));
+    return realStage(own, keep);
+  }
+  const place = sim ? ({ kind: "sim", seed } as const) : ({ kind: "real" } as const);
+  return { scenario, place, stageFor, withoutLies: honest, columns: scenarioColumns() };
 }
 
-interface RunRequest extends PlayRequest {
-  /** The protocol to use, or null for all of the scenario's protocols. */
-  readonly protocol: string | null;
-  /** The file for a page that shows what happened, or null. With several protocols, each gets its own file. */
-  readonly page: string | null;
-  readonly pageFile: string;
-}
-
-/** Runs `bft scenario run`: plays the scenario and prints each step as it happens. Returns the exit code. */
-export async function runScenarioCommand(request: RunRequest): Promise<number> {
-  const { scenario, protocol, page, pageFile, columns, output } = request;
-  const isOne = protocol !== null || scenario.plays.length === 1;
-  output.lines(introLines(scenario, columns));
-  const outcomes = await playScenario({
-    ...request,
-    stageFor: stagesFor(request),
-    onStage: (stage) => output.lines(stageLines(stage)),
-    onEntry: (entry) => output.lines(entryLines(entry, columns)),
-    onOutcome: async (outcome, stage) => {
-      if (page !== null) {
-        const { dir, name, ext } = path.parse(page);
-        // With several protocols, `run.html` becomes `run-raft.html`.
-        const file = isOne ? page : path.join(dir, `${name}-${stage.protocol}${ext}`);
-        const { events, violations } = await stage.judge();
-        const facts = { protocol: stage.protocol, replicas: stage.system.replicas, faults: stage.system.faults };
-        const shown = violations.find(({ seq }) => seq !== null) ?? null;
-        writeRunPage(file, pageFile, facts, shown, (observe) => events.forEach(observe));
-        output.note(span(`written to ${file}; open it in a browser`, "dim"));
-      }
-      output.lines(outcomeLines(outcome, columns));
-    },
-  });
-  if (outcomes === null) return interrupted(output);
-  output.object({ scenario: scenario.name, outcomes });
-  return scenarioExitCode(outcomes);
-}
-
-/** Runs `bft compare`: plays the scenario on each protocol in turn, and compares the results. Returns the exit code. */
-export async function runCompareCommand(request: PlayRequest): Promise<number> {
-  const { scenario, place, withoutLies, columns, output } = request;
-  const note = (lines: readonly Line[]) => {
-    for (const line of lines) output.note(...line);
-  };
-  output.lines(introLines({ ...scenario, question: null }, columns));
-  const outcomes = await playScenario({
-    ...request,
-    protocol: null,
-    stageFor: stagesFor(request),
-    onStage: (stage) => note(stageLines(stage)),
-    onEntry: (entry) => note(entryLines({ ...entry, say: null }, columns)),
-  });
-  if (outcomes === null) return interrupted(output);
-  const compared = { scenario: scenario.name, outcomes, withoutLies, place };
-  output.object(compareJson(compared));
-  output.lines(compareLines(compared, columns));
-  return scenarioExitCode(outcomes);
-}
-
-function interrupted(output: Output): number {
+export function interrupted(output: Output): number {
   output.note(span("interrupted; nothing is left running", "warn"));
   return 130;
 }
 
-function stagesFor({ scenario: { faults, service }, place, output }: PlayRequest): PlayOptions["stageFor"] {
-  return async (protocol) => {
-    if (place.kind === "sim") {
-      await allowService(service);
-      return new SimStage({ protocol, faults, service, seed: place.seed });
-    }
-    // A scenario kills processes but never cuts the power, so buffered writes are safe enough.
-    const options = { protocol, faults, service: await serviceToReplicate(service), durability: "buffered" } as const;
-    const own = await startTemporaryCluster(options, place.replicaCommand);
-    if (place.keep) output.note(span(`the folder of this cluster will be kept: ${own.cluster.dir}`, "dim"));
-    return realStage(own, place.keep);
-  };
-}
-
-export interface PlayOptions extends Pick<PlayRequest, "scenario" | "withoutLies"> {
+export interface PlayOptions {
+  readonly scenario: Scenario;
+  readonly withoutLies: boolean;
+  /** The protocol to use, or null for all of the scenario's protocols. */
   readonly protocol: string | null;
   readonly stageFor: (protocol: ProtocolName) => Promise<Stage>;
   readonly onStage: (stage: Stage) => void;
@@ -147,3 +101,14 @@ async function playOn(protocol: ProtocolName, options: PlayOptions, signals: Sig
     await stage?.close();
   }
 }
+
+export const scenarioArg = Args.string({
+  required: true,
+  description: "name from bft scenario list, or a file, such as mine.yaml",
+});
+
+export const playFlags = {
+  sim: Flags.boolean({ summary: "run in the simulator, without starting processes" }),
+  seed: wholeNumberFlag("random seed for the simulation", 0, SEED_MAX, { default: 1, helpValue: "<seed>" }),
+  honest: Flags.boolean({ default: false, summary: "omit the lies; every protocol should then reach agreement" }),
+};

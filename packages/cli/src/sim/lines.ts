@@ -1,7 +1,6 @@
-import { isOwnModule, listed, viewName } from "@bft/core";
+import { groupBy, isOwnModule, listed, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { ANY, type OptionInfo, type Pins, type Plan, reasonIn, type SimulationStats, type Violation } from "@bft/sim";
-import { groupBy } from "../command-line/group-by.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { compact, counted, fit, printable, shorten, timeSpan } from "../terminal/text.js";
 import type { HuntTotals, SeedViolation } from "./hunt.js";
@@ -97,14 +96,8 @@ type FoundViolation = Pick<SeedViolation, "seed" | "violation"> &
   Partial<Pick<SeedViolation, "different">> &
   Readonly<Record<"transcript" | "replay" | "shrink", string>>;
 
-export function violationLines({
-  seed,
-  violation,
-  different = null,
-  transcript,
-  replay,
-  shrink,
-}: FoundViolation): readonly Line[] {
+export function violationLines(found: FoundViolation): readonly Line[] {
+  const { seed, violation, different = null, transcript, replay, shrink } = found;
   return [
     [span(`seed ${seed}: `, "strong"), ...verdictLine(violation)],
     ...panicLines(violation),

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from "node:fs";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { decodeText, shellWord } from "@bft/replica";
 import { ANY, drawPlan, type OptionInfo, type Pins, PLAN_OPTIONS, type Plan, parseTranscript } from "@bft/sim";
-import { CliError, didYouMean, misuse, whyUnreadable } from "../command-line/errors.js";
+import { asMisuse, CliError, didYouMean, misuse, whyUnreadable } from "../command-line/errors.js";
 import { allowOwnModules, allowProgram, allowService, isProgram } from "../command-line/own-code.js";
 import { behaviourNamed } from "../faults/behaviours.js";
 
@@ -42,11 +42,7 @@ export async function pinsOf(texts: PinTexts): Promise<Pins> {
 function pinnedValue(option: OptionInfo, text: string, protocol: string): string | number | boolean {
   const known = ALL_PROTOCOL_NAMES.find((name) => name === protocol);
   if (option.name === "behaviour" && text !== ANY && known !== undefined) behaviourNamed(known, text);
-  try {
-    return option.parse(text);
-  } catch (error) {
-    throw error instanceof RangeError ? misuse(error.message) : error;
-  }
+  return asMisuse(() => option.parse(text));
 }
 
 function optionNamed(name: string): OptionInfo {
@@ -104,11 +100,7 @@ export function planOf(seed: number, pins: Pins): Plan {
 
 /** Calls `act`, which creates or runs the plan called `name`. @throws CliError if the plan is impossible */
 export function explaining<T>(name: string, act: () => T): T {
-  try {
-    return act();
-  } catch (error) {
-    throw error instanceof RangeError ? misuse(`${name}: ${error.message}`) : error;
-  }
+  return asMisuse(act, `${name}: `);
 }
 
 function textOf(file: string): string {

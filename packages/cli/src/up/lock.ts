@@ -1,7 +1,7 @@
 import { existsSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { ClusterPaths, dirFlag, holdLifeline, loadCluster, lockHolder, takeLock } from "@bft/replica";
+import { ClusterPaths, dirFlag, holdLifeline, loadCluster, lockHolder, orNull, takeLock } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
 import { CliError } from "../command-line/errors.js";
 
@@ -12,38 +12,32 @@ const END_POLL_MS = 20;
 const DOWN_POLL_MS = 300;
 
 /**
- * Until the returned function is called, no other command can create, start or change the cluster. It would take the keys of new replicas for
+ * Until the lock is released, no other command can create, start or change the cluster. It would take the keys of new replicas for
  * those of an interrupted command, and delete them.
  */
-export function lockCluster(dir: string): () => void {
+export function lockCluster(dir: string): { release(): void } & Disposable {
   const paths = new ClusterPaths(dir);
   const lock = takeLock(paths.start);
   if (lock === null) {
     const next = `wait until it ends, or watch it with: bft dashboard${dirFlag(dir)}`;
     throw new CliError("already-running", `another command is starting or changing the cluster in ${dir}; ${next}`);
   }
-  return () => {
+  const release = () => {
     lock.release();
-    try {
-      rmdirSync(paths.dir);
-    } catch {
-      // The folder contains a cluster, so it is kept.
-    }
+    // This fails if the folder contains a cluster, so that it is kept.
+    orNull(() => rmdirSync(paths.dir));
   };
+  return { release, [Symbol.dispose]: release };
 }
 
 /** Changes a running cluster while no other command does. @throws CliError if another one does, or has just done so */
 export async function changeAlone<T>(cluster: Cluster, change: (present: Cluster) => Promise<T>): Promise<T> {
   const { dir } = cluster;
-  const unlock = lockCluster(dir);
-  try {
-    const config = await loadCluster(dir);
-    if (config.clusterId !== cluster.config.clusterId)
-      throw new CliError("members-changed", `another command has just changed the members of the cluster in ${dir}; try again`);
-    return await change({ ...cluster, config });
-  } finally {
-    unlock();
-  }
+  using _lock = lockCluster(dir);
+  const config = await loadCluster(dir);
+  if (config.clusterId !== cluster.config.clusterId)
+    throw new CliError("members-changed", `another command has just changed the members of the cluster in ${dir}; try again`);
+  return await change({ ...cluster, config });
 }
 
 /** Waits until no `bft up` is using the cluster. There is a time limit, because a `bft up` process could be suspended. */
@@ -76,5 +70,5 @@ export function watchDown(dir: string) {
   const asked = new Promise<void>((resolve) => {
     timer = setInterval(() => isAsked() && resolve(), DOWN_POLL_MS);
   });
-  return { asked, isAsked, stop: () => clearInterval(timer) };
+  return { asked, isAsked, [Symbol.dispose]: () => clearInterval(timer) };
 }

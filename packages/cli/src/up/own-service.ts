@@ -10,6 +10,7 @@ import {
   changedSource,
   dirFlag,
   isMadeFrom,
+  orNull,
   shellWord,
   sourcesInUse,
 } from "@bft/replica";
@@ -56,11 +57,7 @@ export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "
 function isSame(name: string, copy: string): boolean {
   // The build adds comments with paths, which depend on the current folder.
   const plain = (code: string) => code.replace(/^\s*\/\/.*$/gm, "");
-  try {
-    // Most files are older than their copy, and then there is nothing to build.
-    if (statSync(name).mtimeMs < statSync(copy).mtimeMs) return true;
-    return plain(builtModule(name)) === plain(readFileSync(copy, "utf8"));
-  } catch {
-    return false;
-  }
+  // Most files are older than their copy, and then there is nothing to build.
+  const isOlder = () => statSync(name).mtimeMs < statSync(copy).mtimeMs;
+  return orNull(() => isOlder() || plain(builtModule(name)) === plain(readFileSync(copy, "utf8"))) ?? false;
 }

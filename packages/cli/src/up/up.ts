@@ -28,15 +28,18 @@ import {
   whyNotRead,
 } from "@bft/replica";
 import { latenciesFor, timeoutsFor } from "@bft/sim/perf";
+import { Flags } from "@oclif/core";
 import { type Cluster, quorumOf, refuseIfEnded } from "../cluster/cluster.js";
 import { killAll, type StartOutcome, type StartReport, startAll, startReport, stopAll } from "../cluster/replicas.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
+import type { Context } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
+import { wholeNumberFlag } from "../command-line/flags.js";
 import { fromHere, type Output } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { submitToTry } from "../submit/mistyped.js";
 import { span } from "../terminal/line.js";
-import { catchSignals, type Signals } from "../terminal/signals.js";
+import type { Signals } from "../terminal/signals.js";
 import { counted, replicasNamed, timeSpan } from "../terminal/text.js";
 import { type DownWatch, lockCluster, watchDown } from "./lock.js";
 import { protocolChanged, runsService, serviceToReplicate, sourceChanged, whyOtherCode } from "./own-service.js";
@@ -49,31 +52,36 @@ interface Start {
   readonly output: Output;
 }
 
-/** Runs `bft up`. Returns false if `detach` is set and too few replicas can vote. */
+/** The flags that `bft up` and `bft restore` share. */
+export const startFlags = {
+  detach: Flags.boolean({ char: "d", summary: "return when the replicas are up, and keep them running" }),
+  port: wholeNumberFlag("replica i listens on port <base> + i (default: free ports)", 1024, 65_535, { helpValue: "<base>" }),
+  dashboard: Flags.boolean({ summary: "show the dashboard when running in a terminal", default: true, allowNo: true }),
+};
+
+/** Runs `bft up`. Returns the exit code, which is 1 if `detach` is set and too few replicas can vote. */
 export async function runCluster(
-  request: UpRequest & { readonly detach: boolean; readonly dashboard: boolean },
-  replicaCommand: readonly string[],
-  output: Output,
-): Promise<boolean> {
+  request: UpRequest & Record<"detach" | "dashboard", boolean>,
+  context: Context,
+): Promise<number> {
+  const { output, replicaCommand } = context;
   const { dir, detach, dashboard } = request;
   refuseIfEnded(dir);
-  const unlock = lockCluster(dir);
-  try {
-    const { config, created } = await prepareCluster(request, (text) => output.note(span(text)));
-    const cluster = { dir, config, replicaCommand };
-    const start = { cluster, created, quorum: quorumOf(config), down: watchDown(dir), output };
-    const macs = config.auth === "macs" ? ", with MACs" : "";
-    const settings = `${titleOf(config.protocol)}, f = ${config.faults}, service ${config.service}${macs}`;
-    const what = `${counted(config.replicas.length, "replica")} (${settings})`;
-    output.note(span(`starting ${created ? "a new" : "the"} cluster in ${dir}: ${what} ...`, "dim"));
-    noteUnauthenticated(output, config);
-    for (const changed of [sourceChanged(dir, config), protocolChanged(dir, config)])
-      if (changed !== null) output.note(span(changed, "warn"));
-    const running = detach ? leaveRunning(start) : keepRunning(start, dashboard && !output.json && hasScreen(), unlock);
-    return await running.finally(start.down.stop);
-  } finally {
-    unlock();
-  }
+  using lock = lockCluster(dir);
+  const { config, created } = await prepareCluster(request, (text) => output.note(span(text)));
+  const cluster = { dir, config, replicaCommand };
+  using down = watchDown(dir);
+  const start = { cluster, created, quorum: quorumOf(config), down, output };
+  const macs = config.auth === "macs" ? ", with MACs" : "";
+  const settings = `${titleOf(config.protocol)}, f = ${config.faults}, service ${config.service}${macs}`;
+  const what = `${counted(config.replicas.length, "replica")} (${settings})`;
+  output.note(span(`starting ${created ? "a new" : "the"} cluster in ${dir}: ${what} ...`, "dim"));
+  noteUnauthenticated(output, config);
+  for (const changed of [sourceChanged(dir, config), protocolChanged(dir, config)])
+    if (changed !== null) output.note(span(changed, "warn"));
+  if (detach) return (await leaveRunning(start)) ? 0 : 1;
+  await keepRunning(start, dashboard && !output.json && hasScreen(), context.signals(), lock.release);
+  return 0;
 }
 
 async function leaveRunning(start: Start): Promise<boolean> {
@@ -108,9 +116,8 @@ async function startReplicas({ cluster, down }: Start, report: StartReport, sign
   });
 }
 
-async function keepRunning(start: Start, showsDashboard: boolean, unlock: () => void): Promise<boolean> {
+async function keepRunning(start: Start, showsDashboard: boolean, signals: Signals, unlock: () => void): Promise<void> {
   const { cluster, quorum, down, output } = start;
-  const signals = catchSignals();
   const lifeline = await openLifeline(cluster.dir);
   const until = Promise.race([signals.first, down.asked]);
   const stopping = new AbortController();
@@ -126,9 +133,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, unlock: () => 
     stopping.abort();
     await starting;
     await stop(cluster, signals, output, down.isAsked());
-    return true;
   } finally {
-    signals.dispose();
     // This stops all replicas that are still running.
     await lifeline.close();
   }

@@ -1,8 +1,7 @@
 import { type ClusterConfig, ClusterError, ReplacedError } from "@bft/replica";
 import { expect } from "chai";
 import { expiryOf } from "../../src/gateway/expiry.js";
-import { healthOf } from "../../src/gateway/gateway.js";
-import { Requests } from "../../src/gateway/requests.js";
+import { healthOf, Requests } from "../../src/gateway/requests.js";
 import { LIMITS, OneReplica } from "./support.js";
 
 /** A cluster whose first requests fail with these errors. */

@@ -2,11 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { startWorkers } from "../../src/sim/run.js";
+import { startWorkers } from "../../src/sim/pool.js";
 
 /** A worker thread that answers for some seeds and fails for others. */
 const PROGRAM = `
-import { parentPort, workerData } from "node:worker_threads";
 parentPort.on("message", ({ seed, like }) => {
   if (seed === 1) return parentPort.postMessage({ seed, like, pins: workerData });
   if (seed === 2) throw new RangeError("too few replicas");

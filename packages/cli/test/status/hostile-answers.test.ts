@@ -1,6 +1,7 @@
 import type { ReplicaEvent } from "@bft/replica";
 import { expect } from "chai";
-import { readAnswer, statusAnswer } from "../../../replica/src/admin/answers.js";
+import { reportSchema } from "../../../replica/src/admin/status.js";
+import { readAs } from "../../../replica/src/text.js";
 import { verdictOf } from "../../src/cluster/model/verdict.js";
 import { statusJson, statusLines } from "../../src/status/report.js";
 import { lineText } from "../../src/terminal/line.js";
@@ -34,14 +35,14 @@ function* variants(value: unknown, by: unknown): Generator<unknown> {
 
 describe("the status that a replica on another machine reports", () => {
   it("is read unchanged if it is valid", () => {
-    expect(readAnswer(statusAnswer, JSON.parse(JSON.stringify(honest)))).to.deep.equal(honest);
+    expect(readAs(reportSchema, JSON.parse(JSON.stringify(honest)))).to.deep.equal(honest);
   });
 
   it("cannot break a command, whatever it contains", () => {
     let accepted = 0;
     for (const by of [undefined, null, -1, 1e300, "", "\u001b[2J", [], {}, [null], true])
       for (const answer of variants(honest, by)) {
-        const read = readAnswer(statusAnswer, answer);
+        const read = readAs(reportSchema, answer);
         if (read === null) continue;
         accepted += 1;
         const actions = [reported(status(0)), { ...reported(read.status), id: 1, events: read.events }];

@@ -1,23 +1,20 @@
 import { Flags } from "@oclif/core";
-import { BftCommand, example } from "../../command-line/base-command.js";
-import { Output } from "../../command-line/output.js";
+import { command } from "../../command-line/command.js";
 import { calibrate } from "../../experiment/calibrate.js";
 
-export default class ExperimentCalibrate extends BftCommand {
-  static override summary = "measure what signatures, messages and operations cost on this machine";
-  static override description = [
+export default command({
+  summary: "measure what signatures, messages and operations cost on this machine",
+  description: [
     "An experiment with these costs predicts how bft itself would perform here. Without them, experiments use fixed costs, which give everybody the same results.",
     "The command measures a temporary cluster for about 20 seconds. Close other programs first, because they make everything look more expensive.",
     "With --json: {file, machine, costs}, in microseconds.",
     "Exit codes: 0 for success; 1 if the cluster could not be measured; 130 if you interrupted the command.",
-  ].join("\n\n");
-  static override examples = ["bft experiment calibrate # then write in your experiment: costs: ./costs.json"].map(example);
-  static override flags = {
+  ],
+  examples: ["bft experiment calibrate # then write in your experiment: costs: ./costs.json"],
+  flags: {
     output: Flags.string({ summary: "where to save the costs", helpValue: "<file>", default: "./costs.json" }),
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(ExperimentCalibrate);
-    this.exit(await calibrate(flags.output, this.replicaCommand, new Output(flags.json)));
-  }
-}
+  },
+  async run({ flags, output, replicaCommand }) {
+    return await calibrate(flags.output, replicaCommand, output);
+  },
+});

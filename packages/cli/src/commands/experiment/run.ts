@@ -1,28 +1,26 @@
-import path from "node:path";
 import { Args, Flags } from "@oclif/core";
-import { BftCommand, example } from "../../command-line/base-command.js";
+import { bundled, command } from "../../command-line/command.js";
 import { wholeNumberFlag } from "../../command-line/flags.js";
-import { Output } from "../../command-line/output.js";
 import { runExperiment } from "../../experiment/run.js";
 import { shardFlag } from "../../experiment/shard.js";
 
-export default class ExperimentRun extends BftCommand {
-  static override summary = "measure protocols in simulated clusters of up to 256 replicas";
-  static override description = [
+export default command({
+  summary: "measure protocols in simulated clusters of up to 256 replicas",
+  description: [
     "The file names the protocols, the sizes of the clusters, the network, the load and the faults. The simulator runs the same replica code as bft up in virtual time, and charges for distances, bandwidth, processors and disks. The results are the same on every machine.",
     "The results are a folder: runs.csv has a row for each run, summary.md the main figures, and each plot is there as SVG and PNG. If you interrupt the command, run it again: it continues where it stopped.",
     "With --live, the command then repeats the runs with real processes on this machine, and delays their messages as if they were in the regions of the experiment. These results depend on the machine. They are in live.csv, and in the same plots.",
     "With --json: {folder, files, runs, withoutAnswers, limits: [{protocol, replicas, highest, half}]}.",
     "Exit codes: 0 for success; 1 if a run failed; 2 for a usage error; 130 if you interrupted the command.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft new experiment geo # write an example",
     "bft experiment run geo.yaml",
     "bft experiment run geo.yaml --live # add measured points to the plots; close other programs first",
     "bft experiment run geo.yaml --shard 3/40 # do one of forty equal shares, for example on one of forty machines",
-  ].map(example);
-  static override args = { file: Args.string({ required: true, description: "the experiment, such as geo.yaml" }) };
-  static override flags = {
+  ],
+  args: { file: Args.string({ required: true, description: "the experiment, such as geo.yaml" }) },
+  flags: {
     out: Flags.string({ summary: "folder for the results (default: the name of the experiment)", helpValue: "<folder>" }),
     jobs: wholeNumberFlag("number of runs at a time (default: one per core)", 1, 256, { helpValue: "<number>" }),
     shard: shardFlag(),
@@ -30,15 +28,12 @@ export default class ExperimentRun extends BftCommand {
       summary: "also measure the clusters of up to 31 replicas with real processes on this machine",
       exclusive: ["shard"],
     }),
-  };
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(ExperimentRun);
+  },
+  async run({ args, flags, output, root, version, replicaCommand }) {
     const { out, jobs, shard = null } = flags;
-    const { root, version } = this.config;
-    const workerFile = path.join(root, "bundle", "experiment-worker.js");
-    const live = flags.live ? this.replicaCommand : null;
+    const workerFile = bundled(root, "experiment-worker.js");
+    const live = flags.live ? replicaCommand : null;
     const request = { file: args.file, out, jobs, shard, live, version, root, workerFile };
-    this.exit(await runExperiment(request, new Output(flags.json)));
-  }
-}
+    return await runExperiment(request, output);
+  },
+});

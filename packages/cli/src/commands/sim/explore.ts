@@ -1,24 +1,24 @@
 import { Flags } from "@oclif/core";
-import { example } from "../../command-line/base-command.js";
+import { command } from "../../command-line/command.js";
 import { durationFlag, wholeNumberFlag } from "../../command-line/flags.js";
-import { Output } from "../../command-line/output.js";
-import { outFlag, pinFlags, SimCommand } from "../../command-line/sim-command.js";
+import { allowOwnCode } from "../../command-line/own-code.js";
 import { exploreAll } from "../../sim/explore.js";
+import { outFlag, pinFlags } from "../../sim/flags.js";
 
-export default class SimExplore extends SimCommand {
-  static override summary = "try everything that can happen to a small cluster within a bound";
-  static override description = [
+export default command({
+  summary: "try everything that can happen to a small cluster within a bound",
+  description: [
     "Two clients submit one request each. Messages arrive in any order, late, twice or never, timers fire at any time, replicas restart, and some lie. The command runs the real code in all these cases, the shortest runs first. It looks only at the first sequence number, and only at the first few views. If that takes too long, the last part of the time goes to random runs, which can be longer.",
     "If a rule is broken, it saves the run as a transcript for bft sim replay. It is the shortest one, unless a random run has found it. This works with pbft and with protocols that have certificates.",
     "With --json: {complete, interrupted, states, depth, unconfirmed, randomRuns, liars: [[id]], violation: {checker, what} | null, transcript}.",
     "Exit codes: 0 if no rule is broken within the bound; 1 for a violation; 2 for a usage error, or if the time was not enough; 130 if you interrupted it.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft sim explore --views 1 # everything that can happen in the first view of PBFT while one of four replicas lies",
     "bft sim explore --replicas 3 --views 1 # one replica too few: the shortest run in which a liar breaks a rule",
     "bft sim explore --protocol ./mine.js --budget 1h # your own protocol, for up to an hour",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     views: wholeNumberFlag("number of views, with the first one", 1, 10, { default: 2 }),
     liars: wholeNumberFlag("number of replicas that lie", 0, 3, { default: 1 }),
     replicas: wholeNumberFlag("number of replicas, instead of as many as the protocol needs", 1, 7, { exclusive: ["f"] }),
@@ -28,10 +28,9 @@ export default class SimExplore extends SimCommand {
     protocol: pinFlags.protocol,
     f: pinFlags.f,
     out: outFlag,
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(SimExplore);
-    this.exit(await exploreAll(flags, new Output(flags.json)));
-  }
-}
+  },
+  async run({ flags, output, root }) {
+    allowOwnCode(root);
+    return await exploreAll(flags, output);
+  },
+});

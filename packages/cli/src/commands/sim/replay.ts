@@ -1,27 +1,33 @@
+import { writeFileSync } from "node:fs";
+import { mergedHeaderLine } from "@bft/replica";
+import { differenceFrom, formatterFor, simulate, tracedRun, whyDifferent } from "@bft/sim";
 import { Args, Flags } from "@oclif/core";
-import { example } from "../../command-line/base-command.js";
-import { Output } from "../../command-line/output.js";
-import { pinFlags, SimCommand, seedFlag } from "../../command-line/sim-command.js";
-import { pageFileIn } from "../../play/page.js";
-import { replay } from "../../sim/replay.js";
-import { subjectOf } from "../../sim/subject.js";
+import { command } from "../../command-line/command.js";
+import { LineWriter, writingTo } from "../../command-line/output.js";
+import { allowOwnCode, isProgram, listenToPrograms } from "../../command-line/own-code.js";
+import { programRunPage } from "../../grade/chart.js";
+import { pageFileIn, writeRunPage } from "../../play/page.js";
+import { pinFlags, seedFlag } from "../../sim/flags.js";
+import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
+import { explaining, subjectOf } from "../../sim/subject.js";
+import { span } from "../../terminal/line.js";
 
-export default class SimReplay extends SimCommand {
-  static override summary = "run one seed or transcript again, and print every event";
-  static override description = [
+export default command({
+  summary: "run one seed or transcript again, and print every event",
+  description: [
     "The same seed and flags, or the same transcript, always give exactly the same output.",
     'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats} at the end.',
     "Exit codes: 0 if there was no violation; 1 if there was one; 2 for a usage error, or if a lie or a crash that you asked for never happened.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft sim replay --seed 7",
     "bft sim replay --seed 7 --f 1 --liars 2 --behaviour collude # repeat the flags of the search; bft sim run prints the whole command",
     "bft sim replay .bft-sim/latest/seed-7.txt # run a transcript",
     "bft sim replay --seed 7 --out trace.txt # write the events to a file, and print only the verdict",
     "bft sim replay --seed 7 --trace run.jsonl # save the events for charts, such as: bft trace --file run.jsonl --view 1",
-  ].map(example);
-  static override args = { transcript: Args.string({ description: "file with a transcript, instead of --seed" }) };
-  static override flags = {
+  ],
+  args: { transcript: Args.string({ description: "file with a transcript, instead of --seed" }) },
+  flags: {
     seed: seedFlag,
     out: Flags.string({ summary: "write the events to this file", helpValue: "<file>" }),
     trace: Flags.string({ summary: "write the events to this file in the format of bft trace --file", helpValue: "<file>" }),
@@ -30,11 +36,49 @@ export default class SimReplay extends SimCommand {
       helpValue: "<file>",
     }),
     ...pinFlags,
-  };
-
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(SimReplay);
+  },
+  async run({ args, flags, output, root }) {
+    allowOwnCode(root);
     const subject = await subjectOf(args.transcript, flags);
-    this.exit(replay(subject, flags, pageFileIn(this.config.root), new Output(flags.json)));
-  }
-}
+    const { plan, transcript, pins } = subject;
+    const { out, trace, page } = flags;
+    const events = trace === undefined ? null : new LineWriter(trace, "--trace");
+    events?.write(mergedHeaderLine(plan));
+    // Events that go to a file need not be printed as well.
+    const isSaved = out === undefined && (trace !== undefined || page !== undefined);
+    const lines = isSaved ? null : new LineWriter(out ?? null, "--out");
+    const format = output.json ? JSON.stringify : formatterFor(plan.protocol);
+    let now = 0;
+    if (!output.json)
+      listenToPrograms((replica, text) => lines?.write(`${String(now).padStart(9)} ms  replica ${replica}   writes: ${text}`));
+    const run = explaining(subject.name, () =>
+      tracedRun(plan, simulate, (event) => {
+        now = Math.round(event.at);
+        const line = format(event);
+        if (line !== null) lines?.write(line);
+        events?.write(JSON.stringify(event));
+      }),
+    );
+    listenToPrograms(null);
+    lines?.flush();
+    events?.flush();
+    const { violation, undecided, stats } = run.report;
+    if (page !== undefined) {
+      if (isProgram(plan.protocol))
+        writingTo(page, "--page", () => writeFileSync(page, programRunPage(pageFileIn(root), plan, violation)));
+      else writeRunPage(page, pageFileIn(root), plan, violation, (observe) => void simulate(plan, observe));
+      output.note(span(`written to ${page}; open it in a browser`, "dim"));
+    }
+    const different = whyDifferent(plan);
+    const missing = violation === null ? neverHappened(pins, stats) : null;
+    const judged = { violated: violation?.checker ?? null, violation, undecided, missing };
+    output.object({ kind: "verdict", ...judged, ...(different && { different }), stats });
+    const verdict = [span("verdict: ", "strong"), ...verdictLine(violation, undecided, missing)];
+    output.lines([verdict, ...panicLines(violation), statsLine(stats, isProgram(plan.protocol))]);
+    if (different !== null) output.note(span(different, "warn"));
+    const difference = transcript === null ? null : differenceFrom(transcript, run);
+    if (difference !== null) output.note(span(difference, "warn"));
+    if (violation !== null) return 1;
+    return missing === null ? 0 : 2;
+  },
+});

@@ -1,23 +1,38 @@
-import path from "node:path";
-import { PLAN_OPTIONS } from "@bft/sim";
+import { availableParallelism } from "node:os";
+import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
+import { PLAN_OPTIONS, Steering, writeTranscript } from "@bft/sim";
 import { Flags } from "@oclif/core";
-import { example } from "../../command-line/base-command.js";
+import { bundled, command } from "../../command-line/command.js";
 import { wholeNumberFlag } from "../../command-line/flags.js";
-import { Output, outputWidth } from "../../command-line/output.js";
-import { outFlag, pinFlags, SimCommand } from "../../command-line/sim-command.js";
+import { outputWidth } from "../../command-line/output.js";
+import { allowOwnCode } from "../../command-line/own-code.js";
 import { rangeOf, shardFlag } from "../../experiment/shard.js";
-import { optionLines } from "../../sim/lines.js";
-import { runSeeds } from "../../sim/run.js";
+import { outFlag, pinFlags } from "../../sim/flags.js";
+import { hunt, type SeedViolation } from "../../sim/hunt.js";
+import {
+  coverageOf,
+  differenceLine,
+  huntLines,
+  neverHappened,
+  optionLines,
+  ProgressLine,
+  planLine,
+  progressText,
+  violationLines,
+} from "../../sim/lines.js";
+import { startWorkers } from "../../sim/pool.js";
+import { ResultsFolder } from "../../sim/results.js";
+import { type PinTexts, pinFlagsText, pinsOf, pinTextsOf, planOf, withLike } from "../../sim/subject.js";
 
-export default class SimRun extends SimCommand {
-  static override summary = "search for broken promises (violations) in simulated clusters";
-  static override description = [
+export default command({
+  summary: "search for broken promises (violations) in simulated clusters",
+  description: [
     "Each seed determines a cluster with its clients, faults and liars. The simulator runs the same replica code as bft up, in virtual time, and checks every event. It stops at the first violation unless you use --keep-going.",
     "The results are saved to a folder, with a transcript of each violation. To examine a violation, use bft sim replay and bft sim shrink.",
     "With --json: {from, seeds, done, interrupted, pins, totals, coverage, violations: [{seed, violation, different, transcript, replay, shrink}], elapsedMs, missing, different, folder}. With --list: {options: [{name, summary}]}.",
     "Exit codes: 0 if there was no violation; 1 if there was one; 2 for a usage error, or if a lie or a crash that you asked for never happened; 130 if you interrupted the search before it found a violation.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft sim run # try a thousand clusters with at most f liars; none should fail",
     "bft sim run --seeds 20000 --jobs 8 # try more clusters, on eight cores",
     "bft sim run --protocol raft # test Raft with crashes and a faulty network, but without liars",
@@ -25,8 +40,8 @@ export default class SimRun extends SimCommand {
     "bft sim run --seeds 1000000 --shard 3/40 # do one of forty equal shares, for example on one of forty machines",
     "bft sim run --set drop=0.3 --set crashes=0 --keep-going # a very lossy network without crashes; continue after a violation",
     "bft sim run --list # list all options for --set",
-  ].map(example);
-  static override flags = {
+  ],
+  flags: {
     seeds: wholeNumberFlag("number of seeds", 1, 1_000_000_000, { default: 1000, helpValue: "<number>" }),
     from: wholeNumberFlag("first seed", 0, 3_000_000_000, { default: 1, helpValue: "<seed>" }),
     jobs: wholeNumberFlag("number of seeds to run in parallel (default: one per core)", 1, 256, { helpValue: "<number>" }),
@@ -35,16 +50,72 @@ export default class SimRun extends SimCommand {
     out: outFlag,
     list: Flags.boolean({ summary: "list all options for --set" }),
     ...pinFlags,
-  };
-
-  async run(): Promise<void> {
-    const { flags } = await this.parse(SimRun);
-    const output = new Output(flags.json);
+  },
+  async run({ flags, output, root, signals }) {
+    allowOwnCode(root);
     if (flags.list) {
-      output.object({ options: PLAN_OPTIONS.map(({ name, summary }) => ({ name, summary })) });
-      return output.lines(optionLines(PLAN_OPTIONS, outputWidth(100)));
+      return output.answer(
+        { options: PLAN_OPTIONS.map(({ name, summary }) => ({ name, summary })) },
+        optionLines(PLAN_OPTIONS, outputWidth(100)),
+      );
     }
-    const range = rangeOf(flags, flags.shard ?? null);
-    this.exit(await runSeeds({ ...flags, ...range }, path.join(this.config.root, "bundle", "sim-worker.js"), output));
-  }
+    const { from, seeds } = rangeOf(flags, flags.shard ?? null);
+    const { jobs = availableParallelism(), "keep-going": keepGoing, out } = flags;
+    const texts = pinTextsOf(flags);
+    const pins = await pinsOf(texts);
+    planOf(from, pins);
+    const { mode = "random", like, protocol = DEFAULT_PROTOCOL } = pins;
+    const { first: stop, stopped } = signals();
+    const line = new ProgressLine();
+    const folder = new ResultsFolder(out, new Date());
+    const beganMs = performance.now();
+    const elapsedMs = () => Math.round(performance.now() - beganMs);
+    const steering = new Steering(from, mode === "random" && like === undefined);
+    const pool = startWorkers(bundled(root, "sim-worker.js"), Math.min(jobs, seeds), texts);
+    const found: ReturnType<typeof saved>[] = [];
+    /** Saves and prints each violation as soon as it is found, because a hunt can take hours. */
+    const show = (violation: SeedViolation) => {
+      const each = saved(violation, texts, folder);
+      found.push(each);
+      line.clear();
+      output.lines([...violationLines(each), planLine(each.plan), []]);
+    };
+    const { done, totals, different } = await hunt({
+      from,
+      seeds,
+      keepGoing,
+      steering,
+      runners: pool.runners,
+      stop,
+      onProgress(now) {
+        for (const violation of now.violations.slice(found.length)) show(violation);
+        if (now.different !== null && now.done === 1) output.lines([differenceLine(from, now.different), []]);
+        line.update(() => progressText({ ...now, seeds, violations: found.length, elapsedMs: elapsedMs() }));
+      },
+    }).finally(async () => {
+      line.clear();
+      await pool.close();
+    });
+    const interrupted = stopped() && done < seeds;
+    const missing = found.length > 0 ? null : neverHappened(pins, totals);
+    const coverage = coverageOf(steering.situations, protocol);
+    const ended = { from, seeds, done, interrupted, totals, coverage, missing, elapsedMs: elapsedMs(), folder: folder.path };
+    const violations = found.map(({ plan: _, ...rest }) => rest);
+    const summary = { ...ended, pins: Object.fromEntries(texts), ...(different && { different }), violations };
+    folder.write("summary.json", `${JSON.stringify(summary, null, 2)}\n`);
+    output.object(summary);
+    output.lines(huntLines({ ...ended, keepGoing, violations: found.length }));
+    if (found.length > 0) return 1;
+    if (interrupted) return 130;
+    return missing === null ? 0 : 2;
+  },
+});
+
+function saved({ seed, like, plan, violation, different }: SeedViolation, texts: PinTexts, folder: ResultsFolder) {
+  const purpose = `seed ${seed}: ${violation.what}`;
+  const text = writeTranscript({ purpose, plan, violated: violation.checker, trace: null });
+  const transcript = folder.write(`seed-${seed}.txt`, text);
+  const typed = `--seed ${seed}${pinFlagsText(withLike(texts, like))}`;
+  const commands = { replay: `bft sim replay ${typed}`, shrink: `bft sim shrink ${typed}` };
+  return { seed, like, violation, ...(different && { different }), plan, transcript, ...commands };
 }

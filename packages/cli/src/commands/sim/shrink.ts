@@ -1,34 +1,80 @@
+import { setImmediate } from "node:timers/promises";
+import { orNull, shellWord } from "@bft/replica";
+import { type Plan, shrinkSteps, simulate, tracedRun, type Violation, writeTranscript } from "@bft/sim";
 import { Args } from "@oclif/core";
-import { example } from "../../command-line/base-command.js";
+import { command } from "../../command-line/command.js";
+import { CliError } from "../../command-line/errors.js";
 import { wholeNumberFlag } from "../../command-line/flags.js";
-import { Output } from "../../command-line/output.js";
-import { outFlag, pinFlags, SimCommand, seedFlag } from "../../command-line/sim-command.js";
-import { shrink } from "../../sim/shrink.js";
-import { subjectOf } from "../../sim/subject.js";
+import { allowOwnCode, isProgram } from "../../command-line/own-code.js";
+import { outFlag, pinFlags, seedFlag } from "../../sim/flags.js";
+import { ProgressLine, sizeText, verdictLine } from "../../sim/lines.js";
+import { ResultsFolder } from "../../sim/results.js";
+import { explaining, subjectOf } from "../../sim/subject.js";
+import { span } from "../../terminal/line.js";
+import type { Signals } from "../../terminal/signals.js";
+import { counted } from "../../terminal/text.js";
 
-export default class SimShrink extends SimCommand {
-  static override summary = "reduce a violation to the smallest case that still fails";
-  static override description = [
+export default command({
+  summary: "reduce a violation to the smallest case that still fails",
+  description: [
     "The command removes faults, operations, liars, replicas and clients, as long as the same check still fails. It saves the result as a transcript, a text file that you can read, replay, or keep as a test.",
     "With --json: {name, violated, runs, minimal, interrupted, plan, file}.",
     "Exit codes: 0 for success; 1 if there is no violation; 2 for a usage error; 130 if you interrupted it, and the smallest case so far was saved.",
-  ].join("\n\n");
-  static override examples = [
+  ],
+  examples: [
     "bft sim shrink --seed 7 --f 1 --liars 2 --behaviour collude",
     "bft sim shrink .bft-sim/latest/seed-7.txt # shrink a transcript of bft sim run",
     "bft sim shrink --seed 7 --runs 10000 # try more simulations",
-  ].map(example);
-  static override args = { transcript: Args.string({ description: "file with a transcript, instead of --seed" }) };
-  static override flags = {
+  ],
+  args: { transcript: Args.string({ description: "file with a transcript, instead of --seed" }) },
+  flags: {
     seed: seedFlag,
     runs: wholeNumberFlag("maximum number of simulations", 1, 1_000_000, { default: 2000, helpValue: "<number>" }),
     out: outFlag,
     ...pinFlags,
-  };
+  },
+  async run({ args, flags, output, root, signals }) {
+    allowOwnCode(root);
+    const { name, plan: whole } = await subjectOf(args.transcript, flags);
+    const { violation } = explaining(name, () => simulate(whole));
+    if (violation === null)
+      throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
+    output.note(span(`${name}: `), ...verdictLine(violation));
+    const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, signals());
+    const { trace, report } = tracedRun(plan, simulate);
+    const { checker: violated, what } = report.violation ?? violation;
+    const purpose = `${what} (shrunk from ${name})`;
+    const text = writeTranscript({ purpose, plan, violated, trace: trace.length <= TRACE_LINES_MAX ? trace : null });
+    const file = new ResultsFolder(flags.out, new Date()).write(`shrunk-${whole.seed}.txt`, text);
+    output.object({ name, violated, runs, minimal, interrupted, plan, file });
+    const lines = text.trimEnd().split("\n");
+    output.lines(lines.map((line) => [span(line)]));
+    const program = isProgram(plan.protocol) ? ` --protocol ${shellWord(plan.protocol)}` : "";
+    const ended = interrupted ? "interrupted" : minimal ? "it cannot get smaller" : `stopped by --runs ${flags.runs}`;
+    output.note(span(`from ${sizeText(whole)} to ${sizeText(plan)} in ${counted(runs, "run")}: ${ended}`));
+    output.note(span(`saved to ${file}; replay it with: bft sim replay ${shellWord(file)}${program}`, "dim"));
+    return interrupted ? 130 : 0;
+  },
+});
 
-  async run(): Promise<void> {
-    const { args, flags } = await this.parse(SimShrink);
-    const subject = await subjectOf(args.transcript, flags);
-    this.exit(await shrink(subject, flags.runs, flags.out, new Output(flags.json)));
+/** The transcript omits traces with more lines than this, because nobody would read them. */
+const TRACE_LINES_MAX = 400;
+
+async function search(whole: Plan, violation: Violation, runsMax: number, signals: Signals) {
+  const line = new ProgressLine();
+  const steps = shrinkSteps(whole, violation, runsMax);
+  try {
+    let step = steps.next();
+    while (step.done !== true) {
+      const { candidate, best, runs } = step.value;
+      if (signals.stopped()) return { plan: best, runs, minimal: false, interrupted: true };
+      line.update(() => `run ${runs + 1} of ${runsMax} · ${sizeText(best)}`);
+      // Some candidates cannot run.
+      step = steps.next(orNull(() => simulate(candidate).violation));
+      await setImmediate();
+    }
+    return { ...step.value, interrupted: false };
+  } finally {
+    line.clear();
   }
 }

@@ -1,16 +1,5 @@
-import path from "node:path";
 import { Flags } from "@oclif/core";
-import { BftCommand } from "./base-command.js";
-import { wholeNumberFlag } from "./flags.js";
-import { allowOwnModules, watchProgramsWith } from "./own-code.js";
-
-export abstract class SimCommand extends BftCommand {
-  override async init(): Promise<void> {
-    await super.init();
-    allowOwnModules();
-    watchProgramsWith(path.join(this.config.root, "bundle", "watchdog.js"));
-  }
-}
+import { wholeNumberFlag } from "../command-line/flags.js";
 
 function pinFlag(summary: string, helpValue: string) {
   return Flags.string({ summary, helpValue, helpGroup: "SIMULATION" });

@@ -1,0 +1,127 @@
+import path from "node:path";
+import { KeyFileError } from "@bft/net";
+import { ClusterError, hasEnded, loadCluster, refusalOf } from "@bft/replica";
+import { Command, Flags, type Interfaces } from "@oclif/core";
+import { type Cluster, refuseIfEnded } from "../cluster/cluster.js";
+import { followed } from "../cluster/followed-cluster.js";
+import { catchSignals, type Signals } from "../terminal/signals.js";
+import { CliError } from "./errors.js";
+import { Output } from "./output.js";
+
+const jsonFlag = Flags.boolean({
+  summary: "print JSON, one object per line; errors are {error: {code, message}}",
+  helpGroup: "GLOBAL",
+});
+
+type FlagInput = Interfaces.FlagInput;
+type ArgInput = Interfaces.ArgInput;
+
+/** What every command gets besides its flags and arguments. */
+export interface Context {
+  /** All arguments, for a command that is not `strict`. */
+  readonly argv: readonly string[];
+  readonly output: Output;
+  /** The folder and the version of this installation of bft. */
+  readonly root: string;
+  readonly version: string;
+  readonly replicaCommand: readonly string[];
+  /** From the first call until the command ends, signals no longer end the process. */
+  readonly signals: () => Signals;
+  readonly oclif: Command;
+}
+
+interface Definition<F extends FlagInput, A extends ArgInput, More> {
+  readonly summary: string;
+  /** One text for each paragraph. */
+  readonly description: readonly string[];
+  /** Each is a command, or `command # description`. */
+  readonly examples: readonly string[];
+  readonly args?: A;
+  readonly flags?: F;
+  /** False allows any number of arguments. */
+  readonly strict?: boolean;
+  /** True if exit code 1 is a verdict of this command. Its errors then have exit code 2. */
+  readonly givesVerdict?: boolean;
+  /** True if the command only reads records, so it also works for a cluster that has ended. */
+  readonly readsRecords?: boolean;
+  /** Can return an exit code. */
+  run(context: { flags: Interfaces.InferredFlags<F>; args: Interfaces.InferredArgs<A> } & Context & More): Promise<unknown>;
+}
+
+/**
+ * Each file in commands/ exports one command. What several commands share, or what is long, is in the folder of its topic. `status.ts` is an
+ * example: `lookAt` gets the status of all replicas, also on other machines. To ask a single replica, use `AdminClient.use`.
+ */
+export function command<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, unknown>): Command.Class {
+  return class extends Command {
+    static override summary = definition.summary;
+    static override description = definition.description.join("\n\n");
+    static override examples = definition.examples.map(example);
+    static override args = definition.args ?? {};
+    static override flags = { json: jsonFlag, ...definition.flags };
+    static override strict = definition.strict ?? true;
+
+    async run(): Promise<void> {
+      const parsed = await this.parse();
+      const { root, version } = this.config;
+      let caught = null as Signals | null;
+      const signals = () => (caught ??= catchSignals());
+      const replicaCommand = [bundled(root, "replica-main.cjs")];
+      const context = { output: new Output(parsed.flags["json"] === true), root, version, replicaCommand, signals, oclif: this };
+      const code = await definition.run({ ...parsed, ...context } as never).finally(() => caught?.dispose());
+      if (typeof code === "number" && code !== 0) this.exit(code);
+    }
+
+    /** Passes the error on to `main.ts`. Otherwise, oclif would print it in its own format. */
+    protected override async catch(thrown: Error): Promise<never> {
+      const refusal = refusalOf(thrown);
+      const system = refusal === null ? thrown : new CliError("system", refusal);
+      const error = thrown instanceof KeyFileError ? new CliError("bad-key", thrown.message) : system;
+      const isKnown = error instanceof CliError || error instanceof ClusterError;
+      throw definition.givesVerdict && isKnown ? new CliError(error.code, error.message, 2) : error;
+    }
+  };
+}
+
+const dir = Flags.string({
+  summary: "the cluster's folder",
+  env: "BFT_DIR",
+  default: ".bft",
+  helpValue: "<folder>",
+  helpGroup: "GLOBAL",
+});
+
+/** `open` throws a ClusterError if the cluster does not exist or cannot be read, and a CliError if it has ended. */
+type InFolder = { readonly flags: { readonly dir: string }; readonly open: () => Promise<Cluster> };
+
+/** A command with `--dir`. */
+export function folderCommand<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, InFolder>) {
+  async function open(dir: string, replicaCommand: readonly string[]): Promise<Cluster> {
+    if (!definition.readsRecords) refuseIfEnded(dir);
+    const config = await loadCluster(dir);
+    return { dir, config: hasEnded(dir) ? config : await followed(dir, config), replicaCommand };
+  }
+  const run = (context: Context & InFolder) =>
+    definition.run({ ...context, open: () => open(context.flags.dir, context.replicaCommand) } as never);
+  return command({ ...definition, flags: { dir, ...definition.flags }, run: run as never });
+}
+
+/** A command that always begins by opening the cluster. */
+export function clusterCommand<F extends FlagInput, A extends ArgInput>(
+  definition: Definition<F, A, { readonly cluster: Cluster }>,
+) {
+  return folderCommand<F, A>({
+    ...definition,
+    run: async (context) => definition.run({ ...context, cluster: await context.open() }),
+  });
+}
+
+function example(text: string) {
+  const [command = "", description] = text.split(" # ");
+  return description === undefined ? command : { command, description };
+}
+
+/** Returns the path of one of the programs and files that come with bft. */
+export function bundled(root: string, name: string): string {
+  return path.join(root, "bundle", name);
+}
