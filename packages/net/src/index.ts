@@ -18,7 +18,6 @@ export type { Encryption } from "./encryption.js";
 export * from "./envelope.js";
 export { encodeFrame, FRAME_HEADER_BYTES, FrameParser } from "./frame.js";
 export { type CloseReason, isRefusal } from "./framed-socket.js";
-export type { ToldRefusal } from "./handshake.js";
 export { type Acquaintances, type Behaviour, Host, type HostObserver, type HostStats, type OutgoingFilter } from "./host.js";
 export { type NetLimits, tokenBucket } from "./limits.js";
 export type { LinkStatus, PeerAddress, TimeAhead } from "./link.js";

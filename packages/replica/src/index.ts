@@ -41,13 +41,12 @@ export {
   type ReplicaHost,
 } from "./cluster/new-cluster.js";
 export { builtModule, defaultExportOf, placeInSource, writeLie } from "./cluster/own-module.js";
-export { type Access, accessTo, ClusterPaths, hasEnded, replicaKeyFiles } from "./cluster/paths.js";
+export { accessTo, ClusterPaths, hasEnded, replicaKeyFiles } from "./cluster/paths.js";
 export { keysIn } from "./cluster/replica-keys.js";
 export {
   buildUserService,
   changedSource,
   isMadeFrom,
-  noteServiceInUse,
   openUserService,
   serviceInUse,
   serviceOf,
@@ -56,7 +55,7 @@ export {
 export { collect, type MissingPart, type Wanted } from "./collection/collect.js";
 export { traceNow } from "./disk/machine-clock.js";
 export { readRecord } from "./disk/replica-record.js";
-export { ClusterError, type ClusterErrorCode, dirFlag, orNull, reasonOf, refusalOf, shellWord } from "./errors.js";
+export { ClusterError, dirFlag, orNull, reasonOf, refusalOf, shellWord } from "./errors.js";
 export { crossExamine } from "./evidence/cross-examination.js";
 export { EvidenceFolder, type KeptProof, PROOF_BYTES_MAX, type ProofFileVerdict, verifyProofText } from "./evidence/proofs.js";
 export { convertFormat2 } from "./format-2/convert.js";
@@ -95,7 +94,6 @@ export {
   forgetNewcomers,
   type MemberChange,
   orderChange,
-  type PlannedChange,
   planChange,
   prepareNewcomers,
   presentCluster,

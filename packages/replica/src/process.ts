@@ -2,7 +2,6 @@
 export { readCode } from "./cluster/code-in-folder.js";
 export { defaultExportOf } from "./cluster/own-module.js";
 export { ClusterPaths } from "./cluster/paths.js";
-export { FileLog } from "./disk/durable-log.js";
 export type { BehaviourContext, LocalSettings, ReplicaProcessOptions } from "./replica/options.js";
 export type { ReplicaProcess } from "./replica/replica-process.js";
 export { openReplica, runReplica, textLog } from "./replica/run-replica.js";

@@ -1,8 +1,6 @@
-import { dirFlag } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
-import { healLines, unreachedNotes } from "../faults/link-fault-lines.js";
+import { concluded, healLines } from "../faults/link-fault-lines.js";
 import { heal } from "../faults/link-faults.js";
-import { span } from "../terminal/line.js";
 
 export default clusterCommand({
   summary: "remove all partitions and link faults",
@@ -15,7 +13,6 @@ export default clusterCommand({
   async run({ cluster, output }) {
     const result = await heal(cluster);
     output.answer(result, healLines(result));
-    for (const note of unreachedNotes(result, dirFlag(cluster.dir), true)) output.note(span(note, "warn"));
-    return result.done ? 0 : 1;
+    return concluded(output, result, cluster.dir, true);
   },
 });

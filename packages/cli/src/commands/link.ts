@@ -3,9 +3,8 @@ import { Args, Flags } from "@oclif/core";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag, shareFlag } from "../command-line/flags.js";
-import { linkLines, unreachedNotes } from "../faults/link-fault-lines.js";
+import { concluded, linkLines } from "../faults/link-fault-lines.js";
 import { directionsOf, impair, impairmentOf } from "../faults/link-faults.js";
-import { span } from "../terminal/line.js";
 
 export default folderCommand({
   summary: "make the link between two replicas slow or unreliable",
@@ -45,7 +44,6 @@ export default folderCommand({
     const flag = dirFlag(cluster.dir);
     output.object({ links, impairment, ...result });
     if (result.told.length > 0) output.lines(linkLines(links, impairment && { ...impairment, cut: false }, flag));
-    for (const note of unreachedNotes(result, flag, impairment === null)) output.note(span(note, "warn"));
-    return result.done ? 0 : 1;
+    return concluded(output, result, cluster.dir, impairment === null);
   },
 });

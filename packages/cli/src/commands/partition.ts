@@ -1,9 +1,8 @@
 import { dirFlag } from "@bft/replica";
 import { Args, Flags } from "@oclif/core";
 import { clusterCommand } from "../command-line/command.js";
-import { partitionLines, unreachedNotes } from "../faults/link-fault-lines.js";
+import { concluded, partitionLines } from "../faults/link-fault-lines.js";
 import { partition, planPartition } from "../faults/link-faults.js";
-import { span } from "../terminal/line.js";
 
 export default clusterCommand({
   summary: "split the cluster into groups that cannot reach each other",
@@ -31,7 +30,6 @@ export default clusterCommand({
     const { groups, notNamed, oneWay } = plan;
     output.object({ groups, notNamed, oneWay, ...result });
     if (result.told.length > 0) output.lines(partitionLines(plan, dirFlag(cluster.dir)));
-    for (const note of unreachedNotes(result, dirFlag(cluster.dir), false)) output.note(span(note, "warn"));
-    return result.done ? 0 : 1;
+    return concluded(output, result, cluster.dir, false);
   },
 });

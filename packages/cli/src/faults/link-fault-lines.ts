@@ -1,8 +1,9 @@
 import { groupBy } from "@bft/core";
 import type { LinkFault } from "@bft/net";
-import type { ReplicaLink } from "@bft/replica";
+import { dirFlag, type ReplicaLink } from "@bft/replica";
 import { faultWords } from "../cluster/model/link-fault-words.js";
 import type { Observation } from "../cluster/model/model.js";
+import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";
 import { compact, replicasNamed } from "../terminal/text.js";
 import type { LinkChangeResult, Links, PartitionPlan } from "./link-faults.js";
@@ -35,6 +36,12 @@ export function linkLines(links: Links, fault: LinkFault | null, flag: string): 
   const undo = links.length === 1 ? `bft link ${from} ${to} --off --one-way` : `bft link ${from} ${to} --off`;
   const lines: Line[] = [[span(`${which}: `), span(what, fault === null ? "good" : "warn")]];
   return fault === null ? lines : [...lines, [span(`undo it with: ${undo}${flag}`)]];
+}
+
+/** Says which replicas a change has missed, and returns the exit code. @param isRepair whether the change removes faults */
+export function concluded(output: Output, result: LinkChangeResult, dir: string, isRepair: boolean): number {
+  for (const note of unreachedNotes(result, dirFlag(dir), isRepair)) output.note(span(note, "warn"));
+  return result.done ? 0 : 1;
 }
 
 export function healLines({ told, notTold }: LinkChangeResult): readonly Line[] {

@@ -64,15 +64,12 @@ export function pinFlagsText(texts: PinTexts): string {
   return flags.join("");
 }
 
-/** The run to replay or shrink: a seed's plan or a transcript. */
-export type Subject = Awaited<ReturnType<typeof subjectOf>>;
-
 /** Larger files are not read. No transcript is this long. */
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 const COMPLETE = "a transcript already contains its seed and all options; omit either the file or the other flags";
 
-/** @throws CliError if the arguments do not select a run, or the file cannot be read */
+/** Returns the run to replay or shrink: a seed's plan or a transcript. @throws CliError if the arguments do not select a run, or the file cannot be read */
 export async function subjectOf(file: string | undefined, { seed, ...flags }: PinFlags & { seed?: number | undefined }) {
   const texts = pinTextsOf(flags);
   if (file === undefined) {

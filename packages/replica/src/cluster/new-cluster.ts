@@ -27,7 +27,6 @@ import {
   DEFAULT_TIMEOUTS,
   isSpread,
   noService,
-  replicaConfigOf,
   type ServiceModule,
   VERSION_WITH_INITIAL_STATE,
   whyNotRead,
@@ -111,6 +110,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
     );
   const plan = planOf(options);
   const count = protocolNamed(plan.settings.protocol).replicasFor(faults);
+  refuseUnusable(plan, faults, count, options.clients);
   const ports = basePort === null ? await freePorts(count) : await givenPorts(basePort, count);
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
@@ -151,6 +151,7 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
   // The paths of the sources are relative to the cluster's folder, and each host has one in `dir`.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
   const faults = faultsFor(plan.settings.protocol, hosts.length, options.faults);
+  refuseUnusable(plan, faults, hosts.length, options.clients);
   const { config: plain, keys } = withMembers(plan, faults, hosts, options.clients);
   const config = { ...plain, encryption: "tls" } as const;
   mkdirSync(dirname(dir), { recursive: true });
@@ -185,15 +186,18 @@ function planOf(options: Omit<NewClusterOptions, "faults">) {
   return { settings, serviceCode: typeof service === "string" ? null : service.code, protocolCode, initial };
 }
 
-/** Makes the keys and the configuration of a new cluster. @throws ClusterError `refused` if no replica could start with it */
+/** Makes the keys and the configuration of a new cluster. */
 function withMembers(plan: Plan, faults: number, addresses: readonly Omit<ReplicaHost, "folder">[], clients = CLIENTS) {
   const operator = newKey(OPERATOR);
   const replicas = addresses.map(({ host, port }, id) => ({ id, host, port, key: newKey(replicaPrincipal(replicaId(id))) }));
   const clientKeys = newClientKeys(0, Math.max(CLIENTS, clients));
+  const { protocol, service, module, ...settings } = plan.settings;
   const config: ClusterConfig = {
     version: plan.initial === null ? CLUSTER_VERSION : VERSION_WITH_INITIAL_STATE,
     clusterId: randomBytes(16).toString("hex"),
-    ...plan.settings,
+    protocol,
+    service,
+    module,
     initial: null,
     start: null,
     earlier: [],
@@ -203,8 +207,8 @@ function withMembers(plan: Plan, faults: number, addresses: readonly Omit<Replic
     encryption: "none",
     operator: toHex(operator.publicKey),
     metrics: null,
+    ...settings,
   };
-  refuseUnusable(config);
   return { config, keys: [operator, ...replicas.map(({ key }) => key), ...clientKeys] };
 }
 
@@ -252,11 +256,13 @@ function faultsFor(name: ProtocolName, hosts: number, wish: number | undefined):
 }
 
 /** Settings from a backup can be wrong. @throws ClusterError `refused` if no replica could start with them */
-function refuseUnusable(config: ClusterConfig): void {
-  const noReads = whyNotRead(config.protocol, config.reads);
+function refuseUnusable({ settings }: Plan, faults: number, replicas: number, clients = CLIENTS): void {
+  const { protocol, reads, timeouts, limits } = settings;
+  const noReads = whyNotRead(protocol, reads);
   if (noReads !== null) throw new ClusterError("refused", noReads);
+  const members = { self: replicaId(0), replicas, faults, clients: Math.max(CLIENTS, clients) };
   try {
-    windowOf(replicaConfigOf(config, 0));
+    windowOf({ ...members, viewChangeTimeoutMs: timeouts.viewChangeMs, statusIntervalMs: timeouts.statusMs, ...limits });
   } catch (error) {
     throw new ClusterError("refused", `these settings do not work: ${reasonOf(error)}`, { cause: error });
   }

@@ -38,7 +38,7 @@ import { FirstStart } from "./first-start.js";
 import { HeldState } from "./held-state.js";
 import { faultText, LinkControl } from "./link-control.js";
 import { timedService } from "./load.js";
-import type { LocalSettings, ReplicaLog, ReplicaParts, ReplicaProcessOptions, Succeeded } from "./options.js";
+import type { ReplicaLog, ReplicaParts, ReplicaProcessOptions, Succeeded } from "./options.js";
 
 /** A replica that only asks the others whether it is new has nothing to write. */
 const NO_LOG: DurableLog = {
@@ -61,7 +61,6 @@ export class ReplicaProcess {
   /** Resolves if another cluster continues. The caller must then close this replica. */
   readonly succeeded: Promise<Succeeded>;
   #succeed: (succeeded: Succeeded) => void = () => undefined;
-  readonly #id: number;
   readonly #parts: ReplicaParts;
   readonly #machine: Machine<MessageBase>;
   readonly #host: Host<MessageBase>;
@@ -83,20 +82,18 @@ export class ReplicaProcess {
   #ending = false;
   #failure: string | null = null;
   #end: (failure: string | null) => void = () => undefined;
-  readonly #local: LocalSettings;
-  readonly #onEvent: ReplicaProcessOptions["onEvent"];
+  readonly #options: ReplicaProcessOptions;
 
-  constructor({ id, behaviour, local = {}, onEvent }: ReplicaProcessOptions, parts: ReplicaParts) {
+  constructor(options: ReplicaProcessOptions, parts: ReplicaParts) {
+    const { id, behaviour } = options;
     const { cluster, paths, keyring, own, text } = parts;
-    this.#local = local;
-    this.#onEvent = onEvent;
+    this.#options = options;
     this.ended = new Promise((resolve) => {
       this.#end = resolve;
     });
     this.succeeded = new Promise((resolve) => {
       this.#succeed = resolve;
     });
-    this.#id = id;
     this.#parts = parts;
     const config = replicaConfigOf(cluster, id);
     const protocol = protocolNamed(cluster.protocol);
@@ -112,12 +109,11 @@ export class ReplicaProcess {
     const opened = parts.log === null ? null : Storage.open(this.#storageOptions(parts.log), recover);
     const saved = opened?.saved ?? NOTHING_SAVED;
     const machine = opened?.recovered ?? recover(saved, 0);
-    const storage = opened?.storage ?? null;
     const tornBytes = opened?.tornBytes ?? 0;
     if (tornBytes > 0) text.warn({ tornBytes }, "discarded the last write, because it was incomplete");
     const damage = parts.log === null ? null : whyLost(parts.log);
     if (damage !== null) this.#report({ kind: "damaged", why: damage });
-    this.#storage = storage;
+    this.#storage = opened?.storage ?? null;
     this.#machine = machine;
     this.#held = new HeldState(machine);
     this.#auditTrail = auditTrail(parts, { config, protocol, ports, machine, saved });
@@ -133,7 +129,7 @@ export class ReplicaProcess {
       machine,
       codec: protocol.codec,
       keyring,
-      log: this.#auditTrail.trace.watchLog(storage ?? NO_LOG),
+      log: this.#auditTrail.trace.watchLog(this.#storage ?? NO_LOG),
       filter: cluster.regions === null ? filter : withDistance(cluster.regions, id, filter),
       encryption: cluster.encryption,
       ...resultsDependOn(cluster),
@@ -237,8 +233,8 @@ export class ReplicaProcess {
   }
 
   get listensAt(): { readonly host: string | null; readonly port: number; readonly metrics: string | null } {
-    const { host, port } = this.#parts.cluster.replicas[this.#id] as ClusterConfig["replicas"][number];
-    const { listen = { host: isLoopback(host) ? host : null, port } } = this.#local;
+    const { host, port } = this.#parts.cluster.replicas[this.#options.id] as ClusterConfig["replicas"][number];
+    const { listen = { host: isLoopback(host) ? host : null, port } } = this.#options.local ?? {};
     return { ...listen, metrics: this.#metrics?.url ?? null };
   }
 
@@ -247,15 +243,15 @@ export class ReplicaProcess {
     const { cluster, paths, own } = this.#parts;
     const { host, port } = this.listensAt;
     await this.#host.listen(host, port);
-    this.#admin = await serveSocket(paths.adminSocket(this.#id), (socket) => serveAdmin(socket, this.#handlers));
-    const metricsPort = metricsPorts(cluster)[this.#id];
+    this.#admin = await serveSocket(paths.adminSocket(this.#options.id), (socket) => serveAdmin(socket, this.#handlers));
+    const metricsPort = metricsPorts(cluster)[this.#options.id];
     const remedy = "run bft down, then use free ports with: bft up --metrics auto";
     const ofCluster = metricsPort === undefined ? null : { host: LOOPBACK, port: metricsPort, token: null, remedy };
-    const metrics = this.#local.metrics ?? ofCluster;
+    const metrics = this.#options.local?.metrics ?? ofCluster;
     if (metrics !== null) {
       // Load this code only if the replica has metrics.
       const { serveMetrics } = await import("../metrics/server.js");
-      const labels = { cluster: cluster.clusterId, replica: String(this.#id) };
+      const labels = { cluster: cluster.clusterId, replica: String(this.#options.id) };
       this.#metrics = await serveMetrics(metrics, labels, {
         status: () => this.#status(),
         disk: async () => {
@@ -270,7 +266,7 @@ export class ReplicaProcess {
 
   /** Call this instead of `start` if nobody knows yet whether this replica is new. */
   isNew(): Promise<boolean> {
-    const others = this.peers().filter(({ id }) => id !== this.#id);
+    const others = this.peers().filter(({ id }) => id !== this.#options.id);
     return this.#firstStart.isNew(this.#parts, others);
   }
 
@@ -283,7 +279,7 @@ export class ReplicaProcess {
   /** Where this machine finds all replicas. */
   peers(): readonly PeerAddress[] {
     const { replicas } = this.#parts.cluster;
-    return replicas.map(({ id, host, port }) => ({ id: replicaId(id), host, port, ...this.#local.peers?.get(id) }));
+    return replicas.map(({ id, host, port }) => ({ id: replicaId(id), host, port, ...this.#options.local?.peers?.get(id) }));
   }
 
   /** Returns why the replica cannot help to answer requests at the moment, as a clause about "it". Null if it can. */
@@ -377,7 +373,7 @@ export class ReplicaProcess {
   #report(event: Parameters<EventFeed["add"]>[0] | null): void {
     if (event === null) return;
     this.#events.add(event);
-    this.#onEvent?.(event);
+    this.#options.onEvent?.(event);
     if (event.kind !== "executed") this.#parts.text.info(event, event.kind);
   }
 
@@ -386,7 +382,7 @@ export class ReplicaProcess {
     const { links: _links, writes: _, ...stats } = this.#host.stats();
     const { user, system } = process.cpuUsage();
     return {
-      id: this.#id,
+      id: this.#options.id,
       pid: process.pid,
       protocol: cluster.protocol,
       service: cluster.service,

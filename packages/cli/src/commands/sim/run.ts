@@ -53,12 +53,8 @@ export default command({
   },
   async run({ flags, output, root, signals }) {
     allowOwnCode(root);
-    if (flags.list) {
-      return output.answer(
-        { options: PLAN_OPTIONS.map(({ name, summary }) => ({ name, summary })) },
-        optionLines(PLAN_OPTIONS, outputWidth(100)),
-      );
-    }
+    const options = PLAN_OPTIONS.map(({ name, summary }) => ({ name, summary }));
+    if (flags.list) return output.answer({ options }, optionLines(PLAN_OPTIONS, outputWidth(100)));
     const { from, seeds } = rangeOf(flags, flags.shard ?? null);
     const { jobs = availableParallelism(), "keep-going": keepGoing, out } = flags;
     const texts = pinTextsOf(flags);
@@ -103,8 +99,7 @@ export default command({
     const violations = found.map(({ plan: _, ...rest }) => rest);
     const summary = { ...ended, pins: Object.fromEntries(texts), ...(different && { different }), violations };
     folder.write("summary.json", `${JSON.stringify(summary, null, 2)}\n`);
-    output.object(summary);
-    output.lines(huntLines({ ...ended, keepGoing, violations: found.length }));
+    output.answer(summary, huntLines({ ...ended, keepGoing, violations: found.length }));
     if (found.length > 0) return 1;
     if (interrupted) return 130;
     return missing === null ? 0 : 2;

@@ -14,6 +14,9 @@ import { span } from "../../terminal/line.js";
 import type { Signals } from "../../terminal/signals.js";
 import { counted } from "../../terminal/text.js";
 
+/** The transcript omits traces with more lines than this, because nobody would read them. */
+const TRACE_LINES_MAX = 400;
+
 export default command({
   summary: "reduce a violation to the smallest case that still fails",
   description: [
@@ -56,9 +59,6 @@ export default command({
     return interrupted ? 130 : 0;
   },
 });
-
-/** The transcript omits traces with more lines than this, because nobody would read them. */
-const TRACE_LINES_MAX = 400;
 
 async function search(whole: Plan, violation: Violation, runsMax: number, signals: Signals) {
   const line = new ProgressLine();
