@@ -1,4 +1,4 @@
-import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { isIdempotencyOperation, lacksRoom, type OperationResult, utf8Length } from "@bft/core";
 import {
   type ClusterClient,

@@ -6,6 +6,7 @@ import { startWorkers } from "../../src/sim/pool.js";
 
 /** A worker thread that answers for some seeds and fails for others. */
 const PROGRAM = `
+import { parentPort, workerData } from "node:worker_threads";
 parentPort.on("message", ({ seed, like }) => {
   if (seed === 1) return parentPort.postMessage({ seed, like, pins: workerData });
   if (seed === 2) throw new RangeError("too few replicas");
