@@ -93,8 +93,11 @@ export function finalRefusals(): Checker {
   }
 
   return checkerOf("final-refusals", {
+    // An order needs a request of its own. If a lying client adds more operations, only that request is refused, and not the order.
     executed: (event) =>
-      event.requests.map(({ operations: [order = ""], results: [result] }) => (result ? judge(order, result, event) : null)),
+      event.requests.map(({ operations: [order = "", more], results: [result] }) =>
+        result && more === undefined ? judge(order, result, event) : null,
+      ),
   });
 }
 

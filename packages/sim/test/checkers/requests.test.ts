@@ -84,6 +84,26 @@ describe("the exactly-once checker", () => {
   });
 });
 
+describe("the checker for final refusals", () => {
+  const [final, start] = ['\0code key ["piece",1,"final",""]', '\0code key ["start",1,0,""]'];
+  const ordered = (seq: number, isOk: boolean, ...operations: string[]) =>
+    execution(0, seq, {
+      ...request(0, seq),
+      operations,
+      results: operations.map(() => (isOk ? ok(null) : { ok: false, value: "no" })),
+    });
+
+  it("reports an order that is carried out after its refusal", () => {
+    expect(check(PARTIAL, ordered(1, true, final), ordered(2, false, start), ordered(3, true, start))).to.equal(
+      "final-refusals: replica 0 carried out an order that the cluster had refused at 2.",
+    );
+  });
+
+  it("accepts that if the order was refused only because its request had more operations", () => {
+    expect(check(PARTIAL, ordered(1, true, final), ordered(2, false, start, start), ordered(3, true, start))).to.equal("holds");
+  });
+});
+
 describe("the order checker", () => {
   it("accepts the next sequence number after a restart or a state transfer", () => {
     const trace = [starts(0), execution(0, 1), execution(0, 2), crashes(0), starts(0, { lastExecuted: 2 }), execution(0, 3)];
