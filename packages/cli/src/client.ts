@@ -1,4 +1,4 @@
-// The declaration of `Cluster` needs this in programs without the types of Node.js.
+// In programs without the types of Node.js, the declaration of `Cluster` needs this reference.
 /// <reference lib="esnext.disposable" preserve="true" />
 
 import { setMaxListeners } from "node:events";
@@ -54,7 +54,7 @@ export interface ExecutedRequest {
 /** Thrown when a call fails. */
 export class ClusterError extends Error {
   static {
-    // The bundler gives this class another name.
+    // Restore the name of the class, because the bundler changes it.
     Object.defineProperty(ClusterError, "name", { value: "ClusterError" });
   }
 

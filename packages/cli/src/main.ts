@@ -37,7 +37,7 @@ process.on("uncaughtException", (error) => process.exit(report(error, [])));
 try {
   userInfo();
 } catch {
-  // Containers often run as a user that their /etc/passwd does not contain. Then nobody else knows its shell and its home, and oclif asks for both.
+  // Containers often run as a user that is not in /etc/passwd. oclif needs the user's shell and home, so provide defaults.
   process.env["SHELL"] ||= "/bin/sh";
   process.env["HOME"] ||= "/";
 }
@@ -48,7 +48,7 @@ try {
 } catch (error) {
   process.exitCode = report(error, config.commandIDs);
 }
-// The callback also runs if the output has closed early. The `flush` of oclif would then wait forever.
+// Flush with an empty write, whose callback runs even if the output has closed early. oclif's `flush` would then wait forever.
 await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write("", resolve))));
 // Do not wait for anything that is still open, such as a connection to an unresponsive replica.
 process.exit();

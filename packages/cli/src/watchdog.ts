@@ -11,7 +11,7 @@ const { shared, folder } = workerData as { readonly shared: SharedArrayBuffer; r
 const places = new BigInt64Array(shared);
 const nobody = new Int32Array(new SharedArrayBuffer(4));
 const LOOK_EVERY_MS = 25;
-/** Programs that nobody waits for are rarely looked at. */
+/** Programs that bft is not waiting for are checked only once in this many looks. */
 const LOOKS_UNTIL_OTHERS = 20;
 const PAGE_BYTES = 4096;
 /** The most additional time that a program gets because the machine is busy. */
@@ -34,7 +34,7 @@ function faultOf(process: number): (typeof REASONS)[number] {
   const deadline = Atomics.load(places, PLACES.deadline);
   if (process !== latest.process || deadline !== latest.deadline) latest = { process, deadline, waitedMs: waitedFor(process) };
   const overdueMs = Date.now() - Number(deadline);
-  // On a busy machine, a program must not lose points because others use the processors.
+  // Extend the deadline by the time spent waiting for a processor, so that a program does not lose points on a busy machine.
   if (overdueMs > 0 && overdueMs > Math.min(waitedFor(process) - latest.waitedMs, WAITED_MS_MAX)) return "time";
   if (memoryOf(process) > LIMITS.memoryBytes) return "memory";
   const notes = statSync(path.join(folder, String(process)), { throwIfNoEntry: false });
@@ -44,7 +44,7 @@ function faultOf(process: number): (typeof REASONS)[number] {
 /** Ends programs that need too much memory while they have nothing to answer. The reason appears at the end of their stderr. */
 function endHoarders(): void {
   const asked = Number(Atomics.load(places, PLACES.process));
-  // Each program has a file with its number.
+  // Each program has a file that is named after its process id.
   for (const process of numbersIn(folder)) {
     if (process === asked || memoryOf(process) <= LIMITS.memoryBytes) continue;
     appendFileSync(
@@ -55,7 +55,7 @@ function endHoarders(): void {
   }
 }
 
-/** Returns the numbers among the names in a folder. It can disappear at any time. */
+/** Returns the numeric names in the folder `place`, or none if the folder has disappeared. */
 function numbersIn(place: string): readonly number[] {
   try {
     return readdirSync(place)
@@ -86,7 +86,7 @@ function familyOf(process: number): readonly number[] {
   return [process, ...children.flatMap((child) => familyOf(Number(child)))];
 }
 
-/** Only Linux has these files. Elsewhere, memory is not limited, and the time that a program waits for a processor counts. */
+/** Reads a file in /proc, which only Linux has. On other systems, memory is not limited, and a busy machine does not extend the deadline. */
 function factsOf(process: number, file: string): readonly string[] {
   try {
     return readFileSync(`/proc/${process}/${file}`, "utf8").trim().split(" ");
@@ -103,6 +103,6 @@ function endGroup(leader: number): void {
   try {
     globalThis.process.kill(-leader, "SIGKILL");
   } catch {
-    // It has just ended by itself.
+    // The process has already ended.
   }
 }

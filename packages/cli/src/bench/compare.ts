@@ -16,7 +16,7 @@ export async function compareCommands(commands: readonly string[], rounds: numbe
   const measured: { readonly first: number; readonly second: number; readonly ratio: number }[] = [];
   for (let round = 0; round < rounds; round++) {
     output.progress(`round ${round + 1} of ${rounds}`);
-    // The order changes with each round, because the later one could have an advantage.
+    // Swap the order in each round, because the command that runs second could have an advantage.
     const inTurn = round % 2 === 0 ? [first, second] : [second, first];
     const speeds: number[] = [];
     for (const command of inTurn) speeds.push(await speedOf(command));

@@ -23,7 +23,7 @@ export function checkFaults(faults: readonly TimedFault[], cluster: Cluster, dur
     if (atMs >= durationMs)
       throw misuse(`--fault "${text}" comes too late, because the measurement lasts only ${durationMs / 1000} s`);
     if (fault.kind === "byzantine" && fault.behaviour !== null) behaviourNamed(config.protocol, fault.behaviour);
-    // What the other words mean is not known yet.
+    // Check only replicas that are named by id. Which replica a word such as `primary` means is not known yet.
     const named = withIds(fault, (selector) => selector.flatMap((each) => (each.kind === "id" ? [each.id] : [])));
     if (named.kind === "pause" || named.kind === "resume" || named.kind === "restart")
       for (const id of named.replicas) refuseElsewhere(cluster, id, named.kind);
@@ -32,7 +32,7 @@ export function checkFaults(faults: readonly TimedFault[], cluster: Cluster, dur
   }
 }
 
-/** `fault` has the replicas that it meant, if it happened. */
+/** If the fault was injected, `fault` names the affected replicas by id. */
 export interface FaultOutcome {
   readonly text: string;
   readonly atMs: number;
@@ -50,7 +50,7 @@ export function faultInjector(cluster: Cluster) {
 
   async function carryOut(fault: Fault): Promise<void> {
     if (fault.kind === "partition" || fault.kind === "link") linksAreFaulty = true;
-    // Each replica gets its own fault, because that of another one can fail.
+    // Inject the fault into each replica separately, so that we know which ones are affected if an injection fails.
     if ("replicas" in fault && fault.kind !== "byzantine" && fault.replicas.length > 1)
       return void (await Promise.all(fault.replicas.map((id) => carryOut({ ...fault, replicas: [id] }))));
     await makeFault(cluster, fault);
@@ -60,7 +60,7 @@ export function faultInjector(cluster: Cluster) {
       // A replica also stops lying when its process ends.
       if (fault.kind !== "pause" && fault.kind !== "resume") lying.delete(id);
       if (fault.kind === "byzantine" && fault.behaviour !== null) lying.add(id);
-      // Another machine restarts its replica itself.
+      // A replica on another machine does not stay down, because that machine restarts it.
       if (fault.kind === "kill" && isHere(cluster, id)) down.add(id);
       if (fault.kind === "pause") paused.add(id);
     }

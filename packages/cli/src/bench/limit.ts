@@ -9,7 +9,7 @@ export interface LimitFacts {
   readonly clients: number;
   /** The average load on all cores, including the load from other programs. */
   readonly cores: number;
-  /** The number of cores, and how many of them the replicas and the clients used on average. Null if some replicas restarted, lied or did not answer. */
+  /** The number of cores, and the average use by replicas and by clients. `replicaCores` is null if a replica restarted, lied or did not answer. */
   readonly coreCount: number;
   readonly replicaCores: number | null;
   readonly clientCores: number;

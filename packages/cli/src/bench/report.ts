@@ -44,7 +44,7 @@ function signedWords({ auth, crypto }: BenchReport["cluster"]): string {
   return `${auth === "macs" ? ", with MACs" : ""}${crypto === "noble" ? ", signatures in JavaScript" : ""}`;
 }
 
-/** Returns one sentence, which would also do as the caption of a plot. */
+/** Describes the benchmark in one sentence, which can also be the caption of a plot. */
 export function whatWasRun({ plan, cluster, clients }: BenchReport): string {
   const { ratePerSecond, operationsPerRequest, readShare, valueBytes, keys, distribution } = plan;
   const loop =

@@ -159,14 +159,14 @@ async function measure(
   const windowFull = await looks;
 
   const figures = measurement.figures(endedAt);
-  // If the members have changed, the replicas have begun to count again.
+  // A change of the members resets the replicas' counters, so the earlier values cannot be used.
   const counted = before.facts.clusterId === after.facts.clusterId ? statusesIn(before) : [];
   const costs = clusterFigures(counted, statusesIn(after), figures.operations, ownMs);
   const elapsedMs = Math.max(1, endedAt - from);
   const { protocol, service, durability, reads, trace, auth, crypto } = cluster.config;
   const size = { replicas: cluster.config.replicas.length, faults: cluster.config.faults };
   return {
-    /** Programs that read the report expect the ids of the replicas here. */
+    /** Each fault names its replicas by id, because programs that read the report expect ids. */
     plan: { ...plan, faults: plan.faults.map((each, index) => ({ ...each, fault: done[index]?.fault ?? null })) },
     cluster: { protocol, ...size, service, durability, reads, trace, auth, crypto },
     coreCount: cpus().length,
@@ -213,7 +213,7 @@ function statusesIn({ replicas }: ClusterModel): readonly ReplicaStatus[] {
   return replicas.filter(votes).flatMap(({ status }) => status ?? []);
 }
 
-/** The returned function gives the average load of all cores since this call, from 0 to 1, and the time that this process used. */
+/** The returned function gives the average load of all cores (0 to 1) and this process's processor time, both since `watchCores` was called. */
 function watchCores(): () => { readonly cores: number; readonly ownMs: number } {
   const [machine, own] = [machineTimes(), process.cpuUsage()];
   return () => {

@@ -89,7 +89,7 @@ function zipf(count: number, random: () => number): () => number {
 
 const KEYS = 1_000;
 
-/** Real and simulated clusters get the same kind of requests. */
+/** Generates the requests of an experiment, so that real and simulated clusters get the same kind. */
 export function workloadOf(name: string, { perRequest, payloadBytes, reads }: OperationsPlan, random: () => number) {
   const service = BENCH_SERVICES.find((each) => each === name) ?? examplesOf(name);
   const sizes = { operationsPerRequest: perRequest, valueBytes: payloadBytes, keys: KEYS };

@@ -8,7 +8,7 @@ export type Placed = { readonly event: TraceEvent; readonly row: number };
 interface Item {
   readonly event: TraceEvent;
   readonly rank: number;
-  /** Increases with each fault, so a fault comes after what happened before it, and before what it caused. */
+  /** Increases before and after each group of faults. This keeps a fault between the events before it and the events after it. */
   readonly era: number;
   /** True if the event is in the same row as the previous event of its process. */
   readonly attached: boolean;
@@ -144,7 +144,7 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
     if (event.kind === "executed")
       for (const request of event.requests) known.set(requestKey(request), rankAt(ofSeq.get(event.seq)?.[0] ?? 0, "request"));
 
-  /** Returns null if the event has no phase. A message arrives with the rank of its sending, so call this in causal order. */
+  /** Returns null if the event has no phase. Call this in causal order, because a message's arrival gets the rank of its `sent` event. */
   function rankOf(event: TraceEvent): number | null {
     if (event.kind === "invoked" || event.kind === "fell-back") return known.get(requestKey(event)) ?? rankAt(0, "request");
     if (event.kind === "answered") return known.get(`answer ${requestKey(event)}`) ?? null;

@@ -9,7 +9,7 @@ export function phaseName(phase: Phase, protocol: string): string {
   return phase === "request" || phase === "reply" ? phase : (wordsOf(protocol).messages[phase] ?? phase);
 }
 
-/** How an arrow ends in a terminal, if it points to the right and to the left, and how it looks in Mermaid. */
+/** For each outcome, `ends` has the terminal's arrowheads to the right and to the left, and `mermaid` has the arrow in Mermaid. */
 export const OUTCOMES = {
   received: { name: "received", ends: "▶◀", mermaid: "->>", isBad: false },
   late: { name: "too late, not needed", ends: "▷◁", mermaid: "-->>", isBad: false },
@@ -23,7 +23,7 @@ export type Outcome = keyof typeof OUTCOMES;
 const NOT_NEEDED = /already|^(request-known|duplicate|view-old|below-window)$/;
 
 export function outcomeOf({ fate, because, phase, arrivedRow }: ChartMessage): Outcome {
-  // A vote for a replica that already leads is no longer needed.
+  // A vote counts as late if its receiver is already the leader.
   const isLate = NOT_NEEDED.test(because ?? "") || (phase === "promise" && because === "not-asked-for");
   if (fate === "dropped") return isLate ? "late" : "refused";
   return fate === "lost" || (fate === "unknown" && arrivedRow === null) ? fate : "received";
@@ -35,7 +35,7 @@ export function outcomesOf(messages: readonly ChartMessage[]): readonly Outcome[
   return (Object.keys(OUTCOMES) as Outcome[]).filter((outcome) => found.has(outcome));
 }
 
-/** Returns true if messages cause marks of this kind. These marks come after the messages in the same row, and all others before. */
+/** Returns true if messages cause marks of this kind. Within a row, such marks come after the messages, and all other marks come before. */
 export function isConsequence(kind: MarkKind): boolean {
   return kind === "entered-view" || kind === "evidence" || kind === "answered";
 }

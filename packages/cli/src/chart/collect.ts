@@ -18,7 +18,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   const ids = new Set<string>();
   /** View-change messages that were sent after the chart's first event, by id and sender. */
   const viewMessages = new Set<string>();
-  /** For each link, the highest slot in its `chosen` and in its `accepted` messages. They can cover all slots up to that number. */
+  /** For each link, the highest slot that a `chosen` or an `accepted` message has named. One such message can cover all earlier slots. */
   const reportedUpTo = new Map<string, number>();
   /** Pairs of a new leader and a replica to which it has announced itself. */
   const announced = new Set<string>();
@@ -30,7 +30,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   let proposed = 0;
   const proposedAtCrash = new Map<TraceEvent, number>();
   let isOver = false;
-  /** The operations of batches at the charted slots and near them, by digest. A liar can propose one of these at another slot. */
+  /** The operations of the batches at and near the charted slots, by digest. A liar can propose a nearby batch for a charted slot. */
   const batches = new Map<string, string>([[EMPTY_DIGEST, "nothing"]]);
 
   function keep(event: TraceEvent): void {
@@ -59,15 +59,15 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   }
 
   /**
-   * Forgets the events before a batch was executed, because they probably did not cause the view change. But a crash can have caused
-   * it if the batch was already under way at that time.
+   * Discards the events in `between` when batch `executed` is executed, because they probably did not cause the view change. Keeps a crash
+   * if the batch was proposed before the crash.
    */
   function forget(executed: number): void {
     between = between.filter((event) => executed <= (proposedAtCrash.get(event) ?? -1));
     before = null;
   }
 
-  /** Omits the arrival of a message if its `sent` or `relayed` event was discarded. */
+  /** Returns the events in `between`, except arrivals of messages whose `sent` or `relayed` event was discarded. */
   function kept(): readonly TraceEvent[] {
     for (const event of between)
       if (event.kind === "sent" || event.kind === "relayed") viewMessages.add(`${event.id} replica ${event.replica}`);
@@ -94,7 +94,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (event.kind === "took") return ofTook(event);
     if (event.kind === "relayed") return ids.has(event.id) || (view === null && isOfView(event.message) && "between");
     if (event.kind === "dropped" || event.kind === "lost") return event.id !== null && ids.has(event.id);
-    // Replicas record the arrival of messages themselves.
+    // Keep only deliveries to clients, because a replica records arrivals in its own events.
     if (event.kind === "delivered") return event.to.startsWith("client ") && ids.has(event.id);
     if (event.kind === "executed" && view !== null && events.length === 0) forget(event.seq);
     if (event.kind === "executed" || event.kind === "checkpoint-stable") return seqs.has(event.seq);
@@ -147,7 +147,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   replay((event) => {
     if (event.kind === "sent") proposed = Math.max(proposed, ...(topicOf(event.statement)?.seqs ?? []));
     if (event.kind === "crashed") proposedAtCrash.set(event, proposed);
-    // A request that was executed before has no operations here.
+    // Skip batches without new requests, because the event omits requests that were executed before.
     if (event.kind === "executed" && event.requests.length > 0 && Math.abs(event.seq - last) <= NEAR)
       batches.set(event.digest, operationsText(event.requests.flatMap(({ operations }) => operations)));
     const place = belongs(event);
@@ -195,13 +195,13 @@ class RepeatFilter {
     }
     // The chart omits the arrival of this copy, so it must also omit the `dropped` event.
     if (this.#omitted.delete(key)) return null;
-    // Any copy could have been dropped. Keep one event for each, and one more for the client's copy, which no trace shows.
+    // Any copy could have been dropped. Keep one `dropped` event per copy, and one more for the client's copy, which no trace shows.
     const copies = Array.from({ length: (this.#copies.get(key) ?? 0) + 1 }, (_, number) => `dropped ${key} ${number}`);
     return copies.some((each) => isNew(this.#seen, each)) ? event : null;
   }
 }
 
-/** Also adds the name to the names that have been seen. */
+/** Adds `name` to `seen`, and returns true if it was not there before. */
 function isNew(seen: Set<string>, name: string): boolean {
   const { size } = seen;
   return seen.add(name).size > size;

@@ -47,7 +47,7 @@ export type Arranged = Pick<Scope, "seqs" | "requests"> &
   Pick<Chart, "rows" | "bands"> &
   Readonly<{ events: readonly TraceEvent[]; placed: readonly Placed[] }>;
 
-/** Every chart is made here, whatever has chosen and arranged its events. @param own replaces some of the usual marks */
+/** Builds a chart from events that already have rows. All commands make their charts this way. @param own replaces some of the usual marks */
 export function chartOfRows(
   { protocol, replicas, faults }: ChartFacts,
   title: string,
@@ -131,7 +131,7 @@ type Describe<Event> = (event: Event, words: ProtocolWords) => readonly [kind: M
 
 export type Marks = { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<EventOf<Kind>> };
 
-/** Where only the kind of a mark is given, its text is the event's own sentence. Other events have no marks. */
+/** If an entry is only a kind of mark, the mark's text comes from `happeningText`. Events without an entry get no mark. */
 const MARKS: Marks = {
   executed: ({ seq, requests: [first, ...others] }, { noOp }) => {
     if (first === undefined) return ["executed", `executes ${seq}: ${noOp}`];

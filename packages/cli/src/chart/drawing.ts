@@ -87,7 +87,7 @@ export function arrow(outcome: Outcome, lying: boolean, colour: string, from: Po
   const length = Math.hypot(to.x - from.x, to.y - from.y);
   const end = before(from, to, outcome === "lost" ? length * 0.35 : outcome === "unknown" ? 14 : 2);
   const dashes = lying ? "7 3" : outcome === "unknown" ? "3 4" : null;
-  // With the attribute `opacity`, the renderer for PNG fails on large charts.
+  // Use `stroke-opacity`, because `opacity` makes the PNG renderer fail on large charts.
   return tag(
     "g",
     { "stroke-opacity": outcome === "late" ? 0.45 : null },

@@ -14,7 +14,7 @@ export const SMALL_LETTER = 5.7;
 const COLUMN_MIN = 16;
 const COLUMN_MAX = 56;
 const LANE_GAP = 44;
-/** With more than this number of lanes, a long chart fits a page only if they are closer together. */
+/** With more lanes than this, the gap between lanes is narrower, so that a long chart fits on a page. */
 const WIDE_LANES = 6;
 const NARROW_GAP = 34;
 const ABOVE = 40;
@@ -62,7 +62,7 @@ export function layoutOf(chart: Chart, widthMm: number) {
 
 export const ROLE_LETTERS = 22;
 
-/** Divides the rows into strips. A strip ends where a slot ends or, if that would leave it half empty, where a phase ends. */
+/** Divides the rows into strips. A strip ends at the end of a slot. If the strip would then be half empty, it ends at the end of a phase. */
 function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
   const phases = bands.map((band) => band.from);
   const slots = bands.flatMap((band, index) => (bands[index - 1]?.seq === band.seq ? [] : band.from));
@@ -74,7 +74,7 @@ function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
     ranges.push({ from, to });
     from = to;
   }
-  // A few remaining rows fit into the strip before them, if all columns are a little narrower.
+  // If the last strip has only a few rows, add them to the previous strip. All columns become a little narrower.
   const [before, last] = ranges.slice(-2);
   if (before !== undefined && last !== undefined && last.to - last.from <= rowsMax / 5)
     ranges.splice(-2, 2, { from: before.from, to: last.to });

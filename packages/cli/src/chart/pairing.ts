@@ -149,7 +149,7 @@ function aboutTopic(id: string, { phase, view, seqs, digest, detail }: Topic, ch
   return { id, phase, view, seq: seqs.find((each) => charted.has(each)) ?? seqs[0] ?? null, detail, digest };
 }
 
-/** The first word of a message of a user's program is its name. */
+/** Describes a message from a user's program. The first word of the message is its name. */
 export function inOwnWords(id: string, statement: Statement): Required<About> {
   const [label = "", ...words] = (statement.kind === "other" ? statement.message : statement.kind).split(" ");
   return { id, label, phase: phaseOf(label) ?? "other", view: null, seq: null, detail: words.join(" ") || null, digest: null };

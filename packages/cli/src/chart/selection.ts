@@ -12,7 +12,7 @@ export const SLOTS_MAX = 100;
 /** Number of requests to draw for each slot. The others are only counted. */
 const REQUESTS_DRAWN = 3;
 const VIEWS_KEPT = 1000;
-/** In HotStuff, empty batches follow each request. If the last slots are empty, the chart shows those before them, at most this many earlier. */
+/** The chart skips up to this many empty slots at the end of the trace, because in HotStuff empty batches follow each request. */
 const EMPTY_MAX = 8;
 
 export type EventOf<Kind extends TraceEvent["kind"]> = Extract<TraceEvent, { kind: Kind }>;

@@ -65,7 +65,7 @@ type Topics = ReadonlyMap<string, Topic>;
 
 export type States = ReturnType<typeof trackStates>;
 
-/** Returns a function that records how each event changes the replicas' states. */
+/** Tracks the replicas' states. `observe` records how an event changes them. */
 export function trackStates(seqs: Scope["seqs"], before: readonly ReplicaSnapshot[], topics: Topics, placed: readonly Placed[]) {
   const changes: StateChange[] = [];
   // `timersFired` counts only timers that fire after the chart begins.
@@ -93,7 +93,7 @@ export function trackStates(seqs: Scope["seqs"], before: readonly ReplicaSnapsho
       if (topic !== undefined && seqs.has(seq)) count(slotAt(replica, seq, topic.view), sender, replica, topic);
   }
 
-  /** Returns what a replica knows about a slot. In a later view, it starts again, unless it has already executed the slot. */
+  /** Returns what `replica` knows about slot `seq`. A later `view` resets the slot, unless the replica has already executed it. */
   function slotAt(replica: number, seq: number, view: number): Slot {
     const known = slots[replica]?.get(seq);
     if (known !== undefined && (view <= known.view || known.phase === "executed")) return known;

@@ -11,7 +11,7 @@ import { type Layout, layoutOf, MARGIN, ROLE_LETTERS, SMALL_LETTER, type Strip }
 import { type Look, looksIn } from "./looks.js";
 
 /**
- * Draws the chart from left to right, as in the paper's figures. A long chart continues in further strips below, like music. Text
+ * Draws the chart from left to right, as in the paper's figures. A long chart wraps into further strips below. Text
  * has the same size in print, whatever the picture's width.
  */
 export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
@@ -46,7 +46,7 @@ function stripParts({ chart, looks, layout, labelled, uptimes }: Picture, strip:
   const { from, to, top } = strip;
   const width = column * (to - from);
   const isHere = (row: number) => row >= from && row < to;
-  // Messages from other strips continue in this one, so a part of their arrows is outside.
+  // Include messages that begin or end in another strip. Only a part of their arrows is visible in this strip.
   const messages = chart.messages
     .filter(({ sentRow, arrivedRow }) => sentRow < to && (arrivedRow ?? sentRow + 1) >= from)
     .map((message) => ({ message, ...endsOf(message, layout) }));
@@ -90,7 +90,7 @@ function endsOf({ from, to, sentRow, arrivedRow }: ChartMessage, { x, y }: Layou
   return { start: { x: x(sentRow), y: y(from) }, end: { x: x(arrivedRow ?? sentRow + 1), y: y(to) } };
 }
 
-/** Only the first copy of each client request and of each lie gets a label, and only the first replica that enters a view. */
+/** Returns what gets a label: the first copy of each request and of each lie, and all marks except repeated entries into the same view. */
 function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage | Mark> {
   const isAsked = ({ phase, from }: ChartMessage) => phase === "request" && lanes[from]?.role === "client";
   const told = messages.filter((message) => message.detail !== null && (message.lying || isAsked(message)));
@@ -99,7 +99,7 @@ function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage
   return new Set([...copies.values(), ...alike.values()].map(([first]) => first));
 }
 
-/** The label lies on its arrow. Near the end of the arrow, labels for different receivers do not overlap. */
+/** The label lies on its arrow. A lie's label goes near the arrowhead, where the labels for different receivers do not overlap. */
 function messageLabel({ lying, detail }: ChartMessage, { name, fill, ink }: Look, from: Point, to: Point): Label {
   const shares = lying ? [0.8, 0.65, 0.5, 0.35] : [0.5, 0.35, 0.65, 0.2, 0.8];
   const places = shares.map((share) => ({ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }));
@@ -230,7 +230,7 @@ function lanePart({ behaviour }: Lane, uptime: Uptime, y: number, { column, x }:
   return lines.join("");
 }
 
-/** For readers who cannot see the chart. */
+/** Describes the chart for readers who cannot see it. */
 function chartSummary({ lanes, messages, bands, title }: Chart): string {
   const lost = messages.filter(({ fate }) => fate === "lost").length;
   const lies = messages.filter(({ lying }) => lying).length;

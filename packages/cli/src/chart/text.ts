@@ -6,7 +6,7 @@ import { counted, glyphs, printable, runsOf, shorten } from "../terminal/text.js
 import { fateText, isConsequence, OUTCOMES, outcomeOf, outcomesOf, uptimeOf } from "./chart.js";
 import { MARK_LOOKS } from "./drawing.js";
 
-// Each symbol of a chart is one column wide. Those that are not ASCII must also be in terminal/text.ts.
+// Each symbol of a chart is one column wide. Symbols outside ASCII must also be listed in terminal/text.ts.
 const LANE = "│";
 const CROSSING = "┼";
 
@@ -16,9 +16,9 @@ const LANE_MIN = 5;
 const LANE_MAX = 14;
 /** In a narrower lane, there is room only for short names, such as `r0` instead of `replica 0`. */
 const LONG_NAME = 10;
-/** The most frequent notes fit into this, such as `lost, replica 1 is down`. */
+/** Enough columns for the most frequent notes, such as `lost, replica 1 is down`. */
 const NOTES_MIN = 24;
-/** Most notes fit into this. */
+/** Enough columns for most notes. */
 const NOTES = 36;
 
 /** Draws the chart from top to bottom. If the lanes do not fit into `columns`, lists the events instead. */
@@ -35,7 +35,7 @@ export function chartLines(chart: Chart, columns: number): Line[] {
   return all.map((line) => fitLine(escaped(line), columns));
 }
 
-/** Leaves room for most notes if the lanes have room for long names, or at least for the most frequent notes. */
+/** Leaves `NOTES` columns for notes if the lanes are then still wide enough for long names. Otherwise, leaves `NOTES_MIN` if possible. */
 function laneWidth(lanes: number, room: number): number {
   const widest = Math.max(LONG_NAME, Math.floor((room - NOTES) / lanes));
   const width = Math.min(LANE_MAX, widest, Math.floor((room - NOTES_MIN) / lanes));
@@ -146,7 +146,7 @@ function noteOf(item: TextItem, room: number): Line {
   const [{ detail, lying }] = item.group;
   const reasons = new Set(item.group.filter(isBad).map(fateText));
   const texts = [...reasons, ...(detail === null ? [] : [lying ? `lie: ${detail}` : detail])];
-  // If space is short, the reason alone is better than half a sentence after it.
+  // If space is short, drop whole texts from the end instead of cutting one in the middle.
   while (texts.length > 1 && printable(texts.join("; ")).length > room) texts.pop();
   const tone = reasons.size > 0 ? "bad" : lying ? "lying" : "dim";
   return texts.length === 0 ? [] : [span(" "), span(shorten(printable(texts.join("; ")), room), tone)];

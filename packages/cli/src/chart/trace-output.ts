@@ -34,7 +34,7 @@ export function chartJson(chart: Chart): string {
   return `${JSON.stringify(chart)}\n`;
 }
 
-/** Each other format has an extension of the same name. */
+/** For all other formats, the extension is the format's name. */
 const EXTENSIONS: Readonly<Record<string, ChartFormat>> = { ".txt": "text", ".htm": "html", ".mmd": "mermaid" };
 
 export function formatOf(named: ChartFormat | null, file: string | null): ChartFormat | null {

@@ -14,7 +14,7 @@ export interface TraceSource {
   readonly header: MergedHeader;
   /** Returns events in causal order. Can omit events that the selection does not need. Null selects the whole trace. */
   read(selection: Selection | null): Iterable<TraceEvent>;
-  /** Says why the most recent `read` could not read some traces to their end, in one clause for each. */
+  /** Returns one clause for each trace that the most recent `read` could not read to its end, with the reason. */
   damage(): readonly string[];
   /** If tracing is off, a clause that says so and names the command to turn it on. Otherwise null. */
   readonly silence: string | null;
@@ -24,7 +24,7 @@ export interface TraceSource {
 const END_BYTES = 1 << 20;
 const SLOT_BYTES = 128 << 10;
 const VIEWS_NAMED = 8;
-/** A chart on a screen is drawn again and again, so it can lack what has not arrived yet. */
+/** The wait for traces from other machines is short. A chart on a screen is redrawn often, so late events appear in a later drawing. */
 const COLLECT_MS = 3_000;
 
 /** @throws CliError if the traces do not contain the selection; the message says what they do contain */
@@ -35,7 +35,7 @@ export async function chartOf(cluster: Cluster, selection: Selection): Promise<C
   return { ...chart, notes: [...chart.notes, ...missing] };
 }
 
-/** Reading the whole trace takes longer, so it is done only if the part that the selection needs contains nothing. */
+/** First reads only the part of the trace that `selection` needs. Reads the whole trace, which is slower, only if that part has nothing to draw. */
 function drawFrom(source: TraceSource, selection: Selection) {
   const draw = (needed: Selection | null) =>
     drawChart(source.header, selection, (observe) => {
@@ -51,7 +51,7 @@ export function chartFrom(source: TraceSource, selection: Selection, result = dr
   throw new CliError("not-traced", [why, source.silence ?? [], source.damage()].flat().join("; "));
 }
 
-/** If the members have changed, an earlier cluster can contain the view, or the last requests. @throws like `chartFrom` */
+/** Like `chartFrom`, but also searches the clusters from before a change of the members. @throws like `chartFrom` */
 export async function chartInAny(cluster: Cluster, source: TraceSource, selection: Selection): Promise<Chart> {
   const own = drawFrom(source, selection);
   for (const other of own.ok || selection.kind === "seq" ? [] : await clustersIn(cluster)) {

@@ -43,7 +43,7 @@ function sinceOf({ beginning }: ClusterTrace): CheckReport["since"] {
   return { seq: beginning.seq, time: beginning.at === null ? null : new Date(beginning.at).toISOString() };
 }
 
-/** Without an answer, every rule about requests holds trivially. */
+/** If no request was answered, returns a clause that says so, because every rule about requests then holds trivially. */
 function nothingJudged(history: readonly TraceEvent[], executedTo: number): string {
   if (history.some(({ kind }) => kind === "answered")) return "";
   if (history.length > 0) return ", but no request has been answered yet";
@@ -63,7 +63,7 @@ async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: nu
   }
 }
 
-/** Nobody can ask the replicas of a cluster that has ended, but a quorum of them has signed the digest of its last state (docs/adr/0077). */
+/** Checks a cluster that has ended. Its replicas no longer answer, so this uses the last state's digest, which a quorum signed (docs/adr/0077). */
 async function endLines(cluster: Cluster): Promise<readonly CheckLine[]> {
   const { dir, config } = cluster;
   const { protocol, replicas, faults, auth } = config;

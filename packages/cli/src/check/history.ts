@@ -30,7 +30,7 @@ export function checkClients(
   try {
     checked = order.explains(history, service, before) ? line(NAME, looked) : lineOf(history, service, before.root);
   } catch (error) {
-    // The state can come from another machine.
+    // A kept state can come from another machine and be malformed, so an error with such a state makes the verdict unknown.
     if (before.seq === 0) throw error;
     const state = `the kept state after sequence number ${before.seq}`;
     return orUnknown(line(NAME, looked), `${state} cannot be used (${reasonOf(error)})`);

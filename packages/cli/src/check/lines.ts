@@ -23,11 +23,11 @@ export interface CheckReport {
   readonly liars: readonly number[];
   readonly checks: readonly CheckLine[];
   /**
-   * If older traces are gone, everything from this sequence number on was judged. `time` is null if the machine has been restarted
-   * since. Null if nothing is missing.
+   * If older traces are gone, the check judged only sequence numbers from `seq` on. `time` is null if the machine has restarted
+   * since then. The whole field is null if no trace is gone.
    */
   readonly since: { readonly seq: number; readonly time: string | null } | null;
-  /** What was not judged, because the members of the cluster have changed since. */
+  /** The time before the last change of the members, which the check did not judge. */
   readonly before: Before | null;
 }
 
@@ -39,7 +39,7 @@ export function orUnknown(checked: CheckLine, why: string | null): CheckLine {
   return why === null || checked.verdict === "violated" ? checked : { ...checked, verdict: "unknown", why };
 }
 
-/** Turns a violation into an open question, because of something that can explain it. */
+/** Changes the verdict `violated` to `unknown`. `but` names a possible harmless cause. */
 export function doubted(checked: CheckLine, but: string): CheckLine {
   if (checked.verdict !== "violated") return checked;
   return { ...checked, verdict: "unknown", why: `${checked.why?.replace(/\.$/, "")}; but ${but}` };

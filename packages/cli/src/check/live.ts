@@ -39,10 +39,10 @@ export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: num
   return { ...checked, looked: `${checked.looked}, ${inView.length} in ${view}, no request is stuck` };
 }
 
-/** No protocol promises progress while links are faulty. So the lack of it is no violation then. */
+/** Changes `violated` to `unknown` while links are faulty, because no protocol promises progress then. */
 export function unlessLinksFail(checked: CheckLine, { replicas, facts }: ClusterModel): CheckLine {
   const affected = replicas.filter(votes).filter(({ status }) => status.links.some(({ fault }) => fault !== null));
-  // On other machines, up to f replicas might only claim that.
+  // If the replicas run on several machines, up to f of them could lie about having link faults.
   if (checked.verdict !== "violated" || affected.length <= (facts.isSpread ? facts.faults : 0)) return checked;
   return { ...checked, verdict: "unknown", why: `${checked.why}; ${REPAIR}` };
 }

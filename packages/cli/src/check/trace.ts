@@ -11,12 +11,12 @@ import { counted, replicasNamed } from "../terminal/text.js";
 import { type CheckLine, doubted, line, orUnknown } from "./lines.js";
 import { suspectsIn, unlessTheyLie } from "./suspects.js";
 
-/** Shows the trace to the checkers, and to `observe`. @param isShort stop at the first violation */
+/** Passes each event of the trace to the checkers and to `observe`. @param isShort stop at the first violation */
 export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: (event: TraceEvent) => void, isShort = false) {
   const checks = new Checks(factsOf(trace, config));
   const found: (Violation | null)[] = [];
   const history: TraceEvent[] = [];
-  /** Requests of clients without a history. If only replicas on other machines know them, their times cannot be compared. */
+  /** Requests that no client history contains, if the machines have different clocks. The times of these requests cannot be compared. */
   const timeless: TraceEvent[] = [];
   const recorded = trace.hasOneClock ? null : new Set(trace.histories.events);
   const order = new ExecutedOrder();
@@ -63,7 +63,7 @@ function isConfirmed(
   return reporters.size > config.faults;
 }
 
-/** Returns the judgement without the records of the hosts that alone break a rule (suspects.ts), or null if there are none. */
+/** Finds a group of hosts without whose records no rule is broken (suspects.ts), and returns that judgement. Returns null if there is no such group. */
 function judgedWithout(trace: ClusterTrace, config: ClusterConfig) {
   for (const hosts of isSpread(config) ? suspectsIn(config.replicas.length, config.faults, trace.liars) : []) {
     const rest = trace.without(hosts);
@@ -97,7 +97,7 @@ export function checkTrace(
     trace.unknownRequests === 0
       ? null
       : `${counted(trace.unknownRequests, "executed request")} came from clients without a history, so it is not known whether they asked for this`;
-  // Their signatures prove that they asked for this.
+  // These requests need no history, because their signatures prove that the clients sent them.
   const elsewhere =
     trace.requestsElsewhere === 0
       ? ""
@@ -122,7 +122,7 @@ export function checkTrace(
   };
 }
 
-/** These rules compare the times of events at different replicas. All others only need the order at each replica. */
+/** These rules compare the times of events at different replicas. All other rules need only the order of events at each replica. */
 const COMPARES_TIMES = ["lost-disk"];
 const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";
 
@@ -226,7 +226,7 @@ export function ruleLines(
     if (first === undefined) return checked;
     const { what, replicas, seq } = first;
     const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
-    // Only its own records show whether the accused replica was told to lie.
+    // Only the accused replica's own records show whether it was told to lie.
     const [, accused] = replicas;
     if (name === "equivocation" && accused !== undefined && silent.includes(accused)) {
       const why = `there is proof that replica ${accused} lied, but its records are missing, so it is not known whether it was told to`;

@@ -54,7 +54,7 @@ export function refuseIfEnded(dir: string): void {
   throw new CliError("ended", `the cluster in ${dir} has ended, and another one continues in ${now}; ${reading}`);
 }
 
-/** Returns all clusters that have followed each other in this folder, latest first. Hosts that joined later lack the oldest ones. */
+/** Returns the current cluster and all its predecessors in this folder, latest first. A host that joined later lacks the oldest clusters. */
 export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> {
   const dir = folderNow(cluster.dir);
   const config = dir === cluster.dir ? cluster.config : await loadCluster(dir);
@@ -75,7 +75,7 @@ export async function clusterAt(cluster: Cluster, seq: number): Promise<Cluster>
 /** The last sequence number before this cluster, and the folder with the earlier records. `dir` is null if these records are elsewhere. */
 export type Before = Readonly<{ seq: number; dir: string | null }>;
 
-/** Returns null if the cluster has not succeeded another one. */
+/** Returns null if `cluster` has no predecessor. */
 export async function beforeOf(cluster: Cluster): Promise<Before | null> {
   const { start } = cluster.config;
   if (start === null) return null;
@@ -83,7 +83,7 @@ export async function beforeOf(cluster: Cluster): Promise<Before | null> {
   return { seq: start.seq, dir: dir === cluster.dir ? null : dir };
 }
 
-/** Says what a command has not looked at. @param command for example `check` */
+/** Says that `command` has not looked at the time before the members changed. @param command for example `check` */
 export function beforeText({ seq, dir }: Before, command: string): string {
   const since = `this covers only what happened since the members changed, after sequence number ${seq}`;
   return dir === null ? since : `${since}; for the time before: bft ${command}${dirFlag(dir)}`;

@@ -3,7 +3,7 @@ import { collect, hasEnded, type MissingPart, type Wanted } from "@bft/replica";
 import { printable, replicasNamed } from "../terminal/text.js";
 import { type Cluster, clustersIn } from "./cluster.js";
 
-/** Enough for the traces of a busy cluster over a slow line. If time runs out, the next command continues. */
+/** Long enough to copy a busy cluster's traces over a slow connection. If time runs out, the next command continues the copying. */
 const COLLECT_MS_MAX = 120_000;
 const REPORT_EVERY_MS = 1_000;
 
@@ -24,7 +24,7 @@ export async function collectParts(
   cluster: Cluster,
   { onStep = () => undefined, timeoutMs = COLLECT_MS_MAX, ...request }: CollectRequest,
 ): Promise<readonly MissingPart[]> {
-  // The records of a cluster that has ended are in the same files as those of the one that continues.
+  // Collect from the current cluster, because its files also contain the records of the clusters that have ended.
   const { dir, config } = (hasEnded(cluster.dir) ? (await clustersIn(cluster))[0] : null) ?? cluster;
   const replicas = request.replicas?.filter((id) => id < config.replicas.length);
   let reportedAt = performance.now();

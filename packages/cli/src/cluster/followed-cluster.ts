@@ -11,9 +11,9 @@ import {
 } from "@bft/replica";
 import type { Cluster } from "./cluster.js";
 
-/** For programs that run for a long time. The members of their cluster can change (docs/adr/0077). */
+/** Returns a cluster whose `refresh` follows changes of the members (docs/adr/0077). Programs that run for a long time need this. */
 export function followedCluster({ dir, config, replicaCommand }: Cluster) {
-  // Without a version, the file is read once more, because it might have changed since.
+  // The empty version makes the first `refresh` read the file again, because the file might have changed since `config` was loaded.
   let [present, version] = [config, ""];
   return {
     dir,
@@ -21,12 +21,12 @@ export function followedCluster({ dir, config, replicaCommand }: Cluster) {
     get config(): ClusterConfig {
       return present;
     },
-    /** Returns the previous configuration if the members have changed. Otherwise null, also if the folder contains an unrelated cluster. */
+    /** Returns the previous configuration if the members have changed. Returns null if they have not, or if the folder now has an unrelated cluster. */
     async refresh(): Promise<ClusterConfig | null> {
       const now = configVersion(dir);
       if (now === null || now === version) return null;
       const before = present;
-      // If the file cannot be read, the next command that needs it says why.
+      // Ignore an unreadable file. The next command that needs the file reports the error.
       const next = await loadCluster(dir).catch(() => null);
       version = now;
       if (next === null || !next.earlier.includes(before.clusterId) || present !== before) return null;
@@ -38,7 +38,7 @@ export function followedCluster({ dir, config, replicaCommand }: Cluster) {
 
 export type FollowedCluster = ReturnType<typeof followedCluster>;
 
-/** Short, because all hosts can be down. */
+/** This timeout is short, because a command waits that long if all hosts are down. */
 const ANSWER_TIMEOUT_MS = 800;
 const CHANGE_TIMEOUT_MS = 5_000;
 

@@ -48,7 +48,7 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
       }
     });
   await Promise.all(start(config));
-  // Somebody might have ended everything while the members changed. Then the new ones don't run yet, and the old ones leave.
+  // If the cluster was stopped during a change of the members, the new members are not running yet. Start them in place of the old ones.
   const next = started.length === 0 || signal?.aborted ? config : await afterInterruptedChange(dir, config).catch(() => config);
   const added = next.replicas.filter(({ id, publicKey }) => config.replicas[id]?.publicKey !== publicKey);
   await Promise.all(added.map(({ id }) => stopReplica(dir, id)));
@@ -105,7 +105,7 @@ export function replayNotes(output: Output): (id: number, progress: ReplayProgre
   };
 }
 
-/** Stops all replicas, whoever started them, and even if they are no members yet. Returns the ids of those that were running. */
+/** Stops all replicas, whoever started them, even those that are not members yet. Returns the ids of the replicas that were running. */
 export async function stopAll({ dir }: Pick<Cluster, "dir">): Promise<number[]> {
   const ids = replicasIn(dir);
   const ran = await Promise.all(ids.map((id) => stopReplica(dir, id, "stop-too")));

@@ -49,8 +49,8 @@ interface Definition<F extends FlagInput, A extends ArgInput, More> {
 }
 
 /**
- * Each file in commands/ exports one command. What several commands share, or what is long, is in the folder of its topic. `status.ts` is an
- * example: `lookAt` gets the status of all replicas, also on other machines. To ask a single replica, use `AdminClient.use`.
+ * Each file in commands/ exports one command. Shared or long code goes into the folder of its topic. For an example, see `status.ts`:
+ * it calls `lookAt` to get the status of all replicas, including those on other machines. To ask a single replica, use `AdminClient.use`.
  */
 export function command<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, unknown>): Command.Class {
   return class extends Command {
@@ -72,7 +72,7 @@ export function command<F extends FlagInput, A extends ArgInput>(definition: Def
       if (typeof code === "number" && code !== 0) this.exit(code);
     }
 
-    /** Passes the error on to `main.ts`. Otherwise, oclif would print it in its own format. */
+    /** Passes the error on to `main.ts`. Otherwise, oclif would print the error in oclif's own format. */
     protected override async catch(thrown: Error): Promise<never> {
       const refusal = refusalOf(thrown);
       const system = refusal === null ? thrown : new CliError("system", refusal);

@@ -20,7 +20,7 @@ export function reasonOf(error: unknown): string {
 
 const FILE_REASONS: Readonly<Record<string, string>> = { ENOENT: "there is no such file", EISDIR: "it is a folder" };
 
-/** Returns why a file that the sentence already names cannot be read. */
+/** Returns why a file cannot be read. The caller's message names the file. */
 export function whyUnreadable(error: unknown): string {
   return FILE_REASONS[(error as NodeJS.ErrnoException).code ?? ""] ?? reasonOf(error);
 }
@@ -29,7 +29,7 @@ export function misuse(message: string): CliError {
   return new CliError("misuse", message, 2);
 }
 
-/** The simulator throws a RangeError for what a user must not ask for. This makes it a usage error. @param about begins the message */
+/** Turns a RangeError from `act` into a usage error. The simulator throws RangeErrors for invalid input. @param about begins the message */
 export function asMisuse<T>(act: () => T, about = "", code = "misuse"): T {
   try {
     return act();

@@ -8,10 +8,10 @@ export interface ErrorReport {
   readonly exitCode: number;
 }
 
-/** The number of replicas follows from the number of faults. */
+/** Explains `--f` to people who tried to set the number of replicas. */
 const WHAT_F_IS = ", the number of faults to tolerate (PBFT has 4 replicas with --f 1, and 7 with --f 2)";
 
-/** What people mean by a number after a command that takes no arguments. */
+/** For commands that take no arguments: the flag that people probably mean if they type a number. */
 const FLAGS_FOR_NUMBERS: Readonly<Record<string, string>> = { up: `--f${WHAT_F_IS}`, trace: "--seq" };
 
 type CommandLine = Readonly<Record<"argv" | "commands", readonly string[]>>;
@@ -39,7 +39,7 @@ interface OclifError extends Error {
 
 function ofOclif({ message, flags, args, parse }: OclifError, { argv, commands }: CommandLine): string {
   const words = argv.filter((word) => !word.startsWith("-"));
-  // oclif writes `bft sim run` as `sim:run`. There is also a command `bft run`.
+  // Try two words before one, because `bft sim run` (`sim:run` in oclif) and `bft run` are both commands.
   const command = words.flatMap((word, i) => [`${word}:${words[i + 1]}`, word]).find((name) => commands.includes(name));
   const help = command === undefined ? "bft --help" : `bft ${command.replace(":", " ")} --help`;
   if (/^command .* not found\.?$/i.test(message)) {

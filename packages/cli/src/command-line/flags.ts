@@ -98,7 +98,7 @@ export const replicasArg = Args.string({
   description: "id of a replica, such as 0, or several, such as 0,1",
 });
 
-/** @param preset what applies without the flag */
+/** @param preset the default, as the help shows it */
 export function faultsFlag(preset: string) {
   const summary = `number of faulty replicas to tolerate (default: ${preset})`;
   return wholeNumberFlag(summary, 1, FAULTS_MAX, { helpValue: `<1-${FAULTS_MAX}>` });
@@ -108,7 +108,7 @@ export function serviceFlag(summary: string, other: Other = {}) {
   return Flags.string({ summary, helpValue: "<name|./file.js>", ...other });
 }
 
-/** Other users of the machine can see the command line. */
+/** The help recommends BFT_TOKEN, because other users of the machine can see the command line. */
 export function tokenFlag(summary: string) {
   return Flags.string({ summary: `${summary}; it is safer to set BFT_TOKEN`, env: "BFT_TOKEN", helpValue: "<secret>" });
 }

@@ -1,6 +1,6 @@
 import { nearest } from "@bft/core";
 
-/** Words that people know from other tools, beside our own word for the same thing. */
+/** Maps each of our words to the words that other tools use for the same thing. */
 export type OtherWords = Readonly<Record<string, string>>;
 
 /** From docker, git, systemctl, kubectl, etcdctl, redis-cli and others. */
@@ -25,7 +25,7 @@ export const COMMANDS: OtherWords = {
   up: "start create launch apply begin boot serve deploy install enable",
 };
 
-/** The same, if the id of a replica follows. */
+/** Like `COMMANDS`, for commands that are followed by the id of a replica. */
 export const COMMANDS_FOR_REPLICAS: OtherWords = {
   kill: "stop down rm remove delete exit shutdown terminate crash",
   restart: "start run launch reload",
@@ -54,12 +54,12 @@ export const OPERATIONS: OtherWords = {
   transfer: "pay send move",
 };
 
-/** Returns the known word for which other tools have this one, or null. */
+/** Returns the word in `known` that other tools call `word`, or null. */
 export function synonym(word: string, known: readonly string[], others: OtherWords): string | null {
   return known.find((own) => others[own]?.split(" ").includes(word.toLowerCase())) ?? null;
 }
 
-/** Returns the known word that means the same or is similar, or null. */
+/** Returns the word in `known` that means the same as `word` or has a similar spelling, or null. */
 export function ownWord(word: string, known: readonly string[], others: OtherWords = {}): string | null {
   return known.find((own) => own === word.toLowerCase()) ?? synonym(word, known, others) ?? nearest(word, known);
 }

@@ -22,7 +22,7 @@ export class Output {
       process.stdout.write(`${lines.map((line) => this.#onStdout(line).trimEnd()).join("\n")}\n`);
   }
 
-  /** Programs that read the output get every byte unchanged. */
+  /** Escapes unprintable characters only in a terminal, so that programs get every byte unchanged. */
   values(values: readonly string[]): void {
     const shown = process.stdout.isTTY ? values.map(printable) : values;
     if (!this.json) process.stdout.write(`${shown.join("\n")}\n`);
@@ -32,7 +32,7 @@ export class Output {
     if (this.json) writeRows(`${JSON.stringify(value)}\n`);
   }
 
-  /** Gives the same answer to programs and to people. */
+  /** Prints `value` with `--json`, and `lines` without it. */
   answer(value: unknown, lines: string | readonly Line[]): void {
     this.object(value);
     this.lines(typeof lines === "string" ? [[span(lines)]] : lines);
@@ -78,7 +78,7 @@ export function writingTo<T>(where: string, flag: string, act: () => T): T {
 /** Text is written in pieces of about this size. A million separate writes would take too long. */
 const PIECE_CHARACTERS = 1 << 16;
 
-/** Writes lines to a file, or to stdout if `path` is null. Everything here throws a CliError if the file cannot be written. */
+/** Writes lines to a file, or to stdout if `path` is null. The constructor and the methods throw a CliError if the file cannot be written. */
 export class LineWriter {
   bytes = 0;
   #text = "";
@@ -103,10 +103,10 @@ export class LineWriter {
 }
 
 const { BFT_PROGRAM: launcher = "", npm_lifecycle_event: npm } = process.env;
-/** How people call bft here: for example `./bft` in a clone, and `npx bft` in a project that has installed it. */
+/** The command with which the user runs bft: for example `./bft` in a clone, or `npx bft` in a project that has installed it. */
 const program = (/[\s()&;]/.test(launcher) ? `'${launcher}'` : launcher) || (npm === "npx" ? "npx bft" : "bft");
 
-/** Lets people copy the commands in a text, such as `restart it with: bft restart 0`. */
+/** Replaces `bft` with `program` in a text such as `restart it with: bft restart 0`, so that people can copy the command. */
 export function asTyped(text: string): string {
   return text.replace(/(^|: |, then |mean )bft (?=[a-z-])/g, (_, before: string) => `${before}${program} `);
 }

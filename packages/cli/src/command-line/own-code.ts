@@ -50,7 +50,7 @@ export function isProgram(name: string): boolean {
 let watchdogFile = "";
 let programs: Programs | null = null;
 
-/** Says where the bundled watchdog is. Each thread that runs programs must know it. */
+/** Sets the path of the bundled watchdog. Each thread that runs programs must call this. */
 export function watchProgramsWith(file: string): void {
   watchdogFile = file;
 }
@@ -64,7 +64,7 @@ export function allowOwnCode(root: string): void {
 type Listener = (replica: number, text: string) => void;
 let listener: Listener | null = null;
 
-/** From now on, `next` gets each line that programs write to standard error. Null means nobody. */
+/** From now on, `next` gets each line that programs write to standard error. Null removes the listener. */
 export function listenToPrograms(next: Listener | null): void {
   listener = next;
 }
@@ -100,7 +100,7 @@ export function allowProgram(name: string | undefined): ProgramProtocol | null {
 
 type Start = OwnProtocol["start"];
 
-/** Returns the protocol, whose errors then say where in the user's file they happened. @param name the path of its module */
+/** Wraps `own` so that its errors say where in the user's file they happened. @param name the path of the protocol's module */
 function locating(own: OwnProtocol, name: string): OwnProtocol {
   if (typeof own?.start !== "function") return own;
   const places = new Map<string, string>();
@@ -113,7 +113,7 @@ function locating(own: OwnProtocol, name: string): OwnProtocol {
     return place;
   }
 
-  /** Keeps `this`, and everything else that the function can see. */
+  /** Wraps `run` without changing its `this` or its arguments. */
   function located<F extends (...args: never[]) => unknown>(run: F): F {
     return function (this: unknown, ...args: never[]) {
       try {

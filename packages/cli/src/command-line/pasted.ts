@@ -1,19 +1,19 @@
 import { misuse } from "./errors.js";
 
-/** Dashes, quotes and spaces that look like those of a keyboard. Text programs, chats and web pages put them into commands. */
+/** Dashes, quotes and spaces that look like the ASCII ones. Word processors, chats and web pages put them into commands. */
 const DASH = "[\\u2010-\\u2015\\u2212\\ufe58\\ufe63\\uff0d]";
 const QUOTE = "[\\p{Pi}\\p{Pf}„‚＂＇´′″「」『』〝〞〟]";
 const SPACE = "[\\u00a0\\u1680\\u2000-\\u200b\\u202f\\u205f\\u2060\\u3000\\ufeff]";
 
 const longDash = new RegExp(`^-?${DASH}+`, "u");
 const openQuote = new RegExp(`(?:^|=)${QUOTE}`, "u");
-/** An apostrophe inside a word is none of these. */
+/** Matches a quote at the start or the end of a word, but not an apostrophe inside a word. */
 const quotes = new RegExp(`(?<=^|[\\s=])${QUOTE}|${QUOTE}(?=\\s|$)`, "u");
 const oddSpace = new RegExp(SPACE, "u");
 
 /**
- * Skips words that contain a usual space: they were in straight quotes, so the user means their other signs.
- * @throws CliError if the shell has divided the command at other places than the user sees; the error shows the correct command
+ * Skips arguments that contain a normal space. The user put them in straight quotes, so any unusual characters in them are intended.
+ * @throws CliError if an argument has a pasted dash, quote or space; the error says what to type instead
  */
 export function refusePastedSigns(argv: readonly string[]): void {
   const end = argv.indexOf("--");
@@ -36,7 +36,7 @@ export function withoutOddQuotes(text: string): string {
   return new RegExp(`^${QUOTE}\\s*(.*?)\\s*${QUOTE}?$`, "su").exec(text)?.[1] ?? text;
 }
 
-/** @throws CliError if a part of the text contains a space that does not separate words */
+/** @throws CliError if `part`, which is a part of `text`, contains an unusual space such as a no-break space */
 export function refuseOddSpace(text: string, part: string): void {
   if (oddSpace.test(part))
     throw misuse(`"${text}" contains a no-break space, as in text copied from a web page; replace it with a usual one`);

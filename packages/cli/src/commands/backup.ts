@@ -34,7 +34,7 @@ export default clusterCommand({
   },
 });
 
-/** The new cluster gets a folder of its own, and the same tools start it. */
+/** Returns the command that restores `file` into a new folder, for the same hosts and deployment tools. */
 function commandToRestore({ dir, config }: Cluster, file: string): string {
   let free = "restored";
   for (let count = 2; existsSync(free); count++) free = `restored-${count}`;
@@ -44,7 +44,7 @@ function commandToRestore({ dir, config }: Cluster, file: string): string {
   return `bft init --hosts ${hosts} --backup ${shellWord(file)}${tools.join("")} --dir ${free}`;
 }
 
-/** Only the replicas together know which operations were committed last, so this starts them for a moment. */
+/** Starts the replicas for a moment, because only together do they know which operations were committed last. */
 async function backupOfStopped(cluster: Cluster, output: Output): Promise<Backup> {
   using _lock = lockCluster(cluster.dir);
   // If this process is killed, the replicas stop, too.

@@ -127,7 +127,7 @@ export default folderCommand({
     try {
       noteUnauthenticated(output, cluster.config);
       const measured = await runBench({ cluster, plan, stopped, output });
-      // Nobody has to undo faults in a temporary cluster.
+      // Omit the faults that are still in effect, because a temporary cluster is deleted anyway.
       const report = flags.fresh ? { ...measured, left: [] } : measured;
       output.answer(report, benchLines(report, outputWidth(80)));
       const save = (file: string, flag: string, content: string | Uint8Array) => {

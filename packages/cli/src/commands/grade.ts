@@ -76,13 +76,13 @@ export default command({
     const subjects = subjectsOf(argv, flags.run);
     if (subjects.length > 1 && (flags.gradescope !== undefined || flags.classroom))
       throw misuse("--gradescope and --classroom report about one program; name only one, or use --csv");
-    // A grader that stops bft after its own time limit finds what was graded until then.
+    // Save the reports as grading proceeds, so that partial results exist if a grading service stops bft early.
     const save = (grades: readonly Grade[]) => writeReports(grades, flags);
     const grades = await runGrade(subjects, { stage, test, world, seed }, budget, files, output, save);
     const [first] = grades;
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);
-      // After a failed step, GitHub would skip the one that reads the report.
+      // Exit with 0, because after a failed step GitHub would skip the step that reads the report.
       return 0;
     }
     return grades.every(({ results }) => results.every(({ failed }) => failed === null)) ? 0 : 1;

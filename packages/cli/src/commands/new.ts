@@ -53,10 +53,10 @@ export default command({
     for (const flag of ["tolerates", "like"] as const)
       if (flags[flag] !== undefined && kind !== "protocol") throw misuse(`--${flag} is only for protocols`);
     const like = flags.like ?? (flags.tolerates === "lies" ? "pbft" : "paxos");
-    // These protocols use only the public interface.
+    // The bundled protocols use only the public interface, so a copy only needs a different import path.
     const source = readFileSync(bundled(root, `protocols/${like}.js`), "utf8");
     const examples = TEMPLATES[kind].files(name, source.replace("../own/interface.js", "bft-cli/protocol"));
-    // In a project of CommonJS, Node.js runs our modules only if their names end with .mjs.
+    // In a CommonJS project, Node.js runs ES modules only if their names end with .mjs.
     const named = (text: string) =>
       isCommonJs(process.cwd())
         ? text.replaceAll(`${name}.js`, `${name}.mjs`).replaceAll(`${name}.test.js`, `${name}.test.mjs`)

@@ -65,7 +65,7 @@ export default folderCommand({
       metrics: metrics === undefined ? undefined : metricsAt(metrics, token),
     };
     refuseSecond(dir, id);
-    // As the first process of a container, this one would ignore signals for which it has no handler.
+    // Install handlers now, because the first process of a container ignores signals for which it has no handler.
     const stopped = new Promise<NodeJS.Signals>((resolve) => {
       for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, resolve);
     });
@@ -80,7 +80,7 @@ export default folderCommand({
     const replica = await Promise.race([starting, stopped]);
     if (typeof replica !== "string" && replica.isWaiting)
       output.note(span(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`));
-    // A replica that is still starting can end at any time, because it recovers from a crash.
+    // A signal came while the replica was starting. Ending at once is safe, because the replica recovers as after a crash.
     if (typeof replica === "string") return;
     void stopped.then((signal) => replica.stop(signal));
     const failure = await replica.ended;
@@ -112,7 +112,7 @@ function replicaOf(dir: string, config: ClusterConfig): number {
   throw new CliError("no-replica", `there is no replica's key in ${paths.keys}; copy it again from the operator's machine`);
 }
 
-/** Its last log then has no name (core/src/disk/record.ts). In earlier releases, the record had no key. A new replica still has its copy of the data. */
+/** A replica has left if its last log has no name (core/src/disk/record.ts). In earlier releases: no key in its record, and no copied state. */
 function hasLeft(paths: ClusterPaths, { earlier }: ClusterConfig): boolean {
   return replicasIn(paths.dir).some((id) => {
     const record = readRecord(paths.replica(id));
@@ -121,8 +121,8 @@ function hasLeft(paths: ClusterPaths, { earlier }: ClusterConfig): boolean {
 }
 
 /**
- * People copy the folder of a new replica to the place of an older one. If that one is still there, `scp` and `cp` put the new folder into it.
- * The older replica must not start instead of the new one. @throws CliError if the folder contains the one of another replica
+ * Keeps an old replica from starting instead of its replacement. If people copy a new replica's folder over an old one that still exists,
+ * `scp` and `cp` put the new folder inside the old one. @throws CliError if `dir` contains the folder of another replica
  */
 function refuseIfOtherInside(dir: string): void {
   const keysIn = (folder: string) => replicaKeyFiles(folder).map(({ file }) => readFileSync(file, "utf8"));

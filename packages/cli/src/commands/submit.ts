@@ -57,7 +57,7 @@ export default folderCommand({
     const options = { timeoutMs: flags.timeout, readOnly: flags.read };
     const interrupt = () => {
       output.note(span("stopped waiting; what was already sent might still be executed; see: bft explain", "warn"));
-      // Only a signal's default action tells the shell to end a loop around this command.
+      // Die by the signal instead of exiting, because only then does the shell end a loop around this command.
       process.kill(process.pid, "SIGINT");
     };
     process.once("SIGINT", interrupt);

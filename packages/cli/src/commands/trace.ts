@@ -77,7 +77,7 @@ export default folderCommand({
       const setting = { root, widthMm: flags.width };
       const chart = cluster === null ? chartFrom(source, selection) : await chartInAny(cluster, source, selection);
       await writeChart(chart, format, file, setting, output);
-      // Anybody can write a path into a file, so this does not load the module.
+      // Only suggest the module instead of loading it, because anybody can write a module's path into a trace file.
       if (isOwnModule(chart.protocol) && !isProtocol(chart.protocol))
         output.note(span(`for the names that the protocol uses, add: --protocol ${shellWord(chart.protocol)}`, "dim"));
     }

@@ -19,7 +19,7 @@ export function wantedChart(state: DashboardState, atMs: number): number | null 
   const { drawn, drawing } = state.chart;
   const seq = chartedSlot(state);
   if (page !== "chart" || seq === null || drawing !== null) return null;
-  // The user is waiting for this slot's chart, or for one that fits.
+  // Draw at once if there is no chart yet, the user has chosen another slot, or the terminal's width has changed.
   if (drawn === null || (state.cursor !== null && drawn.seq !== seq) || drawn.columns !== size.columns) return seq;
   if (atMs - drawn.atMs < Math.max(REDRAW_MS, PAUSE_FACTOR * drawn.tookMs)) return null;
   return drawn.seq === seq && !canGrow(state, seq) ? null : seq;

@@ -10,7 +10,7 @@ import type { Tone } from "../terminal/line.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
 const SUBMIT_TIMEOUT_MS = 10_000;
-/** After this time, the events say that an operation still waits for its answer. */
+/** If an operation has no answer after this time, a note in the feed says so. */
 const LATE_MS = 1_000;
 
 const DOING: Readonly<Record<Fault["kind"], string>> = {

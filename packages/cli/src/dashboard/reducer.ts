@@ -67,7 +67,7 @@ function navigated(state: DashboardState, press: Press): DashboardState {
     if (press.home) return { ...state, cursor: reachOf(state)?.first ?? null };
     if (press.end) return { ...state, cursor: null };
   }
-  // On the page with the chart, these keys scroll.
+  // On the chart page, the up and down arrows scroll instead of selecting a replica.
   if (press.upArrow || press.downArrow) return page === "chart" ? state : select(state, selected + step);
   if (press.home) return select(state, 0);
   return press.end ? select(state, cluster.replicas.length - 1) : state;
@@ -134,7 +134,7 @@ const COUNTERS_MS = 20_000;
 
 export type DashboardStore = ReturnType<typeof dashboardStore>;
 
-/** What users must see soon. While something takes time, its duration counts in seconds. */
+/** Returns the parts of the state whose changes need a new frame. While the cluster waits, or on the replica page, each second is a change. */
 function newsIn({ cluster, ...others }: DashboardState) {
   const { feed, replicas, executedTo, waitingSinceMs, changingSinceMs, nowMs } = cluster;
   const verdict = verdictOf(cluster);
@@ -145,7 +145,7 @@ function newsIn({ cluster, ...others }: DashboardState) {
   return { ...others, feed, executedTo, verdict, second, transfers, states, rate: throughput(replicas) };
 }
 
-/** Holds the state. The screen shows it as it was at the latest `flush`. */
+/** Holds the dashboard's state. The screen shows the state as of the latest `flush`. */
 export function dashboardStore(initial: DashboardState, run: (command: Command) => void) {
   let shown = initial;
   let redraw = () => {};
@@ -161,7 +161,7 @@ export function dashboardStore(initial: DashboardState, run: (command: Command) 
       shown = store.state;
       redraw();
     },
-    /** Drawing a frame takes much longer than everything else that the dashboard does, so it must be worth it. */
+    /** Draws a frame only if there is news, because drawing takes much longer than anything else that the dashboard does. */
     flushNews(pauseMs = 0): void {
       const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
       const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));

@@ -2,9 +2,9 @@ import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { jsonOf } from "@bft/replica";
 
-/** Under load, a history can grow by more than this between two reads. Its latest part is enough for a median. */
+/** Only the last bytes of a history are read if it has grown by more than this. They are enough for a median. */
 const READ_BYTES_MAX = 64 << 10;
-/** The files to which clients write at present. */
+/** Matches the names of the history files to which clients currently write. */
 const HISTORY = /^client-\d+\.jsonl$/;
 /** Maximum number of unanswered requests to remember for each client. */
 const WAITING_MAX = 2000;

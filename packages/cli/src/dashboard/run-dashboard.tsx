@@ -18,12 +18,12 @@ import { Palette } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press, type Size } from "./state.js";
 import { TICK_MS, watchCluster } from "./watcher.js";
 
-/** If Ink needs longer than this for a frame, the machine is slow or busy, and gets only one frame per second. */
+/** If Ink needs longer than this for a frame, the machine is slow or busy, so the dashboard draws only one frame per second. */
 const SLOW_FRAME_MS = 20;
 
 /** Returns the keys in one piece of input, because fast typing arrives as a single string. */
 export function pressesOf(input: string, key: Key): readonly Press[] {
-  // What follows Ctrl+Z was meant for the shell.
+  // Discard the input after Ctrl+Z, because it was meant for the shell.
   const [typed = "", ...others] = input.split("\u001a");
   const stop = others.length === 0 ? [] : [{ input: "z", ctrl: true }];
   const characters = charactersOf(typed);
@@ -33,7 +33,7 @@ export function pressesOf(input: string, key: Key): readonly Press[] {
 }
 
 /**
- * Gives the terminal to the shell while the process is stopped. When it continues, the whole screen is drawn anew, because the shell
+ * Gives the terminal to the shell while the process is stopped. When the process continues, the whole screen is redrawn, because the shell
  * has written over it.
  */
 function useJobControl() {
@@ -43,16 +43,16 @@ function useJobControl() {
   const lend = async (stop: () => void) => {
     if (isLent.current) return;
     isLent.current = true;
-    // The process may have been stopped again while Ink was drawing.
+    // Wait for the previous redraw, because the process might have been stopped again while Ink was drawing.
     await drawn.current;
-    // In the background, this call waits until the shell gives the terminal back. Nothing is written before.
+    // If the process is in the background, this call blocks until the shell gives the terminal back. So nothing is written too early.
     process.stdin.setRawMode(false);
     drawn.current = suspendTerminal(async () => {
       stop();
-      // Signals arrive within this time. On a busy machine, Node.js may handle them only after the timer.
+      // Wait for signals to arrive. On a busy machine, Node.js might handle them only after the timer, so wait one more turn.
       await setTimeout(50);
       await setImmediate();
-      // What was typed meanwhile was not meant for the dashboard.
+      // Discard what was typed meanwhile, because it was not meant for the dashboard.
       while (process.stdin.read() !== null);
       isLent.current = false;
     });
@@ -62,11 +62,11 @@ function useJobControl() {
     process.on("SIGCONT", redraw);
     return () => void process.off("SIGCONT", redraw);
   });
-  // A shell that started `npm start` waits for every process of the group.
+  // Stop the whole process group, because a shell that started `npm start` waits for every process in the group.
   return { redraw, stop: () => void lend(() => process.kill(0, "SIGTSTP")) };
 }
 
-/** Reads the keys. Ink draws a frame whenever such a component is rendered, so another one shows the state. */
+/** Reads the keys. `Shown` displays the state, because Ink draws a frame whenever a component that reads keys is rendered. */
 export function Dashboard({ store }: { readonly store: DashboardStore }) {
   const { redraw, stop } = useJobControl();
   useInput((input, key) => {

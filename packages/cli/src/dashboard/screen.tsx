@@ -62,7 +62,7 @@ const Body = section<{ readonly rows: number }>(({ mode, page, selected, cursor 
   if (mode.kind === "behaviours") return <BehaviourMenu rows={rows} />;
   if (page === "overview") return <Overview rows={rows} />;
   if (page === "slots") return <SlotsPage rows={rows} />;
-  // With a new key, a page begins at its top.
+  // A new React `key` resets the page's scroll position.
   if (page === "replica") return <ReplicaPage key={selected} />;
   return page === "links" ? <LinksPage /> : <ChartPage key={cursor} rows={rows} />;
 });

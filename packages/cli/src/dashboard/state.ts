@@ -47,7 +47,7 @@ export interface DrawnChart {
 export type Mode =
   | { readonly kind: "watch" }
   | { readonly kind: "help" }
-  /** `cursor` is the number of characters before the cursor. `recalled` is the text's position in the history, if it is from there. */
+  /** `cursor` is the number of characters before the cursor. `recalled` is the text's index in the history, or null for a newly typed text. */
   | { readonly kind: "typing"; readonly text: string; readonly cursor: number; readonly recalled: number | null }
   /** The user is choosing how a replica lies. `chosen` is an index into the filtered menu. */
   | { readonly kind: "behaviours"; readonly replica: number; readonly chosen: number; readonly filter: string };

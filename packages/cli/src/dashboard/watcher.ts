@@ -27,7 +27,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     if (!stopped) report(action);
   };
 
-  /** Checks the processes now. Call this after a command has changed one of them. @param all whether to check even those that answer */
+  /** Checks the processes now. Call this after a command has changed a process. @param all whether to also check replicas that answer */
   function check(all = true): void {
     if (stopped) return;
     void follow();
@@ -46,7 +46,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
       if (seen.process === "running") running.add(id);
       else running.delete(id);
       onAction(seen);
-      // An earlier report can still be on its way.
+      // Close the connection, so that a late report cannot make the replica seem to be running.
       if (seen.process === "down") admins.get(id)?.close();
       if (seen.process === "running" && !admins.has(id)) void connect(id);
     }
@@ -95,11 +95,11 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     if (tookMs.length > 0) onAction({ kind: "round-trips", atMs: Date.now(), tookMs });
   };
   let [ticks, tickedAtMs] = [0, Date.now()];
-  // A single timer, because waking up costs an idle process as much as the work that it then does.
+  // Use one timer for everything, because waking up costs an idle process as much as the work that it then does.
   const timer = setInterval(() => {
     const sinceMs = Date.now() - tickedAtMs;
     tickedAtMs += sinceMs;
-    // If this program was stopped, the reports of the replicas still wait for it.
+    // Skip this tick if this program was suspended, because it has not read the replicas' newest reports yet.
     if (sinceMs > 3 * TICK_MS) return;
     check(false);
     if (ticks++ % 2 === 0) void measure();

@@ -12,7 +12,7 @@ import { catchSignals } from "../terminal/signals.js";
 
 const BATCH = 20;
 
-/** Returns the microseconds that a call takes when nothing disturbs it: other programs can only make it slower. */
+/** Returns the microseconds per call in the fastest batch of calls, because other programs can only make a call slower. */
 function fastest(run: () => void, forMs = 300): number {
   let best = Number.POSITIVE_INFINITY;
   for (const end = performance.now() + forMs; performance.now() < end; ) {
@@ -41,14 +41,14 @@ function cryptography(): Pick<Costs, "sign" | "verify" | "hash" | "hashKb"> {
   };
 }
 
-/** How replicas share the time that a message costs, apart from cryptography. It makes no difference in a cluster as a whole. */
+/** How the cost of a message, apart from cryptography, is split into its steps. The split does not change the total for a cluster. */
 const SHARES = { send: 0.25, receive: 0.5, step: 0.25 };
-/** Copying a KiB costs little beside everything else. */
+/** Copying a KiB costs so little that it is not measured. */
 const KB_US = 1;
 
 /**
- * What remains of the measured processor time is the cost of messages and of operations. Two loads with different numbers of
- * messages for each operation tell these costs apart.
+ * Subtracts cryptography and copying from the measured processor time. The rest is the cost of messages and of operations. Two loads with
+ * different numbers of messages per operation tell these two costs apart.
  */
 export function costsFrom(
   crypto: ReturnType<typeof cryptography>,
@@ -71,8 +71,8 @@ export function costsFrom(
 type Load = { readonly messages: number; readonly restUs: number };
 
 /**
- * With fewer clients, replicas often wait for a single message, and waking up costs more than the message. A cluster of `bft up` allows
- * no more of them.
+ * With fewer than 4 clients, replicas often wake up for a single message, and waking up costs more than the message. By default, a cluster
+ * allows at most 32 clients.
  */
 const [FEWEST_CLIENTS, MOST_CLIENTS] = [4, 32];
 

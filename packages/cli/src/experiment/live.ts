@@ -34,15 +34,15 @@ import { counted, timeSpan } from "../terminal/text.js";
 import { serviceToReplicate } from "../up/own-service.js";
 import type { Store } from "./store.js";
 
-/** One machine has no room for more processes. */
+/** One machine cannot run more replicas than this. */
 const REPLICAS_MAX = 31;
-/** Code that has just started is slow, and the simulated processors are always warm. */
+/** Real processes must warm up, because they are slow right after their start, unlike simulated ones. */
 const WARM_UP_MS = 3_000;
 /** Requests that are still open at the end get this much more time, so that their clients can close. */
 const GRACE_MS = 500;
-/** No outage for which a run waits is this long. */
+/** Longer than any outage that a run waits for. */
 const ANSWER_TIMEOUT_MS = 60_000;
-/** A run takes about this much longer, because a cluster must start, warm up and stop. */
+/** A run takes about this much longer than its measurement, because a cluster must start, warm up and stop. */
 const AROUND_MS = 5_500;
 
 /** Does the runs of an experiment with real processes, one after the other, because they share this machine. */
@@ -52,10 +52,10 @@ export async function measureAllLive(store: Store, replicaCommand: readonly stri
   const note = (text: string) => output.note(span(text, "dim"));
   const ignored = [...(common.megabitsPerSecond === null ? [] : ["the bandwidth"]), ...(common.loss === 0 ? [] : ["the loss"])];
   note(`real processes ignore ${listed([...ignored, "the jitter and the cores"])} of the experiment`);
-  // `bft up` creates only clusters that have as many replicas as they need.
+  // Skip sizes that `bft up` cannot create: its clusters have exactly as many replicas as the protocol needs for some f.
   const isPossible = ({ protocol, replicas }: Part) =>
     replicas <= REPLICAS_MAX && protocolNamed(protocol).replicasFor(faultsOf(protocol, replicas)) === replicas;
-  // The sizes and protocols take turns, so other programs on this machine disturb all of them alike.
+  // Sort by seed, so that sizes and protocols take turns, and other programs on this machine disturb them all alike.
   const parts = partsOf(experiment)
     .filter(isPossible)
     .sort((a, b) => a.seed - b.seed);
@@ -80,7 +80,7 @@ export async function measureAllLive(store: Store, replicaCommand: readonly stri
     }
 }
 
-/** Measures one run with real processes on this machine, whose messages wait as long as between the regions of the experiment. */
+/** Measures one run with real processes on this machine. Their messages are delayed as if they travelled between the experiment's regions. */
 async function measureLive(experiment: Experiment, run: Run, replicaCommand: readonly string[]): Promise<Figures> {
   const setting = settingOf(experiment, run);
   const options = await optionsFor(experiment, setting);
@@ -167,14 +167,14 @@ async function optionsFor(experiment: Experiment, setting: Setting): Promise<Omi
   };
 }
 
-/** A replica that was restarted has counted from 0 again. */
+/** Returns what a replica has used between two statuses. If it restarted in between, its counters began at 0 again. */
 function usedSince(before: ReplicaStatus | null, after: ReplicaStatus | null) {
   const first = before?.pid === after?.pid ? before : null;
   const since = (counter: "cpuMs" | "bytesOut" | "messagesOut") => (after?.[counter] ?? 0) - (first?.[counter] ?? 0);
   return { busyUs: 1000 * since("cpuMs"), helpersUs: 0, bytesOut: since("bytesOut"), messages: since("messagesOut") };
 }
 
-/** Submits the requests of one client. They are due regularly, or as soon as an earlier one is answered. */
+/** Submits the requests of one client: at a fixed rate, or whenever an earlier request is answered. */
 async function submitRequests(
   client: ClusterClient,
   region: number,

@@ -11,7 +11,7 @@ import { problemText } from "../scenario/load.js";
 import { explaining } from "../sim/subject.js";
 import { counted } from "../terminal/text.js";
 
-/** An experiment with everything that determines its results. It is part of the results, so that others can repeat them. */
+/** Everything that determines an experiment's results. It is saved with the results, so that others can repeat the experiment. */
 export interface Sources {
   /** The version of bft. */
   readonly version: string;
@@ -28,7 +28,7 @@ type Loaded = Readonly<{ experiment: Experiment; sources: Sources; notes: readon
 const FILE_BYTES_MAX = 1 << 20;
 const PROBLEMS_MAX = 10;
 
-/** `notes` say what the user should know first. @throws CliError if the file is no valid experiment, after it has reported each problem */
+/** Passes each problem to `report`. `notes` are warnings to show before the runs. @throws CliError if the file is not a valid experiment */
 export function loadExperiment(file: string, version: string, report: (problem: string) => void): Loaded {
   const files: Record<string, string> = {};
   const read = (path: string): Parsed<string> => {
@@ -47,7 +47,7 @@ export function loadExperiment(file: string, version: string, report: (problem: 
   return { experiment, notes, sources: { version, source: source.value, files, modules } };
 }
 
-/** Reads an experiment from its results. @throws CliError if a module of the user's own has changed since */
+/** Reads the experiment that was saved with the results in `folder`. @throws CliError if one of the user's modules is missing or has changed */
 export function reloadExperiment(folder: string, { source, files, modules }: Sources): Experiment {
   const read = (path: string) => (Object.hasOwn(files, path) ? accept(files[path] ?? "") : refuse(`${path} is missing`));
   for (const name of Object.keys(modules))

@@ -15,7 +15,7 @@ interface Dot {
   readonly low: number;
   readonly high: number;
   readonly series: string;
-  /** The dots of a series with the same size are connected, in this order. */
+  /** A line connects the dots with the same `series` and `size`, sorted by `order`. */
   readonly size: string;
   readonly order: number;
   readonly isOverloaded?: true;
@@ -36,7 +36,7 @@ export function plotOf(name: PlotName, experiment: Experiment, rows: Rows, width
   const legend = {
     ...PLOT_STYLE.legend,
     ...(entries > 3 && { columns: Math.ceil(entries / 2) }),
-    // The sizes of clusters are below the protocols.
+    // The legend for cluster sizes goes below the legend for protocols.
     layout: { top: { anchor: "start", direction: "vertical", margin: 2 } },
   };
   return {
@@ -90,7 +90,7 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
     const point = {
       ...encoding,
       ...(sizes.length > 1 && panels.length === 1 && { shape }),
-      // Otherwise, equal values would hide each other, and grey print would make all protocols alike.
+      // Give each protocol its own offset and shape. Otherwise, equal values would hide each other, and all protocols would look alike in grey print.
       ...(along === "regions" && {
         xOffset: { field: "series", scale: { domain: series } },
         shape: { ...shape, field: "series", scale: { domain: series, range: SHAPES } },
@@ -110,7 +110,7 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
   return stacked(views, x, width);
 }
 
-/** Lines that are closer than this hide each other. */
+/** Lines hide each other if their values differ by at most this share. */
 const HIDDEN = 0.03;
 
 /** Names the protocols whose lines hide each other in all panels. */
@@ -126,7 +126,7 @@ function hiddenLines(panels: readonly Panel[], series: readonly string[]): reado
   );
 }
 
-/** Marks protocols that cannot be compared with the others without this remark. */
+/** Marks the protocols that tolerate only crashes, in plots that also have protocols that tolerate lies. */
 const ONLY_CRASHES = "*";
 
 function seriesOf(protocol: string, { protocols }: Pick<Experiment, "protocols">): string {
@@ -151,7 +151,7 @@ function xAxis(along: string, { latencies }: Experiment, dots: readonly Dot[], n
   return { type: "quantitative", scale, axis: { values: sizes, labelExpr: NUMBER, title: titled(title, notes, width) } };
 }
 
-/** Tell the sizes of clusters apart, or the protocols if there are no lines. */
+/** The shapes of dots distinguish the sizes of clusters or, in plots without lines, the protocols. */
 const SHAPES = ["circle", "square", "triangle-up", "cross", "diamond", "triangle-down"];
 
 /** If a plot would have more lines, each size of cluster gets a panel of its own. */
@@ -178,7 +178,7 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
   const [first, ...others] = experiment.faults;
   const quiet = compared(first?.name ?? "");
   const when = others.length === 0 ? "" : first?.faults.length === 0 ? ", without faults" : `, ${first?.name}`;
-  // The highest throughput is often that of an overloaded cluster, so this says nothing against it.
+  // Do not mark these dots as overloaded, because a cluster often reaches its highest throughput when it is overloaded.
   if (measure === "throughput" || measure === "messages")
     return [panel(null, measure, ({ highest }) => ({ ...highest, keptUp: true }))];
   if (measure === "longest gap")
@@ -207,10 +207,10 @@ function dotsAt(x: Dot["x"], value: Estimate | null | undefined, point: Point | 
   return [{ x, y, low: Math.max(0, y - margin), high: y + margin, ...line, ...(!point.keptUp && { isOverloaded: true }) }];
 }
 
-/** If a cluster is overloaded, its latency depends on how long the run lasts, so its dot is at most this far above the others. */
+/** An overloaded cluster's latency depends on how long the run lasts. So its dot is capped at this multiple of the highest other latency. */
 const ABOVE = 1.3;
 
-/** One line for each cluster: all loads that it keeps up with, and the lowest one that is too much. */
+/** Returns one line of dots for each cluster: all loads that it keeps up with, and the lowest load that overloads it. */
 function curve(experiment: Experiment, rows: readonly Row[]): readonly Dot[] {
   const points = pointsOf(rows).filter((point) => point.faults === experiment.faults[0]?.name);
   const highest = Math.max(...points.flatMap(({ keptUp, latency }) => (keptUp && latency !== null ? latency.mean : [])));

@@ -8,7 +8,7 @@ export interface Task {
   readonly operations: OperationsPlan;
 }
 
-/** `tookMs` is how long the run took here. */
+/** `tookMs` is the real time that the run took on this machine. */
 export type Measured = { readonly figures: Figures; readonly tookMs: number };
 
 export type Runner = (run: Run) => Promise<Measured>;

@@ -48,7 +48,7 @@ interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** Has a row for each load, or for half of the highest load if the experiment has searched for that. */
+/** Returns a table with a row for each load. If the experiment searches for saturation, the rows are for half of the highest load. */
 export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
   const cluster = (of: Pick<Point, "protocol" | "replicas">) => [titleOf(of.protocol), String(of.replicas), toleratedBy(of)];
   const milliseconds = (estimate: Estimate | null) => (estimate === null ? "no answers" : `${rounded(estimate)} ms`);

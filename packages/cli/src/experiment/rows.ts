@@ -25,7 +25,7 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
   answered_operations_per_second: ({ figures }) => figures.operationsPerSecond.toFixed(1),
   keeps_up: ({ figures: { latencyMs, keptUp, caused } }) => {
     if (latencyMs === null) return "no answers";
-    // After a fault, latencies also grow for other reasons.
+    // If the run had a fault, growing latencies do not prove an overload.
     return keptUp ? "yes" : caused === undefined ? "no" : "unknown";
   },
   latency_mean_ms: ({ figures }) => figures.latencyMs?.mean.toFixed(2) ?? "",
@@ -42,7 +42,7 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
   crash_has_shown: ({ figures }) => (figures.unfelt === undefined ? "" : figures.unfelt ? "no" : "yes"),
 };
 
-/** If there are several regions, the clients of each have a column, too. */
+/** If there are several regions, each gets a column with the median latency of its clients. */
 export function csvOf(rows: readonly Row[], { latencies }: Pick<Experiment, "latencies">): string {
   const regions = latencies.names.length === 1 ? [] : latencies.names;
   const columns = [

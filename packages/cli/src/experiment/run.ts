@@ -20,7 +20,7 @@ export interface ExperimentRequest {
   readonly out: string | undefined;
   readonly jobs: number | undefined;
   readonly shard: Shard | null;
-  /** Starts the replicas for runs with real processes. Null if there are none. */
+  /** The command that starts a replica, for runs with real processes. Null if there are no such runs. */
   readonly live: readonly string[] | null;
   readonly version: string;
   /** The folder of the command line program. */
@@ -65,17 +65,17 @@ export async function runExperiment(request: ExperimentRequest, output: Output):
 interface Work {
   readonly protocol: string;
   readonly replicas: number;
-  /** How long it lasts for the simulated cluster. */
+  /** How long the run lasts in virtual time. */
   readonly virtualMs: number;
 }
 
 type Done = Work & { readonly tookMs: number };
 
-/** Twice as many replicas exchange two to four times as many messages. */
+/** A run's real time is assumed to grow with this power of n, because twice as many replicas exchange two to four times as many messages. */
 const EXPONENT = 1.5;
 
 /**
- * Estimates how long these parts will take, from runs of the same protocols that have been done here. Not a number if there are none.
+ * Estimates how long `parts` will take, from the runs in `done` with the same protocols. Returns NaN if a protocol has no such run.
  * @param threads how many parts can run at the same time; the runs of one part follow each other
  */
 export function timeLeft(parts: readonly (readonly Work[])[], done: readonly Done[], threads: number): number {
@@ -87,7 +87,7 @@ export function timeLeft(parts: readonly (readonly Work[])[], done: readonly Don
   return Math.max(sum(times, (ms) => ms) / threads, ...times);
 }
 
-/** An experiment that takes longer says so before it begins. */
+/** If an experiment will take at least this long, the command prints an estimate early on. */
 const LONG_MS = 10_000;
 
 /** Does the runs that have not been done, and says how long they will take. */
@@ -114,7 +114,7 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
     return true;
   };
 
-  // The largest clusters take longest. If they came last, one thread would work alone at the end.
+  // Start with the largest clusters, which take longest. If they came last, one thread would work alone at the end.
   const bySize = parts.filter((part) => left.get(part)?.length !== 0).sort((a, b) => b.replicas - a.replicas);
   const smallest = [...groupBy(bySize, ({ protocol }) => protocol).values()].flatMap((each) => each.slice(-1));
   await pool.share(smallest, doNext);

@@ -13,7 +13,7 @@ import type { Row } from "./rows.js";
 /** The name of a file with the figures of one run. */
 const RUN = /^[0-9a-f]{20}\.json$/;
 
-/** A typical cluster, for counting the runs of a search whose result isn't known yet. */
+/** To estimate how many runs a search has left, assume that the cluster keeps up with this many requests per second. */
 const TYPICAL_RATE = 2_000;
 
 export type Store = ReturnType<typeof storeIn>;
@@ -46,7 +46,7 @@ export function storeIn(folder: string, experiment: Experiment, { version, modul
     });
   }
 
-  /** Returns the saved runs of a part in their order, and then those that have not been done, as far as they can be foreseen. */
+  /** Returns a part's saved runs in order as `rows`, and a forecast of its remaining runs as `left`. */
   function runsIn(part: Part) {
     const [rows, left]: [Row[], Run[]] = [[], []];
     const plan = runsOf(experiment, part);
@@ -87,7 +87,7 @@ function jsonIn(file: string) {
 
 const MANIFEST = "manifest.json";
 
-/** Saves what the results were made from. Their readers find the resolved experiment there, too. */
+/** Saves the sources of the results, and the experiment with all its settings resolved. */
 export function writeManifest({ write, experiment }: Store, sources: Sources): void {
   write(MANIFEST, `${JSON.stringify({ ...sources, experiment }, null, 2)}\n`);
 }

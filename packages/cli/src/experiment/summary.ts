@@ -34,7 +34,7 @@ function pointOf(rows: readonly Row[]) {
     messages: average((figures) =>
       answeredIn(figures) > 0 && figures.messages > 0 ? figures.messages / answeredIn(figures) : undefined,
     ),
-    // Clients that wait for their answers cannot ask for too much. Latencies that grow because of a fault say nothing about the load.
+    // A closed loop cannot overload a cluster. In a run with a fault, growing latencies do not prove an overload.
     keptUp: "outstanding" in first.run.load || rows.every(({ figures }) => figures.keptUp || figures.caused !== undefined),
   };
 }
@@ -47,7 +47,7 @@ function answeredIn({ timeline }: Figures): number {
 export function pointsOf(rows: readonly Row[]): readonly Point[] {
   const groups = groupBy(rows, ({ run: { seed: _, ...same } }) => JSON.stringify(same));
   const points = [...groups.values()].flatMap((group) => pointOf(group) ?? []);
-  // A load that is too much without faults is also too much with them.
+  // If a load overloads a cluster without faults, it also counts as an overload in the runs with faults.
   const burdenOf = ({ protocol, replicas, load }: Point) => JSON.stringify([protocol, replicas, load]);
   const tooMuch = new Set(points.filter(({ keptUp }) => !keptUp).map(burdenOf));
   return points.map((point) => ({ ...point, keptUp: !tooMuch.has(burdenOf(point)) }));
@@ -56,7 +56,7 @@ export function pointsOf(rows: readonly Row[]): readonly Point[] {
 /** What one protocol with one number of replicas can do. */
 export type Limit = ReturnType<typeof limitsOf>[number];
 
-/** At the highest load, some of the last requests have no answers yet. So half of that load can be more than half of the throughput. */
+/** A run at half of the highest load can have up to this share of the highest throughput, because the highest load leaves requests unanswered. */
 const HALF_MAX = 0.65;
 
 /** Returns the run of one seed at about half of its highest throughput. */
@@ -71,7 +71,7 @@ function halfOf(rows: readonly Row[]): Row | undefined {
 
 /**
  * Returns what each protocol with each number of replicas can do. `highest` is the highest throughput of each seed, whatever the load.
- * `half` is the load at which the cluster kept up and answered about half of that.
+ * `half` is the run in which the cluster kept up and reached about half of that throughput.
  */
 export function limitsOf({ faults }: Experiment, rows: readonly Row[]) {
   const sound = rows.filter(({ run }) => run.faults === faults[0]?.name);
@@ -90,7 +90,7 @@ function ofEachSeed(rows: readonly Row[], choose: (rows: readonly Row[]) => Row 
 
 type Cluster = Pick<Point, "protocol" | "replicas">;
 
-/** Returns the runs of a cluster with these faults at the load at which clusters are compared: one for each seed. */
+/** Returns one run per seed of `cluster` with the fault plan `faults`, at the load at which clusters are compared. */
 export function comparedRows(faults: string, cluster: Cluster, experiment: Experiment, rows: readonly Row[]): readonly Row[] {
   const { protocol, replicas } = cluster;
   const own = rows.filter(({ run }) => run.faults === faults && run.protocol === protocol && run.replicas === replicas);
@@ -99,14 +99,14 @@ export function comparedRows(faults: string, cluster: Cluster, experiment: Exper
   return faults === experiment.faults[0]?.name ? ofEachSeed(own, halfOf) : own;
 }
 
-/** Returns their average, or null if there was no such run. */
+/** Returns the average of `comparedRows`, or null if there are no such runs. */
 export function comparedWith(faults: string, cluster: Cluster, experiment: Experiment, rows: readonly Row[]): Point | null {
   return pointOf(comparedRows(faults, cluster, experiment, rows));
 }
 
-/** Returns a sentence for each way in which runs show less than they seem to. */
+/** Returns a warning for each problem that makes some runs misleading, such as a fault that never happened. */
 export function warningsAbout({ load }: Pick<Experiment, "load">, rows: readonly Row[]): readonly string[] {
-  // A search for saturation also tries loads that are far too high.
+  // In a search for saturation, a run without faults may have no answers, because the search also tries loads that are far too high.
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
   const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {
     "RUNS had no answers": (figures) => figures.latencyMs === null && needsAnswers(figures),
@@ -144,7 +144,7 @@ export function toleratedBy({ protocol, replicas }: Cluster): string {
   return protocolNamed(protocol).toleratesLies ? counted(faults, "liar") : `${counted(faults, "crash", "crashes")}, no lies`;
 }
 
-/** What the readers of a plot must know about a measure, such as `latency`. Most are taken at the load at which clusters are compared. */
+/** Returns the notes that a plot of `measure`, such as `latency`, needs. The first note says at which load the values were measured. */
 export function notesAbout(measure: string, experiment: Experiment, rows: readonly Row[]): readonly string[] {
   const { perRequest } = experiment.operations;
   // Plots count operations, but loads count requests.

@@ -62,7 +62,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   return { datasets: { faults: placed }, ...stacked(views, x, width) };
 }
 
-/** After an outage, replicas answer everything at once. This must not make everything else flat, so such peaks are cut off and labelled. */
+/** Peaks above this multiple of the usual throughput are cut off and labelled. They follow outages, and would make the rest of the line look flat. */
 const PEAK = 2.5;
 
 function topOf(panels: readonly (readonly number[])[]): number {
@@ -73,7 +73,7 @@ function topOf(panels: readonly (readonly number[])[]): number {
 /** Beyond this share of the time, there is no room for a label on the right. */
 const LATE = 0.8;
 
-/** Returns the height of each peak. It stands beside the peak. */
+/** Returns a label for each peak that is cut off. The label gives the peak's height, and stands beside the peak. */
 function peaksIn(line: ReturnType<typeof timeline>, top: number, lastSecond: number) {
   return line.flatMap(({ throughput, seconds }, index) => {
     const isEnd = throughput <= top || index === line.length - 1;
@@ -95,11 +95,11 @@ function timeline(series: string, experiment: Experiment, seeds: readonly Row[])
   const lengths = seeds.map(({ figures }) => figures.timeline.length);
   const steps = Array.from({ length: Math.max(...lengths) / SLICES_IN_STEP }, (_, step) => {
     const answered = seeds.flatMap(({ figures }) => figures.timeline.slice(step * SLICES_IN_STEP, (step + 1) * SLICES_IN_STEP));
-    // Runs can differ in length, because they end only after the turn of a dead leader.
+    // Runs can differ in length, because a run with a crash continues until the crashed replica would have been the leader.
     const running = lengths.filter((length) => length > step * SLICES_IN_STEP).length;
     const throughput = sum(answered, (operations) => operations) / running / (stepMs / 1000);
     return { seconds: (step * stepMs) / 1000, throughput, series };
   });
-  // The last step needs an end, too.
+  // Repeat the last value one step later, so that the last step has a width.
   return [...steps, ...steps.slice(-1).map((last) => ({ ...last, seconds: last.seconds + stepMs / 1000 }))];
 }

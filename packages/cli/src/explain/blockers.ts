@@ -64,7 +64,7 @@ function candidacy({ heard }: Situation, target: number) {
   return candidates.sort((a, b) => b.asking.length - a.asking.length)[0] ?? { asking: [], leader: -1 };
 }
 
-/** @param knownBy the replicas that have the request */
+/** Explains why the primary has not proposed a request. @param knownBy the replicas that have the request */
 export function whyNotProposed(s: Situation, knownBy: readonly number[]): Point {
   const { primary, words, sections } = s;
   const problem = primaryProblem(s);
@@ -101,7 +101,7 @@ function whyUnknown({ refusals, replicas, words }: Situation, primary: number, k
   return `does not have it, although ${from} forwarded it: it was lost, or the ${words.primary} ignores it`;
 }
 
-/** Returns null if no batch is in progress. */
+/** Explains why the primary must wait with its next proposal. Returns null if its window has room and no batch is in progress. */
 function whyFull(s: Situation, machine: MachineStatus, name: string): Point | null {
   const { config, sections } = s;
   const { lastExecuted, highWaterMark, slots } = machine;

@@ -35,7 +35,7 @@ export async function explainIn(cluster: Cluster, asked: Subject | null, onStep:
   if (asked?.kind === "seq") return explainOne(await clusterAt(cluster, asked.seq), asked, onStep);
   const first = await explainOne(cluster, asked, onStep);
   if (asked === null && first.subject.kind === "seq") {
-    // Nothing has happened since the members changed.
+    // If nothing has happened since the members changed, the newest sequence number belongs to an earlier cluster.
     const owner = await clusterAt(cluster, first.subject.seq);
     return owner.dir === cluster.dir ? first : explainOne(owner, first.subject, onStep);
   }
@@ -96,7 +96,7 @@ export async function explainUnanswered(cluster: Cluster, request: RequestName):
   }
 }
 
-/** What nobody can prove about a cluster that doesn't sign all messages. */
+/** Returns notes about what cannot be proven, if the cluster does not sign all messages. */
 function unproven({ auth, protocol }: Situation["config"]): readonly string[] {
   if (auth === "none")
     return [

@@ -49,7 +49,7 @@ export function judgeNumber(s: Situation, seq: number): Judgement {
   return { kind: blocker?.kind ?? "not-proposed", text, section: why.section };
 }
 
-/** Judges a cluster that has ended, because another one continues (docs/adr/0077). Nothing there can change. */
+/** Judges `subject` in a cluster that has ended and has a successor (docs/adr/0077). The outcome is final. */
 export function judgeEnded(s: Situation, subject: Subject): Judgement {
   const { trace, sections, words } = s;
   const by = replicasNamed(trace.executed.map(({ replica }) => replica));

@@ -73,7 +73,7 @@ export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordi
   "client-not-connected": timing("the client disconnected before it was answered"),
 };
 
-/** How often correct replicas refuse messages for a reason of this kind. */
+/** For each kind of reason, whether it is normal that correct replicas refuse messages for it. */
 const NORMAL: Readonly<Record<ReasonKind, string>> = {
   repeat: "This is always normal, because the message contained nothing new.",
   timing: "This is normal now and then, for example during a view change. The message comes again if it matters.",
@@ -90,7 +90,7 @@ export function reasonText(protocol: ProtocolName, reason: string): string | nul
 /** Unknown reasons, such as those from other versions, are returned unchanged. */
 export function wordsOfReason(protocol: ProtocolName, reason: string): ReasonWords {
   const tables: readonly ReasonTable<string>[] = [protocolNamed(protocol).explanations.reasons, NET_REASONS];
-  // Anyone can edit the files that contain the reasons, so a reason could be `constructor`.
+  // Use `hasOwn`, because reasons come from files that anyone can edit, so a reason could be `constructor`.
   const table = tables.find((each) => Object.hasOwn(each, reason));
   return table?.[reason] ?? { kind: "bound", words: reason, section: null };
 }

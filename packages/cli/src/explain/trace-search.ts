@@ -11,7 +11,7 @@ export type TraceFacts = ReturnType<ReturnType<typeof searchFor>["facts"]>;
 
 export interface TraceRefusal {
   readonly replica: number;
-  /** The claimed signer, or the peer that delivered the message. `unauthenticated` means that it has not proven its identity. */
+  /** The claimed signer, or the peer that delivered the message. `unauthenticated` means that the peer has not proven its identity. */
   readonly from: string;
   /** The kind of message, or null if it could not be decoded. */
   readonly message: string | null;
@@ -147,7 +147,7 @@ export function searchFor(subject: Subject, seq: number | null) {
       const refusals = dropped.flatMap(({ id, refusal }) => (ids.has(id) ? refusal : []));
       return {
         gap,
-        /** The subject's sequence number. It is certain only after execution. Before that, it might be a replica's lie, so it is null. */
+        /** The subject's sequence number. For a request, this is null until execution, because a replica might lie about the number before then. */
         seq: subject.kind === "seq" || views.size > 0 ? found : null,
         requests,
         executed: [...views].map(([replica, view]) => ({ replica, view })),

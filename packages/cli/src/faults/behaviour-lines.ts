@@ -25,7 +25,7 @@ export function behaviourLines(behaviours: readonly BehaviourInfo[], columns: nu
   });
 }
 
-/** Says whether `holds` must hold despite the lie, or is what the lie breaks. All protocols tolerate the lies of clients. */
+/** Returns the label for a lie's `holds` text: `must hold` if the protocol tolerates the lie, else `breaks`. All protocols tolerate lying clients. */
 function holdsWord(protocol: ProtocolName, { group }: BehaviourInfo): "must hold" | "breaks" {
   return protocolNamed(protocol).toleratesLies || group === "clients" ? "must hold" : "breaks";
 }

@@ -20,7 +20,7 @@ export function clientBehaviourNamed(name: string): BehaviourInfo {
   return find(name, CLIENT_BEHAVIOURS, "clients", behavioursOf(DEFAULT_PROTOCOL), `replicas; use: bft byzantine 0 ${name}`);
 }
 
-/** @param others behaviours that are not valid for `who` @param hint who they are valid for, and which command to use */
+/** @param others behaviours that are not valid for `who` @param hint says who can use `others`, and with which command */
 function find(name: string, known: Behaviours, who: string, others: Behaviours, hint: string): BehaviourInfo {
   const isNamed = (behaviour: BehaviourInfo) => behaviour.name === name;
   const found = known.find(isNamed);

@@ -52,7 +52,7 @@ async function answered(client: ClusterClient, operation: string): Promise<void>
   try {
     await client.submit([operation], { timeoutMs: ANSWER_TIMEOUT_MS });
   } catch (error) {
-    // Replicas can ignore a liar. After too many unanswered requests, the client stops sending new ones.
+    // These errors are expected: replicas can ignore a liar, and after too many unanswered requests, the client stops sending new ones.
     if (!(error instanceof ClusterError) || !["no-quorum", "window-full", "refused"].includes(error.code)) throw error;
   }
 }

@@ -28,8 +28,8 @@ import { groupOf, heal, idsIn, impair, linksBetween, partition, planPartition } 
 const POLL_MS = 50;
 
 /**
- * Returns the fault with the replicas that it means now. Waits while there are none, because a cluster can be without a primary for a while.
- * If `isOver` returns true first, the result says why it was impossible. Keeps `liars` up to date.
+ * Replaces words such as `primary` in `fault` by replica ids. Waits while no replica matches, because a cluster can briefly lack a primary.
+ * If `isOver` returns true first, the result says why no replica matched. Keeps `liars` up to date.
  */
 export async function whenPossible(
   cluster: Cluster,
@@ -76,15 +76,15 @@ function notRunning(cluster: Cluster, id: number): CliError {
   return new CliError("not-running", `replica ${id} is not running; start it with: bft ${start}${dirFlag(cluster.dir)}`);
 }
 
-/** A replica on another machine kills itself. */
+/** If the replica runs on another machine, this asks the replica to kill itself. */
 export async function kill(cluster: Cluster, id: number): Promise<void> {
   if (!isHere(cluster, id)) return AdminClient.use(cluster.dir, id, (admin) => admin.kill());
   if (!(await killReplica(cluster.dir, id))) throw notRunning(cluster, id);
 }
 
 /**
- * Pausing a process needs its machine. On several machines, `bft run` belongs to a terminal or to a tool such as systemd, so only
- * they can start it again. @throws CliError if the command cannot work here
+ * `pause` and `resume` work only on the replica's machine. `restart` never works in a cluster on several machines, because only the terminal
+ * or tool that started `bft run` can start it again. @throws CliError if the command cannot work on this machine
  */
 export function refuseElsewhere(cluster: Cluster, id: number, command: "restart" | "pause" | "resume"): void {
   const host = cluster.config.replicas[id]?.host;
@@ -97,7 +97,7 @@ export function refuseElsewhere(cluster: Cluster, id: number, command: "restart"
   throw new CliError("other-machine", `${what}: use it on ${host}, in the replica's folder`);
 }
 
-/** Returns what `bft kill`, `bft pause` and `bft resume` do. @param undo the command that undoes this one */
+/** Returns the `run` function of `bft kill`, `bft pause` or `bft resume`. @param undo the command that undoes `act` */
 export function actingOn(act: (cluster: Cluster, id: number) => Promise<void>, did: string, undo: string | null) {
   return async ({ args, cluster, output }: { args: { replica: string | string[] }; cluster: Cluster; output: Output }) => {
     for (const replica of idsIn(args.replica, cluster.config)) {

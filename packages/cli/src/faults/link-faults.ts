@@ -114,7 +114,7 @@ async function changeLinks(
   return {
     told,
     notTold: outcomes.flatMap(({ replica, state }) => (state === null ? [] : [{ replica, state }])),
-    /** A fault in both directions between two replicas is complete if it takes effect in at least one of them. */
+    /** A fault in both directions between two replicas counts as done if it takes effect in at least one direction. */
     done: links.every((link) => told.includes(link.from) || (isBack(link) && told.includes(link.to))),
   };
 }

@@ -1,6 +1,6 @@
 import { tokenCheck } from "@bft/replica";
 
-/** The names and addresses of this machine that lead nowhere else. */
+/** Matches the loopback names and addresses, which can only mean this machine. */
 const LOOPBACK = /^(?:(?:[\w-]+\.)*localhost\.?|127(?:\.\d{1,3}){3}|\[::1\])$/i;
 
 export class Access {
@@ -23,10 +23,10 @@ export class Access {
   /**
    * Returns why the request is rejected, or null if it is allowed. Requests from other sites' pages are rejected, because a user
    * on this machine might have such a page open. Such a site can make its domain name point to 127.0.0.1, but the browser still
-   * sends the domain name in the Host and Origin headers. The port can be any, because it might belong to an SSH tunnel.
+   * sends the domain name in the Host and Origin headers. Any port is allowed, because the port might belong to an SSH tunnel.
    */
   whyForeign(host: string | undefined, origin: string | undefined): string | null {
-    // Browsers always send a host.
+    // A request without a Host header counts as local, because browsers always send that header.
     const name = host?.replace(/:\d*$/, "") ?? "localhost";
     if (!LOOPBACK.test(name)) return `this gateway answers requests for localhost, not for ${name}`;
     if (origin === undefined || [`http://${host}`, `https://${host}`].some((own) => isSame(own, origin))) return null;
@@ -34,7 +34,7 @@ export class Access {
   }
 }
 
-/** Addresses can leave out the usual port, and differ in upper and lower case. */
+/** Compares two origins, ignoring case and default ports. */
 function isSame(a: string, b: string): boolean {
   return URL.canParse(a) && URL.canParse(b) && new URL(a).origin === new URL(b).origin;
 }

@@ -1,13 +1,13 @@
 import type { OperationResult } from "@bft/core";
 
-/** Other clients might have set deadlines. After this time, ask the cluster for the earliest one again. */
+/** After this time, ask the cluster for the earliest deadline again, because other clients might have set new ones. */
 const ASK_EVERY_MS = 100;
 const TIMER_MAX_MS = 2 ** 31 - 1;
 
 interface Sweep {
   readonly now: number;
   readonly askedAt: number;
-  /** The earliest deadline that requests have set since then. */
+  /** The earliest deadline that requests have set since `askedAt`. */
   earliest: number;
 }
 
@@ -16,7 +16,7 @@ interface Sweep {
  * @param now returns milliseconds since 1970, or null while the time is unknown; no key expires then
  */
 export function expiryOf(isKv: boolean, send: () => void, now: () => number | null) {
-  /** Replicas that an earlier version has started know only `purge`, which removes at most 500 keys. */
+  /** Falls back to `purge`, which removes at most 500 keys, because replicas of an earlier version do not know `sweep`. */
   let word: "sweep" | "purge" = "sweep";
   /** No key expires before this time, as far as we know. It starts at 0, because the cluster might have keys already. */
   let next = isKv ? 0 : Number.POSITIVE_INFINITY;
@@ -42,11 +42,11 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
     isOld: () => now() !== null && performance.now() > askedAt + ASK_EVERY_MS,
     /** True if the cluster has not answered the latest sweep yet. */
     isAsking: () => unanswered.length > 0,
-    /** True if the cluster had no expired keys at this time (`performance.now()`) or later. */
+    /** True if the cluster had no expired keys at some time from `since` (`performance.now()`) on. */
     wasClean: (since: number) => since <= cleanAt,
     /**
-     * Returns an operation that removes the expired keys. Call `learn` with its result, or without one if there is no answer. That
-     * returns whether the operation has removed any keys.
+     * Returns an operation that removes the expired keys. Call `learn` with the operation's result, or with undefined if there is no answer.
+     * `learn` returns whether the operation might have removed any keys.
      */
     sweep(): { readonly operation: string; readonly learn: (result: OperationResult | undefined) => boolean } {
       const sweep: Sweep = { now: now() ?? 0, askedAt: performance.now(), earliest: Number.POSITIVE_INFINITY };
@@ -57,7 +57,7 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
         operation: `${word} ${sweep.now}`,
         learn: (result) => {
           const text = (result?.ok === true && result.value) || "";
-          // Without an answer, keys might have expired already. The same is true if the replicas don't know the word.
+          // If there is no answer, or the replicas don't know `sweep`, expired keys might still exist.
           const isUnknown = result === undefined || (!result.ok && word === "sweep");
           const first = isUnknown ? sweep.now : Number(/\d+$/.exec(text)?.[0] ?? Number.POSITIVE_INFINITY);
           if (result?.ok === false) word = "purge";

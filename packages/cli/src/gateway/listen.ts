@@ -11,7 +11,7 @@ export async function listen(server: Server, port: number, host: string, flag: s
     const why = code === "EADDRINUSE" ? "is in use by another program" : `cannot be used on ${host} (${message})`;
     throw new CliError("port-busy", `port ${port} ${why}; choose another one, or take a free one with ${flag} 0`);
   }
-  // A new connection fails if too many files are open. The other connections must continue.
+  // Ignore later errors, so that existing connections continue. For example, a new connection fails if too many files are open.
   server.on("error", () => undefined);
   return (server.address() as AddressInfo).port;
 }

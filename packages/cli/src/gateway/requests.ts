@@ -25,7 +25,7 @@ const WAITING_BYTES_MAX = 64 << 20;
 const GIVE_UP_MS = 600_000;
 /** How often we look for operations that have waited too long. */
 const LOOK_EVERY_MS = 50;
-/** If the cluster has not answered anything for this long, it must first answer something else before it gets a write. */
+/** If the cluster has not answered for this long, writes wait until it has answered another request. */
 const RECENT_MS = 50;
 
 export class NotAnsweredError extends Error {
@@ -52,7 +52,7 @@ export interface Answer {
 
 export interface Call {
   readonly timeoutMs: number;
-  /** Applies instead if the operations change nothing. */
+  /** Replaces `timeoutMs` if the operations change nothing. */
   readonly readTimeoutMs?: number;
   /** The earliest deadline that the operations set for a key. */
   readonly deadline?: number;
@@ -88,8 +88,8 @@ interface RequestsOptions {
  * All programs share one client, and its requests are executed in order. So if an operation times out and a later read is
  * answered, the operation either has taken effect or never will.
  *
- * Many programs repeat a command if its answer is late. So while the cluster doesn't answer, operations wait here, where they can
- * still be dropped. Only those that were sent just before the cluster went silent might take effect later.
+ * Many programs repeat a command if its answer is late. So while the cluster doesn't answer, operations wait in the gateway, where they can
+ * still be dropped. Only operations that were sent just before the cluster went silent might take effect later.
  */
 export class Requests {
   readonly #client: Submitting;
@@ -101,11 +101,11 @@ export class Requests {
   /** The position of the latest answered request in the cluster's order. */
   seq = 0;
   #answeredAt = Number.NEGATIVE_INFINITY;
-  /** When we began to wait for an answer, while nothing else was on its way. */
+  /** When we last sent a request while no other request was unanswered. */
   #askedAt = 0;
-  /** Another cluster has taken the place of ours, and no program has been told yet. */
+  /** Set if another cluster has replaced ours, and no program has been told yet. */
   #untold: ReplacedError | null = null;
-  /** The latest such cluster that programs have been told about. */
+  /** The id of the latest replacement cluster that programs have been told about. */
   #cluster: string | null = null;
   readonly #looking: NodeJS.Timeout;
   readonly #expiry: ReturnType<typeof expiryOf>;
@@ -125,7 +125,7 @@ export class Requests {
     return oldest === undefined ? 0 : performance.now() - oldest.since;
   }
 
-  /** How long the cluster has owed us an answer without giving any. */
+  /** How long requests have been outstanding without any answer from the cluster. */
   get silentMs(): number {
     return this.#onTheWay === 0 ? 0 : performance.now() - Math.max(this.#answeredAt, this.#askedAt);
   }
@@ -185,7 +185,7 @@ export class Requests {
       if (next === undefined && !isDue) return;
       if (this.#onTheWay >= (next?.shares === false ? REQUESTS_MAX : SHARED_MAX)) return;
       const isAnswering = !this.#options.isKv || performance.now() < this.#answeredAt + RECENT_MS;
-      // The answer to the requests on their way shows whether the cluster answers.
+      // Send nothing more until an outstanding request is answered, which shows that the cluster works.
       if (!isAnswering && this.#onTheWay > 0) return;
       const mustAsk = !isAnswering && next?.operations.some(canWrite);
       const sweeps = isDue || (next !== undefined && this.#expiry.isOld());
@@ -237,14 +237,14 @@ export class Requests {
         const what = error instanceof NoQuorumError ? error.what : reasonOf(error);
         for (const unit of units) this.#fail(unit, "no-quorum", what);
       }
-      // If the client can't send anything at the moment, the next attempt would fail at once.
+      // Wait before the next attempt, because it would fail at once if the client can't send anything at the moment.
       await sleep(LOOK_EVERY_MS, null, { ref: false });
     }
     this.#onTheWay -= 1;
     this.#send();
   }
 
-  /** Tells all programs that are waiting. If there are none, tells the next one, because it might have read the old data. */
+  /** Tells all waiting programs that the cluster was replaced. If none is waiting, the next caller is told, because it might have read the old data. */
   #report(replaced: ReplacedError): void {
     if (this.#open.size > 0) this.#cluster = replaced.clusterId;
     for (const each of this.#open) this.#fail(each, "replaced", replaced.what);
@@ -297,7 +297,7 @@ export class Requests {
 /** If the cluster gives no answer for longer than this, the gateway reports that the cluster is unhealthy. */
 const SICK_MS = 5000;
 
-/** Another cluster can have taken the place of the first one, so this always asks the client which one it is. */
+/** Reads `client.config` on each call, because another cluster can have replaced the first one. */
 export function healthOf(client: Pick<FolderClient, "config" | "reachable">, requests: Pick<Requests, "oldestMs" | "silentMs">) {
   const { config, reachable } = client;
   const needed = quorumOf(config);

@@ -5,23 +5,23 @@ import { quorumOf } from "../cluster/cluster.js";
 
 const ASK_EVERY_MS = 1000;
 const ANSWER_MS = 500;
-/** For this long, we wait for replicas that are down. */
+/** At startup, we wait this long for replicas that are down. */
 const PATIENCE_MS = 2000;
-/** Smaller differences come from the network. */
+/** Changes of the agreed time up to this size are ignored, because they come from network delays. */
 const EXACT_MS = 20;
 
 /**
- * The time on which the replicas agree. With the clock of its own machine, a gateway could end the locks of others. Resolves when the time is
- * known, or when too few replicas have said theirs after two seconds.
+ * Returns a clock with the time on which the replicas agree. If a gateway used its own machine's clock, it could expire others' locks too early.
+ * Resolves when the time is known, or after two seconds if too few replicas have reported their time.
  */
 export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "config">) {
-  /** How far the agreed time is ahead of `performance.now()`. Null until enough replicas have said theirs. */
+  /** How far the agreed time is ahead of `performance.now()`. Null until enough replicas have reported their time. */
   let aheadMs = null as number | null;
 
   async function ask(isPatient: boolean): Promise<void> {
     const { config } = client;
     const said = (await client.timesAhead(ANSWER_MS)).filter((each) => each !== null);
-    // Until enough replicas have this release, only our own clock is left.
+    // Replicas of an earlier release do not report their time, so use our own clock in their place.
     const times = said.map((each) => (each === "earlier-release" ? Date.now() - performance.now() : each));
     const isEnough = !isPatient && aheadMs === null && times.length >= quorumOf(config);
     const agreed = agreedTime(times, isEnough ? 0 : config.faults);

@@ -11,7 +11,7 @@ import { operationsText } from "../cluster/operation-text.js";
 import { chartPage } from "../play/page.js";
 import { counted } from "../terminal/text.js";
 
-/** Of longer runs, the chart shows only the beginning and the end. If no client gets an answer, the end only repeats itself. */
+/** For a long run, the chart shows only this many events at the beginning and at the end. */
 const [FIRST_MAX, LAST_MAX] = [200, 200];
 
 /** Draws a world in which users' programs run. Their messages have no phases that we know, so the rows follow the clock. */
@@ -26,7 +26,7 @@ export function chartOfWorld(plan: Plan, all: readonly TraceEvent[], title: stri
     invoked: (event) => asks("asks", event),
     "fell-back": (event) => asks("asks again", event),
   });
-  // Those that are still under way at the end had no effect.
+  // Omit messages that are still under way at the end, because they had no effect.
   return { ...chart, messages: chart.messages.filter(({ fate }) => fate !== "unknown") };
 }
 
@@ -59,7 +59,7 @@ function inRows(events: readonly TraceEvent[]) {
     const copy = underWay.indexOf(copyIn(event));
     if (copy >= 0) underWay.splice(copy, 1);
     if (isInGap || event.kind === "lost") {
-      // These need no row of their own. The gap shows what happened to earlier messages and requests, and who is up after it.
+      // These events get no row of their own. Keep those that end a drawn message or request, and all crashes and starts.
       const ends = copy >= 0 || (event.kind === "answered" && asked.has(requestKey(event)));
       if (ends || event.kind === "crashed" || event.kind === "started") placed.push({ event, row: rows.length - 1 });
     } else if (event.kind !== "took" || copy >= 0 || asked.has(`${event.via}#${event.timestamp}`)) {
@@ -77,7 +77,7 @@ function copyIn(event: TraceEvent): string {
   return event.kind === "lost" ? `${event.id} ${event.from} ${event.to}` : "";
 }
 
-/** The trace does not say when a client asks again. It has done so if its request arrives after `retryMs` without an answer. */
+/** Adds an event for each retry, which the trace lacks. A client has retried if its request arrives after `retryMs` without an answer. */
 function withRetries(events: readonly TraceEvent[], retryMs: number): readonly TraceEvent[] {
   const waiting = new Map<string, { readonly client: number; readonly timestamp: number; due: number }>();
   return events.flatMap((event): TraceEvent[] => {
@@ -91,7 +91,7 @@ function withRetries(events: readonly TraceEvent[], retryMs: number): readonly T
   });
 }
 
-/** An engine's clock fires all the time. If that happens to a timer so often without any effect, those firings are not drawn. */
+/** If a timer fires at least this often without causing a message, those firings are not drawn. Some programs have a timer that ticks constantly. */
 const TICKS_MIN = 10;
 
 function withoutTicks(events: readonly TraceEvent[]): readonly TraceEvent[] {

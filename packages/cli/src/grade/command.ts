@@ -7,7 +7,7 @@ import { textIn } from "./notes.js";
 
 const PYTHON = /^python[\d.]*(?=\s|$)/;
 
-/** What runs a program that does not say so itself. */
+/** The interpreter for each extension, for programs without a usable `#!` line. */
 const INTERPRETERS: Readonly<Record<string, () => string>> = {
   ".py": () => directPython("python3"),
   ".js": () => quoted(process.execPath),
@@ -57,7 +57,7 @@ function directPython(name: string): string {
     const found = execFileSync(name, ["-c", "import sys; print(sys.executable)"], { encoding: "utf8", stdio: "pipe" }).trim();
     return found === "" ? name : quoted(found);
   } catch {
-    // The program cannot start either, and then the shell says why.
+    // Keep the name. If Python cannot run, the program fails to start too, and the shell says why.
     return name;
   }
 }

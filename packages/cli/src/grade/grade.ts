@@ -27,7 +27,7 @@ export interface TestResult {
   readonly title: string;
   readonly points: number;
   readonly maximum: number;
-  /** The first world in which the program failed. `world` is null if it passed in each of them, but did too little, or if the time was over. */
+  /** The first world in which the program failed. `world` is null if the program passed every world but did too little, or if time ran out. */
   readonly failed: { readonly world: number | null; readonly because: string; readonly isUnfinished?: true } | null;
 }
 
@@ -63,9 +63,9 @@ export class Grader {
   readonly #protocol: ProgramProtocol;
   readonly #choice: Choice;
   readonly #programs: Programs;
-  /** True if a copy in the latest world took too long. */
+  /** True if a copy of the program took too long to answer in the latest world. */
   #hasHung = false;
-  /** Gets what the copies print, if somebody wants to see it. */
+  /** Receives what the copies of the program print to stderr. Null if nobody needs it. */
   #onPrint: ((replica: number, text: string) => void) | null = null;
 
   /** @param command the shell command that runs the program */
@@ -101,7 +101,7 @@ export class Grader {
       const plan = planOf(this.#protocol, test, world - 1, seed);
       const { failure, wasLiedTo, answered: count } = this.#judge(plan, test);
       if (failure !== null && this.#programs.isTimeUp) return this.#unfinished(passed, only === null ? test.worlds.length : 1);
-      // To let it hang once more would only take time.
+      // Do not repeat a world in which the program hung, because that would only take time.
       const difference = failure === null || this.#hasHung ? null : this.#protocol.whyDifferent(() => this.#judge(plan, test));
       if (failure !== null) return { world, because: difference ?? failure.because };
       lies += Number(wasLiedTo);
@@ -113,7 +113,7 @@ export class Grader {
     return test.hasLiars === true && lies === 0 ? { world: null, because: NOT_LIED_TO } : null;
   }
 
-  /** The program is not to blame. It can be slow, but the machine can also be busy. */
+  /** Reports that time ran out, without blaming the program: it might be slow, but the machine might also be busy. */
   #unfinished(passed: number, worlds: number): TestResult["failed"] {
     const when =
       passed === 0
@@ -148,8 +148,8 @@ export class Grader {
   }
 
   /**
-   * Runs the chosen world once more, and returns everything that happens. If the program fails there, searches for a smaller world in which it
-   * fails. `missing` says what is missing in the world, although the program did nothing wrong.
+   * Runs the chosen world once more, and returns everything that happens. If the program fails there, searches for a smaller failing world.
+   * If the program passes, `missing` says what never happened in the world, such as an answer to a client.
    */
   story(stage: number, test: number, world: number) {
     const about = testOf({ stage, test });

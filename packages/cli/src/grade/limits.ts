@@ -7,11 +7,11 @@ export const LIMITS = {
   notesBytes: 16 << 20,
 } as const;
 
-/** Why the watchdog ended a program. The first one means that it did not. */
+/** Why the watchdog ended a program. The empty string means that the watchdog did not end it. */
 export const REASONS = ["", "time", "memory", "notes"] as const;
 
 /**
- * The memory that the main thread shares with the watchdog: the process that it waits for (or 0), the time at which it gives up,
- * and the index of the reason why the watchdog ended the process.
+ * The indexes in the memory that the main thread shares with the watchdog: the process that the main thread waits for (or 0), the deadline
+ * for its answer, and the reason why the watchdog ended the process (an index into `REASONS`).
  */
 export const PLACES = { process: 0, deadline: 1, reason: 2 } as const;

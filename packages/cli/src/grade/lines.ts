@@ -11,7 +11,7 @@ export function stageLine(stage: number): Line {
   return [span(`Stage ${stage}  ${STAGES[stage - 1]?.title}`, "strong")];
 }
 
-/** @param again the command that shows this world, or null if there is none, or if it follows anyway */
+/** @param again the command that shows the failing world; null if there is none, or if the world is shown below anyway */
 export function testLines(result: TestResult, again: string | null, columns: number): readonly Line[] {
   const { title, points, maximum, failed } = result;
   const score = maximum === 0 ? "" : `${`${points}/${maximum}`.padStart(5)} points`;
@@ -24,7 +24,7 @@ export function testLines(result: TestResult, again: string | null, columns: num
   ];
 }
 
-/** Refers to the first test with the same exception, instead of printing where it was thrown again and again. */
+/** If an earlier test failed with the same stack trace, refers to that test instead of printing the trace again. */
 export function withoutRepetition(result: TestResult, earlier: readonly TestResult[]): TestResult {
   const { failed } = result;
   const [first = "", ...trace] = failed?.because.split("\n") ?? [];
@@ -36,7 +36,7 @@ export function withoutRepetition(result: TestResult, earlier: readonly TestResu
 
 /** Returns the command that grades the same program, but only in the world in which it failed. */
 export function againCommand(program: string, { seed }: Choice, { stage, test, failed }: TestResult): string {
-  // If the program did nothing wrong but too little, any world shows it.
+  // If no single world failed, because the program did too little in all of them, use world 1.
   return `bft grade ${program} --stage ${stage} --test ${test} --world ${failed?.world ?? 1}${seed === 1 ? "" : ` --seed ${seed}`}`;
 }
 
@@ -62,7 +62,7 @@ export function gradeLine(grade: Grade, columns: number): Line {
   );
 }
 
-/** Of an exception, only its message fits, and not where it was thrown. */
+/** Shortens a failure to one line. For an exception, keeps the message and drops the stack trace. */
 function headline(text: string): string {
   const [first = "", ...more] = text.split("\n");
   const error = more.findLast((line) => /^\w*(Error|Exception|panic)\b/.test(line)) ?? more[0];
@@ -71,7 +71,7 @@ function headline(text: string): string {
 
 export function storyLines(story: ReturnType<Grader["story"]>, failed: TestResult["failed"], columns: number): readonly Line[] {
   const { plan, failure, events, prints, missing } = story;
-  // The smaller world has its own requests and numbers.
+  // Describe the failure again, because the smaller world can have other requests and numbers.
   const smaller = failure === null || failure.because === failed?.because ? [] : [`In a smaller world: ${failure.because}`];
   return [
     ...[...missing, ...smaller, ...liesIn(plan)].flatMap((text) => [[], ...paragraph(text, columns, "strong")]),
@@ -80,7 +80,7 @@ export function storyLines(story: ReturnType<Grader["story"]>, failed: TestResul
   ];
 }
 
-/** The beginning of a line about one moment. */
+/** Formats the time at the beginning of a line. */
 const timeText = (at: number) => `${String(Math.round(at)).padStart(8)} ms  `;
 
 const PRINTS_SHOWN = 100;
@@ -99,7 +99,7 @@ function printLines(prints: readonly Print[], columns: number): readonly Line[] 
   ];
 }
 
-/** What each of the replicas that contradict each other had heard, and from whom. */
+/** For each replica involved in the violation, lists what it had heard, and from whom. */
 function knowledgeLines(violation: Violation, events: readonly TraceEvent[], columns: number): readonly Line[] {
   return knowledgeBehind(violation, events).flatMap(({ replica, at, did, heard, earlier }) => [
     [],

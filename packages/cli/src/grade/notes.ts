@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync, statSync } from "node:fs";
 /** What a program writes to stderr. The file grows while the program runs. */
 export function notesIn(file: string) {
   const size = () => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-  /** What comes before this place has already been returned. */
+  /** The offset up to which `next` has returned the file's content. */
   let place = 0;
   return {
     /** Returns what has been written since the last call. */
@@ -12,7 +12,7 @@ export function notesIn(file: string) {
       place = size();
       return textIn(file, start, place);
     },
-    /** The end of everything, such as the message of an exception and where it was thrown. */
+    /** Returns the end of the file, which usually has an exception's message and stack trace. */
     end(): string {
       const text = textIn(file, Math.max(0, size() - END_BYTES), size());
       return panicIn(text)?.join("\n") ?? withoutFrames(text).slice(-LINES_SHOWN).join("\n").slice(-LENGTH_SHOWN);
@@ -34,16 +34,16 @@ const END_BYTES = 1 << 16;
 const LINES_SHOWN = 12;
 const LENGTH_SHOWN = 1_500;
 
-/** The first frames of a stack are in the user's program. The others would push the message of the exception out of sight. */
+/** Show only the first frames of a stack, which are in the user's program. More frames would push the exception's message out of sight. */
 const FRAMES_SHOWN = 2;
 
 const PANIC = /^(panic: |fatal error: |thread '.*' .*panicked at )/;
-/** The innermost calls come first. */
+/** Maximum number of calls to show from a panic, starting with the innermost. */
 const CALLS_SHOWN = 20;
 
 /**
- * Returns the last panic of a program in Go or Rust, or null. Both write two lines for each call: the function, and then the place. These
- * become one, without the arguments in Go, and without the calls inside Rust's own library.
+ * Returns the last panic of a Go or Rust program, or null. Both languages write two lines per call: the function, then its location. The
+ * result has one line per call, without Go's arguments, and without the calls inside Rust's own library.
  */
 export function panicIn(text: string): readonly string[] | null {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
@@ -53,7 +53,7 @@ export function panicIn(text: string): readonly string[] | null {
   const calls: string[] = [];
   for (const [index, line] of lines.entries()) {
     if (index < start || /^(stack backtrace:|note: |exit status )/.test(line)) continue;
-    // In Go, the other goroutines follow.
+    // Stop at the second goroutine, because only the first one has panicked.
     if (/^goroutine \d/.test(line) && calls.length > 0) break;
     const [, place] = /^(?:\t| {13}at )(.+:\d+)(?: \+0x[\da-f]+)?$/.exec(line) ?? [];
     if (place === undefined) message.push(line);
@@ -65,7 +65,7 @@ export function panicIn(text: string): readonly string[] | null {
   return [...message, ...calls.slice(0, CALLS_SHOWN)];
 }
 
-/** Also leaves out empty lines. */
+/** Returns the lines of `text`, without empty lines and without most stack frames. */
 export function withoutFrames(text: string): readonly string[] {
   let frames = 0;
   return withoutPythonFrames(text.split("\n")).filter((line) => {
@@ -74,7 +74,7 @@ export function withoutFrames(text: string): readonly string[] {
   });
 }
 
-/** Python begins with the outermost call, which is in the user's program, and the innermost ones come last. A frame has several lines. */
+/** Keeps the first frame, which is in the user's program, and the innermost frames, which Python prints last. A frame has several lines. */
 function withoutPythonFrames(lines: readonly string[]): readonly string[] {
   const isFrame = (line: string | undefined) => line !== undefined && /^ {2}File "/.test(line);
   const starts = lines.flatMap((line, index) => (isFrame(line) ? [index] : []));

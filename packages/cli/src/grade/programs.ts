@@ -8,7 +8,7 @@ import { FIRST_LINE, type Program, ProgramError, shown, whyUnusable } from "@bft
 import { LIMITS, PLACES, REASONS } from "./limits.js";
 import { notesIn } from "./notes.js";
 
-/** So many copies start ahead, while the simulator runs. A world needs at least four, and starting them takes most of its time. */
+/** This many copies of a program start in advance. A world needs at least four, and starting them takes most of the world's time. */
 const SPARE = 5;
 
 const ENDED_BY_WATCHDOG: Readonly<Record<Exclude<(typeof REASONS)[number], "time">, string>> = {
@@ -19,11 +19,11 @@ const ENDED_BY_WATCHDOG: Readonly<Record<Exclude<(typeof REASONS)[number], "time
 const STARTS_TOO_SLOWLY = `did not answer its first line within ${LIMITS.startMs / 1000} s`;
 
 /**
- * Ends all programs and deletes the folder as soon as its input closes. That happens even if bft itself is killed. The folder has one
- * file for each program: its name is the process, and its content what the program writes to stderr.
+ * A shell script that kills all programs and deletes the folder when its input closes, which happens even if bft itself is killed. The folder
+ * has one file for each program, named after the process id, with what the program writes to stderr.
  */
 const CLEANER = 'cat >/dev/null; cd "$1" && for each in [0-9]*; do kill -9 "-$each"; done 2>/dev/null; rm -rf "$1"';
-/** The shell opens the program's file. Then the command takes the place of the shell, unless it consists of several commands. */
+/** The shell redirects stderr to the program's file. Then the command replaces the shell, unless it consists of several commands. */
 const STARTER = 'exec 2>"$1/$$" && eval "$2"';
 const SEVERAL = /^\w+=|[;&|<>()`\n]/;
 
@@ -39,7 +39,7 @@ export class Programs {
   #command: string | null = null;
   #isTimeUp = () => false;
 
-  /** @param spare how many copies start ahead */
+  /** @param spare how many copies to start in advance */
   constructor(watchdogFile: string, spare = SPARE) {
     this.#spareMax = spare;
     this.#watchdog = new Worker(watchdogFile, { workerData: { shared: this.#places.buffer, folder: this.#folder } });
@@ -70,7 +70,7 @@ export class Programs {
 
   /** Returns what is wrong with a program that cannot even answer its first line, or null. */
   whyUnusable(command: string): string | null {
-    // The first answer has a limit of its own.
+    // No budget applies to this check, because the first answer has its own time limit.
     this.allow(Number.POSITIVE_INFINITY);
     const why = whyUnusable(this.start(command));
     return why?.startsWith(STARTS_TOO_SLOWLY) === true ? (whySilent(command) ?? why) : why;
@@ -100,7 +100,7 @@ export class Programs {
   }
 }
 
-/** What a program has not flushed, it prints when its input ends. Returns null if there is nothing, so that the program is only slow. */
+/** Finds out whether a silent program forgot to flush, by closing its input. Returns null if it still prints no answer, so it is just slow. */
 function whySilent(command: string): string | null {
   const options = { input: `${FIRST_LINE}\n`, timeout: LIMITS.startMs, killSignal: "SIGKILL", encoding: "utf8" } as const;
   const { stdout } = spawnSync("sh", ["-c", command], { ...options, stdio: ["pipe", "pipe", "ignore"] });
@@ -127,7 +127,7 @@ function running(
   /** The latest line that the program had to answer. */
   let asked = "";
   let [hasAnswered, hasEnded] = [false, false];
-  /** What it wrote to stderr before it failed, and nobody has read yet. */
+  /** What the program wrote to stderr before it failed, and `notes` had not returned yet. */
   let lastWords = "";
   return { ask, end, notes: () => (hasEnded ? lastWords : notes.next()) };
 
@@ -174,14 +174,14 @@ function running(
       const answer = bytes.toString("utf8");
       if (!isUtf8(bytes)) fail(NOT_UTF8);
       if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
-      // If the first line is no answer, the caller says so, whether or not the next line has already arrived.
+      // If the first line is not JSON, return it even if more lines have arrived, so that the caller always reports the same error.
       if (newline === part.length - 1 || !isJson(answer)) return answer;
       const more = part.toString("utf8", newline + 1);
       fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print what is for you to stderr`);
     }
   }
 
-  /** A program that prints two lines for one input would later seem to answer the wrong one. */
+  /** Fails if the program has printed an extra line. Otherwise, that line would be taken as the answer to the next input. */
   function refuseUnasked(): void {
     try {
       const count = readSync(output.peek, buffer, 0, buffer.length, null);
@@ -213,7 +213,7 @@ function running(
     try {
       process.kill(-pid, "SIGKILL");
     } catch {
-      // It has ended by itself.
+      // The process has already ended.
     }
     for (const pipe of [input, output.read, output.peek]) closeSync(pipe);
     rmSync(file, { force: true });
@@ -229,16 +229,16 @@ function isJson(text: string): boolean {
   }
 }
 
-/** On a busy machine, grading can take so many times as long. */
+/** On a busy machine, grading can take up to this many times its budget. */
 const SLOWNESS_MAX = 4;
 
 /**
- * Begins the time for one program. The returned function says whether it is over. If others use the processors, it lasts longer, so that a
- * correct program does not lose points because of them.
+ * Starts the time budget for one program. The returned function says whether the budget is used up. If other processes keep the processors
+ * busy, the budget grows, so that a correct program does not lose points.
  */
 function budgetOf(ms: number): () => boolean {
   const [began, before] = [Date.now(), processorTimes()];
-  /** How many times as long everything takes because bft must wait for a processor. */
+  /** The factor by which waiting for a processor has slowed bft down. */
   const slowness = ({ ran, waited } = processorTimes()) =>
     ran === before.ran ? 1 : 1 + (waited - before.waited) / (ran - before.ran);
   return () => {
@@ -247,7 +247,7 @@ function budgetOf(ms: number): () => boolean {
   };
 }
 
-/** How long the main thread has used a processor, and how long it has waited for one. Only Linux says so. */
+/** How long the main thread has used a processor, and how long it has waited for one. Only Linux reports these times. */
 function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
   try {
     const [ran = 0, waited = 0] = readFileSync("/proc/self/schedstat", "utf8").split(" ").map(Number);
@@ -257,7 +257,7 @@ function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
   }
 }
 
-/** Starting `mkfifo` takes much longer than making a pipe, so it makes many at once. */
+/** One call of `mkfifo` makes this many pipes, because starting `mkfifo` takes much longer than making a pipe. */
 const MADE_AT_ONCE = 64;
 
 /**
@@ -276,7 +276,7 @@ function pipesIn(folder: string): () => Pipe {
       execFileSync("mkfifo", spare);
     }
     const file = spare.pop() as string;
-    // With a reader and a writer at hand, opening the ends of the pipe does not wait.
+    // Opening one end of a pipe waits for the other end. Open it for both reading and writing first, so that the next calls do not wait.
     const both = openSync(file, constants.O_RDWR);
     const read = openSync(file, constants.O_RDONLY);
     const write = openSync(file, constants.O_WRONLY);

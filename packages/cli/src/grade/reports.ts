@@ -33,7 +33,7 @@ export function gradesCsv(grades: readonly Grade[]): string {
     // A test that was not chosen has no points.
     return [grade.program, pointsOf(grade), ...tests.map((test) => points.get(test) ?? ""), note];
   });
-  // A spreadsheet would execute a text that begins like a formula.
+  // Escape texts that begin like a formula, because a spreadsheet would execute them.
   const safe = (cell: string | number) => (typeof cell === "string" && /^[=+\-@\t\r]/.test(cell) ? `'${cell}` : cell);
   return csvText([["program", "points", ...tests, "first problem"], ...rows.map((row) => row.map(safe))]);
 }

@@ -12,7 +12,7 @@ import { type Grade, pointsOf } from "./reports.js";
 
 const COLUMNS = 110;
 
-/** `name` is what the user typed to select the program, and `command` runs it. */
+/** `name` is shown in reports, `typed` selects the program in a suggested `bft grade` command, and `command` runs the program. */
 export type Subject = Readonly<Record<"name" | "typed" | "command", string>>;
 
 /** The bundled files that are necessary, and where to draw the world that failed. */

@@ -4,7 +4,7 @@ import { type Address, addressOf } from "../command-line/address.js";
 import { misuse } from "../command-line/errors.js";
 import { IMAGE_FOLDER } from "./deployment/deployment.js";
 
-/** Programs that listen there are reachable at all addresses of their machine, so it is no address of its own. */
+/** Wildcard addresses: a program can listen on them, but they do not name a machine. */
 const ANY = ["0.0.0.0", "::"];
 
 /**
@@ -33,7 +33,7 @@ export function hostsOf(list: string, port: number): readonly ReplicaHost[] {
 
 /** A folder has the name of its host. If another folder has that name, or several replicas run there, the port is added. */
 function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
-  // Colons have a meaning for `scp` and Docker, and a leading dash for all commands.
+  // Replace colons, which have a meaning for `scp` and Docker, and remove leading dashes, which look like flags.
   const nameOf = ({ host }: Address) => host.replaceAll(/[^\w.-]/g, "-").replace(/^-+/, "");
   const names = addresses.map(nameOf);
   const folders = addresses.map((address, index) => {
@@ -47,7 +47,7 @@ function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
 }
 
 /**
- * Returns the command that copies the folder of a replica to its host. @param to its name there. If there is such a folder, `scp` puts the new one into it.
+ * Returns the command that copies a replica's folder to its host. @param to the name on the host; if that folder exists, `scp` copies into it
  */
 export function copyCommand({
   host,

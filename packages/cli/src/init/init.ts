@@ -37,9 +37,9 @@ export async function runInit(request: InitRequest, output: Pick<Output, "object
   const kept = request.backup === undefined ? null : continuing(readBackup(request.backup), path.join(dir, OPERATOR_FOLDER));
   const service =
     kept === null || request.service !== undefined ? await serviceToReplicate(request.service ?? "kv") : kept.service;
-  // Without signatures, any machine could speak for all others.
+  // Never keep `--auth none` from a backup, because any machine could then speak for all others.
   const auth = kept?.auth === "none" ? "signatures" : kept?.auth;
-  // The hosts probably still have the folders of the old cluster.
+  // After a backup, give the folders new names, because the hosts probably still have the folders of the old cluster.
   const suffixOf = (clusterId: string) => (kept === null ? "" : `-${clusterId.slice(0, 6)}`);
   const config = await createHostFolders({
     ...request,
@@ -73,7 +73,7 @@ export async function runInit(request: InitRequest, output: Pick<Output, "object
   ]);
 }
 
-/** Shows the commands for one host as an example. The files for Docker Compose and Kubernetes say themselves what comes next. */
+/** Shows the commands for one host as an example. For Docker Compose and Kubernetes, the generated files explain the next steps. */
 function nextSteps(tools: readonly Tool[], host: string, folder: string, to: string, operator: string): readonly Line[] {
   if (tools.includes("compose") || tools.includes("kubernetes")) return [];
   const command = (text: string): Line => [span("  "), span(text, "strong")];

@@ -30,7 +30,7 @@ import { changeAlone } from "../up/lock.js";
 import { isDone, type NewHost, readyHosts } from "./hosts.js";
 import { caughtUp, presentIn } from "./present.js";
 
-/** A cluster whose replica lies should not wait long for what this replica has recorded. */
+/** The time limit for copying the records of leaving replicas. It is short, so that a liar cannot delay its own replacement for long. */
 const COLLECT_MS_MAX = 30_000;
 
 /**
@@ -65,7 +65,7 @@ export async function revokeClient(cluster: Cluster, name: string): Promise<{ re
   if (client === undefined) throw misuse(`no program has the name "${name}"; list them with: bft client list${dirFlag(dir)}`);
   return changeAlone(cluster, async (present) => {
     const { config } = present;
-    // Releases without this ability would leave the client its rights.
+    // Require `refusesForGood`, because a release without it would let the client keep its rights.
     const plan = await planChange(dir, config, { kind: "replace", replicas: [] }, await presentIn(present, "refusesForGood"));
     const next = await orderChange(dir, config, { ...plan, endedClients: [client] });
     if (isSpread(config)) adoptInHostFolders(dir, next);
@@ -93,7 +93,7 @@ export async function withOtherMembers(
   const named = hosts === undefined ? [] : hostsOf(hosts, config.replicas[0]?.port ?? 0);
   return changeAlone(cluster, async (present) => {
     if (isLocal) return inSteps(present, change, output, changeHere);
-    // The same command can have been interrupted after its change took effect.
+    // An earlier run of this command might have been interrupted after its change took effect.
     const now = { ...present, config: await presentCluster(present.dir) };
     if (isDone(now, change, named)) {
       adoptInHostFolders(now.dir, now.config);
@@ -119,7 +119,7 @@ async function inSteps(
   return { ...present, tookMs: performance.now() - beganMs };
 }
 
-/** The new replicas run on this machine. Those with new ids already run before the change. If it fails, they stop again. */
+/** Makes a change whose new replicas run on this machine. Replicas with new ids start before the change, and stop again if it fails. */
 async function changeHere(cluster: Cluster, change: MemberChange): Promise<ClusterConfig> {
   const { dir, config, replicaCommand: command } = cluster;
   const leaving = change.kind === "replace" ? change.replicas : [];
@@ -127,12 +127,12 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
   const added = plan.keys.map(({ principal }): number => principal.id);
   const early = added.filter((id) => config.replicas[id] === undefined);
   const next = await ordered();
-  // A replica that still works helps until the cluster has changed, and its successor begins with its data.
+  // Swap replaced replicas only now: an old replica helps until the cluster has changed, and its successor begins with its data.
   const late = added.filter((id) => !early.includes(id));
   await Promise.all(late.map(restart));
   return next;
 
-  /** An interrupted command can have left a new replica that still waits. */
+  /** Stops the replica first, because an interrupted command can have left a new replica that is still waiting. */
   async function restart(id: number): Promise<void> {
     await stopReplica(dir, id);
     await startReplica({ dir, id, command });
@@ -146,10 +146,10 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
       isOrdering = true;
       return await orderChange(dir, config, plan);
     } catch (error) {
-      // Without a clear refusal, the cluster might have changed, or still do so, and would then need them. Otherwise, the next `bft up` removes them.
+      // Unless the change was refused, it might still take effect, so keep the new replicas. If it never does, the next `bft up` removes them.
       const isRefused = error instanceof ClusterError && error.code === "refused";
       if (isOrdering && !isRefused) throw error;
-      // The order of an interrupted command has taken effect after all.
+      // Also keep the new replicas if the change of an earlier, interrupted command has taken effect.
       if ((await loadCluster(dir)).clusterId !== config.clusterId) throw error;
       await Promise.all(early.map((id) => stopReplica(dir, id)));
       forgetNewcomers(dir, plan);
@@ -158,7 +158,7 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
   }
 }
 
-/** The new replicas run on other machines, and wait for this. */
+/** Makes a change whose new replicas run on other machines. They are already running, and wait for the change. */
 async function changeThere(cluster: Cluster, change: MemberChange, ready: readonly NewHost[]): Promise<ClusterConfig> {
   const { dir, config } = cluster;
   const first = config.replicas.length;
@@ -166,9 +166,9 @@ async function changeThere(cluster: Cluster, change: MemberChange, ready: readon
   const hosts = change.kind === "replace" ? ready : ready.filter(({ id }) => id >= first && id < count);
   const leaving = config.replicas.map(({ id }) => id).filter((id) => id >= count || hosts.some((host) => host.id === id));
   const [present] = await Promise.all([
-    // Replicas without this ability would leave the clients their old keys.
+    // Require `refusesForGood`, because a release without it would keep accepting the clients' old keys.
     presentIn(cluster, "refusesForGood", leaving),
-    // Nobody can ask them later. If they are down, their newest records are lost.
+    // Copy the records of the leaving replicas now, because nobody can ask them later. If they are down, their newest records are lost.
     collectParts(cluster, { wanted: ["trace", "recording", "evidence"], replicas: leaving, timeoutMs: COLLECT_MS_MAX }),
   ]);
   const waiting = ready.filter((host) => !hosts.includes(host)).map(({ key }) => key);

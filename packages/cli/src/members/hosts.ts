@@ -26,15 +26,15 @@ import { toolsIn } from "../init/deployment/write.js";
 import { copyCommand } from "../init/hosts.js";
 import { span } from "../terminal/line.js";
 
-/** The host of a new replica, which runs there. */
+/** A host on which a new replica runs. */
 export interface NewHost extends ReplicaHost {
   readonly id: number;
   readonly key: NonNullable<ReturnType<typeof newcomerIn>>;
 }
 
 /**
- * Each new replica first gets a folder, which somebody must copy to its host. Resolves when all of them run and have a copy of the data. If
- * the command is interrupted before, nothing has changed, and the same command continues. @throws CliError or ClusterError
+ * Writes a folder for each new replica, which somebody must copy to its host. Resolves when all new replicas run and have a copy of the data.
+ * An interruption before that changes nothing, and the same command continues. @throws CliError or ClusterError
  */
 export async function readyHosts(
   { dir, config }: Cluster,
@@ -46,7 +46,7 @@ export async function readyHosts(
   const last = change.kind === "replace" ? 0 : protocolNamed(config.protocol).replicasFor(change.faults);
   const ids =
     change.kind === "replace" ? change.replicas : Array.from({ length: Math.max(0, last - first) }, (_, i) => first + i);
-  // If the same command was interrupted between two steps, some of the hosts have members already.
+  // If the same command was interrupted between two steps, members already run on some of the named hosts.
   const isTaken = (host: ReplicaHost) => config.replicas.some((replica) => isAt(host, replica));
   const hosts = named.length > ids.length ? named.filter((host) => !isTaken(host)) : named;
   if (hosts.length !== ids.length)
@@ -70,7 +70,7 @@ function isAt({ host, port }: ReplicaHost, replica: Readonly<{ host: string; por
   return replica.host === host && replica.port === port;
 }
 
-/** True if the cluster has changed like this already, because the same command was interrupted after that. */
+/** True if the cluster already has this change, because an earlier run of the command was interrupted after the change took effect. */
 export function isDone(
   { dir, config }: Pick<Cluster, "dir" | "config">,
   change: MemberChange,
@@ -84,13 +84,13 @@ export function isDone(
   const [host] = hosts;
   const member = config.replicas[id];
   if (host === undefined || member === undefined || !isAt(host, member)) return false;
-  // At its end, the command gives the new member's key the usual name (`adoptInHostFolders`). After that, the same command wants another key.
+  // The command's last step renames the new member's key (`adoptInHostFolders`). A key with its temporary name shows an interruption.
   const paths = new ClusterPaths(folderFor({ dir, config }, change, host));
   const next = paths.nextReplicaKey(id);
   return keysIn(paths, id).some(({ path: file, publicKey }) => file === next && toHex(publicKey) === member.publicKey);
 }
 
-/** @throws CliError if a replica that stays already runs there */
+/** Returns the path of the folder for `host`. @throws CliError if a replica that stays already runs at that address */
 function folderFor({ dir, config }: Pick<Cluster, "dir" | "config">, change: MemberChange, host: ReplicaHost): string {
   const leaving = change.kind === "replace" ? change.replicas : [];
   const neighbour = config.replicas.find((each) => each.host === host.host && !leaving.includes(each.id));
@@ -101,9 +101,9 @@ function folderFor({ dir, config }: Pick<Cluster, "dir" | "config">, change: Mem
 }
 
 /**
- * Makes room for the folder of a new replica's host. A folder that was in this place can contain the only copy of a key, so it is renamed, and
- * never deleted. Returns the new replica's key if an interrupted command has already written the folder.
- * @throws CliError if a replica that stays already runs there
+ * Makes room for the folder of a new replica's host. An old folder in this place is renamed and never deleted, because it can contain the only
+ * copy of a key. Returns the new replica's key if an interrupted command has already written the folder.
+ * @throws CliError if a replica already runs at that address, or from that folder
  */
 export function placeFor({ dir, config }: Pick<Cluster, "dir" | "config">, change: MemberChange, host: ReplicaHost, id: number) {
   const folder = folderFor({ dir, config }, change, host);

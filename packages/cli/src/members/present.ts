@@ -16,7 +16,7 @@ type Ability = "canChangeMembers" | "refusesForGood";
 type Seen = { readonly id: number; readonly status: Pick<ReplicaStatus, Ability> | null };
 
 /**
- * @param leaving replicas that might lie about this, and need not support the change
+ * @param leaving replicas to skip, because they might lie about `ability`, and need not support the change
  * @throws CliError if another replica runs a release of bft without this ability
  */
 export function refuseIfOld(replicas: readonly Seen[], ability: Ability, leaving: readonly number[]): void {
@@ -38,20 +38,20 @@ export async function presentIn(
     const { replicas } = await lookAt(cluster);
     refuseIfOld(replicas, ability, leaving);
     const up = replicas.filter(({ status }) => status !== null).map(({ id }) => id);
-    // After the last change, replicas do not answer for a moment.
+    // Try again, because replicas do not answer for a moment after a change of the members.
     if (up.length > cluster.config.faults || looks === LOOKS_MAX) return { leader: currentPrimary(replicas)?.id ?? null, up };
     await setTimeout(LOOK_EVERY_MS);
   }
 }
 
 /**
- * True if at most f replicas lack the data with which the cluster began. A new one that answers must have it.
+ * True if at most f replicas lack the data with which the cluster began, and every new replica that answers has that data.
  * @param before the cluster without the new replicas @param executed what each replica has executed, or null if it doesn't answer
  */
 export function haveData(now: ClusterConfig, before: ClusterConfig, executed: readonly (number | null)[]): boolean {
   const isNew = (id: number) => before.replicas[id]?.publicKey !== now.replicas[id]?.publicKey;
   const without = now.replicas.filter(({ id }) => (executed[id] ?? -1) < (now.start?.seq ?? 0));
-  // A replica that has just changed its cluster does not answer for a moment.
+  // Tolerate new replicas that do not answer, because a replica is silent for a moment after it has changed its cluster.
   return without.length <= now.faults && !without.some(({ id }) => isNew(id) && executed[id] !== null);
 }
 

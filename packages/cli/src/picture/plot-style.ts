@@ -7,7 +7,7 @@ import { LETTER } from "./vega.js";
 export const FONT = 7.5;
 /** The width of the labels next to the vertical axis. */
 const AXIS = 24;
-/** What a plot needs beside its axes, on both sides. */
+/** The space that a plot needs to the left and to the right of its panels. */
 const LEFT = 38;
 export const RIGHT = 5;
 export const panelWidth = (widthMm: number) => pointsIn(widthMm) - LEFT - RIGHT;
@@ -25,7 +25,7 @@ export const LOOKS = [
   { colour: "#56b4e9", dashes: [2, 2.5] },
 ] as const;
 
-/** People who restyle a plot begin here. */
+/** To restyle all plots, change this object. */
 export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
   font: "Helvetica, Arial, sans-serif",
   background: "white",
@@ -49,7 +49,7 @@ export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
     titlePadding: 3,
   },
   axisX: { grid: false, labelFlush: false },
-  // With a fixed width, the axes of both parts are aligned, whatever their labels.
+  // A fixed width keeps the vertical axes of all panels aligned, whatever their labels.
   axisY: { minExtent: AXIS, maxExtent: AXIS, domain: false, ticks: false },
   legend: { labelFontSize: FONT, labelColor: INK, orient: "top", direction: "horizontal", symbolType: "stroke", offset: 5 },
 };
@@ -70,7 +70,7 @@ const LOGARITHMIC_FROM = 20;
 const POWERS = Array.from({ length: 10 }, (_, power) => 10 ** (power - 2));
 
 /**
- * A logarithmic axis has labels at 1, 2 and 5 of each power of ten, or only at the powers if these are many. It has no zero, so confidence
+ * A logarithmic axis has labels at 1, 2 and 5 times each power of ten, or only at the powers if it spans many. It has no zero, so confidence
  * intervals that reach far below all values are cut off.
  */
 export function axisFor(title: string, values: readonly number[], intervals = values) {
@@ -102,7 +102,7 @@ interface View {
   readonly layers: (x: object) => readonly object[];
 }
 
-/** The heights of a single panel, of each of two or three, and of each of more. */
+/** The height of each panel, for plots with one, two, three, and four or more panels. */
 const HEIGHTS = [110, 72, 72, 52] as const;
 
 /** Puts panels with the same horizontal axis below each other. Only the last one has labels there. */
@@ -142,7 +142,7 @@ export function faultsOverTime(faults: readonly Marked[], end: number, width: nu
 
 type Marked = Readonly<{ text: string; at: number }>;
 
-/** Gives each label the lowest row in which it covers neither a later one nor the line above it. */
+/** Gives each label the lowest row in which it covers neither a later label nor the line that leads up to a later label. */
 function placedFaults(faults: readonly Marked[], end: number, width: number) {
   const taken: { readonly row: number; readonly x: number; readonly from: number; readonly to: number }[] = [];
   const placed = faults

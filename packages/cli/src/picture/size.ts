@@ -3,7 +3,7 @@ const MM_PER_INCH = 25.4;
 /** Enough for a printed line drawing. */
 const PIXELS_PER_INCH = 600;
 
-/** A page with two columns has about this width, and one of its columns has 84 mm. */
+/** The approximate width of a page's text. If the page has two columns, each is `COLUMN_MM` wide. */
 export const PAGE_MM = 178;
 export const COLUMN_MM = 84;
 

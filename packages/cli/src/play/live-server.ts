@@ -102,7 +102,7 @@ async function liveState(cluster: Cluster, seen: number): Promise<LiveState> {
   const executed = Math.max(0, ...replicas.map(executedBy));
   const latest = executed > seen && executed > 0 ? await latestChart(cluster) : null;
   // Replicas record their events with a short delay. Until the new chart is complete, the page keeps the old one.
-  // After a change of the members, the latest chart can show those before it.
+  // After a change of the members, the latest chart can still show the old members.
   const isOld = latest !== null && latest.replicas !== replicas.length;
   const isNew = latest !== null && !isOld && isComplete(latest, executed, replicas);
   return {

@@ -26,7 +26,7 @@ export function chartPage(pageFile: string, chart: Chart, violation: Violation |
     throw new CliError("bad-trace", `a page cannot show this cluster: ${reasonOf(error)}`, 2);
   }
   const recording: Recording = { facts, violation: violation?.what ?? null, chart };
-  // Clients' operations might be hostile. Without `<`, they can't close the element.
+  // Escape `<`, so that a hostile operation from a client cannot close the script element.
   const data = JSON.stringify(recording).replaceAll("<", "\\u003c");
   return pageWith(pageFile, `<script type="application/json" id="recording">${data}</script>`);
 }

@@ -78,7 +78,7 @@ export function replayTo(request: ReplayWish, number: number): InputView {
 
 const INDENT = 2;
 const NUMBER_WIDTH = 4;
-/** The JSON output has the whole text. */
+/** Longer effects are shortened, except in the JSON output. */
 const EFFECT_COLUMNS_MAX = 1_000;
 
 export function inputLines(seen: InputView, width: number): readonly Line[] {
@@ -169,7 +169,7 @@ export function listJson(list: InputList) {
   };
 }
 
-/** The JSON output has all slots. */
+/** Only this many slots are shown, except in the JSON output. */
 const SLOTS_SHOWN_MAX = 12;
 const TITLE_WIDTH = 14;
 const DIGEST_LENGTH = 12;

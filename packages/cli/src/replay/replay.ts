@@ -109,7 +109,7 @@ function addTo(life: ReturnType<typeof lifeOf>, event: EventOf<"input" | "skippe
     return;
   }
   if (event.kind === "torn") {
-    // A killed process leaves only one incomplete part. If there are two incomplete parts, something between them is missing.
+    // A killed process leaves only one incomplete part, at the end. A second incomplete part means that something is missing in between.
     if (life.tornBytes > 0) life.notDone ??= { kind: "damaged", detail: "a part of it is missing" };
     life.tornBytes += event.bytes;
     return;

@@ -7,10 +7,10 @@ import { span, type Tone } from "../terminal/line.js";
 import { clockTime } from "../terminal/text.js";
 
 const LOOK_EVERY_MS = 1000;
-/** There can be thousands of these per second. */
+/** These events are not reported, because there can be thousands of them per second. */
 const FREQUENT: readonly string[] = ["executed", "checkpoint-stable"] satisfies ReplicaEvent["event"]["kind"][];
 
-/** What the sentences are about. */
+/** The parts of a replica's process that the narrator reports on. */
 type Narrated = Pick<ReplicaProcess, "cluster" | "listensAt" | "peers" | "links" | "whyWaiting">;
 
 /** Tells people in the terminal, or in the log of a container, what a replica does and why it waits. */
@@ -22,14 +22,14 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
   return { onEvent, follow, look, end };
 
   function onEvent(event: ReplicaEvent["event"]): void {
-    // The sentences about links say more.
+    // Skip events about links, because `look` describes the links in more detail.
     const isAboutLink = event.kind === "link" || (event.kind === "refused" && /^told-|^handshake-timeout$/.test(event.reason));
     if (FREQUENT.includes(event.kind) || isAboutLink) return;
     const [entry] = withEvent(emptyFeed, id, { atMs: Date.now(), event }, config.protocol).entries;
     if (entry !== undefined) say(entryText(entry), entry.tone);
   }
 
-  /** Call it again if another object takes over the same replica, for example because the members of the cluster have changed. */
+  /** Starts to report on `replica`. Call this again if another object takes over, for example because the members of the cluster have changed. */
   function follow(replica: Narrated): void {
     const { clusterId, replicas, protocol, faults, service } = replica.cluster;
     const isSame = narrated?.cluster.clusterId === clusterId;
@@ -58,7 +58,7 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
     say(`replica ${id} has stopped`);
   }
 
-  /** Says what has changed. Happens every second. */
+  /** Reports what has changed. A timer calls this every second. */
   function look(): void {
     if (narrated === null) return;
     const places = narrated.peers();
@@ -66,7 +66,7 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
       const { host, port } = places[replica] ?? { host: "", port: 0 };
       const where = `replica ${replica} at ${addressText({ host, port })}`;
       if (connected) sayOnce(replica, `reaches ${where}`, "plain");
-      // This replica itself closes its links when it ends, or moves to the next cluster.
+      // `closed` is not a problem: this replica closes its own links when it ends, or moves to the next cluster.
       else if (problem !== null && problem !== "closed")
         sayOnce(replica, `cannot reach ${where}: ${whyUnreachable(problem)}`, "warn");
     }

@@ -87,7 +87,7 @@ export async function playScenario(options: PlayOptions): Promise<readonly Outco
 async function playOn(protocol: ProtocolName, options: PlayOptions, signals: Signals): Promise<Outcome | null> {
   const { scenario, withoutLies, stageFor, onStage, onEntry, onOutcome } = options;
   const stage = await stageFor(protocol).catch((error: unknown) => {
-    // The interruption can also end a replica that was just starting.
+    // Ignore errors after an interruption, because the signal can also end a replica that was just starting.
     if (signals.stopped()) return null;
     throw error;
   });

@@ -45,7 +45,7 @@ const MARKS: Readonly<Record<Entry["verdict"], Span>> = {
 };
 
 export function entryLines({ at, step, kind, say, did, verdict, why }: Entry, columns: number): readonly Line[] {
-  // The outcome is printed next, and includes the same information.
+  // Skip the last entry unless it failed, because the outcome is printed next and includes the same information.
   if (kind === "end" && verdict !== "failed") return [];
   const lead = span(`${fit(String(step ?? ""), NUMBER, "right")}${fit(clock(at), TIME, "right")}  `, "dim");
   const room = Math.max(30, columns - lead.text.length);

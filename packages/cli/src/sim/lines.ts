@@ -65,7 +65,7 @@ export function coverageOf(situations: ReadonlySet<string>, protocol: string) {
   return { situations: situations.size, reasons: reasons.length, never: reasons.filter((reason) => !seen.has(reason)) };
 }
 
-/** Short searches miss most reasons. To see them all, use --json. */
+/** Reasons that never occurred are listed only if there are at most this many, because short searches miss most. --json lists them all. */
 const NEVER_SHOWN = 5;
 
 export function huntLines(end: HuntEnd): readonly Line[] {
@@ -86,7 +86,7 @@ export function huntLines(end: HuntEnd): readonly Line[] {
   return [
     [verdict, span(missing === null ? ` in ${range}${left}` : `: in ${range}, ${missing}${left}`)],
     [span(`${[speed, ...amounts(totals)].join(", ")}; results: ${folder}`, "dim")],
-    // Users' programs don't say why they ignore a message.
+    // Omit the line about refusals for users' programs, because they don't say why they ignore a message.
     ...(reasons === 0 ? [] : [[span(`${refused}, for ${reasons - never.length} of ${reasons} reasons${unseen}`, "dim")]]),
     ...(totals.undecided === 0 ? [] : [[span(undecided, "warn")]]),
   ];
@@ -108,7 +108,7 @@ export function violationLines(found: FoundViolation): readonly Line[] {
   ];
 }
 
-/** A seed has passed, but a repeated run of it was different. */
+/** Reports a seed that passed, but behaved differently when it ran again. */
 export function differenceLine(seed: number, different: string): Line {
   return [span(`seed ${seed}: `, "strong"), span(printable(different), "warn")];
 }
@@ -166,7 +166,7 @@ export function planLine(plan: Plan): Line {
   return [span("  options  ", "dim"), span(parts.join(", "))];
 }
 
-/** Nobody knows the views and state transfers of a user's program. */
+/** Omits views and state transfers for a user's program, because the simulator cannot see them. */
 export function statsLine(
   { simulatedMs, delivered, executed, answered, view, crashes, transfers, lies }: SimulationStats,
   isOfProgram = false,

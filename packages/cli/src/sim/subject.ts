@@ -83,7 +83,7 @@ export async function subjectOf(file: string | undefined, { seed, ...flags }: Pi
   const { transcript } = parsed;
   const { protocol, service } = transcript.plan;
   await allowService(service);
-  // Anybody can write a command into a file.
+  // Require the user's consent, because anybody can write a command into a transcript.
   if (isProgram(protocol) && flags.protocol !== protocol)
     throw misuse(`${file} runs a program on your computer; if you trust it, add: --protocol ${shellWord(protocol)}`);
   if (!isProgram(protocol) && flags.protocol !== undefined) throw misuse(COMPLETE);

@@ -5,7 +5,7 @@ import { misuse } from "../command-line/errors.js";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
 
-/** An error message names this many operations. Those that only the gateway needs come later. */
+/** An error message lists only this many operations. The operations that only the gateway needs come later in the usage text. */
 const NAMED_MAX = 5;
 
 /** Returns a command that works with the cluster's service, such as `bft submit "set x 1"`. */
@@ -30,7 +30,7 @@ export function refuseMistyped({ dir, config }: Cluster, operations: readonly st
     refuseOddSpace(operation, words.slice(0, forms.get(words[0] ?? "") ?? 1).join(""));
     refuseOddSpace(operation, operation.slice(-1));
   }
-  // Users' services can have operations that they do not describe.
+  // Check only the operations of built-in services, because users' services can have operations that they do not describe.
   const known = SERVICES.get(name)?.usage === usage ? forms : null;
   const [first = "", second] = operations;
   const isStrange = known !== null && second !== undefined && !known.has(first) && !first.includes(" ");
@@ -43,7 +43,7 @@ export function refuseMistyped({ dir, config }: Cluster, operations: readonly st
   if (known !== null) for (const operation of operations) refuseMalformed(operation, name, usage, known);
 }
 
-/** The service would refuse it, too, but only after the replicas have ordered it. */
+/** Refuses an unknown or incomplete operation early. The service would refuse it too, but only after the replicas have ordered it. */
 function refuseMalformed(operation: string, service: string, usage: string, forms: ReadonlyMap<string, number>): void {
   const [word = "", ...rest] = operation.split(" ");
   const all = usage.split(" | ");

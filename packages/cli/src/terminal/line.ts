@@ -28,7 +28,7 @@ export function merged(line: Line): Line {
   const spans: Span[] = [];
   for (const { text, tone } of line) {
     const last = spans.at(-1);
-    // Spaces look the same in every colour, but not on a bar.
+    // Spaces look the same in every colour, unless the tone has a background.
     const isSame = last?.tone === tone || (/^ *$/.test(text) && !/chosen|Bar/.test(`${last?.tone} ${tone}`));
     if (last && isSame) spans[spans.length - 1] = span(last.text + text, last.tone);
     else if (text !== "") spans.push(span(text, tone));
@@ -74,7 +74,7 @@ export function painter(kind: "text" | "plain" | "colour", ascii = false) {
   };
 }
 
-// Ink uses the same object. `wantsColour` decides whether there are colours, not the terminal.
+// Always enable chalk, which Ink also uses. `wantsColour` decides whether to use colours, not chalk's own detection.
 chalk.level = 1;
 const asIs = (text: string) => text;
 

@@ -8,7 +8,7 @@ const MARGIN = 12;
 const TITLE_BAR = 28;
 const FONTS = "ui-monospace, 'DejaVu Sans Mono', 'Cascadia Mono', Menlo, Consolas, monospace";
 
-/** Every word begins in the correct column, whatever font the viewer uses. */
+/** Draws a terminal screen as SVG. Every word begins in the correct column, whatever font the viewer uses. */
 export function svgScreen(name: string, columns: number, lines: readonly Line[]): string {
   const width = round(columns * CELL.width + 2 * MARGIN);
   const height = lines.length * CELL.height + TITLE_BAR + 2 * MARGIN;

@@ -10,7 +10,7 @@ export interface Column {
   readonly priority: number;
 }
 
-/** A column that finds its cell in each row. */
+/** A column, with a function that returns its cell for a row. */
 export type ColumnOf<Row> = Column & { readonly cell: (row: Row) => Span };
 
 export function column<Row>(

@@ -77,7 +77,7 @@ export function replicasNamed(ids: readonly number[]): string {
   return `${ids.length === 1 ? "replica" : "replicas"} ${listed(names)}`;
 }
 
-/** Divides items into runs of neighbours. An item begins a new run unless it `continues` the latest one. */
+/** Divides `items` into runs of consecutive items. An item begins a new run unless it `continues` the latest run. */
 export function runsOf<Item>(items: readonly Item[], continues: (run: [Item, ...Item[]], item: Item) => boolean) {
   const runs: [Item, ...Item[]][] = [];
   for (const item of items) {

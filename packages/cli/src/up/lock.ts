@@ -12,8 +12,8 @@ const END_POLL_MS = 20;
 const DOWN_POLL_MS = 300;
 
 /**
- * Until the lock is released, no other command can create, start or change the cluster. It would take the keys of new replicas for
- * those of an interrupted command, and delete them.
+ * Until the lock is released, no other command can create, start or change the cluster. Such a command would mistake the keys of new
+ * replicas for leftovers of an interrupted command, and delete them.
  */
 export function lockCluster(dir: string): { release(): void } & Disposable {
   const paths = new ClusterPaths(dir);
@@ -24,13 +24,13 @@ export function lockCluster(dir: string): { release(): void } & Disposable {
   }
   const release = () => {
     lock.release();
-    // This fails if the folder contains a cluster, so that it is kept.
+    // Remove the folder if it is empty. If it contains a cluster, `rmdirSync` fails and the folder stays.
     orNull(() => rmdirSync(paths.dir));
   };
   return { release, [Symbol.dispose]: release };
 }
 
-/** Changes a running cluster while no other command does. @throws CliError if another one does, or has just done so */
+/** Calls `change` while holding the cluster's lock. @throws CliError if another command holds the lock, or has just changed the members */
 export async function changeAlone<T>(cluster: Cluster, change: (present: Cluster) => Promise<T>): Promise<T> {
   const { dir } = cluster;
   using _lock = lockCluster(dir);

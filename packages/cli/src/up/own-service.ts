@@ -30,7 +30,7 @@ export function runsService(dir: string, config: ClusterConfig, service: string)
   return isMadeFrom(dir, config.module, service);
 }
 
-/** Returns null if one of the services comes with bft, because its code can't be changed into the other's. */
+/** Says that the cluster runs other code than `service`. Returns null if either service is built in, because an upgrade is then impossible. */
 export function whyOtherCode(dir: string, { module }: ClusterConfig, service: string): string | null {
   if (module === null || !isOwnModule(service)) return null;
   const [file, at] = [shellWord(service), dirFlag(dir)];
@@ -55,9 +55,9 @@ export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "
 }
 
 function isSame(name: string, copy: string): boolean {
-  // The build adds comments with paths, which depend on the current folder.
+  // Ignore comments, because the build adds comments with paths that depend on the current folder.
   const plain = (code: string) => code.replace(/^\s*\/\/.*$/gm, "");
-  // Most files are older than their copy, and then there is nothing to build.
+  // Skip the build if the file is older than its copy, which is the usual case.
   const isOlder = () => statSync(name).mtimeMs < statSync(copy).mtimeMs;
   return orNull(() => isOlder() || plain(builtModule(name)) === plain(readFileSync(copy, "utf8"))) ?? false;
 }

@@ -191,14 +191,14 @@ export async function prepareCluster(
   if (kept !== null) onNote(`converted this cluster from an earlier release of bft; its old files are in ${fromHere(kept)}`);
   const exists = clusterExists(dir);
   if (exists) await refuseIfSpread(dir);
-  // The replicas of a damaged folder can still run.
+  // If cluster.json is damaged, continue, so that `refuseIfRunning` can still report running replicas.
   const known = exists && !fresh ? await loadCluster(dir).catch(() => null) : null;
   if (known !== null) refuseIfOther(request, known);
   if (exists) refuseIfRunning(request);
   if (exists && !fresh) {
     const there = known ?? (await loadCluster(dir));
     refuseReads(there.protocol, request.reads);
-    // With other ports, nobody would find the original of a copied folder.
+    // If this folder is a copy, check for the running original now. After a change of the ports, it could no longer be found.
     await refuseIfRunningElsewhere(dir, there);
     return { config: await changeCluster(dir, request), created: false };
   }
@@ -212,7 +212,7 @@ export async function prepareCluster(
   return { config, created: true };
 }
 
-/** Even with --fresh, because the folder can have the only copy of a key. @throws CliError if the cluster runs on several machines */
+/** @throws CliError if the cluster runs on several machines, even with --fresh, because the folder can have the only copy of a key */
 async function refuseIfSpread(dir: string): Promise<void> {
   const config = await loadCluster(dir).catch(() => null);
   if (config === null ? !isOfOneMachine(dir) : !isSpread(config)) return;
@@ -223,10 +223,10 @@ async function refuseIfSpread(dir: string): Promise<void> {
   throw new CliError("several-machines", `the cluster in ${dir} runs on several machines; ${next}`);
 }
 
-/** A new cluster would never read this data again. @throws CliError if there is data, but no cluster.json that says whose it is */
+/** @throws CliError if the folder has replicas' data but no cluster.json, because a new cluster would never read that data again */
 function refuseIfNameless(dir: string): void {
   const { config, copyOf } = new ClusterPaths(dir);
-  // The deletion of a cluster begins with the copies. If it was interrupted, nobody wants the data.
+  // Deleting a cluster removes the folder of copies first. So without that folder, the data is left from an interrupted deletion.
   if (!existsSync(dirname(copyOf(config)))) return;
   const ids = replicasIn(dir);
   if (!ids.some((id) => readdirSync(join(dir, `replica-${id}`)).some(isLogName))) return;

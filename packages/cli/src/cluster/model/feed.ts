@@ -30,7 +30,7 @@ export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "p
   return append(feed, { atMs, tone, key: "note", replicas: [], text, executed: null });
 }
 
-/** While the members change, all replicas connect anew, and some are earlier than others. That is no news. */
+/** For this long before and after a change of the members, the feed omits reconnections, because all replicas reconnect then. */
 const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
@@ -57,7 +57,7 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   if (same?.key !== key || atMs - same.atMs > MERGE_WITHIN_MS)
     return append(feed, { atMs, tone, key, replicas: [replica], text, executed: null });
   const replicas = [...new Set([...same.replicas, replica])].sort((a, b) => a - b);
-  // A replica that joins a view change does not know the reason for it, so keep the text from the other replicas.
+  // A replica that only joins a view change does not know its reason, so keep the text that an earlier replica reported.
   const joins = /: \d+ replicas ask for /.test(text);
   return replace(feed, same, { ...same, replicas, text: joins ? same.text : text });
 }
@@ -129,7 +129,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
     case "damaged":
       return own("bad", event.why);
     case "refused": {
-      // Nobody was refused here: the peer has lost its connection, or its process has started again.
+      // Do not show this as a refusal: the peer has only reconnected, after a lost connection or a restart.
       if (event.reason === "connection-replaced") return own("dim", `${event.from} has connected again`);
       if (event.reason.endsWith("handshake-cluster"))
         return own("dim", `refused ${event.from}: it has another cluster, or learns of a change of the members later`);

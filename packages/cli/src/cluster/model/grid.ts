@@ -3,8 +3,8 @@ import { convictionsOf, isHonest, type Observation } from "./model.js";
 import { primaryIn } from "./slots.js";
 
 /**
- * `lied`: the replica proposed two different batches, or voted for another batch than most.
- * `deceived`: it has another batch than most, because the primary lied to it.
+ * `lied`: the replica proposed two different batches, or voted for a different batch than most replicas.
+ * `deceived`: the replica has a different batch than most replicas, because the primary lied to it.
  */
 export type SlotPhase = "nothing" | "pre-prepared" | "prepared" | "committed" | "executed" | "lied" | "deceived";
 
@@ -52,7 +52,7 @@ export function phaseOf(slot: SlotStatus | undefined): SlotPhase {
   return slot?.prePrepared ? "pre-prepared" : "nothing";
 }
 
-/** Finds the replicas that lied about a slot, and those that have another batch than the committed or most common one. */
+/** Finds the replicas that disagree with a slot's committed or most common batch, and says for each whether it lied or was deceived. */
 function splitAt(
   replicas: readonly Observation[],
   slotOf: (id: number) => SlotStatus | undefined,
@@ -73,7 +73,7 @@ function splitAt(
   const primary = primaryIn(counts.view, status, replicas.length);
   const convicted = convictionsOf(replicas);
   const isProven = (id: number | null) => id !== null && convicted.has(id);
-  /** What a replica does now says nothing about this slot, because its lies might have begun later, or ended. */
+  /** Ignores whether the replica lies now, because it might have started or stopped lying since this slot. */
   const liedHere = (id: number) => {
     if (id === primary) return true;
     const own = slotOf(id);
@@ -83,6 +83,6 @@ function splitAt(
     return isProven(id) || !isProven(primary);
   };
   const parts = new Map(contrary.map((id) => [id, liedHere(id) ? ("lied" as const) : ("deceived" as const)]));
-  // An honest replica votes for what the primary proposes.
+  // If a replica was deceived, the primary lied, because an honest replica votes for what the primary proposes.
   return primary !== null && [...parts.values()].includes("deceived") ? parts.set(primary, "lied") : parts;
 }

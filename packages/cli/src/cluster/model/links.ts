@@ -32,20 +32,20 @@ export function isIsolated(id: number, replicas: readonly Observation[]): boolea
   return replica !== undefined && replicas.every((other) => other === replica || areCut(replica, other));
 }
 
-/** What is known about a replica on another machine if this folder belongs to the host of another replica. */
+/** Why nothing is known about a replica on another machine, if this folder belongs to a host and not to the operator. */
 export const ONLY_OPERATOR = "only the operator can ask it";
 
-/** The honest replicas that say that they have a connection to this one. */
+/** Returns the honest replicas that report a connection to replica `id`. */
 function connectedTo(id: number, replicas: readonly Observation[]): readonly Reporter[] {
   return replicas.filter(isHonest).filter((from) => linkOf(from, { id })?.connected);
 }
 
-/** True if neither we nor any honest replica that answers has a connection to it. */
+/** True if neither this program nor any honest replica that answers has a connection to replica `id`. */
 export function isUnreached({ id, process }: Observation, replicas: readonly Observation[]): boolean {
   return process === "elsewhere" && connectedTo(id, replicas).length === 0;
 }
 
-/** Says all that is known about a replica `elsewhere`: what happened here, and whether the other replicas reach it. */
+/** Describes a replica that is `elsewhere`: why this program cannot ask it, and whether the other replicas reach it. */
 export function unknownText({ id, whyUnknown }: Observation, replicas: readonly Observation[]): string {
   const asked = replicas.filter(isHonest).map((replica) => replica.id);
   const connected = connectedTo(id, replicas).map((replica) => replica.id);

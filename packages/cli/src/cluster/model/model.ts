@@ -8,7 +8,7 @@ import { type Cluster, quorumOf } from "../cluster.js";
 export type ClusterFacts = Readonly<ReturnType<typeof factsOf>>;
 
 export interface ObservedProcess {
-  /** `elsewhere`: it belongs to another machine and does not answer, so nobody here knows whether it runs. */
+  /** `elsewhere`: the replica belongs to another machine and does not answer, so this program cannot tell whether it runs. */
   readonly process: "unknown" | "starting" | "running" | "paused" | "down" | "elsewhere";
   readonly pid: number | null;
   readonly replay: ReplayProgress | null;
@@ -27,7 +27,7 @@ export interface Observation extends ObservedProcess {
   readonly answers: boolean;
   /** True if the process is running but did not answer in time. */
   readonly busy: boolean;
-  /** True if it has told a lie, even if its process has restarted since. */
+  /** True if the replica has ever told a lie, even if its process has restarted since. */
   readonly hasLied: boolean;
   /** The counters of the last two seconds. */
   readonly samples: readonly Sample[];
@@ -107,7 +107,7 @@ export function credible(replicas: readonly Observation[]): readonly Reporter[] 
   return honest.length > 0 ? honest : replicas.filter(isLying);
 }
 
-/** True if the replica has no records, and first asks the others whether it has voted before. */
+/** True if the replica has no records, and is still asking the other replicas whether it has voted before. */
 export function asks({ answers, status }: Observation): boolean {
   return answers && status?.asks === true;
 }

@@ -14,7 +14,7 @@ export type WatchAction =
   | { readonly kind: "round-trips"; readonly atMs: number; readonly tookMs: readonly number[] }
   /** The replica did not report its status, or its connection ended. */
   | { readonly kind: "lost"; readonly id: number; readonly atMs: number }
-  /** The replica belongs to another machine and does not answer. If `isNews` is false, that needs no mention in the events. */
+  /** The replica belongs to another machine and does not answer. The feed mentions this only if `isNews` is true. */
   | { readonly kind: "unreached"; readonly id: number; readonly atMs: number; readonly why: string; readonly isNews: boolean }
   | MembersChange
   | { readonly kind: "note"; readonly atMs: number; readonly text: string; readonly tone: Tone }
@@ -31,7 +31,7 @@ interface MembersChange {
 
 const SILENT_AFTER_MS = 3000;
 const RATE_OVER_MS = 2000;
-/** If this program was stopped, the reports that waited for it arrive together. Only the latest of them belongs to its time. */
+/** Of the reports that arrive within this time, only the latest is a sample. Old reports arrive together after this program was suspended. */
 const TOGETHER_MS = 100;
 /** The number of slots to keep for each replica. A status contains fewer slots, but users can also look back at older ones. */
 const REMEMBERED_MAX = 256;
@@ -109,7 +109,7 @@ function onStatus(model: ClusterModel, { id, atMs, status, events }: Extract<Wat
   return { ...next, feed: told, nowMs: Math.max(model.nowMs, atMs) };
 }
 
-/** Keeps the last report. */
+/** The replica's last status stays in the model. */
 function onUnreached(model: ClusterModel, { id, atMs, why, isNews }: Extract<WatchAction, { kind: "unreached" }>): ClusterModel {
   const before = model.replicas[id];
   if (before === undefined || (before.process === "elsewhere" && before.whyUnknown === why)) return model;

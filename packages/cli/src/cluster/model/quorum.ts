@@ -6,22 +6,22 @@ type Cluster = Pick<ClusterModel, "replicas"> & { readonly facts: Pick<ClusterMo
 
 export type QuorumOutlook = ReturnType<typeof quorumOutlook>;
 
-/** How long clients wait by default. A link that is slower than that is as good as cut. */
+/** How long clients wait by default. A link with a longer delay counts as cut. */
 export const PATIENCE_MS = 10_000;
-/** Above these limits, lost time and lost messages can add up to more than clients wait. */
+/** A link with more delay or loss than these limits can make a request take longer than clients wait. */
 const SLOW_MS = 500;
 const LOSSY = 0.3;
 
 /**
- * Judges whether a quorum can decide. Some of what matters cannot be known from outside: whether a liar votes, how a slow or lossy
- * link behaves next, and what a replica does that cannot be asked. So a quorum is certain only if it needs none of them, and
- * impossible only if it lacks votes even with their help.
+ * Judges whether a quorum can decide. Three things cannot be known from outside: whether a liar votes, how a slow or lossy link
+ * behaves next, and what an unreachable replica does. A quorum is `certain` only if it depends on none of these things. It is
+ * `impossible` only if votes are missing even in the best case.
  */
 export function quorumOutlook({ replicas, facts }: Cluster) {
   const { quorum } = facts;
   const connected = connectedGroup({ replicas, facts }, isSound);
   const possible = replicas.filter(mightVote);
-  // Those that nobody reaches might still reach each other.
+  // Replicas that no honest replica reaches might still reach each other.
   const unreached = possible.filter((replica) => isUnreached(replica, replicas));
   const areApart = (a: Observation, b: Observation) =>
     (unreached.includes(a) && isHonest(b)) || (unreached.includes(b) && isHonest(a));
@@ -42,7 +42,7 @@ export function quorumOutlook({ replicas, facts }: Cluster) {
   } as const;
 }
 
-/** Returns a connected group of voters, or none if it is no quorum. Its links can still be slow. */
+/** Returns a connected group of voters, or an empty list if the group is smaller than a quorum. The group's links can still be slow. */
 export function coreOf(cluster: Cluster): readonly Reporter[] {
   const group = connectedGroup(cluster, (from, to) => !isCut(from, to));
   return group.length < cluster.facts.quorum ? [] : group;
@@ -52,7 +52,7 @@ type Broken = ReadonlyMap<Reporter, readonly Reporter[]>;
 
 /**
  * Returns the largest group of voters in which every link works in both directions. PBFT promises progress only to such a quorum,
- * because the others can then count as faulty (§2). A quorum with the primary is preferred, because it needs no view change. If
+ * because the remaining replicas can then count as faulty (§2). A quorum with the primary is preferred, because it needs no view change. If
  * replicas trust their leader, they only need links to the leader.
  */
 function connectedGroup({ replicas, facts }: Cluster, works: (from: Reporter, to: Reporter) => boolean): readonly Reporter[] {
@@ -72,7 +72,7 @@ function connectedGroup({ replicas, facts }: Cluster, works: (from: Reporter, to
 function largestGroup(voters: readonly Reporter[], broken: Broken): readonly Reporter[] {
   const counts = voters.map((voter) => broken.get(voter)?.filter((other) => voters.includes(other)).length ?? 0);
   const single = voters[counts.indexOf(1)];
-  // Leaving out the other end of its only broken link costs one replica, and no group can do better.
+  // If a replica has exactly one broken link, leave out the replica at the other end. No other choice gives a larger group.
   if (single !== undefined) return largestGroup(without(voters, broken.get(single)), broken);
   const most = Math.max(0, ...counts);
   const worst = voters[counts.indexOf(most)];
@@ -97,7 +97,7 @@ function mightReach(from: Observation, to: Observation): boolean {
   return !isCut(from, to) && !isSilent(from, to) && (linkOf(from, to)?.fault?.delayMs ?? 0) < PATIENCE_MS;
 }
 
-/** The problems of a link whose messages the network discards. After a restart, a link has other problems, which soon end. */
+/** The errors of a link whose messages the network discards. A restart causes other errors, which soon end. */
 const SILENCE = ["ETIMEDOUT", "peer-silent", "EHOSTUNREACH", "ENETUNREACH"];
 
 function isSilent(from: Observation, to: Observation): boolean {

@@ -49,7 +49,7 @@ export function primaryIn(view: number, { protocol, machine }: Reporter["status"
   return leaderOf(protocol, view, replicas) ?? (machine.view === view ? machine.primary : null);
 }
 
-/** A completed phase counts more than any number of votes. */
+/** Ranks how far a slot has come. A completed phase counts more than any number of votes. */
 function progress({ prePrepared, prepared, committed, executed, view, prepares, commits }: SlotStatus): number {
   const phases = [prePrepared, prepared, committed, executed].filter(Boolean).length;
   return phases * 10_000 + view * 0.001 + prepares.length + commits.length;

@@ -24,7 +24,7 @@ import { divergence } from "./slots.js";
  * `serves`: some replicas are missing, but a quorum of honest ones is up.
  * `waits`: requests must wait, for example during startup or a view change.
  * `unknown`: a quorum needs replicas or links that might not work, such as a liar's vote.
- * `stalled`: no quorum can decide, or none has decided although requests have waited for as long as clients do.
+ * `stalled`: no quorum can decide, or requests have waited for `PATIENCE_MS` without any progress.
  * `beyond`: there are more liars than the protocol tolerates, so nothing is guaranteed.
  * `diverged`: honest replicas executed different batches.
  */
@@ -42,7 +42,7 @@ interface Judgement {
 
 const WAITING_MS = 3000;
 
-/** The only judgement of whether a cluster serves. `bft status`, the dashboard and `bft bench` all use it. */
+/** Judges whether a cluster serves requests. `bft status`, the dashboard and `bft bench` all use this function. */
 export function verdictOf(model: ClusterModel) {
   /** Includes liars. */
   const up = model.replicas.filter(({ answers }) => answers).length;
@@ -105,10 +105,10 @@ function whyStalled(model: ClusterModel, { possible, unreached, isLost }: Quorum
   return canVote && isLost ? "check the network between the machines" : remedyFor(model, possible);
 }
 
-/** Names the replicas or links on which it depends whether a quorum can decide. If requests wait for too long, none can. */
+/** Names the doubtful replicas or links that a quorum needs. If requests have waited too long, the cluster counts as stalled. */
 function doubt(model: ClusterModel, { connected, possible: all, unreached }: QuorumOutlook): Judgement {
   const { replicas, facts } = model;
-  // Replicas that nobody reaches can only help if the others are no quorum without them.
+  // Count unreachable replicas only if the reachable ones are fewer than a quorum.
   const others = all.filter((replica) => !unreached.includes(replica));
   const possible = others.length >= facts.quorum ? others : all;
   const own = replicas.filter(({ whyUnknown }) => whyUnknown !== ONLY_OPERATOR);
@@ -144,7 +144,7 @@ function remedyFor({ replicas, facts }: ClusterModel, possible: readonly Observa
     return `bring ${sound.length === 1 ? "one" : sound.length} back with: bft restart ${sound.map(({ id }) => id).join()}${at}`;
   const paused = replicas.find(({ process }) => process === "paused");
   if (paused) return `resume one with: bft resume ${paused.id}${at}`;
-  // Too few replicas are left to let the others join again. Do not name them, because this text must fit into 80 columns.
+  // Too few replicas still have their disks, so the rest cannot rejoin. The text names none of them, because it must fit into 80 columns.
   const lost = replicas.filter(({ status }) => status?.machine.abstaining);
   const [first] = replicas.filter(isHonest).toSorted((a, b) => b.status.machine.lastExecuted - a.status.machine.lastExecuted);
   if (replicas.length - lost.length < facts.quorum && first !== undefined)
@@ -185,7 +185,7 @@ function waiting(model: ClusterModel, core: readonly Reporter[]): Judgement | nu
     return { kind, serves: true, headline: `WAITING for a ${words.primary}`, why };
   }
   const isCutOff = votes(primary) && !core.includes(primary);
-  // A primary on another machine can serve the others, even if it does not answer us.
+  // A primary on another machine can serve the other replicas, even if it does not answer this program.
   const isGone = primary.process === "elsewhere" ? isUnreached(primary, replicas) : !primary.answers;
   if (isGone || isCutOff) {
     const states: Partial<Record<Observation["process"], string>> = { running: "busy", elsewhere: "out of reach" };
@@ -197,7 +197,7 @@ function waiting(model: ClusterModel, core: readonly Reporter[]): Judgement | nu
   const waitedMs = waitedFor(model);
   if (waitedMs < WAITING_MS) return null;
   const why = `${counted(queued, "request")} not executed yet`;
-  // A quorum could decide, but something that the replicas do not report might hold it up.
+  // A quorum could decide, but a cause that the replicas do not report might prevent it.
   return { kind, serves: null, headline: `WAITING for ${timeSpan(waitedMs)}`, why };
 }
 

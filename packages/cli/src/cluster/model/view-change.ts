@@ -27,7 +27,7 @@ export function viewChangeOf({ replicas, facts }: Cluster) {
     /** The replicas that want this view, according to honest replicas. Sorted by id. */
     wanting: wanted.filter((each) => each.view === view).map(({ replica }) => replica),
     primary,
-    /** The number of view-changes that the new primary has, including its own. Null if it is lying or has not joined. */
+    /** The number of view-changes that the new primary has, including its own. Null if the new primary is lying or has not joined. */
     heard: joined === undefined ? null : new Set([joined.id, ...(joined.viewChange?.votes ?? [])]).size,
     entered: honest.filter((each) => each.viewChange === null && each.view >= view).map(({ id }) => id),
     others: wanted.filter((each) => each.view !== view),

@@ -69,7 +69,7 @@ async function search(whole: Plan, violation: Violation, runsMax: number, signal
       const { candidate, best, runs } = step.value;
       if (signals.stopped()) return { plan: best, runs, minimal: false, interrupted: true };
       line.update(() => `run ${runs + 1} of ${runsMax} · ${sizeText(best)}`);
-      // Some candidates cannot run.
+      // A candidate whose simulation cannot run counts as having no violation.
       step = steps.next(orNull(() => simulate(candidate).violation));
       await setImmediate();
     }

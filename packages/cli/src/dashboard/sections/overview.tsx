@@ -15,7 +15,7 @@ import { progressLines } from "./progress.js";
 const SLOTS_MAX = 16;
 /** The room that the operations need at least. */
 const OPERATION_MIN = 10;
-/** The room for a usual operation, such as `set x 1 and 2 more`. It is worth more than the light for the request. */
+/** The room for a typical operation, such as `set x 1 and 2 more`. If there is less room, the `request` column is dropped. */
 const OPERATION = 18;
 
 export const Overview = section<{ readonly rows: number }>(({ cluster }, { rows }) => {
@@ -24,7 +24,7 @@ export const Overview = section<{ readonly rows: number }>(({ cluster }, { rows 
   const below = spare > 11 ? 1 : 0;
   const progress = progressLines(cluster);
   const left = Math.max(0, spare - 1 - gap - progress.length - below);
-  // Ink would give half a row to each half, and then cut off the newest event.
+  // Divide the rows here, because Ink would give half a row each to the slots and the events, and then cut off the newest event.
   const slots = Math.min(SLOTS_MAX + 1, spare > 5 ? Math.ceil(left / 2) : left);
   return (
     <>
@@ -96,7 +96,7 @@ function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[]
   const { replicas, executedTo, facts } = cluster;
   const n = replicas.length;
   const countWidth = 2 * String(n).length + 1;
-  /** A light per replica shows which ones have voted. Without room for three such columns, there are only counts. */
+  /** One light per replica shows which replicas have voted. If three columns of lights do not fit, only the counts are shown. */
   const hasLights = 3 * (n + countWidth + 3) + 2 * OPERATION_MIN <= room;
   const left = (title: string, width: number, priority: number, cell: SlotColumn["cell"]) =>
     column(title, width, priority, cell, "left");

@@ -12,7 +12,7 @@ export const LABEL = 14;
 /** The state that the sections show. */
 export const Shown = createContext<DashboardState | null>(null);
 
-/** Makes a component that draws a part of the state. While it would look the same, React and Ink have nothing to do. */
+/** Makes a component that draws a part of the state. If the drawing is unchanged, the component returns the old one, so React and Ink do no work. */
 export function section<P extends object>(draw: (state: DashboardState, props: P) => ReactNode) {
   return (props: P): ReactNode => {
     const state = use(Shown);
@@ -27,8 +27,8 @@ export function section<P extends object>(draw: (state: DashboardState, props: P
 export const Palette = createContext<"colour" | "plain">("colour");
 
 /**
- * A row of texts, each in the style of its meaning. If it is too long, it ends with an ellipsis. Replicas, clients and traces can
- * contain control characters, which the terminal would obey, so they are escaped.
+ * A row of texts, each in the style of its tone. A row that is too long ends with an ellipsis. Control characters are escaped, because
+ * replicas, clients and traces can supply them, and the terminal would obey them.
  */
 export const Texts = memo(function Texts({ of }: { readonly of: Line }) {
   const palette = use(Palette);
@@ -44,7 +44,7 @@ export function Rows({ of }: { readonly of: readonly Line[] }): ReactNode {
   return createElement(Box, { flexDirection: "column", flexShrink: 0 }, ...of.map((row) => createElement(Texts, { of: row })));
 }
 
-/** A row of as many texts as fit. The last ones are left out. @param apart whether the texts share the whole row */
+/** A row of as many texts as fit. The last ones are left out. @param apart whether to spread the texts across the whole row */
 export function Fitting({ of, apart = false }: { readonly of: readonly Line[]; readonly apart?: boolean }): ReactNode {
   const style = { height: 1, minHeight: 1, flexWrap: "wrap", columnGap: 2, overflowY: "hidden" } as const;
   const place = apart ? ({ justifyContent: "space-between" } as const) : { paddingLeft: 1 };

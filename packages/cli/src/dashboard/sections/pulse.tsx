@@ -10,7 +10,7 @@ import { bar, Rows, section, Texts } from "./parts.js";
 const SECONDS = 120;
 /** Narrower screens do not show the progress towards the next checkpoint. */
 const CHECKPOINT_FROM = 140;
-/** The columns that the graphs leave for texts, and for the next checkpoint. */
+/** The columns that the graphs leave free for texts, and for the progress towards the next checkpoint. */
 const TEXTS = 53;
 const CHECKPOINT = 50;
 const WIDTH_MAX = 60;
@@ -67,7 +67,7 @@ function graph(values: readonly (number | null)[], rows: number, tone: Tone, tex
     const cells = values.map((value) => {
       const below = (rows - 1 - row) * 8;
       if (value === null || value <= 0) return span(below === 0 ? glyphs.off : " ", "dim");
-      // Even the highest bar does not touch the row above.
+      // Subtract one eighth of a row, so that even the highest bar does not touch the row above.
       const height = Math.max(1, Math.round((value / top) * (rows * 8 - 1)));
       return span(blocks[Math.max(0, Math.min(8, height - below))] ?? "", tone);
     });
@@ -77,7 +77,7 @@ function graph(values: readonly (number | null)[], rows: number, tone: Tone, tex
   return <Rows of={lines} />;
 }
 
-/** Returns the next number such as 10, 20, 50 or 100, so that the scale seldom changes. */
+/** Rounds `highest` up to a number such as 10, 20, 50 or 100, so that the scale seldom changes. */
 export function topOf(highest: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(highest, TOP_MIN)));
   return [1, 2, 5].map((step) => step * power).find((top) => top >= highest) ?? 10 * power;

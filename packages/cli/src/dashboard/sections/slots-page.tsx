@@ -15,7 +15,7 @@ import { Fitting, fieldLine, firstShown, headOf, lights, Rows, section, Texts, v
 const HEAD = 8;
 /** Number of rows for the title, the ruler, the marks and the legend. */
 const AROUND = 4;
-/** Each replica takes one row. If more than this many other rows are available, the page begins with a blank row. */
+/** If more rows than this are left after one row per replica, the page begins with a blank row. */
 const ROOMY = 24;
 /** Maximum number of requests to list. A batch can contain hundreds. */
 const NAMES_MAX = 5;

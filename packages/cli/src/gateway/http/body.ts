@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 
 /** If no data arrives for this long, the request has failed. A slow connection can take longer for the whole body. */
 const SILENCE_MS = 10_000;
-/** We read the rest of a body that is too long, because some programs only look for the answer once they have sent everything. */
+/** Up to this size, we read and discard a body that is too long, because some programs look for the answer only after they have sent everything. */
 const IGNORED_BYTES_MAX = 64 << 20;
 
 export class BodyError extends Error {

@@ -24,11 +24,11 @@ const LIMITS = {
 } as const;
 /** Larger than the cluster's own limit for a request, because JSON can be longer than the text that it encodes. */
 const BODY_BYTES_MAX = 524_288;
-/** When the gateway ends, programs have this much time to learn from an answer that the connection is about to close. */
+/** When the gateway ends, it accepts requests for this much longer, so that programs can learn from an answer that the connection will close. */
 const LAST_REQUESTS_MS = 250;
-/** The status for a program that has stopped sending. */
+/** The HTTP status for a request whose body has stopped arriving. */
 const SLOW = 408;
-/** A program that disconnects this long after its request has stopped waiting. */
+/** If a program disconnects later than this after its request, we assume that it has stopped waiting for the answer. */
 const GAVE_UP_MS = 100;
 
 interface HttpOptions {
@@ -50,7 +50,7 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
   const server: Server & { httpAllowHalfOpen?: boolean } = createServer(LIMITS, (request, response) => {
     void respond(request, response, false);
   });
-  // The program has asked whether it should send the body. If the headers are wrong, it can keep it.
+  // The program asks whether it should send the body (Expect: 100-continue). If the headers are wrong, we refuse before the body is sent.
   server.on("checkContinue", (request: IncomingMessage, response: ServerResponse) => void respond(request, response, true));
   // A program can close its side after the request, and still read the answer.
   server.httpAllowHalfOpen = true;
@@ -101,7 +101,7 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
   async function answer(request: IncomingMessage, accept: (() => void) | null): Promise<Refusal["answer"]> {
     const { path, host } = targetOf(request);
     const { origin, authorization } = request.headers;
-    // Whoever knows the token can use any name for this machine, such as that of a proxy.
+    // With the token, a program can use any host name for this machine, such as the name of a proxy.
     if (access.needsToken) {
       if (!access.isToken(bearerOf(authorization))) {
         const why = "the token is missing or wrong; send it as: Authorization: Bearer <token>";
@@ -145,7 +145,7 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
     throw new Refusal(409, "idempotency-key-refused", why);
   }
 
-  /** If the program disconnects while the cluster doesn't answer, drops the operations: it might send them again. */
+  /** Drops unsent operations if the program disconnects while the cluster is stuck, because the program might send them again. */
   async function ask(socket: Socket, operations: readonly string[]): Promise<Answer> {
     const since = performance.now();
     const from = {};
@@ -183,7 +183,7 @@ function operationsIn(body: Buffer): readonly string[] {
   const { operations, ...others } = (json ?? {}) as { readonly operations?: unknown };
   const isRight = Array.isArray(operations) && operations.length > 0 && operations.every((each) => typeof each === "string");
   if (!isRight) throw refuse("the body has no list of operations");
-  // Otherwise, one user could store an answer under another user's idempotency key.
+  // Refuse operations that set an idempotency key. Otherwise, one user could store an answer under another user's key.
   if (operations.some(isIdempotencyOperation))
     throw new Refusal(400, "bad-request", "an operation cannot set an idempotency key; use the header idempotency-key");
   const [unknown] = Object.keys(others);
@@ -202,7 +202,7 @@ function refusalOf(error: unknown): Refusal {
   return new Refusal(mayHaveExecuted ? 504 : status, code, message, {}, mayHaveExecuted);
 }
 
-/** An error as the program gets it. */
+/** An error, with the HTTP answer that the program gets. */
 class Refusal extends Error {
   readonly answer: readonly [status: number, body: object | null, headers: OutgoingHttpHeaders];
 
@@ -212,11 +212,11 @@ class Refusal extends Error {
   }
 }
 
-/** Returns what the request is for. @throws Refusal if that is ambiguous */
+/** Returns the request's host and path. @throws Refusal if the host is ambiguous */
 function targetOf({ url = "/", headers, headersDistinct }: IncomingMessage) {
-  // RFC 9112, §3.2: a server must reject a request with several hosts. A proxy might have checked another one of them.
+  // RFC 9112, §3.2: a server must reject a request with several hosts. A proxy might have checked a different host than we would use.
   if ((headersDistinct["host"]?.length ?? 0) > 1) throw new Refusal(400, "bad-request", "the request has several Host headers");
-  // RFC 9112, §3.2.2: if the target is a whole address, its host counts, and not the header.
+  // RFC 9112, §3.2.2: if the target is a whole URL, its host overrides the Host header.
   const [, address, rest = "/"] = /^https?:\/\/([^/?#]*)(.*)$/i.exec(url) ?? [];
   const path = (address === undefined ? url : rest).split("?")[0] || "/";
   return { host: address ?? headers.host, path };

@@ -19,7 +19,7 @@ const READING = [
   ...["ttl", "pttl", "expiretime", "pexpiretime"],
 ];
 
-/** COMMAND: what the gateway knows. @param data the commands that the cluster executes */
+/** Returns COMMAND, which describes the gateway's commands. @param data the commands that the cluster executes */
 export function commandCommand(data: Commands, all: () => Commands): Command {
   const isData = (name: string) => commandIn(data, name) !== undefined || name === "watch";
   const placesOf = (name: string): Places => {

@@ -15,7 +15,7 @@ const TOGETHER_MAX = 500;
 const TOGETHER_BYTES_MAX = 60_000;
 /** After our final reply, the program has this much time to read it. Then we close the connection. */
 const LAST_WORDS_MS = 1000;
-/** `nc -N` closes its side right after the last command, and waits. A program that closes it later has stopped waiting. */
+/** A program that closes its side later than this after its last data has stopped waiting. `nc -N` closes at once, but still waits for replies. */
 const GAVE_UP_MS = 100;
 
 export type Timeouts = Pick<Call, "timeoutMs" | "readTimeoutMs">;
@@ -50,9 +50,9 @@ export class Connection implements Peer {
   #isAbandoned = false;
   /** True if we have sent our final reply. */
   #isEnding = false;
-  /** When we last finished executing commands. Before that, we might not have read the program's data. */
+  /** When we last finished executing commands. While we execute, the socket can be paused, so that time does not count as the program's silence. */
   #workedAt = 0;
-  /** The size of the command that we have read last, until it is done. */
+  /** The size of the most recently read command, or 0 once that command is done. */
   #commandBytes = 0;
 
   /** @param onDone called once the connection is closed and all its commands are done */
@@ -251,7 +251,7 @@ export class Connection implements Peer {
       this.#socket.write(Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part) : part))));
   }
 
-  /** Until the program closes its side, we read and ignore what it sends. Otherwise, it might not receive our last reply. */
+  /** Closes our side, but keeps reading and ignoring the program's data for a while. Otherwise, the program might not receive our last reply. */
   #close(): void {
     this.#isEnding = true;
     this.#socket.end();

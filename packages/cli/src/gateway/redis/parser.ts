@@ -97,7 +97,7 @@ export class CommandParser {
 
   *#line(): Generator<null, Buffer> {
     let end = this.#joined().indexOf(LF);
-    // The line can end with two characters.
+    // Allow one more byte, because the line can end with CR and LF.
     for (; end < 0 && this.bytes <= LINE_BYTES_MAX + 1; end = this.#joined().indexOf(LF)) yield null;
     const line = this.#take(end + 1);
     const length = line[end - 1] === CR ? end - 1 : end;
@@ -149,7 +149,7 @@ function inlineWords(line: string): readonly Buffer[] {
   return words;
 }
 
-/** A web page could hide Redis commands in an HTTP request. */
+/** Detects HTTP requests, because a web page could hide Redis commands in one. */
 function isHttp(line: string): boolean {
   return / HTTP\/\d\.\d$/.test(line) || /^(?:post|host:)(?:\s|$)/i.test(line);
 }

@@ -10,7 +10,7 @@ export class Pause {
   /** How many programs wait. */
   waiting = 0;
 
-  /** Takes effect after the current command, because that can be a transaction with writes. */
+  /** The pause begins after the current command, because that command can be a transaction with writes. */
   start(milliseconds: number, onlyWrites: boolean): void {
     queueMicrotask(() => this.#start(milliseconds, onlyWrites));
   }

@@ -28,7 +28,7 @@ const extend: Use = (lock, [time, replaces], now) => {
   return ifOwner(lock, `prolong ${lock.key} ${integerOf(time)}`, now());
 };
 
-/** Says whether the lock had another owner (0) or none (-1). */
+/** Releases the lock. The reply is 1 on success, 0 if the lock has another owner, and -1 if there is no lock. */
 const releaseOrExplain: Use = (lock) => {
   const parts = [release(lock).operation, `length ${lock.key}`];
   return together(parts, ([released = null, length = null]) => {
@@ -58,7 +58,7 @@ function recognised(script: string): Use | null {
 /** Maximum number of other scripts to remember for EVALSHA. A program whose script is forgotten sends it again. */
 const LOADED_MAX = 1000;
 
-/** Services can't run Lua. But a lock that its owner can't release would block everybody else, so we know the scripts for locks. */
+/** The gateway recognizes the usual scripts for locks, although services can't run Lua. Otherwise, an unreleased lock would block everybody. */
 export function scriptCommands(now: Now): Commands {
   const loaded = new Map<string, Use>();
   const find = (digest: string) => KNOWN.get(digest.toLowerCase()) ?? loaded.get(digest.toLowerCase());

@@ -50,7 +50,7 @@ export function redisServer({ access, requests, connectionsMax = 512, patienceMs
     });
     connections.add(connection);
   });
-  // Slow programs could otherwise use up all connections.
+  // End slow connections, because they could otherwise use up the connection limit.
   const endSlow = () => {
     for (const connection of connections) connection.endIfSlow(patienceMs);
   };

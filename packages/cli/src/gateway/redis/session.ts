@@ -43,7 +43,7 @@ export interface Peer {
   kill(): void;
 }
 
-/** Programs choose a database below this number on purpose. Redis refuses larger numbers too. */
+/** SELECT of a missing database below this number blocks later data commands. A larger number only gets an error, as in Redis. */
 const DATABASES_MAX = 1000;
 
 /** The state of one connection. */
@@ -52,9 +52,9 @@ export class Session {
   readonly gateway: Gateway;
   protocol: 2 | 3 = 2;
   name = "";
-  /** If this isn't 0, the program wanted another database, which doesn't exist. Its commands must not change database 0. */
+  /** If this isn't 0, the program has selected a database that doesn't exist. Its commands must then not touch database 0. */
   database = 0;
-  /** CLIENT REPLY. `skip-next` also skips the reply to the current command. */
+  /** The mode set by CLIENT REPLY. `skip-next` also skips the reply to the current command. */
   replies: "on" | "off" | "skip-next" | "skip" = "on";
   /** The name of the latest command, such as `client|list`. Null if there is no such command. */
   lastCommand: string | null = null;
@@ -127,11 +127,11 @@ export class Session {
       return known.run(args);
     }
     this.hasStarted = true;
-    // Commands without arguments and empty words take up memory too.
+    // Add bytes for each command and each word, because commands without arguments and empty words take up memory too.
     transaction.bytes += args.reduce((sum, { length }) => sum + length + 1, 6);
     if (transaction.bytes > QUEUED_BYTES_MAX)
       throw this.#refuse("ERR the transaction is too large: all its commands together can have at most 64 KiB");
-    // Each word is a view of a chunk of up to 64 KiB. Keeping the word would keep the whole chunk in memory.
+    // Copy the words. Each is a view of a chunk of up to 64 KiB, and would keep that whole chunk in memory.
     const copies = args.map((arg) => Buffer.from(new Uint8Array(arg).buffer));
     transaction.queued.push(() => {
       this.#checkDatabase(word);
@@ -146,7 +146,7 @@ export class Session {
     return OK;
   }
 
-  /** Otherwise, a program that ignores the error of SELECT would change or delete the data of others. */
+  /** Refuses data commands after a failed SELECT. Otherwise, a program that ignores the error would change or delete other programs' data. */
   #checkDatabase(word: string): void {
     if (this.database !== 0 && (word === "watch" || commandIn(this.gateway.commands, word) !== undefined))
       throw new ReplyError(`ERR there is no database ${this.database}, only database 0; send SELECT 0 to use it`);
@@ -235,7 +235,7 @@ export class Session {
   }
 }
 
-/** The cluster compares only the values of watched keys. So the gateway itself notices if the same value is written again. */
+/** Tells `sessions` which keys `operation` wrote. The cluster compares only values, so it misses a watched key that gets the same value again. */
 export function noteWrites(sessions: ReadonlySet<Session>, operation: string, value: string | null): void {
   // An operation that returns null has written nothing.
   if (sessions.size === 0 || value === null) return;

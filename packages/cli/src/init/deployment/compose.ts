@@ -3,7 +3,7 @@ import { OPERATOR_FOLDER } from "@bft/replica";
 import { misuse } from "../../command-line/errors.js";
 import { type Deployment, type DeploymentFiles, HEALTH, IMAGE_FOLDER, imageFiles, RUN, STATE } from "./deployment.js";
 
-/** Only one service builds the image. If several did so at the same time, the first build would fail, because another one has just made the image. */
+/** Only one service builds the image. If several built it at the same time, a build would fail because another one had just made the image. */
 const BUILD = `
     build: ./${IMAGE_FOLDER}`;
 

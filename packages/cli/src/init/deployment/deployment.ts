@@ -4,7 +4,7 @@ export interface Deployment {
   /** The folder that contains one folder for each host. */
   readonly dir: string;
   readonly hosts: readonly ReplicaHost[];
-  /** Ends the names of the folders on the hosts, if these can still have the folders of another cluster. */
+  /** A suffix for the folder names on the hosts, in case the hosts still have the folders of another cluster. */
   readonly suffix?: string;
   readonly clusterId?: string;
 }
@@ -12,17 +12,17 @@ export interface Deployment {
 /** The paths are relative to `dir`. */
 export type DeploymentFiles = Readonly<Record<string, string>>;
 
-/** Separate from the keys, because Docker reads the whole folder. */
+/** The image has a folder without keys, because Docker reads the whole folder when it builds the image. */
 export const IMAGE_FOLDER = "image";
 
 /** The folder of the replica inside its container. */
 export const STATE = "/var/lib/bft";
 
-/** Serves metrics and health inside the container only. */
+/** The replica serves metrics and health on this port, inside the container only. */
 const HEALTH_PORT = 9464;
 export const RUN = ["bft", "run", "--dir", STATE, "--metrics", `${HEALTH_PORT}`];
 
-/** Fails if the replica does not serve. The image has no curl. */
+/** A health check that fails if the replica does not serve. It uses Node.js, because the image has no curl. */
 export const HEALTH = [
   "node",
   "-e",

@@ -11,7 +11,7 @@ const SECRET = "/etc/bft";
 /** The state with which the cluster begins, if it comes from a backup: compressed, and as text. */
 const INITIAL_STATE = "initial-state";
 const PACKED_STATE = `${INITIAL_STATE}.gz.base64`;
-/** A secret can have a mebibyte, and also contains the configuration and the keys. */
+/** Maximum size of the packed state. A secret holds at most 1 MiB, including the configuration and the keys. */
 const PACKED_BYTES_MAX = 900_000;
 
 /**
@@ -24,7 +24,7 @@ export function kubernetesFiles({ dir, hosts, clusterId = "" }: Deployment): Dep
     if (isFree && NAME.test(host)) continue;
     throw misuse(`--kubernetes: each host becomes a service, which cannot have the name ${host}; use names such as bft-0`);
   }
-  // The volume of an older cluster with the same names can still be there.
+  // Use a subfolder for each cluster, because the volume of an older cluster with the same names can still exist.
   const volume = `{ name: state, mountPath: ${STATE}, subPath: "cluster-${clusterId}" }`;
   const places = [
     ...hosts.map(({ host, folder }) => ({ folder, pod: `${host}-0` })),
@@ -56,7 +56,7 @@ ${operators?.packed === null ? `# The data is too large for this file, so the po
   return { ...imageFiles, "kubernetes.yaml": `${head}${parts.join("---\n")}` };
 }
 
-/** Contains the files that the folder needs at the start. */
+/** Returns a Secret with the files that a pod needs in its folder at the start. */
 function secret(name: string, folder: string, initial: InitialState | null): string {
   const files = [
     ...readdirSync(folder).filter((file) => /^(cluster\.json|.*\.js)$/.test(file)),
@@ -64,7 +64,7 @@ function secret(name: string, folder: string, initial: InitialState | null): str
   ];
   const entries = files.map((file) => {
     const text = readFileSync(path.join(folder, file), "utf8");
-    // A secret has no folders. YAML reads any JSON text.
+    // Use only the file's name, because a secret has no folders. A JSON string is valid YAML.
     return `  ${path.basename(file)}: ${JSON.stringify(text)}\n`;
   });
   const state = initial?.packed ? `  ${PACKED_STATE}: ${initial.packed}\n` : "";
@@ -135,7 +135,7 @@ ${pod(host, 6, volume, initial)}
 `;
 }
 
-/** Its folder outlives the pod, because it knows which clients belong to which programs. */
+/** The operator's folder is on a persistent volume, because it records which clients belong to which programs. */
 function operator(volume: string, initial: InitialState | null): string {
   return `apiVersion: v1
 kind: PersistentVolumeClaim

@@ -11,7 +11,7 @@ export function systemdFiles({ hosts, suffix = "" }: Deployment): DeploymentFile
 }
 
 /**
- * Returns the unit of one replica. A restored cluster has units with the same names as the old one. So it takes their place, and the old
+ * Returns the unit of one replica. A restored cluster's units have the same names as the old cluster's, so they replace them, and the old
  * replicas don't start again. @param folder the name of the replica's folder in /var/lib
  */
 export function unit(id: number, name: string, folder = name): string {
