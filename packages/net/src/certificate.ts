@@ -11,7 +11,7 @@ export async function newCertificate(): Promise<{ readonly key: string; readonly
   const now = Date.now();
   const certificate = await X509CertificateGenerator.createSelfSigned({
     name: "CN=bft",
-    // The clocks of machines can differ.
+    // The certificate is also valid in the past, because the clocks of machines can differ.
     notBefore: new Date(now - VALID_MS),
     notAfter: new Date(now + VALID_MS),
     signingAlgorithm: algorithm,

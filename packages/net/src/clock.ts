@@ -8,10 +8,10 @@ export interface Clock {
 }
 
 const uptimeMs = () => uptime() * 1000;
-/** When the machine started. At first, this follows from its clock. Later corrections of that clock have no effect. */
+/** When this computer started. The first value comes from the wall clock. After that, only `correctTime` changes it. */
 let startedAt = Date.now() - uptimeMs();
 
-/** Milliseconds since 1970, as far as the replicas agree on them. It goes on if the members of the cluster change. */
+/** Milliseconds since 1970, as far as the replicas agree on them. A change of the cluster's members doesn't reset this time. */
 export function timeMs(): number {
   return startedAt + uptimeMs();
 }

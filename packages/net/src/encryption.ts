@@ -2,13 +2,13 @@ import { connect, isIP, type Socket } from "node:net";
 import type { SecureContext, TLSSocket } from "node:tls";
 
 /**
- * Connections between machines use TLS 1.3 (docs/adr/0074). The certificates prove nothing: each replica makes a new one when it
- * starts. Instead, both sides sign the binding of the connection in the handshake. If somebody relayed it over two connections, the
- * bindings would differ.
+ * Connections between machines use TLS 1.3 (docs/adr/0074). The certificates prove nothing: each replica makes a new one when it starts.
+ * Instead, both sides sign the connection's id (`bindingOf`) in the handshake. A man in the middle needs two connections, so the two sides
+ * would sign different ids.
  */
 export type Encryption = "tls" | "none";
 
-/** Loading this module takes 12 ms, and most clusters run on one machine, without encryption. */
+/** Loads `node:tls` on first use, because that takes 12 ms, and most clusters run on one machine, without encryption. */
 const tls = () => process.getBuiltinModule("node:tls");
 
 const BINDING_BYTES = 32;
@@ -19,18 +19,18 @@ export interface Dialled {
   readonly socket: Socket;
   /** The name of the event after which the socket can be used. */
   readonly ready: string;
-  /** True if the system must first find the address of the host. It emits `lookup` when it has. */
+  /** True if the system must first find the address of the host. The socket then emits `lookup` when the search ends. */
   readonly looksUp: boolean;
 }
 
 export function dial(encryption: Encryption, host: string, port: number): Dialled {
   const looksUp = isIP(host) === 0;
-  // By default, the GNU C library waits 5 s for a dead name server before it asks the next one, and does so for each name.
+  // Shorten the timeout. By default, the GNU C library waits 5 s for a dead name server before it asks the next one, in every lookup.
   if (looksUp) process.env["RES_OPTIONS"] ??= "timeout:1 attempts:5";
   const options = { host, port, noDelay: true, keepAlive: true };
   if (encryption === "none") return { socket: connect(options), ready: "connect", looksUp };
   const socket = tls().connect({ ...options, ...TLS, rejectUnauthorized: false });
-  // Node.js 20 and 22 ignore the option (nodejs/node#62003), so a small message would wait for up to 40 ms until the one before it has arrived.
+  // For TLS, Node.js 20 and 22 ignore `noDelay` (nodejs/node#62003). Without this call, a small message could wait for up to 40 ms.
   socket.once("connect", () => socket.setNoDelay(true));
   return { socket, ready: "secureConnect", looksUp };
 }
@@ -48,7 +48,7 @@ export function bindingOf(socket: Socket): Uint8Array {
 
 /** Makes a key and a certificate that only this process uses. */
 export async function newSecureContext(): Promise<SecureContext> {
-  // Load this code only here, because most clusters run on one machine.
+  // Load this code on first use, because most clusters run on one machine and need no certificate.
   const { newCertificate } = await import("./certificate.js");
   return tls().createSecureContext({ ...TLS, ...(await newCertificate()) });
 }

@@ -108,7 +108,7 @@ export abstract class Endpoint<M extends MessageBase> {
     return this.#closing !== null;
   }
 
-  /** Stops the host if `work` throws, because that is always a bug in our code, never a peer's fault. */
+  /** Stops the host if `work` throws, because an exception is always a bug in our code, never a peer's fault. */
   protected guarded<T>(work: () => T): T | undefined {
     if (this.isClosed) return undefined;
     try {

@@ -27,7 +27,7 @@ export class FrameParser {
     } else if (this.#end + chunk.length <= this.#buffer.length) {
       this.#buffer.set(chunk, this.#end);
     } else {
-      // The buffer grows with the bytes that have arrived, because a peer can announce a large frame and never send it.
+      // Don't allocate the whole frame in advance, because a peer can announce a large frame and never send it.
       this.#buffer = new Uint8Array(Math.max(size, Math.min(2 * size, this.#frameBytes)));
       this.#buffer.set(rest);
       this.#buffer.set(chunk, rest.length);

@@ -59,8 +59,8 @@ export interface NetContext {
 }
 
 /**
- * A ping asks whether the other side is still there, and a pong answers. It has one byte, or eight more with the time in milliseconds since 1970.
- * All other frames are longer.
+ * A ping asks whether the other side is still there, and a pong answers. Both have one byte. Since `VERSION_WITH_TIME`, a pong has eight
+ * more bytes, with the time in milliseconds since 1970. All other frames are longer.
  */
 const PING = 0xfe;
 const PONG = 0xff;
@@ -134,7 +134,7 @@ export class FramedSocket {
     return this.#queue.bytes + this.socketBytes;
   }
 
-  /** Adds the MAC to a frame when it leaves. Each connection has its own keys, and a frame in the queue can still leave over a later connection. */
+  /** Adds the MAC only when a frame is written, because a queued frame might leave over a later connection, which has other keys. */
   readonly #seal = (frame: Uint8Array): Uint8Array => {
     const { carriesMac } = this.#context.keyring;
     return this.macs === null || carriesMac === null ? frame : sealFrame(frame, this.macs, carriesMac);
@@ -142,7 +142,7 @@ export class FramedSocket {
 
   /**
    * Closes the connection if the handshake fails or takes too long. `onProven` must call `open`, `detach` or `refuse`.
-   * @param looksUp see `Dialled`; the peer isn't slow if the name servers are
+   * @param looksUp if true, the timeout starts only after the host's address is found, because slow name servers aren't the peer's fault
    */
   authenticate<Proven extends Agreed>(handshake: Handshake<Proven>, onProven: (proven: Proven) => void, looksUp = false): void {
     if (looksUp) this.#socket.once("lookup", () => this.#startTimeout());
@@ -163,37 +163,37 @@ export class FramedSocket {
     if (this.isClosed) return;
     const { clock, limits } = this.#context;
     this.#cancelTimeout = clock.setTimer(() => {
-      // If nothing answers at the address, there is no peer to blame for it.
+      // If nothing answers at the address, report a socket error, because a handshake timeout would count against the peer.
       if (!this.#socket.connecting) return this.close("handshake-timeout");
       this.systemError = "ETIMEDOUT";
       this.close("socket-error");
     }, limits.handshakeTimeoutMs);
   }
 
-  /** Tells the peer the reason if it can do something about it, and closes the connection. */
+  /** Closes the connection. If the peer can do something about the reason, first sends `code` to the peer. */
   refuse(code: CloseReason): void {
     const frame = refusalFrame(code);
     if (frame !== null) this.writeNow(frame);
     this.close(code, frame !== null);
   }
 
-  /** Hands the socket over. The caller then owns it, and no frames may have come after the handshake. */
+  /** Returns the socket, which the caller then owns. Frames that have already arrived after the handshake are lost. */
   detach(): Socket {
     this.isClosed = true;
     this.#cancelTimeout();
     this.#socket.off("data", this.#onData);
-    // The turn that handled the last frame might have paused it.
+    // `#handle` might have paused the socket after the last frame.
     return this.#socket.resume();
   }
 
-  /** Resolves with whether the peer still exists. A peer that we don't read from at the moment counts as existing. */
+  /** Resolves with whether the peer still exists. While reading is on hold, assumes that the peer exists. */
   async isAlive(withinMs: number): Promise<boolean> {
     const { clock } = this.#context;
     if (this.isClosed) return false;
     return this.#held || clock.now() - this.#heardAt < withinMs || this.answers(withinMs);
   }
 
-  /** Asks the peer whether it is still there. Resolves with false if we don't read from it at the moment, because we couldn't see the answer. */
+  /** Pings the peer, and resolves with whether it answers. While reading is on hold, resolves with false, because we couldn't see an answer. */
   answers(withinMs: number): Promise<boolean> {
     const { clock } = this.#context;
     if (this.isClosed || this.#held) return Promise.resolve(false);
@@ -222,7 +222,7 @@ export class FramedSocket {
       const cancel = clock.setTimer(() => resolve(null), withinMs);
       this.#onTime = (timeMs) => {
         cancel();
-        // The answer took half of the time.
+        // Assume that the peer read its clock halfway through the round trip.
         resolve(timeMs - (askedAt + clock.now()) / 2);
       };
       this.writeNow(Uint8Array.of(PING));
@@ -268,7 +268,7 @@ export class FramedSocket {
     this.#handleSoon();
   }
 
-  /** @param flushes whether to send what was written before */
+  /** @param flushes whether to send the bytes that are already in the socket's buffer before closing */
   close(reason: CloseReason, flushes = false): void {
     if (this.isClosed) return;
     this.isClosed = true;

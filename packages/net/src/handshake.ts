@@ -10,7 +10,7 @@ const KIND = { hello: 1, challenge: 2, proof: 3, welcome: 4, refusal: 5 } as con
 
 export const HANDSHAKE_FRAME_BYTES_MAX = 128;
 
-/** The layout of a hello. Format 2 had no range of versions, so releases with that format cannot connect to later ones. */
+/** The layout of a hello. A hello of format 2 had no range of versions, so releases with format 2 cannot connect to later releases. */
 const HELLO_FORMAT = 3;
 
 /**
@@ -33,7 +33,7 @@ const HELLO_BYTES = NONCE_AT + NONCE_BYTES;
 const ENGINE_AT = HELLO_BYTES + 1;
 const HINT_BYTES = 8;
 
-/** The signed bytes start with the side that signs. This prevents reflection attacks. */
+/** The first of the signed bytes says which side signs. This prevents reflection attacks. */
 const BY_DIALLER = Uint8Array.of(0);
 const BY_ACCEPTOR = Uint8Array.of(1);
 
@@ -44,7 +44,7 @@ const TOLD = [
   "handshake-unknown-sender",
   "handshake-execution",
   "client-in-use",
-  /** Another process has the key of the same replica, for example on a machine to which somebody copied the folder. */
+  /** Another process has the key of the same replica, for example because somebody has copied the folder to another machine. */
   "replica-in-use",
   "handshake-wrong-acceptor",
   "handshake-own-name",
@@ -60,16 +60,16 @@ export interface Self {
   readonly session: Uint8Array;
   /** Replicas talk to each other only if this number is equal, because otherwise they could execute operations differently. */
   readonly execution: number;
-  /** The same for what runs the user's code, such as `Unicode 15.1`. Empty if there is no such code. Earlier releases don't say it. */
+  /** Identifies what runs the user's code, such as `Unicode 15.1`, and must be equal too. Empty without such code, and in earlier releases. */
   readonly engine?: string;
-  /** True if a replica asks whether it is new (core/src/disk/first-start.ts). */
+  /** True if the dialling replica connects only to ask whether it is new (core/src/disk/first-start.ts). */
   readonly asks?: boolean;
 }
 
 /** Each `yield` waits for the peer's next frame. */
 export type Handshake<Proven> = Generator<void, Proven | HandshakeRefusalCode | ToldByPeer, Uint8Array>;
 
-/** The acceptor has refused us. This is unproven, because it could not authenticate itself yet. */
+/** The acceptor has refused us. The reason is unproven, because the acceptor has not authenticated itself yet. */
 export type ToldByPeer = `told-${ToldRefusal}`;
 
 /** What both sides know after the handshake. */
@@ -90,15 +90,15 @@ export interface ProvenDialler extends Agreed {
   /** See `Self`. */
   readonly asks: boolean;
   /**
-   * Ends the handshake. For a client, `hint` is our view, from which it guesses the primary. For a replica, it says whether that one can be new
-   * (core/src/disk/first-start.ts).
+   * Ends the handshake. For a client, `hint` is our view, from which the client guesses the primary. For a replica, `hint` says whether
+   * that replica can be new (core/src/disk/first-start.ts).
    */
   readonly welcome: (hint: number) => void;
 }
 
 type Send = (body: Uint8Array) => void;
 
-/** @param binding returns bytes that identify the encrypted connection, or none if it isn't encrypted */
+/** @param binding returns bytes that identify the encrypted connection, or no bytes if the connection isn't encrypted */
 export function* dialling(
   keyring: Keyring,
   self: Self,
@@ -196,7 +196,7 @@ export function* accepting(
   };
 }
 
-/** Returns the frame that tells the dialler why it is refused, or null if that concerns only us. */
+/** Returns the frame that tells the dialler why it is refused, or null if `code` is not in `TOLD`. */
 export function refusalFrame(code: string): Uint8Array | null {
   const index = TOLD.findIndex((told) => told === code);
   return index < 0 ? null : Uint8Array.of(KIND.refusal, index);

@@ -39,11 +39,11 @@ export interface HostObserver<M extends MessageBase> extends EndpointObserver<M>
   readonly onLink?: (replica: ReplicaId, up: boolean) => void;
 }
 
-/** Remembers of which replicas this one has ever heard (core/src/disk/first-start.ts). */
+/** Remembers from which other replicas this replica has ever received a message (core/src/disk/first-start.ts). */
 export interface Acquaintances {
-  /** Called before the first message of this replica in this process has an effect. */
+  /** Called before this host handles its first message from `replica`. */
   note(replica: ReplicaId): void;
-  /** Returns the answer to a replica that connects. `asks` is false if its release knows only 0 and other numbers. */
+  /** Tells `replica` whether it can be new. `asks` is false for an ordinary connection, and for releases that don't know `ASKS_TOO`. */
   answerTo(replica: ReplicaId, asks: boolean): number;
 }
 
@@ -53,13 +53,13 @@ export interface HostOptions<M extends MessageBase> extends EndpointOptions<M> {
   readonly observer?: HostObserver<M>;
   /** By default, delivers all frames. */
   readonly filter?: OutgoingFilter;
-  /** The clusters before this one (docs/adr/0077). */
+  /** The earlier clusters that this cluster continues (docs/adr/0077). */
   readonly ended?: readonly EndedCluster[];
-  /** On several machines, lets replicas that have lost their disks find out. By default, nobody asks. */
+  /** On several machines, lets other replicas find out that they have lost their disks. By default, the host answers 0 to all of them. */
   readonly acquaintances?: Acquaintances;
-  /** The f with which the replicas agree on a time (core/src/replication/agreed-time.ts). By default, they don't. */
+  /** If set, the replicas agree on a time, and tolerate this many wrong clocks (core/src/replication/agreed-time.ts). */
   readonly faults?: number;
-  /** Gets the connection of an operator, who has proven its identity. By default, operators are refused. */
+  /** Gets the connection of an operator after the handshake. By default, operators are refused. */
   readonly onOperator?: (socket: Socket) => void;
 }
 
@@ -69,7 +69,7 @@ export interface HostStats extends EndpointStats {
   readonly timers: readonly { readonly timer: string; readonly dueInMs: number }[];
 }
 
-/** How often a replica compares its time with those of the others. */
+/** How often a replica compares its time with the times of the other replicas. */
 const AGREE_EVERY_MS = 500;
 
 /** A signed message. It waits until all earlier records are durable. */
@@ -87,7 +87,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   readonly #acquaintances: Acquaintances | undefined;
   /** The replicas whose messages this process has handled. */
   readonly #heard = new Set<ReplicaId>();
-  /** Connections on which the acceptor has said how the cluster continues. */
+  /** Connections on which the other replica has already sent a `successor` message. */
   readonly #told = new WeakSet<FramedSocket>();
   #behaviour: Behaviour<M> | null = null;
   #liesTold = 0;
@@ -163,7 +163,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
     if (agreed !== null) correctTime(agreed - own);
   }
 
-  /** On a connection that we have opened, the other replica sends at most one message: the one that says how its cluster continues. */
+  /** On a connection that we have dialled, the other replica may send only one message: `successor`, which says how the cluster continues. */
   #onAnswer(from: ReplicaId, body: Uint8Array, connection: FramedSocket): void {
     const envelope = decodeEnvelope(body);
     const decoded = typeof envelope === "string" || this.#told.has(connection) ? null : this.#codec.decode(envelope.payload);
@@ -172,7 +172,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
     this.onFrame(replicaPrincipal(from), body, connection);
   }
 
-  /** Call this before a planned stop. If this replica leads, the machine then lets another one take over. */
+  /** Call this before a planned stop. If this replica leads, its machine then lets another replica take over. */
   handOver(): void {
     this.guarded(() => this.step({ kind: "timer-fired", timer: HAND_OVER_TIMER }));
   }

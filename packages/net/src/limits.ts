@@ -20,15 +20,15 @@ export const DEFAULT_LIMITS = {
   /** A connection is pending until its peer has authenticated. */
   pendingConnectionsMax: 64,
   handshakeTimeoutMs: 2_000,
-  /** If a second program connects as the same client, the first one gets this much time to show that it is still there. */
+  /** If a second program connects as the same client, the first program must answer a ping within this time, or loses its connection. */
   aliveWithinMs: 1_000,
   /**
-   * Between machines, a link asks after this time whether the replica is still there, and is opened again if there is no answer in
-   * time. TCP notices only after minutes that a host has lost its power or got another address.
+   * Between machines, a link pings its replica at this interval, and reconnects if there is no answer within `linkAnswerMs`. TCP alone
+   * takes minutes to notice that a host has lost its power or has a new address.
    */
   linkCheckMs: 2_000,
   linkAnswerMs: 3_000,
-  /** An average. If a client sends faster, we pause reading from it. */
+  /** Limits each client's average rate. If a client sends faster, we pause reading from it. */
   clientMessagesPerSecond: 10_000,
   clientMessagesBurst: 2_000,
   replicaBytesPerSecond: 32 << 20,
@@ -55,7 +55,7 @@ export function tokenBucket(clock: Clock, perSecond: number, burst: number): (co
     const now = clock.now();
     tokens = Math.min(burst, tokens + ((now - filledAt) * perSecond) / 1000);
     filledAt = now;
-    // A full bucket is enough for any `count`. If it weren't, a `count` above `burst` would wait forever.
+    // Accept any `count` if the bucket is full. Otherwise, a `count` above `burst` would wait forever.
     const missing = Math.min(count, burst) - tokens;
     if (missing > 0) return (missing * 1000) / perSecond;
     tokens -= count;

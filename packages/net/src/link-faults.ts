@@ -29,7 +29,7 @@ const NO_COUNTS = {
   overflowed: 0,
 };
 
-/** The number of frames that each kind of fault has affected since the process started. */
+/** The number of frames that each kind of fault has affected on one link. */
 export type LinkFaultCounts = Readonly<typeof NO_COUNTS>;
 
 export function sameFault(a: LinkFault | null, b: LinkFault | null): boolean {
@@ -154,7 +154,7 @@ class FaultyLink {
     this.#numbers++;
     const passing: Held = { number: this.#numbers, dueAtMs, delayed: lateMs > 0, bytes, deliver };
     const place = this.#held.findLastIndex((held) => held.dueAtMs <= dueAtMs) + 1;
-    // This frame must not overtake one that is due but still held.
+    // Deliver at once only if no held frame comes first. A frame can be due, but still wait for the timer.
     if (dueAtMs <= now && place === 0) return this.#deliver(passing);
     if (this.#held.length >= limits.framesMax || this.#heldBytes + bytes > limits.bytesMax) {
       this.counts.overflowed++;

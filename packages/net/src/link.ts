@@ -6,7 +6,7 @@ import { dialling } from "./handshake.js";
 
 export type PeerAddress = Readonly<{ id: ReplicaId; host: string; port: number }>;
 
-/** See `Link.timeAhead`. */
+/** Milliseconds. Null if the replica doesn't answer, and `earlier-release` if its release can't tell its time. */
 export type TimeAhead = number | "earlier-release" | null;
 
 export interface LinkStatus {
@@ -18,7 +18,7 @@ export interface LinkStatus {
 }
 
 export interface LinkEvents {
-  /** `hint` is the view that the replica reported when the link came up. It is null when the link goes down. */
+  /** `hint` comes from the handshake (`ProvenDialler.welcome`); for a client, it is the replica's view. Null when the link goes down. */
   readonly onChange: (up: boolean, hint: number | null) => void;
   /** Called for each frame from the replica. */
   readonly onFrame: (body: Uint8Array, connection: FramedSocket) => void;
@@ -63,7 +63,7 @@ export class Link {
     );
   }
 
-  /** Resolves with how far the replica's time is ahead of our `Clock`. Null if it doesn't answer, and `earlier-release` if it can't. */
+  /** Resolves with how far the replica's time is ahead of our `Clock`. */
   async timeAhead(withinMs: number): Promise<TimeAhead> {
     const connection = this.#upSince === null ? null : this.#connection;
     if (connection === null) return null;

@@ -18,7 +18,7 @@ export async function dialAsOperator(options: DialOptions): Promise<Socket | Pro
   return typeof answer === "string" ? answer : answer.connection.detach();
 }
 
-/** Asks another replica whether this one is new (core/src/disk/first-start.ts). Returns its answer. */
+/** Asks `options.replica` whether the calling replica is new (core/src/disk/first-start.ts), and returns the answer. */
 export async function askWhetherNew(options: DialOptions): Promise<number | Problem> {
   const answer = await shakeHands({ ...options, asks: true });
   if (typeof answer === "string") return answer;

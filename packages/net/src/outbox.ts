@@ -1,6 +1,6 @@
 import type { LogEntry } from "@bft/core";
 
-/** A promise if the work takes a while, and undefined if it is already done. Promises would slow down a replica with a fast disk. */
+/** A promise if the work takes a while, and undefined if it is already done. A promise for every append would slow down a fast disk. */
 export type Work = Promise<void> | undefined;
 
 export function afterwards(work: Work, next: () => void): Work {
@@ -20,7 +20,7 @@ export class Outbox<Out> {
   readonly #release: (outs: readonly Out[]) => void;
   readonly #onError: (error: unknown) => void;
   #appending: Work;
-  /** Messages that were sent before the first of `#entries`. They can leave as soon as no append is running. */
+  /** Messages that came before all records in `#entries`. They can leave as soon as no append is running. */
   #early: Out[] = [];
   #entries: LogEntry[] = [];
   /** Messages that must wait until `#entries` are durable. */
@@ -61,14 +61,14 @@ export class Outbox<Out> {
   }
 
   /**
-   * Also writes the records that still wait, but sends no more messages. If another cluster continues, the replica takes along what it has
-   * executed, and computes the same again from this log after a restart.
+   * Writes the waiting records, but sends no more messages. The records matter if another cluster continues: the replica takes its executed
+   * state along, and must compute the same state from this log after a restart.
    */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#appending;
     const entries = this.#entries.splice(0);
-    // Without the records of the failed append, the log would have a gap.
+    // Write nothing after a failed append, because the log would then have a gap.
     if (entries.length > 0 && !this.#hasFailed) this.#append(entries);
     await this.#appending;
   }

@@ -59,7 +59,7 @@ export function receive<M extends MessageBase>(
   const unproven = { from: signer, message: message.kind, signature };
   const reason = machine.reasonToDrop(signer, message);
   if (reason !== null) return { kind: "dropped", reason, unproven };
-  // Only the two ends of a connection know its keys. So nobody can pass on a message with a MAC.
+  // Only a message's own sender can deliver it with a MAC, because only the two ends of a connection know the keys.
   const hasMac = peer.role === signer.role && peer.id === signer.id && keyring.carriesMac?.(payload) === true;
   const isGenuine = hasMac
     ? macs?.isGenuine(payload, signature) === true

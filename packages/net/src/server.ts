@@ -9,7 +9,7 @@ import { type CloseReason, FramedSocket, isRefusal, type NetContext } from "./fr
 import { accepting, type ProvenDialler } from "./handshake.js";
 import { tokenBucket } from "./limits.js";
 
-/** A cluster that has ended. Whoever still speaks to it gets the frame `answer`, which says how it continues. */
+/** A cluster that has ended. A peer that still connects to that cluster gets the frame `answer`, which says how the cluster continues. */
 export interface EndedCluster {
   readonly keyring: Keyring;
   readonly answer: Uint8Array;
@@ -35,7 +35,7 @@ export class ListenError extends Error {
   override readonly name = "ListenError";
 }
 
-/** Keeps one connection per principal. Replicas use theirs only to send messages. Clients also receive replies on theirs. */
+/** Keeps one connection per principal. A replica only sends on its connection. A client also receives its replies there. */
 export class Server {
   readonly #context: NetContext;
   readonly #events: ServerEvents;
@@ -118,7 +118,7 @@ export class Server {
     });
     handshake.next();
     this.#pending.add(connection);
-    // If too many connections are pending, close the oldest. Honest handshakes take only milliseconds, so they rarely become the
+    // If too many connections are pending, close the oldest. An honest handshake takes only milliseconds, so an honest connection is rarely the
     // oldest.
     const [oldest] = this.#pending;
     if (this.#pending.size > limits.pendingConnectionsMax) oldest?.close("pending-connections-full");
@@ -129,17 +129,17 @@ export class Server {
     const { aliveWithinMs } = this.#context.limits;
     const old = this.#peers.get(principalName(peer));
     if (old === undefined || bytesEqual(old.session, session)) return false;
-    // A replica that has restarted must return at once, so an old connection only counts if its replica answers.
+    // A restarted replica must get in quickly. So its old connection counts only if it answers a ping, even if it was active a moment ago.
     return peer.role === "client" ? old.connection.isAlive(aliveWithinMs) : old.connection.answers(aliveWithinMs);
   }
 
-  /** The connection stays among the pending ones until the other side closes it. */
+  /** Tells a peer of an ended cluster how that cluster continues. The connection counts as pending until it closes. */
   #tellSuccessor({ keyring, peer, welcome }: ProvenDialler, connection: FramedSocket): void {
     const ended = this.#events.ended.find((each) => each.keyring === keyring);
     if (ended === undefined) return;
-    // The operator speaks another language here, and would not understand the frame.
+    // The operator expects lines of JSON after the handshake, and would not understand the frame.
     if (peer.role === "operator") return connection.refuse("handshake-cluster");
-    // The cluster has executed the change that ended it. So a replica that comes without records is not new.
+    // The hint 1 tells a replica without records that it is not new, because the cluster has executed at least the change that ended it.
     welcome(peer.role === "replica" ? 1 : 0);
     connection.open(this.#context.limits.frameBytesMax, () => undefined);
     connection.send(ended.answer);

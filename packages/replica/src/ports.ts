@@ -17,7 +17,7 @@ export function addressText({ host, port }: { readonly host: string; readonly po
   return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }
 
-/** The system uses higher ports for outgoing connections. A process that dials such a port might connect to itself. */
+/** We stay below the ports that the system uses for outgoing connections, because a process that dials such a port might connect to itself. */
 const FREE_PORTS = { first: 15_000, count: 17_000 } as const;
 
 /**
@@ -103,14 +103,14 @@ async function whyTaken(port: number): Promise<unknown> {
   }
 }
 
-/** Resolves with null if nothing accepts the connection, or not before `signal` aborts. */
+/** Resolves with null if the connection fails, or if `signal` aborts first. */
 export async function connected(to: NetConnectOpts, signal?: AbortSignal): Promise<Socket | null> {
   const socket = connect(to);
   const isUp = await once(socket, "connect", { signal }).catch(() => void socket.destroy());
   return isUp ? socket : null;
 }
 
-/** Returns a function that compares a text with the token. It takes the same time for every text. */
+/** Returns a function that compares a text with the token. The time that it takes reveals nothing about the token. */
 export function tokenCheck(token: string): (sent: string | Uint8Array) => boolean {
   const expected = digestOf(token);
   return (sent) => timingSafeEqual(expected, digestOf(sent));
@@ -121,7 +121,7 @@ export function bearerOf(authorization: string | undefined): string {
   return /^Bearer +(.+)$/i.exec(authorization ?? "")?.[1] ?? "";
 }
 
-/** Digests all have the same length. */
+/** We compare digests, because `timingSafeEqual` needs inputs of the same length. */
 function digestOf(text: string | Uint8Array): Buffer {
   return createHash("sha256").update(text).digest();
 }

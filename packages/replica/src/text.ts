@@ -3,7 +3,7 @@ import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, renameSyn
 import * as v from "valibot";
 import { orNull, systemCode } from "./errors.js";
 
-/** Text from a person that cannot be read for certain. The message is a clause that names the line and the column. */
+/** A user's text is not in a supported encoding. The message is a clause that names the line and the column. */
 export class TextError extends Error {
   override readonly name = "TextError";
 }
@@ -47,7 +47,7 @@ export function requireUtf8(bytes: Buffer, linesBefore = 0): void {
   if (isUtf8(bytes)) return;
   const text = bytes.toString();
   let at = text.indexOf("\ufffd");
-  // The text can also contain this character itself. Everything before it is valid, so its length in bytes is known.
+  // Skip each U+FFFD that the input really contains. The text before it is valid, so that text's length gives its position in `bytes`.
   for (let from = 0; ; at = text.indexOf("\ufffd", at + 1)) {
     from = Buffer.byteLength(text.slice(0, at));
     if (!bytes.subarray(from, from + REPLACEMENT.length).equals(REPLACEMENT)) break;
@@ -84,7 +84,7 @@ export class LineDecoder {
   /** Returns the lines that this piece completes. @throws TextError */
   add(piece: Buffer): readonly string[] {
     this.#rest = Buffer.concat([this.#rest, piece]);
-    // In UTF-16, the byte of a line feed can belong to another character. Such a text is decoded at its end.
+    // In UTF-16, the byte of a line feed can belong to another character. So decode UTF-16 only when `end` is called.
     if (this.#count === 0 && utf16Of(this.#rest) !== null) return [];
     return this.#take(this.#rest.lastIndexOf(LINE_FEED) + 1);
   }
@@ -157,7 +157,7 @@ export function openFile(path: string, flags: string | number = "r"): { readonly
   return { fd, [Symbol.dispose]: () => closeSync(fd) };
 }
 
-/** Readers see either the old file or the whole new one. Several processes can do this at the same time. */
+/** Readers see either the old file or the whole new one. Several processes can replace the same file at the same time. */
 export function replaceFile(path: string, text: string, flush = false): void {
   const unfinished = `${path}.new-${process.pid}`;
   writeFileSync(unfinished, text, { mode: 0o600, flush });
@@ -174,7 +174,7 @@ export async function jsonProblem(text: string): Promise<string | null> {
   if (text.trim() === "") return "it is empty";
   const mistake = thrownBy(() => JSON.parse(text));
   if (mistake === null) return null;
-  // JSON.parse does not always say where a mistake is. Only damaged files need this parser.
+  // JSON.parse does not always say where a mistake is. Load a second parser only now, because only damaged files need it.
   const { parse } = await import("@humanwhocodes/momoa");
   const { message = "", offset, line, column } = thrownBy(() => parse(text)) ?? {};
   if (offset === undefined) return `it is not JSON: ${mistake.message}`;

@@ -29,8 +29,8 @@ const vet = cachedByKey((key) => vetPublicKey(key));
 const scratch = Buffer.alloc(1 << 16);
 
 /**
- * Returns a function that puts the purpose and the cluster's id in front of a payload. Use its result at once: the next call of any such
- * function can overwrite it.
+ * Returns a function that puts `domain` and `clusterId` in front of a payload. Use the returned bytes at once, because all these functions
+ * write to the same buffer.
  */
 function prefixer(domain: SigningDomain, clusterId: Uint8Array): (payload: Uint8Array) => Uint8Array {
   const prefix = Buffer.concat([Buffer.from(domain), Uint8Array.of(PROTOCOL_VERSION), clusterId]);
@@ -64,7 +64,7 @@ export class PublicKeys {
   };
   protected readonly toSign: Readonly<Record<SigningDomain, (payload: Uint8Array) => Uint8Array>>;
 
-  /** Verifies the signature of a message. A MAC proves nothing. */
+  /** Verifies the signature of a message. Never accepts a MAC, because a MAC proves nothing to a third party. */
   readonly verifyMessage: Ports["verify"] = (signer, payload, signature) =>
     this.verify("bft message", signer, payload, signature);
 
@@ -127,7 +127,7 @@ export class Keyring extends PublicKeys {
       throw new TypeError(`the secret key of ${memberName(self)} does not match its public key in the cluster's list`);
   }
 
-  /** Signs a message. If the message carries a MAC, returns a placeholder instead. Each connection adds its own MAC to it (macs.ts). */
+  /** Signs a message. If the message carries a MAC, returns a placeholder instead. Each connection fills in its own MAC (macs.ts). */
   signMessage(payload: Uint8Array): Uint8Array {
     if (this.carriesMac?.(payload) !== true) return this.sign("bft message", payload);
     return nameFor(this.publicKey(this.self) as Uint8Array, payload);

@@ -2,8 +2,8 @@ import { createHmac, createPublicKey, diffieHellman, generateKeyPairSync, hkdfSy
 import { SIGNATURE_BYTES } from "./scheme.js";
 
 /**
- * In place of a signature, a message with a MAC (docs/adr/0078) contains a hash of the message and its sender (32 bytes), which is the same for all
- * receivers, and the MAC (32 bytes), which is different for each.
+ * A message with a MAC (docs/adr/0078) has two parts in place of a signature. The first 32 bytes are a hash of the message and its sender,
+ * and are the same for all receivers. The last 32 bytes are the MAC, which is different for each receiver.
  */
 const MAC_AT = 32;
 
@@ -13,7 +13,7 @@ export function newKeyAgreement() {
   return {
     publicKey: Buffer.from(own.publicKey.export({ format: "jwk" }).x ?? "", "base64url"),
     /**
-     * Both sides sign the transcript, which contains both public keys. So nobody in between can know the keys of the MACs.
+     * Both sides sign the transcript, which contains both public keys. So a man in the middle can't learn the keys of the MACs.
      * @returns null if the other side's key is unusable
      */
     macs(other: Uint8Array, transcript: Uint8Array, isDialler: boolean): Macs | null {
@@ -37,7 +37,7 @@ export type Macs = ReturnType<typeof macsWith>;
 /** Makes and checks the MACs of one connection. */
 function macsWith(own: Uint8Array, other: Uint8Array) {
   return {
-    /** Fills in the MAC for this connection, if its bytes are still zero. A liar can have written a wrong MAC there, which stays. */
+    /** Writes this connection's MAC into `placeholder`, unless a lying replica has already written a wrong MAC there. */
     seal(placeholder: Uint8Array, payload: Uint8Array): void {
       if (placeholder.subarray(MAC_AT).every((byte) => byte === 0)) placeholder.set(macOf(own, payload), MAC_AT);
     },
@@ -47,7 +47,7 @@ function macsWith(own: Uint8Array, other: Uint8Array) {
   };
 }
 
-/** Replicas of different releases must agree on this, because hosts are upgraded one after the other. */
+/** Never change this function. Hosts are upgraded one by one, so different releases must compute the same MACs. */
 function macOf(key: Uint8Array, payload: Uint8Array): Uint8Array {
   return createHmac("sha256", key).update(payload).digest();
 }

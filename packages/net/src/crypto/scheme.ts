@@ -24,8 +24,8 @@ export interface SignatureScheme {
 }
 
 /**
- * Returns a name for a message that has no signature. It depends on the bytes and on who sends them. Traces identify messages by their
- * signatures, so a name is as long as a signature.
+ * Returns an id for a message that has no signature. The id depends on `bytes` and on the sender's `publicKey`. It is as long as a
+ * signature, because traces identify messages by their signatures.
  */
 export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
   const name = new Uint8Array(SIGNATURE_BYTES);

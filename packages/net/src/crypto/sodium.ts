@@ -26,7 +26,7 @@ export function loadSodium(): Sodium | null {
 function loadBinary(require: NodeJS.Require): void {
   const loader = require.resolve("sodium-native/binding.js");
   const binary = join(dirname(loader), "prebuilds", `${process.platform}-${process.arch}`, "sodium-native.node");
-  // Alpine Linux cannot run this binary.
+  // Alpine Linux cannot run the binary in the usual folder.
   if (!existsSync(binary) || existsSync("/etc/alpine-release")) return;
   const found = new Module(loader);
   found.exports = require(binary);

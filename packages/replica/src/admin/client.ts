@@ -56,7 +56,7 @@ export class AdminClient {
     if (socket !== null) return new AdminClient(socket, error, timeoutMs);
     const config = await loadCluster(dir).catch(() => null);
     const access = config === null ? "here" : accessTo(dir, config, id);
-    // Somebody has put the operator's key into the folder of another replica's host.
+    // This is the folder of another replica's host, but somebody has added the operator's key.
     if (access === "network") return overNetwork();
     throw access === "none" ? new NotOperatorError(id) : error();
   }
@@ -82,8 +82,8 @@ export class AdminClient {
   }
 
   /**
-   * If all other members have changed while a replica was off, it knows nobody who could tell it how its cluster has continued. Only the operator
-   * has the proofs of all changes, and a key that the replica knows.
+   * Tells `replica` how its cluster has continued. If all other members have changed while the replica was down, it knows no replica to
+   * ask. Only the operator has both the proofs of all changes and a key that the replica knows.
    */
   static async #tellSuccessor(dir: string, now: ClusterConfig, replica: PeerAddress, timeoutMs: number): Promise<void> {
     for (const { config, proof } of earlierClustersOf(dir, now, replica.id)) {
@@ -121,7 +121,7 @@ export class AdminClient {
     this.stream("watch", { intervalMs }, ({ status, events }) => onUpdate(status, events), onClose);
   }
 
-  /** For requests with many answers. Ignores those that are not valid. */
+  /** For requests with many answers. Ignores invalid answers. */
   stream<Name extends RequestName>(
     command: Name,
     asked: Asked<Name>,
@@ -170,7 +170,7 @@ function noAnswer(dir: string, id: number, timeoutMs: number): ClusterError {
   return new ClusterError("no-answer", `replica ${id} ${sentences[state]}`);
 }
 
-/** Control characters could change what a terminal shows. */
+/** Replaces control characters, because they could change what a terminal shows. */
 function plainText(said: unknown): string {
   return String(said)
     .slice(0, 4_000)

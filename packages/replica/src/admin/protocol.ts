@@ -12,7 +12,7 @@ const replicas = listOf(integer);
 
 /** `towards` lists the replicas at the other end of the links to change. */
 const linkChangeSchema = v.variant("kind", [
-  /** Cuts these links and repairs all other cuts. Leaves other faults alone. */
+  /** Cuts the links in `towards`, and restores all other links that were cut. Leaves other faults alone. */
   v.object({ kind: v.literal("cut"), towards: replicas }),
   /** Replaces the impairment of these links. A cut link stays cut. */
   v.object({ kind: v.literal("impair"), towards: replicas, impairment: impairmentSchema }),
@@ -25,20 +25,20 @@ function request<Asked extends v.ObjectEntries, Answered extends v.ObjectEntries
 }
 
 const text = v.nullable(v.string());
-/** A batch counts only after enough replicas have reported the same one, so its requests need no check. */
+/** `requests` needs no detailed check, because a batch counts only after enough replicas have reported the same batch. */
 const batch = v.looseObject({ seq: integer, requests: v.custom<ExecutedBatch["requests"]>(Array.isArray) });
 
 /**
- * Each request, with its fields and those of its answer. Both are checked, because a replica on another machine might lie, and one here can run
- * another release. The compiler then asks for a handler in replica-process.ts. A value that is cheap to read belongs in status.ts instead.
+ * The fields of each request and of its answer. Both are checked, because a remote replica might lie, and a local one can run another release. If you
+ * add a request, the compiler asks for a handler in replica-process.ts. A value that is cheap to read belongs in status.ts instead.
  */
 export const REQUESTS = {
   status: request({}, reportSchema.entries),
   /** Answers immediately, and then every `intervalMs`. Later answers include only new events. */
   watch: request({ intervalMs: v.pipe(integer, v.minValue(50), v.maxValue(10_000)) }, reportSchema.entries),
   /**
-   * Answers with the last executed sequence number, and with each batch that is executed after it. With `since`, also with those
-   * between the two that the replica still has.
+   * Answers with the last executed sequence number, and then with each new batch. With `since`, first sends the executed batches after
+   * `since` that the replica still has.
    */
   follow: request({ since: v.nullish(integer, null) }, { after: v.optional(integer), executed: v.optional(batch) }),
   /**
@@ -47,17 +47,17 @@ export const REQUESTS = {
    */
   behave: request({ behaviour: text, accomplices: replicas, code: v.optional(text, null) }, {}),
   link: request({ change: linkChangeSchema }, {}),
-  /** Answers with the digest of the state after `seq`, if the replica holds it (held-state.ts). With `save`, first writes it to a file. */
+  /** Answers with the digest of the state after `seq`, if the replica holds it (held-state.ts). With `save`, first writes the state to a file. */
   state: request({ seq: integer, save: v.boolean() }, { digest: text }),
   /** Deletes the state that `state` has saved. */
   "forget-state": request({}, {}),
   /** The clock of the replica's traces. */
   clock: request({}, { clock: v.object({ boot: text, nowMs: v.pipe(v.number(), v.finite()) }) }),
-  /** Lists the replica's files in this place (collection/offered-files.ts). */
+  /** Lists the replica's files in `place` (collection/offered-files.ts). */
   files: request({ place: placeSchema }, { files: listOf(offeredFileSchema) }),
-  /** Answers with a part of such a file, compressed (RFC 1951) and encoded in base64. */
+  /** Answers with a part of a file that `files` lists, compressed (RFC 1951) and encoded in base64. */
   piece: request(pieceSchema.entries, { piece: v.string() }),
-  /** Tells a replica that was off while the members changed how its cluster has continued. The proof is encoded in base64. */
+  /** Tells a replica how its cluster has continued, if the replica was down while the members changed. The proof is encoded in base64. */
   succeed: request({ proof: v.string() }, {}),
   /** Answers, and then ends the process without a clean shutdown. */
   kill: request({}, {}),

@@ -6,10 +6,10 @@ import { type Answer, type Asked, headSchema, REQUESTS, type RequestName, readJs
 
 /** A client is disconnected if its unread answers take up more bytes than this. */
 const UNREAD_BYTES_MAX = 4 << 20;
-/** A replica that was told to kill itself waits this long for its answer to leave. */
+/** A replica that was told to kill itself waits at most this long until its answer is sent. */
 const LAST_WORDS_MS = 1_000;
 
-/** Returns the answer, if it has fields, and can `send` more of them. Its errors are shown to the user. */
+/** Returns the answer, unless the answer has no fields. Can `send` further answers. If a handler throws, the user sees the error. */
 type Handler<Name extends RequestName> = (
   asked: Asked<Name>,
   connection: { readonly socket: Socket; readonly send: (answer: Answer<Name>) => void },

@@ -4,7 +4,7 @@ import * as v from "valibot";
 /** What a replica reports. replica-process.ts fills it in, and cli/src/status shows it. A value that earlier releases don't report must be optional. */
 
 const number = v.pipe(v.number(), v.finite());
-/** For names and reasons. Control characters could change what a terminal shows. */
+/** For names and reasons. Refuses control characters, because they could change what a terminal shows. */
 const word = v.pipe(v.string(), v.maxLength(1_000), v.regex(/^\P{Cc}*$/u, "expected no control characters"));
 const counts = v.record(word, number);
 const ids = listOf(number);
@@ -62,11 +62,11 @@ const status = v.object({
   protocol: word,
   service: word,
   behaviour: v.nullable(word),
-  /** True while it asks the others whether it has voted before (core/src/disk/first-start.ts). Until then, it takes no part. */
+  /** True while the replica only asks the other replicas whether it has voted before (core/src/disk/first-start.ts). */
   asks: v.optional(v.boolean(), false),
-  /** False in earlier releases, which would take the order to change the members for an operation of the service. */
+  /** False in earlier releases. They would mistake an order to change the members for an operation of the service. */
   canChangeMembers: v.optional(v.boolean(), false),
-  /** True if new code that the cluster has refused can never take effect. In earlier releases, it can. */
+  /** True if new service code can never take effect once the cluster has refused it. False in earlier releases. */
   refusesForGood: v.optional(v.boolean(), false),
   metrics: v.nullable(word),
   /** The heap contains JavaScript objects, including garbage. Node.js ends the process if they need more than `heapLimitBytes`. */
@@ -112,7 +112,7 @@ export type ExecutedBatch = Readonly<{ seq: number; requests: readonly ExecutedR
 
 export const reportSchema = v.object({
   status,
-  /** Later releases can have other events. */
+  /** Skips unknown events, because later releases can have more kinds. */
   events: v.pipe(
     v.array(v.unknown()),
     v.transform((all): readonly ReplicaEvent[] => all.filter((each) => v.is(event, each))),

@@ -1,6 +1,6 @@
 import { ClusterError } from "../errors.js";
 
-/** Why a replica on another machine does not answer, by the answer of `dialAsOperator` or the problem of a link. */
+/** Explains why a replica on another machine does not answer. The keys are results of `dialAsOperator`, or values of `LinkStatus.problem`. */
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connection refused: nothing listens at this port",
   ECONNRESET: "the connection was closed: it ends or restarts, or a firewall is in the way",
@@ -30,11 +30,11 @@ export function whyUnreachable(reason: string): string {
   return REASONS[reason] ?? reason;
 }
 
-/** A replica on another machine does not answer. So nobody here knows whether it runs. */
+/** A replica on another machine does not answer. So we can't know whether the replica runs. */
 export class UnreachableError extends ClusterError {
   /** One clause, such as `no answer at 10.0.0.3:7000 (connection refused: …)`. */
   readonly why: string;
-  /** The reason of `OperatorRefused`. */
+  /** The code that `dialAsOperator` has returned, such as ECONNREFUSED. */
   readonly reason: string;
 
   constructor(id: number, address: string, reason: string) {

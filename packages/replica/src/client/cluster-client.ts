@@ -59,7 +59,7 @@ export class ClusterClient {
   #isClosed = false;
 
   /**
-   * If programs on other machines use identities of this folder, too, this finds one that is free.
+   * Borrows a client identity from `dir`. If a program on another machine already uses that identity, tries the next one.
    * @throws ClusterError `no-free-client`, or the errors of `loadCluster` and `openKeyring`
    */
   static async open(dir: string, liar: LyingClient | null = null): Promise<ClusterClient> {
@@ -133,7 +133,7 @@ export class ClusterClient {
       keyring,
       encryption: config.encryption,
       replicas: config.replicas.map(({ id, host, port }) => ({ id: replicaId(id), host, port })),
-      // A late answer matters only if it contradicts the others. Then it is evidence.
+      // Drop a late answer, unless it contradicts the other answers, because it can then be evidence of a lie.
       reasonToDrop: (_from, message) =>
         message.kind === "reply" && !this.#pending.has(message.timestamp) && machine.isKnown(message) ? "already-accepted" : null,
       onResult: (effect) => {
@@ -161,17 +161,17 @@ export class ClusterClient {
     this.#conditions.checkSoon();
   }
 
-  /** The cluster that this client belongs to, even if another one has taken its place in the folder. */
+  /** The cluster that this client belongs to, even if the folder now contains another cluster. */
   get config(): ClusterConfig {
     return this.#config;
   }
 
-  /** The cluster has ended, and another one continues with the same data (docs/adr/0077). All open requests continue there. */
+  /** Moves this client and all its open requests to the next cluster, which continues with the same data (docs/adr/0077). */
   #succeed(host: ClientHost, { proof, ...beginning }: Extract<ClientEffect, { kind: "succeeded" }>): void {
     if (host !== this.#host) return;
     const old = this.#config;
     const next = nextCluster(old, beginning);
-    // On one machine, the replicas do the same.
+    // Write the next cluster into the folder. On one machine, the replicas write the same files.
     if (this.#home.dir !== null) adoptNext(this.#home.dir, { config: old, proof: proof.payload }, next);
     this.#config = next;
     if (next.clients[this.id]?.publicKey !== old.clients[this.id]?.publicKey) {
@@ -224,8 +224,8 @@ export class ClusterClient {
   }
 
   /**
-   * Waits until another cluster has succeeded this one.
-   * @param ordered the request that has ordered this, if this client has sent it @throws NoQuorumError
+   * Waits until a later cluster continues the cluster `clusterId`. Throws NoQuorumError after `timeoutMs`.
+   * @param ordered the request that has ordered the change, if this client has sent that request
    */
   async nextCluster(clusterId: string, timeoutMs: number, ordered: Timestamp | null = null): Promise<ClusterConfig> {
     await this.#conditions.until(() => this.#config.clusterId !== clusterId || this.#fatal !== null, timeoutMs);
@@ -253,7 +253,7 @@ export class ClusterClient {
     return this.#home.id;
   }
 
-  /** Ends open calls with an error. */
+  /** Calls that are still waiting for an answer fail with an error. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#conditions.checkSoon();

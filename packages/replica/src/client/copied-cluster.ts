@@ -11,11 +11,11 @@ import { ClusterClient } from "./cluster-client.js";
 export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
   const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
   if (!answers.some(Boolean)) return;
-  // Without a client, nobody can tell whose ports these are.
+  // Other programs might use these ports. Only a client's handshake shows whether replicas of this cluster listen there.
   const client = await ClusterClient.open(dir).catch(() => null);
   const reachable = client?.reachable ?? 0;
   await client?.close();
-  // Check this last. Replicas write their process files before they listen, so one that has just started here is found.
+  // Read the process files last. A replica writes its file before it listens, so we also find a replica that has just started in `dir`.
   if (reachable === 0 || config.replicas.some(({ id }) => replicaProcess(dir, id) !== null)) return;
   throw new ClusterError(
     "refused",

@@ -56,7 +56,7 @@ export async function followExecuted(
   })();
 }
 
-/** Tells `order` what all replicas execute, until `ended` aborts. It also follows the clusters that continue this one. */
+/** Tells `order` what all replicas execute, until `ended` aborts. Also follows the clusters that continue `first`. */
 function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: AbortSignal): void {
   let config = first;
   const followed = new Set<number>();
@@ -69,7 +69,7 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
     }
   }
 
-  /** Returns false if the folder contains a cluster that does not continue the one before. */
+  /** Returns false if `present` is an unrelated cluster. If `present` continues the followed cluster, also switches to `present`. */
   function isSame(present: ClusterConfig): boolean {
     if (present.clusterId === config.clusterId) return true;
     if (!present.earlier.includes(config.clusterId)) return false;
@@ -105,7 +105,7 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
 export class AgreedOrder extends EventEmitter {
   #needed: number;
   #quorum: number;
-  /** The rules for the batches up to `until`, from before the members changed. Oldest first. */
+  /** For each earlier cluster, oldest first: how many equal reports are needed for its batches, which end at `until`. */
   readonly #before: { readonly until: number; readonly needed: number }[] = [];
   /** For each replica, the sequence number of the last batch before the replica's first report. */
   readonly #begins = new Map<number, number>();
@@ -114,7 +114,7 @@ export class AgreedOrder extends EventEmitter {
   readonly #waiting = new Map<number, ExecutedBatch[]>();
   /** Sequence number of the next batch. Null until a quorum of replicas has reported. */
   #next: number | null = null;
-  /** True if the folder contains another cluster now. Its sequence numbers begin again. */
+  /** True if the folder now contains an unrelated cluster, whose sequence numbers start again. */
   isReplaced = false;
 
   /** @param needed any group of this many replicas includes an honest one */
@@ -129,7 +129,7 @@ export class AgreedOrder extends EventEmitter {
     return this.#next !== null;
   }
 
-  /** Another cluster continues after this batch. Its sequence numbers go on, but its quorums can be larger or smaller. */
+  /** Another cluster continues after the batch `after`. Its sequence numbers go on, but its quorums can be larger or smaller. */
   continues(after: number, needed: number, quorum: number): void {
     this.#before.push({ until: after, needed: this.#needed });
     this.#needed = needed;
@@ -142,9 +142,9 @@ export class AgreedOrder extends EventEmitter {
   }
 
   /**
-   * The first batch in the order follows a batch that an honest replica has already executed. Therefore, the order includes every
-   * request that is sent from now on. A quorum of replicas reports every batch in the order, so enough honest replicas agree on
-   * each one.
+   * Notes how far `replica` is, and chooses the first batch of the order. An honest replica has already executed the batch before the
+   * first, so the order includes every request that is sent from now on. A quorum of replicas reports every batch of the order, so enough
+   * honest replicas agree on each batch.
    */
   #reach(replica: number, seq: number): void {
     this.#reached.set(replica, seq);
@@ -179,7 +179,7 @@ export class AgreedOrder extends EventEmitter {
     return batch;
   }
 
-  /** True if a quorum has reached the next batch, but too few replicas have reported the same one. */
+  /** True if a quorum has reached the next batch, but too few of the reports for that batch are equal. */
   get hasGap(): boolean {
     const next = this.#next ?? Number.POSITIVE_INFINITY;
     return this.#agreed() === null && [...this.#reached.values()].filter((seq) => seq >= next).length >= this.#quorum;

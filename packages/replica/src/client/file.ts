@@ -22,7 +22,7 @@ const clientFileSchema = v.object({
   key: v.unknown(),
   /** The operations of the service, for people. */
   usage: v.string(),
-  /** The code of the user's own protocol, because it contains rules for clients. */
+  /** The code of the user's own protocol. Clients need it, because it contains their rules. */
   protocol: v.nullable(v.string()),
 });
 
@@ -33,7 +33,7 @@ export function clientsElsewhere(dir: string): ReadonlyMap<string, number> {
   return new Map(ids.map((id) => [textIfThere(paths.clientGiven(id)) ?? "", id]));
 }
 
-/** The names that people can give. Others belong to clients that new replicas need, or that have ended. */
+/** The names that people can give to clients. `bft` uses other names for the clients of new replicas, and for revoked clients. */
 export const PROGRAM_NAME = /^[\w.-]{1,64}$/;
 
 /** Only the clients that people have named. */
@@ -59,7 +59,7 @@ export async function clientFile(dir: string, name: string): Promise<{ readonly 
 }
 
 function giveAway(paths: ClusterPaths, clients: number, name: string): number {
-  // The last one stays here. Without it, nobody could take back another.
+  // Keep at least one identity in this folder, because the operator needs a client to revoke other clients.
   if (clientsElsewhere(paths.dir).size >= clients - 1) throw new ClusterError("no-free-client", whyNoClient(paths, clients));
   using lease = leaseClient(paths, clients);
   writeFileSync(paths.clientGiven(lease.id), name, { mode: 0o600, flush: true });
@@ -84,11 +84,11 @@ export function homeInFile(path: string): ClientHome & { readonly usage: string 
   return { config, id, keyring, keyringIn, dir: null, usage, inUse, release: () => undefined };
 }
 
-/** Programs save such a file with the encoding and the permissions of their system. */
+/** Reads a client file, whose encoding and permissions depend on the program that saved it. `isOpen` means that all users can read it. */
 function textOf(path: string): { readonly text: string; readonly isOpen: boolean } {
   try {
     using file = openFile(path);
-    // Kubernetes gives a group the right to read secrets, so only all other users are refused.
+    // Refuse only access for all users, not for the file's group, because Kubernetes lets a group read secrets.
     const { mode, uid } = fstatSync(file.fd);
     const isOpen = process.platform !== "win32" && (mode & 0o007) !== 0 && !isMounted(path, uid);
     return { text: decodeText(readFileSync(file.fd)), isOpen };
@@ -98,8 +98,8 @@ function textOf(path: string): { readonly text: string; readonly isOpen: boolean
 }
 
 /**
- * Kubernetes and Docker let all users of a container read its secrets, and nobody there can change that: the files belong to root, and are
- * read-only. In Kubernetes, their names are links into a folder whose name begins with two dots.
+ * True if the file seems to be a secret of Kubernetes or Docker. All users of the container can read such files, and can't change that,
+ * because the files belong to root and are read-only. In Kubernetes, they are links into a folder whose name begins with two dots.
  */
 function isMounted(path: string, owner: number): boolean {
   if (owner === 0 && process.getuid?.() !== 0) return true;

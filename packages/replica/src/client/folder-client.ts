@@ -6,7 +6,7 @@ import { ClusterError } from "../errors.js";
 import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.js";
 import { NoQuorumError } from "./request-failures.js";
 
-/** How often we check whether waiting for an answer still makes sense. */
+/** While calls are open, we check at this interval whether another cluster has replaced the one in the folder. */
 const LOOK_EVERY_MS = 500;
 
 export class ReplacedError extends ClusterError {
@@ -33,9 +33,9 @@ export function mightTakeEffect(error: unknown): boolean {
 }
 
 /**
- * A client for programs that run for a long time. If another cluster takes the place of the one in the folder, for example because a
- * backup was restored, all open calls fail with the code `replaced`. If there are none, the next call does. Later calls go to the new
- * cluster. The program must know, because the new cluster might lack what the old one has answered.
+ * A client for programs that run for a long time. If another cluster takes the place of the one in the folder, for example because a backup
+ * was restored, all open calls fail with the code `replaced`. If no call is open, the next call fails. Later calls go to the new cluster.
+ * The error warns the program that the new cluster might lack changes that the old cluster has confirmed.
  */
 export class FolderClient
   implements Pick<ClusterClient, "submit" | "check" | "close" | "window" | "reachable" | "config" | "timesAhead">
@@ -109,7 +109,7 @@ export class FolderClient
 
   #follow(): Promise<void> | null {
     const version = configVersion(this.#dir);
-    // If there is no cluster at the moment, the old one might come back.
+    // If the folder has no cluster at the moment, keep the client, because the old cluster might come back.
     if (version !== null && version !== this.#version)
       this.#following ??= this.#read(version).finally(() => {
         this.#following = null;
@@ -126,7 +126,7 @@ export class FolderClient
         void this.#client.close();
         [this.#client, this.#version] = [next, version];
       } finally {
-        // Even if we can't connect to the new cluster, the old one won't answer.
+        // Fail the open calls even if we can't connect to the new cluster, because the old cluster won't answer.
         for (const fail of this.#open) fail(new ReplacedError(this.#dir, clusterId, true));
       }
       throw new ReplacedError(this.#dir, clusterId, false);
@@ -135,7 +135,7 @@ export class FolderClient
   }
 }
 
-/** Returns another text whenever `cluster.json` is replaced, or null if there is none. */
+/** Returns a text that changes whenever `cluster.json` is replaced. Returns null if the file doesn't exist. */
 export function configVersion(dir: string): string | null {
   const found = statSync(new ClusterPaths(dir).config, { throwIfNoEntry: false });
   return found === undefined ? null : `${found.ino} ${found.mtimeMs}`;

@@ -12,11 +12,11 @@ export interface ClientHome {
   readonly config: ClusterConfig;
   readonly id: number;
   readonly keyring: Keyring;
-  /** The client has the same key in the clusters after this one. */
+  /** Returns the keyring for a later cluster, in which the client has the same key. */
   keyringIn(config: ClusterConfig): Keyring;
   /** The cluster's folder, in which the client records its requests. Null if the identity comes from a client file. */
   readonly dir: string | null;
-  /** What to say if another program uses the identity, on this machine or on another one. */
+  /** The error message for when another program, on any machine, uses the same identity. */
   readonly inUse: string;
   release(): void;
 }

@@ -9,8 +9,8 @@ import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
 
 /**
  * Replaces the code of a running cluster's service, and keeps its data. If anything fails, the old code stays.
- * @returns the `version`, of which the first after the original code is 1; the new code executes everything after `seq`
- * @throws ClusterError `bad-service` if the replicas refuse the code, `refused` if the service is a built-in one, or the errors of `ClusterClient.submit`
+ * @returns the `version`, which is 1 after the first upgrade; the new code executes everything after `seq`
+ * @throws ClusterError `bad-service` if the replicas refuse the code, `refused` for a built-in service, or the errors of `ClusterClient.submit`
  */
 export async function changeServiceCode(dir: string, built: BuiltService) {
   const config = await loadCluster(dir);
@@ -20,13 +20,13 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
       `the service ${config.service} is part of bft, so its code cannot change; to continue with your own, use bft backup, then bft restore --service`,
     );
   requireOperator(dir, config);
-  // This refuses the folder of a replica's host, which has no key of the operator.
+  // `open` refuses the folder of a replica's host, because that folder lacks the operator's key.
   await using client = await ClusterClient.open(dir);
   const sign = operatorSigning(new ClusterPaths(dir), config);
   const digest = codeDigest(built.code);
   let last = await client.submit([CODE_VERSION_OPERATION]);
   const [before = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];
-  // If an earlier attempt succeeded without an answer, the data must not be converted again.
+  // An earlier attempt might have succeeded although its answer was lost. Then send nothing, because the data must not be migrated twice.
   const isDone = inUse === digest;
   const operations = isDone ? [] : codeOperations(Number(before), built.code, digest, sign);
   for (const operation of operations) {

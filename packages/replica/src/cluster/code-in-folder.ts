@@ -5,7 +5,7 @@ import { ClusterError, dirFlag } from "../errors.js";
 import { openFile, textIfThere } from "../text.js";
 import { ClusterPaths } from "./paths.js";
 
-/** A folder that somebody else has prepared must not run code with the user's rights, unless the user has allowed it. */
+/** Lets the code in `dir` run with the user's rights, even if that code belongs to another user. `readCode` refuses such code otherwise. */
 export function allowCode(dir: string): void {
   const folder = realpathSync(dir);
   const list = allowedFolders();
@@ -15,12 +15,12 @@ export function allowCode(dir: string): void {
 }
 
 /**
- * Reads a file with code that will run. @throws ClusterError `refused` if it belongs to another user, whom the user has not allowed to
- * run code, or a system error
+ * Reads a file with code that will run.
+ * @throws ClusterError `refused` if the file belongs to another user and `allowCode` was not called for `dir`. Can also throw a system error.
  */
 export function readCode(dir: string, file: string): Buffer {
   using opened = openFile(file);
-  // A link belongs to whoever made it. The opened file can be another one, if somebody has just replaced it.
+  // Check both owners, because `file` can be a link, or somebody might have replaced it since we opened it.
   const owner = [lstatSync(file), fstatSync(opened.fd)].map(({ uid }) => uid).find((uid) => !isTrusted(uid));
   if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened.fd);
   throw new ClusterError(
@@ -29,7 +29,7 @@ export function readCode(dir: string, file: string): Buffer {
   );
 }
 
-/** Root can do anything anyway, and so can a user who runs `sudo`. */
+/** Trusts the current user, root, and the user who ran `sudo`. The last two can do anything anyway. */
 function isTrusted(uid: number): boolean {
   const self = process.getuid?.() ?? uid;
   return uid === 0 || uid === self || (self === 0 && `${uid}` === process.env["SUDO_UID"]);

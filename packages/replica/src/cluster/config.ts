@@ -42,11 +42,11 @@ const hex32 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, "expected 64 hexadeci
 export const CLUSTER_VERSION = 3;
 /** Earlier releases do not know `initial` and would begin with an empty state, so they must refuse such a cluster. */
 export const VERSION_WITH_INITIAL_STATE = 4;
-/** They do not know `start` either. */
+/** Earlier releases must also refuse a cluster that has a `start`. */
 export const VERSION_WITH_START = 5;
 const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START];
 
-/** Refuses unknown settings, which are usually misspelt. `bft up` would delete them when it next writes the file. */
+/** Refuses unknown settings, which are usually misspelt. If we ignored them, `bft up` would delete them when it next writes the file. */
 function settings<Entries extends v.ObjectEntries>(entries: Entries) {
   return v.strictObject(entries, ({ expected, message }) =>
     expected === "never" ? `there is no such setting; known settings are ${Object.keys(entries).join(", ")}` : message,
@@ -78,7 +78,7 @@ const clusterConfigSchema = settings({
   ),
   /** The digest of the state with which the cluster began (initial-state.ts). Null if it was empty. */
   initial: v.optional(v.nullable(hex32), null),
-  /** Where the cluster began, if it has succeeded another one (docs/adr/0077). */
+  /** The sequence number and the state with which the cluster began, if it continues an earlier cluster (docs/adr/0077). */
   start: v.optional(v.nullable(settings({ seq: natural, stateDigest: hex32 })), null),
   earlier: v.optional(v.array(v.string()), []),
   /** f, the number of faulty replicas that the cluster tolerates. */
@@ -108,7 +108,7 @@ const clusterConfigSchema = settings({
   operator: v.optional(v.nullable(hex32), null),
   /** `noble` is written in JavaScript. `native` libraries are about 20 times as fast, and give the same results. */
   crypto: v.optional(v.picklist(["native", "noble"]), "native"),
-  /** With regions, messages wait as if the replicas were far apart. Null if they don't. */
+  /** Delays messages as if the replicas were in these regions. Null means no delays. */
   regions: v.optional(v.nullable(regionsSchema), null),
   /** Replica i serves metrics on port basePort + i of the loopback interface. Null turns metrics off. */
   metrics: v.optional(v.nullable(settings({ basePort: v.pipe(positive, v.maxValue(65_535)) })), null),
@@ -140,13 +140,13 @@ export function isSpread({ encryption }: Pick<ClusterConfig, "encryption">): boo
   return encryption === "tls";
 }
 
-/** What a new cluster takes over from an old one if it continues with its data. */
+/** The settings that a new cluster takes over if it continues with the data of an old cluster. */
 export const keptSettingsSchema = v.object({
   ...v.pick(clusterConfigSchema, ["service", "module", "faults", "reads", "durability", "trace", "auth", "crypto"]).entries,
   ...v.pick(clusterConfigSchema, ["timeouts", "limits"]).entries,
-  /** The user's own protocol might not be loaded yet, so nobody knows whether it exists. */
+  /** Any name is accepted, because the user's own protocol might not be loaded yet. */
   protocol: v.string(),
-  /** The number of client identities. Their sessions are part of the state. */
+  /** The number of client identities. It is kept because the state contains the clients' sessions. */
   clients: v.pipe(natural, v.maxValue(CLIENTS_MAX)),
 });
 export type KeptSettings = v.InferOutput<typeof keptSettingsSchema>;
@@ -234,7 +234,7 @@ export function operatorSigning({ operatorKey }: ClusterPaths, config: ClusterCo
   return (order) => toHex(keyring.sign("bft operator", Buffer.from(order)));
 }
 
-/** @throws ClusterError `refused` if nobody could sign an order. The next `bft up` gives such a cluster an operator. */
+/** @throws ClusterError `refused` if the cluster has no operator. The next `bft up` gives such a cluster an operator. */
 export function requireOperator(dir: string, { operator }: ClusterConfig): void {
   const next = `first restart it: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`;
   if (operator === null) throw new ClusterError("refused", `this cluster comes from an earlier release of bft; ${next}`);
@@ -257,8 +257,7 @@ function publicKeyOf({ replicas, clients, operator }: ClusterConfig, { role, id 
 }
 
 /**
- * With these keys, only real signatures are valid, even if the cluster uses `auth: none`. An unsigned message therefore proves
- * nothing.
+ * The returned keys accept only real signatures, even if the cluster uses `auth: none`. An unsigned message therefore proves nothing.
  * @throws TypeError with a user-facing message
  */
 export function publicKeysOf(config: ClusterConfig): PublicKeys {

@@ -85,7 +85,7 @@ export function remedyOf(dir: string, file: string, isWhole: (copy: Buffer) => b
   return `it has no intact copy; ${withoutCopy(dir, file)}`;
 }
 
-/** Whoever deletes the folder of a host or of the operator can lose the only copy of a key. */
+/** Says how to replace a file that has no intact copy. On several machines, never suggests `--fresh`, which can delete the only copy of a key. */
 function withoutCopy(dir: string, file: string): string {
   const paths = new ClusterPaths(dir);
   if (hasEnded(dir)) return `copy ${paths.dir} again from a backup, or from another machine of the cluster`;
@@ -102,7 +102,7 @@ export function isOfOneMachine(dir: string): boolean {
 function intactCopy(dir: string, file: string, isWhole: (copy: Buffer) => boolean): string | null {
   const paths = new ClusterPaths(dir);
   const changes = namesIn(dirname(paths.earlier(1))).map(Number);
-  // The replicas know how the cluster has continued since an earlier configuration (`clusterAfter`).
+  // The configuration of an earlier cluster also serves as a copy, because replicas can derive the later ones from it (`clusterAfter`).
   const earlier =
     file === paths.config ? changes.sort((a, b) => b - a).map((n) => new ClusterPaths(paths.earlier(n)).config) : [];
   const copy = [paths.copyOf(file), ...earlier].find((path) => existsSync(path) && isWhole(readFileSync(path)));
@@ -111,7 +111,7 @@ function intactCopy(dir: string, file: string, isWhole: (copy: Buffer) => boolea
 
 export type Settings<Name extends keyof ClusterConfig> = { readonly [Field in Name]?: ClusterConfig[Field] | undefined };
 
-/** Returns those of the named settings that are not undefined. */
+/** Returns the settings in `names`, but leaves out any that are undefined. */
 export function given<Name extends keyof ClusterConfig>(settings: Settings<Name>, names: readonly Name[]) {
   const entries = names.flatMap((name) => (settings[name] === undefined ? [] : [[name, settings[name]]]));
   return Object.fromEntries(entries) as Partial<Pick<ClusterConfig, Name>>;
@@ -173,7 +173,7 @@ export async function givenPorts(basePort: number, count: number): Promise<reado
   return Array.from({ length: count }, (_, i) => basePort + i);
 }
 
-/** True if the deletion or the creation of a cluster was interrupted here. */
+/** True if the deletion or the creation of a cluster in `dir` was interrupted. */
 export function hasRemains(dir: string): boolean {
   return !clusterExists(dir) && existsSync(new ClusterPaths(dir).replicaKey(0));
 }
@@ -183,8 +183,8 @@ export async function removeCluster(dir: string): Promise<void> {
   const paths = new ClusterPaths(dir);
   const replicas = replicasIn(dir);
   const sockets = [paths.lifeline, ...replicas.map((id) => paths.adminSocket(id))];
-  // Delete the configuration after its copy, but before the data. Otherwise, a half-deleted directory would look like a damaged
-  // cluster. The keys show that a deletion was interrupted (`hasRemains`), so delete them after everything that a new cluster could find.
+  // Delete the configuration after its copy, but before the data. Otherwise, a half-deleted directory would look like a damaged cluster. Delete
+  // the keys after all files that a new cluster could mistake for its own, because `hasRemains` looks for the keys.
   const folders = [paths.copyOf(paths.config), paths.lie("any"), paths.clientLease(0)].map(dirname);
   const records = [dirname(paths.earlier(1)), paths.history, paths.evidence];
   const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];

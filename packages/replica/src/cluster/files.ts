@@ -10,7 +10,7 @@ import type { ClusterConfig } from "./config.js";
 import type { ClusterPaths } from "./paths.js";
 
 export function writeConfig(paths: ClusterPaths, { start, earlier, ...config }: ClusterConfig): void {
-  // Earlier releases can read the file as long as it has only settings that they know.
+  // Omit `start` and `earlier` if they are unused, because earlier releases refuse settings that they don't know.
   const all = start === null ? config : { ...config, start, earlier };
   writeWithCopy(paths, paths.config, `${JSON.stringify(all, null, 2)}\n`);
 }
@@ -19,7 +19,7 @@ export function writeConfig(paths: ClusterPaths, { start, earlier, ...config }: 
 export function writeWithCopy(paths: ClusterPaths, file: string, text: string): void {
   const copy = paths.copyOf(file);
   makeFolder(dirname(copy));
-  // Several replicas can write the configuration of the next cluster at the same time.
+  // `replaceFile` is safe even if several replicas write the configuration of the next cluster at the same time.
   for (const path of [file, copy]) replaceFile(path, text, true);
 }
 
@@ -28,12 +28,12 @@ export function makeFolder(path: string): void {
   try {
     chmodSync(path, 0o700);
   } catch (error) {
-    // If the file system refuses this even to the owner, `refuseOpenFolder` explains why.
+    // If we own the folder, ignore the error. `refuseOpenFolder` then explains that the file system ignores permissions.
     if (statSync(path).uid !== process.getuid?.()) throw error;
   }
 }
 
-/** Call this for a folder that `makeFolder` has closed to other users. The folders of Windows stay open, and hold no sockets. */
+/** Call this after `makeFolder`. Throws if other users still have access, as with Windows folders under WSL, which also can't hold sockets. */
 export function refuseOpenFolder(path: string): void {
   if ((statSync(path).mode & 0o077) === 0) return;
   const why = "its file system ignores permissions, so the cluster's keys would not be secret";
@@ -53,7 +53,7 @@ export function publicPart({ principal, publicKey }: PrincipalKey): { readonly i
   return { id: principal.id, publicKey: toHex(publicKey) };
 }
 
-/** Without its keys, a cluster is lost. Syncing many files at once is much faster than one after the other. */
+/** Makes the keys durable, because a cluster is lost without them. Syncs all files at once, which is much faster than one by one. */
 export async function writeKeys(paths: ClusterPaths, keys: readonly PrincipalKey[]): Promise<void> {
   makeFolder(paths.keys);
   for (const key of keys) {

@@ -123,7 +123,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
 export interface CreateHostFoldersOptions extends Omit<NewClusterOptions, "faults"> {
   readonly hosts: readonly ReplicaHost[];
   readonly faults?: number | undefined;
-  /** Can add files. If it throws, nothing remains. `dir` is where the folders are at that moment. */
+  /** Can add files to the new folders, which are in the temporary folder `dir`. If `finish` throws, all new folders are deleted. */
   readonly finish?: (dir: string, config: ClusterConfig) => void;
 }
 
@@ -139,16 +139,16 @@ export interface ReplicaHost {
 export const OPERATOR_FOLDER = "operator";
 
 /**
- * Creates a cluster whose replicas run on several machines. The new folder `dir` gets one cluster folder for each replica, which
- * contains only its own key, and one for the operator. After an error, nothing remains.
- * @throws ClusterError `cluster-exists` if there is something in the place of `dir`
+ * Creates a cluster whose replicas run on several machines. The new folder `dir` gets a cluster folder for the operator, and one for each
+ * replica, with only that replica's key. After an error, all new folders are deleted.
+ * @throws ClusterError `cluster-exists` if `dir` already exists
  */
 export async function createHostFolders(options: CreateHostFoldersOptions): Promise<ClusterConfig> {
   const { hosts } = options;
   const dir = resolve(options.dir);
   if (existsSync(dir))
     throw new ClusterError("cluster-exists", `${options.dir} already exists; choose the name of a new folder with --dir`);
-  // The paths of the sources are relative to the cluster's folder, and each host has one in `dir`.
+  // The paths of the sources are relative to a cluster folder. All cluster folders are directly in `dir`, so the same paths fit all.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
   const faults = faultsFor(plan.settings.protocol, hosts.length, options.faults);
   refuseUnusable(plan, faults, hosts.length, options.clients);
@@ -223,12 +223,12 @@ async function writeFolder(
   makeFolder(paths.dir);
   refuseOpenFolder(paths.dir);
   const digest = initial === null ? null : await writeInitialState(paths, initial);
-  // If the replicas run on several machines, they find out themselves whether they are new (core/src/disk/first-start.ts).
+  // Mark the replicas as new, unless they run on several machines. There, they ask each other instead (core/src/disk/first-start.ts).
   for (const { id } of isSpread(config) ? [] : config.replicas) {
     const folder = paths.replica(id);
-    // If the deletion of an earlier cluster was interrupted, its records can still be here.
+    // Empty the folder, because it can still contain records if the deletion of an earlier cluster was interrupted.
     makeFolder(folder);
-    // The folder itself can be a disk of its own.
+    // Don't delete the folder itself, because it can be a mount point.
     for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
     writeRecord(folder, NEVER_VOTED);
   }
@@ -255,7 +255,7 @@ function faultsFor(name: ProtocolName, hosts: number, wish: number | undefined):
   );
 }
 
-/** Settings from a backup can be wrong. @throws ClusterError `refused` if no replica could start with them */
+/** Checks the settings, because a backup can contain wrong ones. @throws ClusterError `refused` if no replica could start with them */
 function refuseUnusable({ settings }: Plan, faults: number, replicas: number, clients = CLIENTS): void {
   const { protocol, reads, timeouts, limits } = settings;
   const noReads = whyNotRead(protocol, reads);

@@ -28,7 +28,7 @@ export function builtModule(name: string): string {
   }
 }
 
-/** Returns which place in the user's files became this place in `builtModule(name)`, such as `mine.js:12:7`, or null if there is none. */
+/** Converts a position in `builtModule(name)` to a position in the user's files, such as `mine.js:12:7`. Returns null if there is none. */
 export function placeInSource(name: string, line: number, column: number): string | null {
   const built = esbuild().buildSync({ ...BUILD, entryPoints: [resolve(name)], outfile: "built.js", sourcemap: "external" });
   const map = built.outputFiles.find((file) => file.path.endsWith(".map"));
@@ -36,7 +36,7 @@ export function placeInSource(name: string, line: number, column: number): strin
   return "originalSource" in found ? `${found.originalSource}:${found.originalLine + 1}:${found.originalColumn + 1}` : null;
 }
 
-/** Replicas read lies from the cluster's folder. @param code the result of `builtModule` @throws a system error */
+/** Writes a lie to the cluster's folder, where replicas read it. @param code the result of `builtModule` @throws a system error */
 export function writeLie(paths: ClusterPaths, name: string, code: string): void {
   const file = paths.lie(name);
   mkdirSync(dirname(file), { recursive: true });

@@ -44,7 +44,7 @@ export class ClusterPaths extends Folder {
   readonly lie = (name: string): string => join(this.dir, "lies", basename(name));
 
   readonly clientKey = (id: number): string => join(this.keys, `client-${id}.json`);
-  /** The key that a client gets if its rights end with the next cluster. Then another program can use the identity. */
+  /** The key that replaces a revoked client's key in the next cluster. Another program can then use the identity. */
   readonly nextClientKey = (id: number): string => join(this.keys, `next-client-${id}.json`);
   readonly clientLease = (id: number): string => join(this.clients, `client-${id}.json`);
   readonly clientLied = (id: number): string => join(this.clients, `client-${id}.lied`);
@@ -54,10 +54,10 @@ export class ClusterPaths extends Folder {
 
   readonly replicaKey = (id: number): string => join(this.keys, `replica-${id}.json`);
   readonly replica = (id: number): string => join(this.dir, `replica-${id}`);
-  /** The clusters that this one has succeeded, numbered from 1. Each is in a folder of its own. */
+  /** The folder of an earlier cluster that this cluster continues. The oldest has the number 1. */
   readonly earlier = (number: number): string => join(this.dir, "earlier", String(number));
   readonly nextReplicaKey = (id: number): string => join(this.keys, `next-replica-${id}.json`);
-  /** A recent state for a replica that is not a member yet, and its identity as a client until then. */
+  /** Two files for a replica that is not a member yet: a recent state, and the client file that the replica uses until it joins. */
   readonly copiedState = (id: number): string => join(this.replica(id), "copy");
   readonly newcomersClient = (id: number): string => join(this.keys, `next-replica-${id}-client.json`);
   readonly heldState = (id: number): string => join(this.replica(id), "backup");
@@ -90,19 +90,19 @@ export class ClusterPaths extends Folder {
     if (known !== null && existsSync(known)) return checkedFolder(known);
     const own = join(tmpdir(), OWN_FOLDER);
     const folder = checkedFolder(Buffer.byteLength(join(own, name)) <= SOCKET_PATH_BYTES_MAX ? own : join("/tmp", OWN_FOLDER));
-    // This fails if the cluster does not exist, or if another process has just created the link.
+    // Ignore errors. They occur if the cluster does not exist, or if another process has just created the link.
     orNull(() => rmSync(this.sockets, { force: true }));
     orNull(() => symlinkSync(folder, this.sockets));
     return folder;
   }
 }
 
-/** True if this is the folder of a cluster that has ended. Only its records are left, and another folder contains the one that continues. */
+/** True if the cluster in `dir` has ended. `dir` then contains only that cluster's records, and the next cluster is in another folder. */
 export function hasEnded(dir: string): boolean {
   return existsSync(new ClusterPaths(dir).proofOfEnd);
 }
 
-/** Returns the files in this folder that have the key of a replica, or of one that is about to join. */
+/** Returns the key files in `dir` that belong to replicas, including replicas that are about to join. */
 export function replicaKeyFiles(dir: string): readonly { readonly id: number; readonly file: string }[] {
   const { keys } = new ClusterPaths(dir);
   return namesIn(keys).flatMap((name) => {
@@ -115,7 +115,7 @@ export function replicaKeyFiles(dir: string): readonly { readonly id: number; re
 export function isRemote(dir: string, id: number): boolean {
   const paths = new ClusterPaths(dir);
   if (existsSync(paths.replicaKey(id)) || !existsSync(paths.operatorKey)) return false;
-  // On a single machine, the same folder has the keys of all replicas. One of them can be lost.
+  // On a single machine, the folder has the keys of all replicas. If any of those keys is there, the key of replica `id` is merely lost.
   return !namesIn(paths.keys).some((name) => name.startsWith("replica-"));
 }
 

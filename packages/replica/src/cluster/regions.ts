@@ -6,8 +6,8 @@ const REGIONS_MAX = 256;
 const roundTrip = v.pipe(v.number(), v.minValue(0), v.maxValue(ROUND_TRIP_MS_MAX));
 
 /**
- * The places over which replicas and clients are spread, and the round trips between them in milliseconds. The cluster runs on
- * one machine, and its messages wait as long as they would travel.
+ * The places over which replicas and clients are spread, and the round trips between them in milliseconds. The cluster runs on one machine,
+ * and each message is delayed by the time that it would travel.
  */
 export const regionsSchema = v.pipe(
   v.strictObject({ names: v.array(v.string()), roundTripMs: v.array(v.array(roundTrip)) }),
@@ -20,8 +20,8 @@ export const regionsSchema = v.pipe(
 type Regions = v.InferOutput<typeof regionsSchema>;
 
 /**
- * Delivers each message of a replica later, as if it had travelled. Messages to the same receiver keep their order. Requests of clients
- * don't wait, so answers do so for both directions.
+ * Delays each message of replica `self` by its travel time. Messages to the same receiver keep their order. Clients' requests are not
+ * delayed, so each answer to a client is delayed by the whole round trip.
  */
 export function withDistance({ names, roundTripMs }: Regions, self: number, filter: OutgoingFilter): OutgoingFilter {
   return (to, frame, deliver) => {

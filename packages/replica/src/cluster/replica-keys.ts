@@ -8,8 +8,8 @@ import { newKey } from "./files.js";
 import type { ClusterPaths } from "./paths.js";
 
 /**
- * The keys of a replica that this folder contains: of the member, and of the one that takes its place with the next change. The file's name
- * decides nothing. A key counts if `cluster.json` names it.
+ * Returns the keys for replica `id` in this folder: the member's key, and the key of the replica that replaces it with the next change.
+ * `cluster.json` decides which key is in use, not the name of the file.
  */
 export function keysIn(paths: ClusterPaths, id: number): readonly KeyInFile[] {
   return keysAt([paths.replicaKey(id), paths.nextReplicaKey(id)]);
@@ -22,7 +22,7 @@ function keysAt(files: readonly string[]): readonly KeyInFile[] {
     try {
       return existsSync(path) ? [{ ...readKeyFile(path), path }] : [];
     } catch (error) {
-      // Whoever needs the key reads the file again, and says why that fails.
+      // Skip an unreadable file. A caller that needs the key reads the file again, and reports the error.
       if (error instanceof KeyFileError) return [];
       throw error;
     }
@@ -37,11 +37,11 @@ export function keyFileOf(paths: ClusterPaths, { replicas }: Pick<ClusterConfig,
 
 /** Returns the key that the client has in this cluster, or undefined if the folder doesn't contain it. */
 export function clientKeyIn(paths: ClusterPaths, { id, publicKey }: ClusterConfig["clients"][number]): KeyInFile | undefined {
-  // Look at the next key first, because another process can rename it at this moment.
+  // Look at the next key first, because another process might be renaming the next key's file to the usual name.
   return keysAt([paths.nextClientKey(id), paths.clientKey(id)]).find((key) => toHex(key.publicKey) === publicKey);
 }
 
-/** Returns the key that the client's identity gets when its rights end. An interrupted order can still take effect, so use its key again. */
+/** Returns the key that replaces a revoked client's key. Reuses the key of an interrupted order, because that order can still take effect. */
 export function nextClientKeyIn(paths: ClusterPaths, id: number): PrincipalKey {
   const file = paths.nextClientKey(id);
   const [kept] = keysAt([file]);
@@ -53,7 +53,7 @@ export function nextClientKeyIn(paths: ClusterPaths, id: number): PrincipalKey {
   return key;
 }
 
-/** The keys of new members, and the new keys of clients, get the usual names. If a crash prevents that, the next start does it. */
+/** Renames each `next-…` key file whose key is now in use. If a crash prevents that, the next call renames the rest. */
 export function renameKeys(paths: ClusterPaths, { replicas, clients }: Pick<ClusterConfig, "replicas" | "clients">): void {
   for (const { id } of replicas) {
     const file = keyFileOf(paths, { replicas }, id);
@@ -64,17 +64,17 @@ export function renameKeys(paths: ClusterPaths, { replicas, clients }: Pick<Clus
   for (const client of clients) {
     const { id } = client;
     if (!existsSync(paths.nextClientKey(id)) || clientKeyIn(paths, client)?.path !== paths.nextClientKey(id)) continue;
-    // Only one process frees the identity, because another program can get it right after that.
+    // Only the process that renames the key frees the identity. A second process could free it after another program has got it.
     if (renameIfThere(paths.nextClientKey(id), paths.clientKey(id))) rmSync(paths.clientGiven(id), { force: true });
   }
 }
 
-/** Nobody should find the key of a replica that has left. */
+/** Deletes the key of a replica that has left, so that nobody can use the key. */
 export function removeKey(paths: ClusterPaths, id: number, publicKey: string | undefined): void {
   for (const key of keysIn(paths, id)) if (toHex(key.publicKey) === publicKey) rmSync(key.path, { force: true });
 }
 
-/** Several processes of a cluster do the same at the same time. Returns true if this one has renamed the file or folder. */
+/** Returns true if this process has renamed the file or folder, and false if another process of the cluster was faster. */
 export function renameIfThere(from: string, to: string): boolean {
   try {
     renameSync(from, to);

@@ -21,7 +21,7 @@ type OnEngineError = ((message: string) => void) | undefined;
 export function serviceOf(dir: string, config: ClusterConfig, onEngineError?: OnEngineError): Service {
   const service = firstServiceOf(dir, config, onEngineError);
   const builder = builderOf(config, onEngineError);
-  // In an earlier release, the operator could also replace the built-in services. All clusters share those, so copy them.
+  // Built-in services get a builder too, because earlier releases could replace their code. Copy them, because all clusters share them.
   return config.module === null ? { ...service, builder } : Object.assign(service, { builder });
 }
 
@@ -54,7 +54,7 @@ export function firstServiceOf(
   return new UserService({ code: code.toString(), defaultName: name, onEngineError });
 }
 
-/** A cluster without an operator comes from an earlier release. The next `bft up` gives it one. */
+/** Returns undefined if the cluster has no operator. Such a cluster comes from an earlier release, and the next `bft up` adds an operator. */
 function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
@@ -65,14 +65,14 @@ function builderOf(config: ClusterConfig, onEngineError: OnEngineError): Service
     return known.verify("bft operator", OPERATOR, Buffer.from(text), Buffer.from(signature, "hex"));
   };
   return {
-    // The state can contain code from an earlier cluster. Nobody can use its command twice, because it names the version that it replaces.
+    // The state can contain code that was signed for an earlier cluster. A command can't be replayed, because it names the version to replace.
     isFromOperator: (command, signature) =>
       [config.clusterId, ...config.earlier].some((clusterId) => isSigned(clusterId, command, signature)),
     isOrderForNow: (order, signature) => isSigned(config.clusterId, order, signature),
     digestOf: codeDigest,
     serviceOf(version, code) {
       const service = versions.get(version) ?? builtFrom(code(), config.service, onEngineError);
-      // Only the newest versions are in use. Replicas that replay their logs need a few more.
+      // Keep only the most recently used versions. A replica needs older ones only while it replays its log.
       versions.delete(version);
       versions.set(version, service);
       const [oldest = ""] = versions.keys();
@@ -92,7 +92,7 @@ function builtFrom(code: string, defaultName: string, onEngineError: OnEngineErr
   try {
     return new UserService({ code, defaultName, onEngineError });
   } catch (error) {
-    // The JavaScript engine's error messages can differ between replicas.
+    // Don't pass on the JavaScript engine's error messages, because they can differ between replicas.
     throw new OperationError(error instanceof ModuleError ? `the module ${error.message}` : "the new code cannot be loaded");
   }
 }
@@ -114,7 +114,7 @@ export function noteServiceInUse(dir: string, { name, code, sources }: BuiltServ
   writeFileSync(new ClusterPaths(dir).serviceInUse, text, { mode: 0o600 });
 }
 
-/** Returns the service that the cluster executes at the moment. Use it only for its description and its examples. */
+/** Returns the service that the cluster executes at the moment. Use the result only for its description and its examples. */
 export function serviceInUse(dir: string, config: ClusterConfig): Pick<Service, "name" | "usage" | "examples"> {
   const found = readInUse(dir);
   return found === null ? firstServiceOf(dir, config) : openUserService(found);

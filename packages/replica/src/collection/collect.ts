@@ -25,19 +25,19 @@ export interface CollectOptions {
   /** By default, all replicas. */
   readonly replicas?: readonly number[];
   readonly timeoutMs: number;
-  /** Called with the bytes that have arrived, and all bytes that are new. */
+  /** `arrived` counts the bytes that have been copied, and `all` the bytes to copy that are known so far. */
   readonly onProgress?: (arrived: number, all: number) => void;
 }
 
-/** A replica whose files are not here, or not up to date. `why` is one clause. */
+/** A replica whose files could not be copied completely. `why` is one clause. */
 export interface MissingPart {
   readonly replica: number;
   readonly why: string;
 }
 
 /**
- * Copies what is new on other machines to the same places as on one machine. Interrupted copies continue later. A replica can lie
- * about its files, but that changes only the copies of its own files, within the usual limits.
+ * Copies new data from the replicas on other machines into `dir`, at the paths that a cluster on one machine uses. An interrupted copy
+ * continues with the next call. A lying replica can affect only the copies of its own files, and only within the size limits.
  */
 export async function collect(
   dir: string,
@@ -67,19 +67,19 @@ export async function collect(
   return (await Promise.all(copied)).flat();
 }
 
-/** The suffix of a file that is not complete yet. No reader looks at it. */
+/** The suffix of a file that is not complete yet. Readers ignore such files. */
 const PART = ".part";
-/** If a copy continues, this many bytes must be the same on both sides. Otherwise, the replica has begun a new file. */
+/** To continue a partial copy, this many bytes at its end must match the replica's file. Otherwise, the replica has begun a new file. */
 const OVERLAP = 256;
-/** Enough for the time of the first event. */
+/** This many bytes at the start of a segment include the time of its first event. */
 const BEGINNING = 2048;
 /** Several pieces are under way at once, because each needs a round trip. */
 const AT_ONCE = 4;
 const PIECE_MS = 20_000;
-/** While we copy, the replica packs and deletes segments. */
+/** A copy can need several attempts, because the replica packs and deletes segments meanwhile. */
 const ATTEMPTS = 3;
 const LOCK_LOOK_MS = 50;
-/** More than a replica can have in one place. */
+/** More files than a correct replica has in one folder. */
 const FILES_MAX = 2_500;
 
 export interface CollectorOptions {
@@ -101,12 +101,12 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   const paths = new ClusterPaths(dir);
   const overwrites = wanted.some((each) => each === "events" || each === "trace" || each === "recording");
   if (overwrites && (await hasBegunAnew())) keepLostRecords(paths, config, replica);
-  // Two commands would otherwise delete each other's files.
+  // Without the lock, two commands would delete each other's files.
   using _lock = await lock();
   keepClock(paths, replica, await measureClock(admin));
   for (const each of wanted) await copyAll(each);
 
-  /** True if the replica's trace does not continue the copy that is here. */
+  /** True if the replica's trace does not continue our copy of that trace. */
   async function hasBegunAnew(): Promise<boolean> {
     const folder = paths.trace(replica);
     const name = namesIn(folder)
@@ -116,7 +116,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     if (name === undefined) return false;
     const offered = await listed("trace");
     const same = offered.find((file) => file.name === name);
-    // If it is not there, it has been packed or deleted, unless there is no later one.
+    // If the replica lacks our newest segment, it has packed or deleted that segment. But if all its segments are older, it has begun anew.
     if (same === undefined) return offered.length > 0 && offered.every((file) => file.name < name);
     const own = (await readFile(join(folder, name))).subarray(0, Math.min(same.bytes, BEGINNING));
     const there = await pieceOf(admin, same, 0, own.length).catch((error: unknown) => {
@@ -166,15 +166,15 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 
   /**
-   * Copies the newest segments first, because most commands need only these. A missing segment then looks like one that was deleted
-   * to save space. The end of a segment must never be missing if later ones are there.
+   * Copies the newest segments first, because most commands need only those. Segments that aren't copied yet then look as if they were
+   * deleted to save space. Readers must never see an incomplete segment, except for the newest one.
    */
   async function copySegments(wanted: "events" | "trace" | "recording"): Promise<void> {
     const place = wanted === "events" ? "trace" : wanted;
     const folder = PLACES[place].folderOf(paths, replica);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const offered = await listed(place);
-    // If the other machine cannot read its files, these copies might be the only ones.
+    // Keep our copies if the replica offers no files. It might be unable to read them, and our copies might be the only ones.
     if (offered.length === 0) return;
     const names = new Set(offered.map(({ name }) => name));
     for (const name of namesIn(folder)) if (!names.has(name.replace(PART, ""))) rmSync(join(folder, name), { force: true });
@@ -185,7 +185,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
       if (sizeOf(join(folder, name)) !== null) renameSync(join(folder, name), join(folder, name + PART));
     for (const file of needed.filter(isNew)) {
       const path = join(folder, file.name);
-      // Readers expect that the newest segment is incomplete.
+      // The newest segment needs no temporary name, because readers expect it to be incomplete.
       const isOpen = file === newest;
       await copy(file, isOpen ? path : path + PART);
       if (!isOpen) renameSync(path + PART, path);
@@ -202,7 +202,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     if (!isSame(path, file)) await copy(file, path);
   }
 
-  /** Keeps only proofs that are valid, because anybody on the other machine can have written them. */
+  /** Keeps only proofs that are valid, because anybody on the other machine might have written the files. */
   async function copyProofs(): Promise<void> {
     const known = new Set(namesIn(paths.evidence));
     const folder = new EvidenceFolder(paths.evidence, config);
@@ -227,7 +227,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
       refuseLate();
       for (; pieces.length < AT_ONCE && asked < file.bytes; asked += PIECE_BYTES_MAX) {
         const piece = pieceOf(admin, file, asked, Math.min(PIECE_BYTES_MAX, file.bytes - asked));
-        // If an earlier piece fails, nobody waits for this one.
+        // Avoid an unhandled rejection: if an earlier piece fails, nobody awaits `piece`.
         piece.catch(() => undefined);
         pieces.push(piece);
       }
@@ -241,7 +241,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 }
 
-/** True if the replica's file begins with what is already here. */
+/** True if the replica's file seems to begin with the `bytes` bytes of our copy. Compares only the last `OVERLAP` of them. */
 async function continues(admin: AdminClient, file: Remote, handle: FileHandle, bytes: number): Promise<boolean> {
   const length = Math.min(bytes, OVERLAP);
   if (length === 0) return false;
@@ -263,7 +263,7 @@ async function pieceOf(admin: AdminClient, file: Remote, at: number, length: num
   return bytes;
 }
 
-/** Sorts by the number in the name: of the segment, or of the segment that began after a state was kept. */
+/** Sorts by the number in the name. A kept state has the number of the segment that began after the state was kept. */
 function newestFirst(files: readonly OfferedFile[]): readonly OfferedFile[] {
   const numberOf = ({ name }: OfferedFile) => Number(/\d+/.exec(name)?.[0]);
   return files.toSorted((a, b) => numberOf(b) - numberOf(a));
@@ -282,6 +282,6 @@ function isSame(path: string, { bytes, modifiedMs }: OfferedFile): boolean {
 async function measureClock(admin: AdminClient): Promise<MeasuredClock> {
   const asked = wallClockMs();
   const { clock } = await admin.ask("clock", {});
-  // The answer took half of the time, unless the line is much slower in one direction.
+  // Assume that the replica read its clock halfway through the round trip.
   return { boot: clock.boot, aheadMs: clock.nowMs - (asked + wallClockMs()) / 2 };
 }

@@ -11,7 +11,7 @@ import { STATES_BYTES_MAX } from "../trace/segment-packer.js";
 
 interface Place {
   readonly folderOf: (paths: ClusterPaths, replica: number) => string;
-  /** Nobody asks for other names, and nobody accepts them. */
+  /** The replica offers only files with these names, and the operator accepts no other names. */
   readonly names: RegExp;
   /** Limits what the operator copies from each replica (docs/cluster-directory.md). */
   readonly bytesMax: number;
@@ -74,7 +74,7 @@ export function offering(paths: ClusterPaths, replica: number) {
       return { files: (await Promise.all(found)).flat() };
     },
 
-    /** The piece is shorter than `length` if the file ends before. @throws RangeError or a system error */
+    /** The piece is shorter than `length` if the file ends earlier. @throws RangeError or a system error */
     async piece({ place, name, from, length }: Piece) {
       if (!PLACES[place].names.test(name)) throw new RangeError(`${name} is not a file that replicas show`);
       await using file = await open(join(PLACES[place].folderOf(paths, replica), name));

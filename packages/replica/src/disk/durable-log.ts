@@ -22,14 +22,14 @@ import { makesRoom } from "./ring.js";
 
 /** If syncs usually take less time than this, blocking is cheaper than using another thread. */
 const FAST_SYNC_MS = 2;
-/** How much the latest sync counts in the average. A single slow one says little, because the machine might just be busy. */
+/** How much the latest sync counts in the average. A single slow sync says little, because the machine might just be busy. */
 const LATEST_SHARE = 1 / 8;
 
 /** Zeros that extend the file in advance. Later records overwrite them. */
 const ROOM = new Uint8Array(256 << 10);
 /** If a group is larger than this, we don't extend the file with zeros first. */
 const WITH_ROOM_BYTES_MAX = 64 << 10;
-/** More records than this, such as those of a fetched state, are written in several groups. Each blocks the replica for a moment. */
+/** More bytes than this, such as a fetched state, are written in several groups, because each write blocks the replica. */
 const GROUP_BYTES = 4 << 20;
 
 /** `fsync`: durable records are on disk. `buffered`: the operating system has them, but a power cut can lose them. */
@@ -40,7 +40,7 @@ export type Durability = "fsync" | "buffered";
  * where the unsynced part of the file began. Zeros can follow the last group, to reserve space for later groups.
  */
 export class FileLog {
-  /** The replica's folder. If its disk is full, old traces and recordings make room. */
+  /** The folder of this log. If the disk is full, `makesRoom` deletes the replica's old traces and recordings. */
   readonly #folder: string;
   readonly #file: number;
   readonly #durability: Durability;
@@ -89,8 +89,8 @@ export class FileLog {
   }
 
   /**
-   * The work is done when the operating system has the records. If `sync` is true, they are then also durable. After a crash, records can be
-   * missing only at the end of the log.
+   * The returned `Work` is done when the operating system has the records. If `sync` is true, the records are then also durable. After a
+   * crash, records can be missing only at the end of the log.
    */
   append(records: readonly Uint8Array[], sync: boolean): Work {
     const mustSync = sync && this.#durability === "fsync";
@@ -160,8 +160,8 @@ export class FileLog {
   }
 
   /**
-   * Syncs everything, and returns whether it is durable now. After a failure, the answer is always false: Linux reports a failure only once, so
-   * a later success proves nothing.
+   * Syncs the file, and returns whether all records are durable now. After a failed write or sync, always returns false, because Linux
+   * reports a failure only once, so a later success proves nothing.
    */
   sync(): boolean {
     if (this.#hasFailed) return false;
@@ -208,7 +208,7 @@ function* recordsIn(path: string, bytes: number): Generator<Buffer> {
   }
 }
 
-/** Cuts off an unfinished write. @param durableBytes known to be durable @throws DamageError if such a write can't explain the damage */
+/** Cuts off a torn last write. @param durableBytes this many bytes are known to be durable @throws DamageError for any other damage */
 export function readLog(path: string, durableBytes = 0): { readonly records: LogRecords; readonly tornBytes: number } {
   using log = new GroupFile(path);
   let [count, goodBytes] = [0, 0];
@@ -223,7 +223,7 @@ export function readLog(path: string, durableBytes = 0): { readonly records: Log
     at += writeSync(file.fd, piece, 0, Math.min(piece.length, goodBytes - at), at);
   }
   ftruncateSync(file.fd, goodBytes);
-  // The records might not be on disk yet, if they were written in `buffered` mode.
+  // Sync, because the records might not be on disk yet if they were written in `buffered` mode.
   fdatasyncSync(file.fd);
   return { records: { bytes: goodBytes, count, [Symbol.iterator]: () => recordsIn(path, goodBytes) }, tornBytes };
 }

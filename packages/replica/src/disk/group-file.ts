@@ -19,8 +19,8 @@ const PIECE_BYTES = 1 << 20;
 
 /**
  * Encodes records that are written together.
- * @param durableBytes how much of the file was already durable. In the first group, this field contains the number with which all later
- * groups start.
+ * @param durableBytes how much of the file was already durable. For the first group, pass the random number with which all later groups
+ * start (`MARK_AT`).
  */
 export function encodeGroup(records: readonly Uint8Array[], durableBytes: number, mark = MAGIC): Uint8Array {
   let length = HEADER_BYTES;
@@ -109,7 +109,7 @@ export class GroupFile {
     return end;
   }
 
-  /** Returns the bytes at this position: at least `least` of them, unless the file ends before. */
+  /** Returns at least `least` bytes from `position` on, unless the file ends earlier. */
   from(position: number, least = 1): Buffer {
     const at = position - this.#pieceAt;
     if (at >= 0 && at + least <= this.#piece.length) return this.#piece.subarray(at);

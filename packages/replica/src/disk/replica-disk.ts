@@ -31,7 +31,7 @@ import { createLog, readLogEnd, segmentPath, segmentsIn } from "./segmented-log.
 import { readState } from "./state-file.js";
 import { logFilesIn, Storage } from "./storage.js";
 
-/** People can examine the latest log that was damaged. */
+/** The latest damaged log is moved to this folder, so that people can examine it. */
 const DAMAGED = "damaged";
 
 /** The files of a replica (docs/cluster-directory.md). */
@@ -70,7 +70,7 @@ export class ReplicaDisk implements Disk {
   carryOut(change: Change): void {
     switch (change.kind) {
       case "create-log":
-        // A crash can have left an unfinished one.
+        // A crash might have left an unfinished log with this name.
         this.#remove(change.name);
         makeFolder(this.logFolder(change.name));
         return createLog(this.logFolder(change.name));
@@ -89,7 +89,7 @@ export class ReplicaDisk implements Disk {
     const { dir } = this.#paths;
     const configs = [this.cluster, ...earlierClusters(dir, this.cluster).map(({ config }) => config)];
     const config = configs.find(({ clusterId }) => clusterId === log.cluster);
-    // Without it, all replicas here would give up logs that are whole.
+    // Stop if the log's cluster is unknown. Otherwise, all replicas in this folder would treat their intact logs as damaged.
     if (config === undefined)
       throw new ClusterError(
         "cluster-damaged",
@@ -98,7 +98,7 @@ export class ReplicaDisk implements Disk {
     const ports = {
       hash: sha256,
       verify: publicKeysOf(config).verifyMessage,
-      // The replica signs its votes again, but nobody gets them.
+      // The replay signs the replica's votes again, but never sends them. So zeros are enough.
       sign: () => new Uint8Array(SIGNATURE_BYTES),
     };
     const service = serviceOf(dir, config);
@@ -124,7 +124,7 @@ export class ReplicaDisk implements Disk {
     return root === null ? null : { seq: 0 as SeqNum, root };
   }
 
-  /** Call this early. With a large state, it takes seconds, which the cluster would otherwise wait for. */
+  /** Call this before the replica joins. Reading a large state takes seconds, and the cluster would otherwise have to wait. */
   copiedState(): SavedState["state"] {
     if (this.#copied !== undefined) return this.#copied;
     this.#copied = null;
@@ -133,7 +133,7 @@ export class ReplicaDisk implements Disk {
       if (copy !== null) rootDigest(copy.root, sha256);
       this.#copied = copy && { seq: copy.seq as SeqNum, root: copy.root };
     } catch (error) {
-      // The replica can do without it.
+      // Ignore a damaged copy, because the replica can fetch the state instead.
       if (!(error instanceof DamageError)) throw error;
     }
     return this.#copied;
@@ -174,11 +174,11 @@ export class ReplicaDisk implements Disk {
 }
 
 /**
- * Replicas of earlier releases had no record. Their first log was in the replica's folder, and each later one in `data-` and the beginning of
- * the cluster's id. Returns a record that names these logs, or null if that release would have taken the replica for a new or a lost one.
+ * Earlier releases had no `record.json`. The first log was in the replica's folder, and each later log in a folder `data-<id>`. Returns a
+ * record that names these logs. Returns null if that release would have treated the replica as new, or its disk as lost.
  */
 function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConfig): ReplicaRecord | null {
-  // This release has been here before, so the record is lost.
+  // Only this release gives logs such names, so the replica had a record and has lost it.
   if (namesIn(folder).some(isLogName)) return null;
   const logs = [...cluster.earlier, cluster.clusterId]
     .map((clusterId, i): NamedLog => ({ cluster: clusterId, name: i === 0 ? "." : `data-${clusterId.slice(0, 8)}`, lost: false }))
@@ -187,11 +187,11 @@ function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConf
   if (last === undefined) return null;
   const isOwn = last.cluster === cluster.clusterId;
   if (isOwn && isSpread(cluster) && !hasVoted(join(folder, last.name))) return null;
-  // Nobody has kept of whom it has heard.
+  // `heard` is unknown, because earlier releases didn't store from which replicas this replica had heard.
   return { key: cluster.replicas[id]?.publicKey ?? "", logs, heard: null };
 }
 
-/** Earlier releases created `protocol.end` before the log. A crash could come between them. */
+/** False if the log was never completely created. Earlier releases created `protocol.end` first, so a crash could leave only that file. */
 function hasBegun(log: string): boolean {
   if (!existsSync(log)) return false;
   const names = logFilesIn(log);
@@ -199,10 +199,10 @@ function hasBegun(log: string): boolean {
   return orNull(() => readLogEnd(log, "fsync").bytes) !== 0;
 }
 
-/** On several machines, a log without records could also come from a replica that was about to ask the others whether it was new. */
+/** On several machines, an empty log doesn't count, because earlier releases created the log before they asked whether the replica was new. */
 function hasVoted(log: string): boolean {
   if (existsSync(join(log, "known-to-be-new")) || existsSync(join(log, "state"))) return true;
   const segments = segmentsIn(log);
-  // The first record of each segment is about the segment.
+  // The first record of each segment is only a header.
   return segments.length !== 1 || readWholeLog(segmentPath(log, segments[0] ?? 0)).length > 1;
 }

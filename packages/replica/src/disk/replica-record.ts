@@ -15,7 +15,7 @@ const schema = v.object({
   }),
 });
 
-/** What a replica is (core/src/disk/record.ts). `folder` is the replica's folder. */
+/** The record names a replica's key and logs (core/src/disk/record.ts). `folder` is the replica's folder. */
 export function recordPath(folder: string): string {
   return join(folder, "record.json");
 }
@@ -25,7 +25,7 @@ export function readRecord(folder: string): ReplicaRecord | null {
   return file !== null && crc32(JSON.stringify(file.record)) === file.crc ? file.record : null;
 }
 
-/** Replaces the record atomically. Sync the folder, or a power failure can bring back the old one. */
+/** Replaces the record atomically. Sync the folder afterwards, or a power failure can bring back the old record. */
 export function replaceRecord(folder: string, record: ReplicaRecord): void {
   const unfinished = `${recordPath(folder)}.new`;
   writeFileSync(unfinished, JSON.stringify({ crc: crc32(JSON.stringify(record)), record }), { mode: 0o600, flush: true });

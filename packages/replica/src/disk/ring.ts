@@ -14,7 +14,7 @@ export interface RingBounds {
   readonly segmentsMax: number;
 }
 
-/** In ascending order. Empty if the folder doesn't exist. If a segment is there twice, its packed copy counts. */
+/** In ascending order. Empty if the folder doesn't exist. If a segment exists both packed and unpacked, lists the packed one. */
 export function ringSegments(folder: string): readonly RingSegment[] {
   const names = new Set(namesIn(folder));
   return [...names]
@@ -48,8 +48,8 @@ function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void
 }
 
 /**
- * If the error says that the disk is full, deletes the oldest segment of the replica's trace and recording, and returns true.
- * Returns false if there is none. The latest segment of each folder stays, because it is open, so deleting it would free nothing.
+ * If the error says that the disk is full, deletes the oldest segment of the replica's trace and recording, and returns true. Otherwise, or
+ * without such a segment, returns false. The latest segment of each folder stays, because deleting an open file frees nothing.
  */
 export function makesRoom(dataFolder: string, error: unknown): boolean {
   if (!isDiskFull(error)) return false;
@@ -94,7 +94,7 @@ export interface RingWriterOptions {
 /** Writes an item into `buffer`, from position `at`. Returns the position after the item. */
 export type Encode = (buffer: Buffer, at: number) => number;
 
-/** Successive items of one segment that wait for the same log records. */
+/** Successive items of one segment. They can be written once `needs` log records are durable. */
 type Group = { readonly segment: number; readonly needs: number; bytes: number };
 
 type Task = Readonly<{ needs: number; run: () => void }>;
@@ -108,7 +108,7 @@ export class RingWriter {
   #tasks: Task[] = [];
   /** How many bytes of memory the waiting tasks keep from being freed. */
   #taskBytes = 0;
-  /** The number of log records before the task that runs now. */
+  /** The value that `recordsSeen` had when the running task was added. Null if no task is running. */
   #needs: number | null = null;
   #segment = 0;
   #segmentBytes = 0;
@@ -134,8 +134,8 @@ export class RingWriter {
   }
 
   /**
-   * Calls `run` a little later, together with other such functions. Code runs many times faster if the processor has just run the same code.
-   * `run` can write items.
+   * Calls `run` a little later, in a batch with other tasks, because code runs many times faster if the processor has just run the same
+   * code. `run` can write items.
    * @param bytes how much memory can be freed only after `run` has been called
    */
   protected later(bytes: number, run: () => void): void {
@@ -199,7 +199,7 @@ export class RingWriter {
     }
   }
 
-  /** Puts the item into the buffer, after those that wait there, and returns its size. */
+  /** Puts the item into the buffer, after the waiting items, and returns its size. */
   #encode(bytesMax: number, encode: Encode): number {
     const needed = this.#waitingBytes + bytesMax;
     if (needed > this.#buffer.length) {
@@ -268,7 +268,7 @@ export class RingWriter {
     if (this.#file?.segment === segment) return this.#file.file;
     this.#closeFile();
     const { folder, extension, bounds } = this.#options;
-    // A recording can begin with a larger segment.
+    // The first segment of a recording can be larger than `segmentBytesMax`.
     makeRoom(folder, bounds, Math.max(bounds.segmentBytesMax, this.#waitingBytes));
     const file = openSync(join(folder, `${String(segment).padStart(6, "0")}.${extension}`), "w", 0o600);
     this.#file = { segment, file };
@@ -294,7 +294,7 @@ export class RingWriter {
     if (this.#timer !== null) clearTimeout(this.#timer);
     await this.#writing;
     this.#buffer = Buffer.alloc(0);
-    // Nothing more is written, so an error has no effect.
+    // Ignore errors, because nothing more will be written.
     orNull(() => this.#closeFile());
   }
 }

@@ -43,7 +43,7 @@ interface OpenedLog {
 }
 
 export function createLog(folder: string): void {
-  // A log without this file counts as damaged.
+  // Create `protocol.end` first, because a log without it counts as damaged.
   const end = openSync(join(folder, LOG_END), "w", 0o600);
   writeLogEnd(end, { seq: 0, bytes: 0, boot: bootId() });
   fsyncSync(end);
@@ -97,7 +97,7 @@ export class SegmentedLog {
     for (const seq of segments) if (seq < from) rmSync(segmentPath(folder, seq));
     // A crash can leave an unfinished segment behind.
     for (const name of readdirSync(folder)) if (name.endsWith(".log.new")) rmSync(join(folder, name));
-    // A process can be killed after it has named a segment, but before the name is durable.
+    // Sync the folder, because the previous process might have been killed before the name of its last segment was durable.
     syncFolder(folder);
     const segment = FileLog.open(segmentPath(folder, last), durability);
     const log = new SegmentedLog(folder, durability, openSync(join(folder, LOG_END), "r+"), segment, last);
@@ -158,7 +158,7 @@ const SEQ_AT = 4;
 const BYTES_AT = 10;
 const BOOT_AT = 16;
 const BYTES = BOOT_AT + 36;
-/** Stands for the boot id once the log is closed and everything in it is synced. */
+/** Replaces the boot id once the log is closed and everything in it is synced. */
 const CLOSED = "closed";
 
 /** @param boot null if the machine has no boot id */

@@ -22,7 +22,7 @@ import { encodeGroup, GroupFile } from "./group-file.js";
 /** Encoding a group blocks the replica for about a millisecond. */
 const GROUP_BYTES = 1 << 17;
 const DIGEST_LENGTH = 64;
-/** A single large sync would delay the log. */
+/** The file is synced in steps, because a single large sync would delay the writes to the log. */
 const BYTES_BETWEEN_SYNCS = 4 << 20;
 
 export interface WrittenState {
@@ -96,7 +96,7 @@ export function* entryGroups(root: Snapshot): Generator<readonly Entry[]> {
     yield group.flatMap(({ leaf: { keys, values } }) => keys.map((key, i) => [key, values[i] as string] as const));
 }
 
-/** `digests` contains those of all leaves, from left to right. Earlier releases did not write them. */
+/** `digests` contains the digests of all leaves, from left to right. Earlier releases did not write them. */
 const endSchema = v.object({ seq: natural, entries: natural, digests: v.optional(v.string(), "") });
 
 interface ReadState {
@@ -106,7 +106,7 @@ interface ReadState {
   readonly bytes: number;
 }
 
-/** Each leaf of the group, with its first key and its size. The encoded leaves follow. */
+/** The first record of a group lists each leaf's first key and size. The other records are the encoded leaves. */
 const leavesSchema = v.object({ leaves: v.array(v.tuple([v.string(), natural])) });
 
 /**
@@ -131,7 +131,7 @@ export function readOwnState(path: string): ReadState | null {
 }
 
 /**
- * Reads a state that anybody can have written. Returns null if there is no file.
+ * Reads a state from an untrusted file. Returns null if there is no file.
  * @param heads the number of records before the state
  * @throws DamageError if the file is incomplete or damaged
  */
@@ -176,7 +176,7 @@ export function entriesIn(encoded: Uint8Array): readonly Entry[] {
   return keys.map((key, i) => [key, values[i] as string]);
 }
 
-/** @param flat each key with its value after it; earlier releases wrote the entries like this */
+/** @param flat keys and values in turn, which is how earlier releases wrote the entries */
 function withEntries(root: Snapshot, flat: readonly unknown[]): Snapshot {
   const keys: string[] = [];
   const values: string[] = [];

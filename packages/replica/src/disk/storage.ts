@@ -43,20 +43,20 @@ export interface StorageOptions {
   readonly durability: Durability;
   readonly executedMs: () => number;
   readonly onError: (error: unknown) => void;
-  /** Returns the state to begin with if none was saved: the one with which the cluster began, or an older one. By default, it is empty. */
+  /** Returns the first state if none was saved: the state with which the cluster began, or an older one. By default, the state is empty. */
   readonly initial?: () => SavedState["state"];
   /** The sequence number after which the cluster began. The logs of earlier releases can begin there. */
   readonly start?: number;
   /** The size of the last state that the replica saved in an earlier cluster. */
   readonly earlierBytes?: number;
-  /** True if votes are lost, and the log doesn't say so yet. `onLossWritten` is called as soon as it does. */
+  /** True if the replica has lost votes, and the log doesn't record that yet. `onLossWritten` is called once the log records the loss. */
   readonly lost?: boolean;
   readonly onLossWritten?: () => void;
   /** Called whenever a state has been saved. */
   readonly onSaved?: () => void;
 }
 
-/** The folder of a replica's log. `LogChange` says what happens to it, and this class carries that out. */
+/** The folder of a replica's log. The core describes each change to the folder as a `LogChange`, and this class carries the change out. */
 export class Storage implements DurableLog {
   readonly #options: StorageOptions;
   readonly #log: SegmentedLog;
@@ -71,8 +71,8 @@ export class Storage implements DurableLog {
   waitedMs = 0;
 
   /**
-   * Calls `recover` with the saved data and the number of records. @throws DamageError if a file is damaged, the errors of `recover`, or a system
-   * error. The files then stay as they are.
+   * Calls `recover` with the saved data and the number of records.
+   * @throws DamageError if a file is damaged, the errors of `recover`, or a system error. The log is then closed, but not deleted.
    */
   static open<Recovered>(
     options: StorageOptions,
@@ -168,7 +168,7 @@ export class Storage implements DurableLog {
   }
 
   async #saveState({ seq, root, isFetched }: Extract<LogChange, { kind: "save-state" }>): Promise<void> {
-    // Nothing can replace a fetched state, so it waits for the earlier one, and must be written even if the replica stops.
+    // The log can't rebuild a fetched state. So always write such a state: after the running save, and even if the replica stops.
     if (isFetched) await this.#saving;
     this.#recordBytes = 0;
     this.#checkpoints = 0;
@@ -193,7 +193,7 @@ function useFetched(folder: string, seq: number): undefined {
   syncFolder(folder);
 }
 
-/** A crash can leave an unfinished state behind, or a fetched one that the log already needs. */
+/** Cleans up after a crash: installs a fetched state that the log already needs, and deletes other fetched or unfinished states. */
 function finishSaving(folder: string): void {
   const segments = segmentsIn(folder);
   for (const name of readdirSync(folder)) {
@@ -207,7 +207,7 @@ function newSession(): SessionId {
   return randomInt(1, 2 ** 48 - 1) as SessionId;
 }
 
-/** The files of a log. Those of the first cluster of an earlier release are in the replica's folder, among others. */
+/** Returns only the files of a log, because earlier releases kept the first log in the replica's folder, among other files. */
 export function logFilesIn(folder: string): readonly string[] {
   return readdirSync(folder).filter((name) =>
     /^(state|protocol\.end|known-to-be-new|fetched-\d+|protocol-\d+\.log)(\.new)?$/.test(name),

@@ -13,7 +13,7 @@ import { beginningOf } from "../trace/packing.js";
 /** Enough for two frames of 8 MiB. Base64 turns three bytes into four. */
 export const PROOF_BYTES_MAX = 24 << 20;
 
-/** Valibot's own regular expression overflows the stack on strings of several megabytes. */
+/** We don't use Valibot's check for base64, because its regular expression overflows the stack on strings of several megabytes. */
 const base64 = v.pipe(
   v.string(),
   v.check((text) => Buffer.from(text, "base64").toString("base64") === text, "expected base64"),
@@ -76,7 +76,7 @@ export function verifyProofText(text: string, config: ClusterConfig, keys = publ
 /** Without this limit, a persistent liar could fill the disk. */
 const PROOFS_PER_REPLICA_MAX = 100;
 
-/** Contains the id of the cluster. */
+/** This many bytes at the start of a proof file include the cluster's id. */
 const BEGINNING_BYTES = 200;
 
 const NAME = /^replica-\d{1,5}-[a-z-]+-[0-9a-f]{12}\.json$/;
@@ -110,12 +110,12 @@ export class EvidenceFolder {
     const file = join(this.#folder, name);
     if (names.includes(name)) return file;
     if (this.#isEnough(againstIn(names, proof.accused), proof.accused)) return null;
-    // Readers must never see half a proof, and other processes might write the same one.
+    // Write atomically, because readers must never see half a proof, and other processes might write the same proof.
     replaceFile(file, proofText(proof, this.#config));
     return file;
   }
 
-  /** The folder also contains the proofs of earlier clusters, in which another replica might have had this id (docs/adr/0077). */
+  /** Counts only this cluster's proofs, because another replica might have had the id `accused` in an earlier cluster (docs/adr/0077). */
   #isEnough(names: readonly string[], accused: number): boolean {
     if (this.#sufficient.has(accused)) return true;
     if (names.length < PROOFS_PER_REPLICA_MAX) return false;
@@ -187,7 +187,7 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
   // Without signatures, an answer proves nothing to others.
   if (config.auth !== "signatures") return () => undefined;
   const evidence = new EvidenceFolder(folder, config);
-  /** Each replica's first reply to each request, by timestamp. Null if the replica has contradicted it. */
+  /** Each replica's first reply to each request, by timestamp. Null once the replica has contradicted that reply. */
   const firstReplies = config.replicas.map(() => new Map<number, FoundProof["first"] | null>());
   return ({ kind, signer, message, payload, signature }) => {
     // Correct answers to an unordered read can differ, so they prove nothing.
@@ -210,7 +210,7 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
     });
     if (!verdict.ok) return;
     replies.set(message.timestamp, null);
-    // The client can continue without the proof.
+    // Ignore errors, because the client can continue without the proof.
     orNull(() => evidence.keep({ ...pair, rule: verdict.rule }));
   };
 }

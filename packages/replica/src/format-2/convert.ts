@@ -53,7 +53,7 @@ export async function convertFormat2(dir: string): Promise<string | null> {
       metrics: metrics ? ((await portIfFree(metrics.basePort, replicas.length)) ?? "auto") : undefined,
     });
   }
-  // The configuration moves last each time, so it shows whether all other files have moved.
+  // `moveAll` moves `cluster.json` last. So if `cluster.json` is gone, all old files have already been moved.
   const isMoved = !existsSync(paths.config);
   let number = 1;
   while (existsSync(new ClusterPaths(keptFolder(dir, number)).config)) number += 1;
@@ -87,7 +87,7 @@ function moveAll(from: string, to: string, isIncluded: (name: string) => boolean
   syncFolder(from);
 }
 
-/** Each answered operation was executed by more than f replicas, so the one that executed most has all of them. */
+/** Takes the state of the replica that executed most. It has all answered operations, because more than f replicas executed each of them. */
 function readFormat2(dir: string, json: unknown): Backup {
   const { replicas, clients, ...rest } = json as ClusterConfig;
   const settings = v.safeParse(keptSettingsSchema, { ...rest, clients: clients.length });
@@ -128,7 +128,7 @@ function replay(folder: string, settings: KeptSettings, service: Service): Repla
   return state;
 }
 
-/** In the keys of the database, this byte comes before each of the first control characters, including itself. */
+/** In the keys of the database, this byte escapes the lowest control characters, including this byte itself. */
 const ESCAPE = 4;
 
 function textOf(key: Buffer): string {

@@ -1,8 +1,8 @@
 import { DamageError } from "@bft/core";
 
 /**
- * Reads the LMDB files in which the first release kept its states. The library itself would add a native module for each system,
- * only for this. The offsets are those of the library's third data format.
+ * Reads the LMDB files in which the first release kept its states. We don't use the LMDB library, because it would add a native module for
+ * each system. The offsets follow version 3 of LMDB's data format.
  */
 const MAGIC = 0xbeef_c0de;
 const META = { magic: 24, pageBytes: 48, root: 136, txn: 152 } as const;
@@ -12,7 +12,7 @@ const BRANCH = 0x01;
 const LEAF = 0x02;
 /** The value is in pages of its own. */
 const BIG_DATA = 0x01;
-/** The value describes another tree. Its root is at this offset. */
+/** The value of a named table describes the table's tree. The number of its root page is at this offset. */
 const SUB_ROOT = 40;
 const DEPTH_MAX = 64;
 
@@ -21,7 +21,7 @@ export function readTables(bytes: Buffer): ReadonlyMap<string, readonly (readonl
   try {
     if (bytes.readUInt32LE(META.magic) !== MAGIC) throw new RangeError("not a database");
     const second = bytes.readUInt32LE(META.pageBytes);
-    // The latest transaction decides which of the two first pages counts.
+    // The first two pages each describe the database. Use the page with the later transaction.
     const latest = bytes.readBigUInt64LE(META.txn) >= bytes.readBigUInt64LE(second + META.txn) ? 0 : second;
     const treeAt = (from: Buffer, root: number) => [...entries(bytes, from.readBigUInt64LE(root))];
     const tables = treeAt(bytes, latest + META.root);

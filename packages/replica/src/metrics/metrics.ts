@@ -2,7 +2,7 @@ import { epochOf, viewInEpoch } from "@bft/core";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { ReplicaStatus } from "../admin/status.js";
 
-/** Counters start at 0 when the process starts. */
+/** Counters start at 0 when the process starts. Except for processor time, they also start again when the members change. */
 export interface Observed extends ReplicaStatus {
   readonly viewChangesStarted: number;
   readonly viewsEntered: number;
@@ -11,7 +11,7 @@ export interface Observed extends ReplicaStatus {
   readonly processStartedAt: number;
   /** How late the timers have fired since the last scrape. */
   readonly loopLagSeconds: { readonly mean: number; readonly p99: number; readonly max: number };
-  /** What the file system of the replica's folder has left for its user, and the size of the state when it was last saved. */
+  /** The free bytes that the replica can use on its file system, and the size of the state when it was last saved. */
   readonly disk: Readonly<Record<"availableBytes" | "stateBytes", number>>;
 }
 
@@ -169,7 +169,7 @@ const DURATION = {
 
 export const METRICS = [...READ, { ...DURATION, type: "histogram", labels: [] }];
 
-/** Counts all clients together. Each label value creates a new series, and there can be hundreds of clients. */
+/** Counts all clients together, because each label value creates a new series, and there can be hundreds of clients. */
 function rejectionsByPeer(againstPeers: ReplicaStatus["againstPeers"]): Record<string, number> {
   const totals: Record<string, number> = {};
   for (const [peer, reasons] of Object.entries(againstPeers)) {

@@ -17,7 +17,7 @@ const SERVER_OPTIONS = {
   connectionsCheckingInterval: PATIENCE_MS,
 };
 const NS = 1e9;
-/** Requests that are never executed here must not fill up the memory. */
+/** At most this many requests are timed at once. Otherwise, requests that this replica never executes would fill the memory. */
 const TIMED_MAX = 10_000;
 const LAG_EVERY_MS = 20;
 
@@ -26,7 +26,7 @@ export type MetricsServer = Awaited<ReturnType<typeof serveMetrics>>;
 export interface MetricsPlace {
   readonly host: string;
   readonly port: number;
-  /** Null if programs need none. Then the host must be a loopback address. */
+  /** Null if scrapers need no token. `host` must then be a loopback address. */
   readonly token: string | null;
   /** What the user can do if the port is not free, as the end of a sentence. */
   readonly remedy: string;

@@ -16,7 +16,7 @@ export const identitySchema = v.object({
   started: v.string(),
   /** Identifies the folder of the file, because people copy folders of running clusters. Missing in files of earlier releases. */
   folder: v.optional(v.string()),
-  /** Only processes of the same container and the same boot see this process id. Missing on macOS and in files of earlier releases. */
+  /** Identifies the container and the boot in which `pid` is valid. Missing on macOS and in files of earlier releases. */
   container: v.optional(v.string()),
   /** The name of a socket next to the file, for processes in other containers. */
   socket: v.optional(v.string()),
@@ -30,7 +30,7 @@ const CONTAINER = containerOfSelf();
 type FoundProcess = Readonly<{ started: ProcessIdentity["started"]; paused: boolean }>;
 
 export interface Lock extends Disposable {
-  /** Whoever writes to the lock file must keep this. */
+  /** If you rewrite the lock file, include these fields. */
   readonly holder: ProcessIdentity;
   release(): void;
 }
@@ -104,12 +104,12 @@ export function takeLock(path: string, more: object = {}): Lock | null {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   if (lockHolder(path) !== null) return null;
   const holder = selfIdentity(path);
-  // Other containers must never see the lock without its socket.
+  // Open the socket first, because other containers would treat a lock without its socket as abandoned.
   const socket = holder.socket === undefined ? null : openProcessSocket(join(dirname(path), holder.socket));
   const text = JSON.stringify({ ...holder, ...more });
   let isHeld = true;
   const release = () => {
-    // The folder might contain another cluster by now, with a lock of another process.
+    // Delete only our own lock. The folder might contain another cluster by now, with a lock of another process.
     if (isHeld && textIfThere(path) === text) rmSync(path, { force: true });
     isHeld = false;
     socket?.close();
@@ -148,7 +148,7 @@ function take(path: string, own: string): boolean {
  * exists.
  */
 function create(path: string, text: string): boolean {
-  // Processes in different containers can have the same id.
+  // Use a random name, because processes in different containers can have the same process id.
   const unnamed = `${path}.new-${randomUUID()}`;
   try {
     writeFileSync(unnamed, text, { mode: 0o600 });
@@ -168,8 +168,8 @@ function livingHolder(path: string, text: string): ProcessIdentity | null {
 }
 
 /**
- * Processes in different containers don't see each other's process ids. But if they share a folder, they can connect to each other's
- * sockets there. The system accepts connections for a process until it ends, even while the process is paused or busy.
+ * Opens a socket that shows other containers that this process is alive. They don't see our process id, but can connect to a socket in a
+ * shared folder. The system accepts connections for a process until it ends, even while the process is paused or busy.
  */
 function openProcessSocket(path: string): { close(): void } {
   if (openPaths.size === 0) process.once("exit", removeAll);
@@ -191,7 +191,7 @@ function openProcessSocket(path: string): { close(): void } {
 
 const openPaths = new Set<string>();
 
-/** Removes the sockets, because many programs that copy folders fail if they find one. */
+/** Removes the sockets, because many programs that copy folders fail if they find a socket. */
 function removeAll(): void {
   for (const path of openPaths) rmSync(path, { force: true });
 }
@@ -214,7 +214,7 @@ const PROBE_TIMEOUT_MS = 10_000;
 
 let probe: { readonly worker: Worker; readonly answer: Int32Array } | null = null;
 
-/** Blocks until the answer is there. Otherwise, all callers would have to be asynchronous, only because of containers. */
+/** Blocks until a worker has tried the socket. Otherwise, all callers would have to be asynchronous, just to support containers. */
 function isProcessSocketOpen(path: string): boolean {
   if (!existsSync(path)) return false;
   if (probe === null) {
@@ -231,7 +231,7 @@ function isProcessSocketOpen(path: string): boolean {
   });
 }
 
-/** Socket paths can have only about 100 bytes, but on Linux, the path of an open folder is always short. */
+/** Calls `use` with a short alias of `path` in /proc, because socket paths can have only about 100 bytes. Works only on Linux. */
 function throughFolder<T>(path: string, use: (short: string) => T): T {
   using folder = openFile(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
   return use(`/proc/self/fd/${folder.fd}/${basename(path)}`);

@@ -19,7 +19,7 @@ const phaseSchema = v.variant("kind", [
 const fileSchema = v.object({
   ...identitySchema.entries,
   phase: phaseSchema,
-  /** `EXECUTION_VERSION` of the replica's code. It was 1 when files did not contain it. */
+  /** `EXECUTION_VERSION` of the replica's code. Files without this field come from version 1. */
   execution: v.optional(natural, 1),
   /** The version of Node.js. Missing in files of earlier releases. */
   node: v.optional(v.string()),
@@ -27,8 +27,8 @@ const fileSchema = v.object({
 });
 
 /**
- * Versions of Node.js with the same one give the user's code the same results: `\p{…}`, `toUpperCase` and `normalize` depend on the version of
- * Unicode, and functions such as `Math.pow` on that of V8. The code can't use what depends on a language, such as `Intl`.
+ * Versions of Node.js with the same `ENGINE` give the user's code the same results. `\p{…}`, `toUpperCase` and `normalize` depend on the version of
+ * Unicode, and functions such as `Math.pow` on the version of V8. The user's code can't use functions that depend on the locale, such as `Intl`.
  */
 export const ENGINE = `Unicode ${process.versions["unicode"] ?? "missing"}, V8 ${/^\d+\.\d+/.exec(process.versions.v8)?.[0]}`;
 
@@ -42,7 +42,7 @@ export type ReplayProgress = Readonly<{ replayed: number; records: number }>;
 
 export type RunningReplica = NonNullable<ReturnType<typeof replicaProcess>>;
 
-/** `replay` is null unless the replica is replaying its log. If it runs `elsewhere`, in another container, its process id means nothing here. */
+/** `replay` is null unless the replica is replaying its log. If `elsewhere` is true, its process id belongs to another container. */
 export function replicaProcess(dir: string, id: number) {
   const file = read(dir, id);
   const found = file === null ? null : lookUpWriter(new ClusterPaths(dir).process(id), file);
@@ -89,7 +89,7 @@ export class OwnProcessFile {
     let replayed = 0;
     for (const record of log) {
       if (performance.now() - reportedAt > REPORT_EVERY_MS) {
-        // A replica with an unusable disk stops anyway.
+        // Ignore errors, because a replica with an unusable disk stops anyway.
         orNull(() => this.#write({ kind: "starting", replayed, records }));
         reportedAt = performance.now();
       }
@@ -119,8 +119,8 @@ export class OwnProcessFile {
 }
 
 /**
- * All replicas must compute the same results. For the user's code, these depend on Node.js.
- * @throws ClusterError `refused` if results of this replica could differ from those of the others
+ * All replicas must compute the same results. The results of the user's code also depend on the version of Node.js.
+ * @throws ClusterError `refused` if results of this replica could differ from the results of the running replicas
  */
 export function refuseOtherResults(dir: string, id: number, config: ClusterConfig): void {
   for (const other of config.replicas) {
@@ -137,7 +137,7 @@ export function refuseOtherResults(dir: string, id: number, config: ClusterConfi
   }
 }
 
-/** Replicas on several machines compare this when they connect, for the same reason. Earlier releases compare only `execution`. */
+/** Replicas compare these values when they connect, because all must compute the same results. Earlier releases compare only `execution`. */
 export function resultsDependOn(config: ClusterConfig): { readonly execution: number; readonly engine: string } {
   const isOwn = runsOwnCode(config);
   return {

@@ -67,7 +67,7 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
   const paths = new ClusterPaths(dir);
   mkdirSync(paths.replica(id), { recursive: true, mode: 0o700 });
   const output = openSync(paths.textLog(id), "a", 0o600);
-  // Node.js reads these certificates at every start, which takes 50 ms, but replicas don't use TLS.
+  // Node.js would read these certificates at every start, which takes 50 ms. Replicas don't need them, because they verify no certificates.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
   const child = spawn(process.execPath, [...command, "--dir", paths.dir, "--id", String(id)], {
     // Ctrl-C must not reach the replicas, because `bft up` shuts them down cleanly.
@@ -140,7 +140,7 @@ export function killReplica(dir: string, id: number): Promise<boolean> {
 
 /**
  * Kills the replica if it doesn't shut down in time. Returns false if it wasn't running.
- * @param others whether the others go on. Then a leader first lets one of them take over.
+ * @param others whether the other replicas go on. If they do, a leader first lets one of them take over.
  */
 export async function stopReplica(dir: string, id: number, others: "go-on" | "stop-too" = "go-on"): Promise<boolean> {
   const running = replicaHere(dir, id);

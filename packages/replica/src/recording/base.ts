@@ -21,7 +21,7 @@ const entriesSchema = v.array(v.tuple([v.string(), v.string()]));
 
 /** Returns null if the encoded base would be larger than `bytesMax` bytes. */
 export function encodeBase(base: RecordedBase, bytesMax: number): Buffer[] | null {
-  // Encoding a part of a large state would take a while.
+  // Check the state's size first, because encoding `bytesMax` bytes in vain would take a while.
   if (isLonger(base.saved.state?.root ?? null, bytesMax)) return null;
   const items: Buffer[] = [];
   let bytes = 0;

@@ -36,7 +36,7 @@ export function* readRecording({ folder, clusterId, replica }: RecordingOf): Gen
   let inputs: number | null = null;
   for (const { number: segment, path } of ringSegments(folder)) {
     const bytes = segmentBytes(path);
-    // The segment has just been deleted or created.
+    // Skip a segment that has just been deleted, or that is still empty.
     if (bytes === null || bytes.length === 0) continue;
     const first = itemAt(bytes, 0);
     const header = first?.kind === ITEM.header ? readJson(headerSchema, first.body.toString()) : null;

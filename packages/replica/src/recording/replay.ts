@@ -161,7 +161,7 @@ function firstDifference(recorded: readonly EffectMark[], effects: readonly Effe
 /** Selects one run of a replica, or all runs if `life` is null. */
 export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null }>;
 
-/** Replays a replica with its own key and service. The operator doesn't have the key. Doesn't change any files. */
+/** Replays a replica with its service, and with its key if the folder has that key. Doesn't change any files. */
 export class ReplicaReplay extends Replay {
   /** @throws ClusterError if the replica's key or service can't be used */
   constructor(wish: ReplayWish) {
@@ -228,7 +228,7 @@ function portsWithoutKey(keys: PublicKeys, self: Principal): Ports {
   };
 }
 
-/** True if the effect contains such a signature, so that its checksum means nothing. */
+/** True if the effect contains `MARK` instead of a signature. Its checksum then can't match the recording. */
 function lacksSignature(effect: Effect<MessageBase>): boolean {
   switch (effect.kind) {
     case "persist":

@@ -43,10 +43,10 @@ export function auditTrail({ cluster, paths, log, text }: ReplicaParts, options:
     onStopped: (error) => text.warn({ err: error }, "could not write the trace, so tracing has stopped"),
   });
   const { start } = cluster;
-  // `bft check` needs the state with which the cluster began. The machine does not begin with a state that nobody has proven.
+  // `bft check` needs the state with which the cluster began. `lastExecuted` shows whether the machine has accepted that state as proven.
   if (traced && start !== null && saved.state?.seq === start.seq && machine.inspect().lastExecuted >= start.seq)
     keepBeginning(paths.trace(self), saved.state).catch((error) => text.warn({ err: error }, "could not keep the first state"));
-  // A replica that only asks has no life that `bft replay` could repeat.
+  // A replica without a log only asks whether it is new, so there is nothing for `bft replay` to repeat.
   const recording =
     traced && log !== null
       ? new RecordingWriter({
@@ -72,7 +72,7 @@ export function auditTrail({ cluster, paths, log, text }: ReplicaParts, options:
       trace.note(effect);
       if (effect.kind !== "evidence") return;
       text.warn({ accused: effect.accused, message: effect.first.kind }, "found two messages that contradict each other");
-      // The accusation can be false.
+      // Verify the proof, because a lying replica can make a false accusation.
       const verdict = verifyProof(effect, { protocol, replicas: cluster.replicas.length, verify: ports.verify });
       if (!verdict.ok) return;
       convicted.add(effect.accused);

@@ -68,8 +68,8 @@ type OnExecuted = (batch: ExecutedBatch) => void;
 const CHARACTERS_MAX = 4 << 20;
 
 /**
- * Tells programs what the replica executes. They lose their connections when another cluster continues in the same process
- * (docs/adr/0077). So once somebody has followed, the latest batches are kept for those who come back.
+ * Tells followers what the replica executes. Followers lose their connections when the members change (docs/adr/0077). So once there has
+ * been a follower, the feed keeps the latest batches for followers that reconnect.
  */
 export class ExecutedFeed {
   readonly #followers = new Set<OnExecuted>();
@@ -92,7 +92,7 @@ export class ExecutedFeed {
     if (old > 0) this.#recent = this.#recent.slice(old);
   }
 
-  /** Returns a function that stops the calls of `onExecuted`. @param since the last batch that the follower has got from this replica, or null */
+  /** Returns a function that stops the calls. @param since the sequence number of the last batch that the follower has received, or null */
   follow(onExecuted: OnExecuted, since: number | null): () => void {
     this.#isWanted = true;
     if (since !== null) for (const { batch } of this.#recent) if (batch.seq > since) onExecuted(batch);

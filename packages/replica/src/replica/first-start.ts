@@ -10,9 +10,9 @@ const ANSWER_TIMEOUT_MS = 2_000;
 
 /** A replica without records asks the others whether it is new (core/src/disk/first-start.ts). */
 export class FirstStart {
-  /** What the replica answers to others that ask the same, until it knows whether it is new itself. */
+  /** Until this replica knows whether it is new, it gives this answer to other replicas that ask whether they are new. */
   answer: number = ASKS_TOO;
-  /** Before the start, these stand for the links to the others. */
+  /** The result of the latest attempt to ask each other replica. Until the replica starts, its status shows these entries as its links. */
   readonly links = new Map<number, LinkStatus>();
 
   /** Asks until the answers suffice. */

@@ -2,11 +2,11 @@ import { type Effect, type Machine, type MessageBase, NO_OPERATION, rootDigest, 
 import { sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 
-/** A snapshot needs memory for everything that has changed since. */
+/** A state is held only this long, because a snapshot keeps every old value in memory that has changed since. */
 const HELD_MS = 60_000;
 
 /**
- * `bft backup` submits a request that changes nothing. All correct replicas have the same state after it, and hold that state for
+ * `bft backup` submits a request that changes nothing. All correct replicas have the same state after that request, and hold that state for
  * a while.
  */
 export class HeldState {
@@ -33,7 +33,7 @@ export class HeldState {
     }, HELD_MS).unref();
   }
 
-  /** Returns the digest of the state after `seq`, or null if this replica doesn't hold that state, and has another one now. */
+  /** Returns the digest of the state after `seq`, or null if that state is neither held nor current. If it is current, starts to hold it. */
   digest(seq: number): string | null {
     if (this.#held?.seq !== seq && this.#machine.inspect().lastExecuted === seq) this.#hold(seq);
     return this.#held?.seq === seq ? rootDigest(this.#held.root, sha256) : null;

@@ -3,7 +3,7 @@ import { getHeapStatistics } from "node:v8";
 import type { Service } from "@bft/core";
 import type { ReplicaStatus } from "../admin/status.js";
 
-/** Returns a service that does the same, and reports how many milliseconds each operation took. */
+/** Wraps `service`, and reports how many milliseconds each operation took. */
 export function timedService(service: Service, onExecuted: (ms: number) => void): Service {
   const { builder } = service;
   const versions = new WeakMap<Service, Service>();
@@ -33,7 +33,7 @@ export function timedService(service: Service, onExecuted: (ms: number) => void)
 
 const ALMOST_FULL = 0.75;
 
-/** Node.js ends a process whose heap is full, so people must know before. Between full garbage collections, garbage counts too. */
+/** Warns before Node.js ends the process for a full heap. Measures only after full garbage collections, so that garbage doesn't count. */
 export class HeapWatch {
   readonly #heapLimitBytes: number;
   isAlmostFull = false;

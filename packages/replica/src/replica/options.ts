@@ -16,7 +16,7 @@ export interface BehaviourContext {
   readonly ports: Ports;
   readonly service: Service;
   readonly state: Snapshot;
-  /** All replicas that lie together, including this one, in ascending order of id. */
+  /** All replicas that lie together, including this replica, in ascending order of id. */
   readonly accomplices: readonly ReplicaId[];
 }
 
@@ -29,11 +29,11 @@ export interface ReplicaProcessOptions {
   readonly onEvent?: ((event: ReplicaEvent["event"]) => void) | undefined;
 }
 
-/** What is true only for the machine of this replica. */
+/** Settings that apply only to the machine of this replica. */
 export interface LocalSettings {
-  /** By default, the replica listens on its port of all addresses, or only on its own address if that is a loopback address. */
+  /** By default, the replica listens on all addresses. If its address in `cluster.json` is a loopback address, it listens only there. */
   readonly listen?: { readonly host: string | null; readonly port: number } | undefined;
-  /** Addresses at which this machine finds other replicas, if those in `cluster.json` are wrong here. */
+  /** Addresses at which this machine finds other replicas, if the addresses in `cluster.json` don't work from this machine. */
   readonly peers?: ReadonlyMap<number, Omit<PeerAddress, "id">> | undefined;
   readonly metrics?: MetricsPlace | undefined;
 }
@@ -43,7 +43,7 @@ export type ReplicaLog = NamedLog & { readonly identity: Identity; readonly disk
 
 export interface ReplicaParts {
   readonly cluster: ClusterConfig;
-  /** The clusters that this one has succeeded. */
+  /** The earlier clusters of which this replica was a member. */
   readonly ended: readonly EndedCluster[];
   /** Null if the replica only asks the others whether it is new. */
   readonly log: ReplicaLog | null;
@@ -57,6 +57,6 @@ export interface ReplicaParts {
 /** How the cluster has ended (docs/adr/0077). */
 export interface Succeeded {
   readonly beginning: Beginning;
-  /** The message that proves this. */
+  /** The message that proves `beginning`. */
   readonly proof: Uint8Array;
 }

@@ -48,9 +48,9 @@ const NO_LOG: DurableLog = {
 };
 
 const HAND_OVER_POLL_MS = 10;
-/** A leader that still leads after this time stops all the same. */
+/** If a leader still leads this long after it began to hand over, it stops anyway. */
 const HAND_OVER_MS_MAX = 250;
-/** The same if no other replica has taken over. */
+/** A replica that no longer leads waits at most this long for a new leader before it stops. */
 const TAKE_OVER_MS_MAX = 2_000;
 
 /** Call `listen`, then `start`. */
@@ -181,7 +181,7 @@ export class ReplicaProcess {
       link: ({ change }) => this.#linkControl.apply(change),
       state: async ({ seq, save }, { socket }) => {
         if (save) await this.#held.save(seq, paths.heldState(id));
-        // Whoever wanted the file has gone, and cannot delete it.
+        // If the caller has disconnected, it can no longer ask us to delete the file. So delete the file now.
         if (save && socket.destroyed) forgetState();
         return { digest: this.#held.digest(seq) };
       },
@@ -213,7 +213,7 @@ export class ReplicaProcess {
     };
   }
 
-  /** Lets replicas that have lost their disks find out (core/src/disk/first-start.ts). */
+  /** Lets other replicas find out that they have lost their disks (core/src/disk/first-start.ts). */
   #acquaintances(log: ReplicaLog | null): Acquaintances {
     const { replicas, start } = this.#parts.cluster;
     const keys = replicas.map(({ publicKey }) => publicKey);
@@ -302,7 +302,7 @@ export class ReplicaProcess {
     return heritageOf(this.#machine);
   }
 
-  /** Gives the replica the faults and the followers that its process had in the cluster before. */
+  /** Takes over the link faults, the lie and the feed of executed batches from `before`, which ran this replica in the previous cluster. */
   takeOver(before: ReplicaProcess): void {
     this.#executed = before.#executed;
     this.#linkControl.copy(before.#linkControl);
@@ -318,11 +318,11 @@ export class ReplicaProcess {
     if (!this.#hasStarted) return;
     this.#host.handOver();
     for (let waitedMs = 0; waitedMs < TAKE_OVER_MS_MAX; ) {
-      // Where leaders take turns, those that do not lead now say, too, that they stop.
+      // Wait at least once, even if this replica doesn't lead. If leaders take turns, every replica first announces that it stops.
       await setTimeout(HAND_OVER_POLL_MS);
       waitedMs += HAND_OVER_POLL_MS;
       const { isPrimary, primary, viewChange } = this.#machine.inspect();
-      // Users' protocols might not hand over.
+      // A leader doesn't wait long, because a user's own protocol might never hand over.
       const isDone = isPrimary ? waitedMs >= HAND_OVER_MS_MAX : primary !== null && viewChange === null;
       if (isDone || this.#ending || this.whyWaiting() !== null) return;
     }
@@ -353,7 +353,7 @@ export class ReplicaProcess {
   }
 
   #onEffect(effect: Effect<MessageBase>): void {
-    // Without signatures, nobody can prove who sent a message.
+    // Ignore evidence if messages are unsigned, because nobody can then prove who sent them.
     if (effect.kind === "evidence" && this.#parts.cluster.auth === "none") return;
     this.#metrics?.note(effect);
     this.#held.note(effect);

@@ -30,15 +30,15 @@ import { ReplicaProcess, whyDown } from "./replica-process.js";
 const FOLDER_MS = 1_000;
 
 /**
- * Ends the process if somebody deletes the cluster's folder, because no command could find and stop it then. If the folder is only
+ * Ends the process if somebody deletes the cluster's folder, because no command could then find and stop the process. If the folder is only
  * moved, the replica goes on.
  */
 function endWithFolder(dir: string): void {
   const folder = openSync(dir, "r");
   const isLinked = () => fstatSync(folder).nlink > 0;
-  // Some file systems count no links at all.
+  // Some file systems always report 0 links. There, we can't detect a deletion.
   if (!isLinked()) return;
-  // A clean end would write files, perhaps into the folder of a new cluster in the same identity.
+  // Use SIGKILL, because a clean shutdown would write files, perhaps into a new cluster's folder at the same path.
   setInterval(() => isLinked() || process.kill(process.pid, "SIGKILL"), FOLDER_MS).unref();
 }
 
@@ -66,10 +66,10 @@ export async function runReplica(options: ReplicaProcessOptions): Promise<void> 
   }
 }
 
-/** A replica that cannot read its log creates another one. */
+/** A replica that cannot read its log creates a new log. It gives up after this many unreadable logs. */
 const LOGS_MAX = 3;
 
-/** What every cluster of this process has in common. */
+/** The parts that stay the same when this process continues in the next cluster. */
 interface Context extends Pick<ReplicaParts, "paths" | "own" | "text" | "heap"> {
   readonly options: ReplicaProcessOptions;
   readonly disk: ReplicaDisk;
@@ -108,11 +108,11 @@ export async function openReplica(
   }
 }
 
-/** A replica's process. Its identity says what the replica is in each cluster (core/src/disk/identity.ts). */
+/** A replica's process. Its `Identity` decides which role the replica has in each cluster (core/src/disk/identity.ts). */
 export class RunningReplica {
   /** Resolves with the error that stopped the replica, or with null. */
   readonly ended: Promise<string | null>;
-  /** True if it has ended because it is no member of the cluster any more. */
+  /** True if the replica has stopped because it is no longer a member of the cluster. */
   hasLeft = false;
   readonly #context: Context;
   #replica: ReplicaProcess | Newcomer | null = null;
@@ -131,7 +131,7 @@ export class RunningReplica {
     return this.#replica instanceof ReplicaProcess ? this.#replica.recovers : null;
   }
 
-  /** True if it is only a client until the members change. */
+  /** True if the replica is not a member yet. Until the members change, it is only a client. */
   get isWaiting(): boolean {
     return this.#replica instanceof Newcomer;
   }
@@ -158,14 +158,14 @@ export class RunningReplica {
       if (decision.role === "asks") isNew = await this.#ask(cluster);
       else if (decision.role === "member") {
         if (await this.#runAs(decision.record.logs.at(-1), cluster, before)) return;
-        // The replica has just created the last one.
+        // The log was unreadable, so the next round creates a new one. If even new logs are unreadable, give up.
         logs += 1;
         if (logs === LOGS_MAX) throw new ClusterError("start-failed", `it cannot read a new log: ${identity.whyLost}`);
       } else return this.#stayOut(decision, cluster);
     }
   }
 
-  /** On several machines, the others know whether this replica is new. It answers them meanwhile. */
+  /** On several machines, asks the other replicas whether this replica is new. Meanwhile, answers the same question from them. */
   async #ask(cluster: ClusterConfig): Promise<boolean> {
     const replica = this.#open(cluster, null);
     this.#replica = replica;
@@ -214,9 +214,9 @@ export class RunningReplica {
         openOwnKeyring(cluster, paths, options.id);
         throw new ClusterError("start-failed", "it needs its private key; restore a copy of it");
       case "waits": {
-        // Read it now, because nobody needs this replica yet.
+        // Read the copied state now, while the cluster doesn't need this replica yet.
         disk.copiedState();
-        // The cluster has just answered. If this replica is no member yet, it has never voted.
+        // The callback gets the cluster that has just answered. If this replica is not a member of that cluster, it has never voted.
         const newcomer = await Newcomer.open(paths, options.id, (now) => {
           const here = clusterHere(now, options.id);
           if (here.key === null || !disk.keys().includes(here.key)) identity.enter(here, true);
@@ -233,7 +233,7 @@ export class RunningReplica {
     text.info("this replica is not a member of the cluster any more");
     this.hasLeft = true;
     removeKey(paths, options.id, old.replicas[options.id]?.publicKey);
-    // On one machine, the new replica in this identity begins with the data of the old one.
+    // On one machine, keep the data if a new replica gets this id, because that replica begins with the data.
     if (isSpread(next) || next.replicas[options.id] === undefined) identity.vacate(clusterHere(next, options.id));
     this.#end(null);
   }
@@ -269,7 +269,7 @@ export class RunningReplica {
     adoptNext(paths.dir, { config: old, proof }, next);
     text.info({ clusterId: next.clusterId, after: beginning.seq }, "another cluster continues");
     const keyIn = ({ replicas }: ClusterConfig) => replicas[options.id]?.publicKey;
-    // A new replica in this identity begins with a process of its own.
+    // If this id has another key now, this replica leaves. A new replica with the same id starts its own process.
     if (keyIn(next) !== keyIn(old)) return this.#leave(old, next);
     await this.enter(next, replica);
   }
@@ -299,7 +299,7 @@ export function textLog(file: number): DestinationStream {
   return {
     write(line) {
       const bytes = Buffer.from(isTorn ? `\n${line}` : line);
-      // If this fails, there is nobody to tell.
+      // Ignore errors, because there is no other log in which to report them.
       isTorn = orNull(() => writeSync(file, bytes) < bytes.length) ?? isTorn;
     },
   };

@@ -29,7 +29,7 @@ import { entryGroups, readState, writeState } from "../disk/state-file.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { readJson, textIfThere } from "../text.js";
 
-/** Everything with which a new cluster can continue where another one ended. Contains no keys. */
+/** Everything that a new cluster needs to continue with the data of another cluster. Contains no keys. */
 export interface Backup {
   readonly settings: KeptSettings;
   /** The code of the user's own service and protocol. Null if they are built in. */
@@ -40,7 +40,7 @@ export interface Backup {
 
 const ATTEMPTS = 10;
 const FOLLOW_MS = 500;
-/** No answer that a replica keeps for a client is longer. */
+/** The maximum length of a client's answer in the replicated state. */
 const REPLY_LENGTH_MAX = 1 << 20;
 const COPY_ANSWER_MS = 20_000;
 /** A replica needs time to write a large state. */
@@ -54,8 +54,8 @@ export async function takeBackup(dir: string): Promise<Backup> {
 }
 
 /**
- * Takes a backup of what this replica has executed, without asking the others. If too many of them are lost for good, nobody can know what
- * else was answered. @throws ClusterError
+ * Takes a backup of what replica `id` has executed, without asking the other replicas. Use it if too many replicas are lost for good. The backup can
+ * lack operations that the cluster has answered. @throws ClusterError
  */
 export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
   const config = await loadCluster(dir);
@@ -69,12 +69,12 @@ export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
   throw new ClusterError("no-answer", `replica ${id} is busy, or runs an earlier release of bft; restart it, and try again`);
 }
 
-/** Returns null if the file is wrong. */
+/** Returns null if `file` is missing, or if its state doesn't match `digest`. */
 function backupIn(dir: string, config: ClusterConfig, { file, seq, digest }: SavedByReplica): Backup | null {
   const state = readState(file);
   if (state === null || rootDigest(state.root, sha256) !== digest) return null;
   const paths = new ClusterPaths(dir);
-  // If the code of the service has changed, it is in the state.
+  // After an upgrade of the service, the state contains the new code.
   const changed = codeIn(new MerkleStore(state.root));
   const module = changed === null ? config.module : { digest: codeDigest(changed), sources: sourcesInUse(dir, config.module) };
   return {
@@ -85,7 +85,7 @@ function backupIn(dir: string, config: ClusterConfig, { file, seq, digest }: Sav
   };
 }
 
-/** Copies the current state of a running cluster to this file. Its reader must check the content. @throws ClusterError */
+/** Copies the current state of a running cluster to the file `to`. The content is unchecked, so the reader must check it. @throws ClusterError */
 export async function copyState(dir: string, to: string): Promise<void> {
   await saveState(dir, await loadCluster(dir), ({ file }) => {
     copyFileSync(file, to);
@@ -99,12 +99,12 @@ interface SavedByReplica {
   readonly digest: string;
 }
 
-/** Lets a replica save a state that includes everything before the call. `use` returns null if the file is wrong. @throws ClusterError */
+/** Has a replica save a state with all operations answered so far. If `use` returns null, tries another replica. @throws ClusterError */
 async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: SavedByReplica) => T | null): Promise<T> {
   await using client = await ClusterClient.open(dir);
   const failures: unknown[] = [];
   for (let attempt = 0, seq = 0; attempt < ATTEMPTS; attempt++) {
-    // Followers of a leader execute the operation later. So if the leader can't help, ask again for the same state.
+    // Followers execute the no-op later than their leader. So every second attempt waits, and asks for the same state again.
     if (attempt % 2 === 0) ({ seq } = await client.submit([NO_OPERATION]));
     else await setTimeout(FOLLOW_MS);
     const { digest, holders } = await agreedState(dir, config, seq);
@@ -115,12 +115,12 @@ async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: Sav
   throw failures.at(-1) ?? new ClusterError("no-answer", busy);
 }
 
-/** There are no holders if too few replicas hold the state after `seq`. @throws ClusterError `diverged` if replicas have different states */
+/** `holders` is empty if too few replicas hold the state after `seq`. @throws ClusterError `diverged` if replicas have different states */
 async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   const { liars } = rulesForClients(config);
   const holders = new Map<string, number[]>();
   const answers = config.replicas.map(async ({ id }) => {
-    // A paused replica never answers, so this has a time limit.
+    // `ask` has a time limit, so a paused replica can't block the backup.
     const { digest } = await AdminClient.use(dir, id, (admin) => admin.ask("state", { seq, save: false }));
     const ids = [...(holders.get(digest ?? "") ?? []), id];
     if (digest !== null) holders.set(digest, ids);
@@ -137,7 +137,7 @@ async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   return { digest, holders: ids };
 }
 
-/** Any replica can fail, hang or send a wrong file. Returns null if all do. */
+/** Tries the replicas in turn, because any of them can fail, hang or send a wrong file. Returns null if none succeeds. */
 async function useFirst<T>(
   ids: readonly number[],
   failures: unknown[],
@@ -194,7 +194,7 @@ export async function writeBackup(path: string, { settings, serviceCode, protoco
   return writeState(path, { head, seq: 0, root: state });
 }
 
-/** Reads a file that anybody can have written. @throws ClusterError `bad-backup` */
+/** Reads a backup from an untrusted file. @throws ClusterError `bad-backup` */
 export function readBackup(path: string): Backup {
   const bad = (why: string) => new ClusterError("bad-backup", `${path} ${why}`);
   if (!existsSync(path)) throw bad("does not exist");
@@ -231,8 +231,8 @@ interface RestoreOptions extends Pick<CreateClusterOptions, "dir" | "basePort" |
 }
 
 /**
- * Creates a new cluster that continues with the data of another one. It has a new id and new keys. So no replica can contradict
- * what it signed before, and no old request can execute again. @throws ClusterError
+ * Creates a new cluster that continues with the data of `backup`. The new cluster has a new id and new keys. So no replica can contradict what it
+ * signed before, and no old request can execute again. @throws ClusterError
  */
 export async function restoreBackup(backup: Backup, options: RestoreOptions): Promise<ClusterConfig> {
   const kept = continuing(backup, options.dir);
@@ -241,7 +241,7 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions): Pr
 
 /**
  * Returns the options with which a new cluster continues with the data.
- * @param dir the folder of the cluster, because it stores the paths of the service's sources relative to it
+ * @param dir the cluster's folder, to which the paths of the service's sources are relative
  */
 export function continuing({ settings, serviceCode, protocolCode, state }: Backup, dir: string): Omit<NewClusterOptions, "dir"> {
   const { module, service: name } = settings;

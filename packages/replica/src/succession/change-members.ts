@@ -20,14 +20,14 @@ import { type MemberAddress, orderFor, whoStays } from "./next-cluster.js";
 /** What the operator wants to change about the members of a cluster. */
 export type MemberChange = Readonly<
   | { kind: "replace"; replicas: readonly number[] }
-  /** The cluster then tolerates this many faulty replicas. By default, it has as many as that needs. */
+  /** The cluster then tolerates `faults` faulty replicas. By default, `count` is the smallest number of replicas for that. */
   | { kind: "resize"; faults: number; count?: number }
 >;
 
 /**
- * Returns the changes to make, one after the other. If the old replicas alone are no quorum of a larger cluster, that cluster would stop until
- * the new ones have the state. So it first gets some of the new ones, and tolerates more faults only once they have caught up. When it
- * shrinks, enough replicas with the data must stay each time.
+ * Splits `change` into steps. If the old replicas alone are no quorum of the larger cluster, that cluster would stop until the new replicas
+ * have the state. So the cluster first adds some replicas, and raises f only after they have caught up. A cluster that shrinks lowers f by
+ * 1 in each step, because enough replicas with the data must stay.
  */
 export function stepsTo(config: ClusterConfig, change: MemberChange): readonly MemberChange[] {
   if (change.kind === "replace") return [change];
@@ -95,11 +95,11 @@ export async function planChange(
     return { host, port, publicKey: key === undefined ? (config.replicas[id]?.publicKey ?? "") : toHex(key.publicKey) };
   });
   const stay = whoStays(config.replicas, replicas);
-  // The leader of the moment works. If it goes, any other can be the first.
+  // Keep the current leader, because it is known to work. If that leader leaves, any replica that stays can lead first.
   const leader = stay.find((id) => id === leaderNow) ?? stay[0] ?? 0;
   const why = whyNoSuccession(quorumsOf(config), { replicas: count, faults, stay, leader, about: "" });
   if (why !== null) throw refuse(why);
-  // The cluster would end, and the next one could not begin before they are back (`isEnough`).
+  // More than f of the replicas that stay must be up. Otherwise, this cluster would end, but the next one could not begin (`isEnough`).
   const silent = stay.filter((id) => !up.includes(id));
   if (stay.length - silent.length <= faults)
     throw refuse(
@@ -128,7 +128,7 @@ function unusedKey(dir: string, config: ClusterConfig, id: number): PrincipalKey
   return key === undefined || hasBeenMember(dir, config, key) ? null : key;
 }
 
-/** Writes the keys of the new replicas. Those with new ids also get a record and a copy of the state. @throws ClusterError */
+/** Writes the keys of the new replicas. Replicas with new ids also get a record and a copy of the state. @throws ClusterError */
 export async function prepareNewcomers(dir: string, config: ClusterConfig, { keys }: PlannedChange): Promise<void> {
   const paths = new ClusterPaths(dir);
   for (const key of keys) {
@@ -141,7 +141,7 @@ export async function prepareNewcomers(dir: string, config: ClusterConfig, { key
     if (config.replicas[id] === undefined) {
       if (there.some((each) => each !== left && !hasBeenMember(dir, config, each)))
         throw new ClusterError("refused", "an interrupted command has just changed the members after all; try again");
-      // Whoever had this id before might not know yet that it was removed. An interrupted command has already done this.
+      // Delete the key and the record of a removed replica that had this id. If `left` exists, an interrupted command has already done that.
       if (left === undefined) {
         rmSync(paths.replicaKey(id), { force: true });
         writeRecord(folder, NEVER_VOTED);
@@ -170,8 +170,8 @@ export async function presentCluster(dir: string): Promise<ClusterConfig> {
 }
 
 /**
- * Returns the cluster that runs now. If somebody has ended `bft grow` or everything else while the members changed, that is another one than
- * before, with replicas that nobody has started yet. If the change was never ordered, it is over. @throws ClusterError if the cluster doesn't answer
+ * Returns the cluster that runs now. If a change of the members was interrupted after it was ordered, that cluster differs from `config`, and can
+ * have replicas that nobody has started. If the change was never ordered, deletes its keys. @throws ClusterError if the cluster doesn't answer
  */
 export async function afterInterruptedChange(dir: string, config: ClusterConfig): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
@@ -179,7 +179,7 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
   const ids = numbersIn(namesIn(paths.keys), /^next-replica-(\d+)\.json$/);
   const keys = ids.flatMap((id) => keysIn(paths, id).filter(({ path }) => path === paths.nextReplicaKey(id)));
   if (keys.length === 0) {
-    // If somebody has restored an old cluster.json, the replicas have just replaced it.
+    // Read cluster.json again. If somebody had restored an old copy, the replicas have just replaced that copy.
     const now = latestCluster(dir, await loadCluster(dir));
     return now.clusterId === config.clusterId ? config : now;
   }
@@ -192,7 +192,7 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
 const CHANGE_TIMEOUT_MS = 60_000;
 
 /**
- * Orders the change, and returns the configuration of the cluster that continues. The folder then contains it, too.
+ * Orders the change, and returns the configuration of the cluster that continues. Also writes that configuration to `dir`.
  * @throws ClusterError `refused` if the replicas refuse the order, which changes nothing, or the errors of `ClusterClient.submit`
  */
 export async function orderChange(dir: string, config: ClusterConfig, plan: PlannedChange): Promise<ClusterConfig> {

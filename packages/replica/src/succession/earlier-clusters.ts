@@ -21,16 +21,16 @@ export interface EarlierCluster {
 }
 
 /**
- * Puts the next cluster into the folder. All its processes write the same files, so it is harmless if several do this, or if one of them
- * crashes in between. The files of the replicas stay where they are.
+ * Writes the cluster `next` into `dir`. All processes of the cluster write the same files, so several can call this function, and a crash
+ * in the middle is harmless. The files of the replicas stay where they are.
  */
 export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: ClusterConfig): void {
   const paths = new ClusterPaths(dir);
   const folder = paths.earlier(next.earlier.length);
   if (clusterIdIn(new ClusterPaths(folder)) !== config.clusterId) writeEarlier(paths, folder, { config, proof });
-  // If another process has already done all this, there can be copies of the new replicas' records.
+  // Skip this step if another process has already adopted `next`, because the folder can then contain records of the new replicas.
   if (clusterIdIn(paths) === config.clusterId) keepRecords(paths, config, next);
-  // This folder can be an older copy of the operator's. Then its programs would use clients that have ended.
+  // Mark revoked clients as taken. If `dir` is an older copy of the operator's folder, its programs would otherwise use the revoked keys.
   for (const client of next.clients) {
     const { id, publicKey } = client;
     if (publicKey === config.clients[id]?.publicKey || !existsSync(paths.clientKey(id)) || clientKeyIn(paths, client)) continue;
@@ -43,8 +43,8 @@ export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: 
 }
 
 /**
- * Returns the cluster that continues after this one, if the folder contains the proof of that. Somebody can have restored an old copy of
- * `cluster.json`. @throws ClusterError `cluster-damaged`
+ * Returns the cluster that continues `config`, according to the proof in `dir`, and writes it to `cluster.json`. This is needed if somebody has
+ * restored an old copy of `cluster.json`. @throws ClusterError `cluster-damaged`
  */
 export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig {
   const paths = new ClusterPaths(dir);
@@ -59,13 +59,13 @@ export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig 
   return next;
 }
 
-/** Follows the proofs in this folder. A replica that is a little behind can have written an earlier configuration again. */
+/** Follows the proofs in `dir` to the latest cluster, because a replica that is behind might have written an earlier configuration again. */
 export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig {
   const proof = proofOfEnd(new ClusterPaths(dir).earlier(config.earlier.length + 1));
   return beginningAfter(config, proof) === null ? config : latestCluster(dir, clusterAfter(dir, config));
 }
 
-/** Returns how the next cluster begins, or null if this message doesn't prove it. */
+/** Returns how the next cluster begins, or null if `proof` is not valid. */
 export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginning | null {
   const decoded = successionCodec.decode(proof);
   if (!decoded.ok || decoded.message.kind !== "successor") return null;
@@ -74,8 +74,8 @@ export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginn
 }
 
 /**
- * `bft init` has written a folder for each host next to that of the operator. After a lost disk, people copy it to the host again. So it must name
- * the present members.
+ * Updates the hosts' folders that `bft init` has written next to the operator's folder. After a lost disk, people copy such a folder to its
+ * host again, so the folder must name the present members.
  */
 export function adoptInHostFolders(dir: string, now: ClusterConfig): void {
   const clusters = earlierClusters(dir, now);
@@ -93,19 +93,19 @@ function clusterIdIn({ config }: ClusterPaths): string | null {
   return readJson(v.object({ clusterId: v.string() }), textIfThere(config) ?? "")?.clusterId ?? null;
 }
 
-/** Commands such as `bft check` work in the folder of an earlier cluster, too: links lead to what its members have recorded. */
+/** Commands such as `bft check` also work in an earlier cluster's folder, because that folder has links to its members' records. */
 function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: EarlierCluster): void {
   makeFolder(dirname(folder));
   const unfinished = `${folder}.new-${process.pid}`;
   rmSync(unfinished, { recursive: true, force: true });
   const before = new ClusterPaths(unfinished);
   makeFolder(before.dir);
-  // A host has only the records of its own replica. `scp -r` would fail if other links led nowhere.
+  // A host has only the records of its own replica. Don't link to missing records there, because `scp -r` fails on broken links.
   const isHost = isSpread(config) && !existsSync(paths.operatorKey);
   const link = (to: string, from: string) => {
     if (isHost && !existsSync(to)) return;
     mkdirSync(dirname(from), { recursive: true, mode: 0o700 });
-    // The folder gets a shorter name, but stays at the same level.
+    // Relative links stay valid when `unfinished` is renamed, because the folder stays at the same depth.
     symlinkSync(relative(dirname(from), to), from);
   };
   link(paths.history, before.history);
@@ -127,12 +127,12 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
 
 const isWhole = (copy: Buffer) => !("problem" in parseClusterConfig(jsonOf(copy.toString())));
 
-/** Returns the clusters that this one has succeeded, oldest first. @throws ClusterError `cluster-damaged` */
+/** Returns the earlier clusters that the given cluster continues, oldest first. @throws ClusterError `cluster-damaged` */
 export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "earlier">): readonly EarlierCluster[] {
   const paths = new ClusterPaths(dir);
   return earlier.flatMap((clusterId, index) => {
     const folder = paths.earlier(index + 1);
-    // A host that joined later does not have the folders of the clusters before that.
+    // A host doesn't have the folders of the clusters that ended before it joined.
     if (!existsSync(folder)) return [];
     const { config: file } = new ClusterPaths(folder);
     const config = parseClusterConfig(jsonOf(textIfThere(file) ?? ""));
@@ -154,7 +154,7 @@ export function hasBeenMember(dir: string, cluster: ClusterConfig, { publicKey }
   return clusters.some(({ replicas }) => replicas.some((each) => each.publicKey === toHex(publicKey)));
 }
 
-/** Returns what this replica answers to those who still speak to a cluster of which it was a member. */
+/** For each earlier cluster of which replica `id` was a member, returns its answer to peers that still connect to that cluster. */
 export function answersOf(paths: ClusterPaths, cluster: ClusterConfig, id: number): readonly EndedCluster[] {
   const signer = replicaPrincipal(replicaId(id));
   return earlierClustersOf(paths.dir, cluster, id).map(({ config, proof }) => {
@@ -164,7 +164,7 @@ export function answersOf(paths: ClusterPaths, cluster: ClusterConfig, id: numbe
   });
 }
 
-/** Returns the message that proves how the cluster in this folder ended, or nothing if it is missing. */
+/** Returns the message that proves how the cluster in this folder ended, or no bytes if that message is missing. */
 export function proofOfEnd(dir: string): Uint8Array {
   return readIfThere(new ClusterPaths(dir).proofOfEnd) ?? new Uint8Array();
 }

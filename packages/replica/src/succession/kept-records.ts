@@ -5,9 +5,9 @@ import { ClusterPaths } from "../cluster/paths.js";
 import { linkAt } from "../text.js";
 
 /**
- * If the replicas run on several machines, the operator's folder has copies of what they have recorded. Each replica that leaves now gets a
- * folder of its own for these copies, and the links in the folders of the earlier clusters follow. Otherwise, the next replica with its id
- * would replace them. It is harmless to repeat this after a crash.
+ * On several machines, the operator's folder has copies of the replicas' records. Moves the copies of each leaving replica to a separate
+ * folder, and updates the links in the folders of earlier clusters. Otherwise, the next replica with the same id would overwrite the
+ * copies. It is harmless to repeat this call after a crash.
  */
 export function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConfig): void {
   if (!isSpread(last) || !existsSync(paths.operatorKey)) return;
@@ -18,10 +18,10 @@ export function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: Clus
   }
 }
 
-/** A liar could claim to lose its disk again and again. */
+/** We keep the copies of at most this many lost disks per replica, because a liar could claim to lose its disk again and again. */
 const LOST_DISKS_MAX = 4;
 
-/** Call this if a replica has begun its records anew, because it has lost its disk. The operator then keeps the copies of the old ones. */
+/** Call this if a replica has lost its disk and has begun new records. Moves the operator's copies of the old records aside. */
 export function keepLostRecords(paths: ClusterPaths, config: ClusterConfig, id: number): void {
   const names = Array.from({ length: LOST_DISKS_MAX }, (_, index) => `${paths.replica(id)}-lost-${index + 1}`);
   const free = names.find((name) => !existsSync(name));
@@ -37,7 +37,7 @@ function moveRecords(paths: ClusterPaths, { earlier }: ClusterConfig, id: number
   renameSync(paths.replica(id), to);
 }
 
-/** If the link leads to `target`, which is in the folder `from`, it now leads to the same place in the folder `to`. */
+/** If `link` leads to `target`, which is in the folder `from`, changes `link` to lead to the same place in the folder `to`. */
 function redirect(link: string, target: string, from: string, to: string): void {
   const linkTo = (path: string) => relative(dirname(link), path);
   if (linkAt(link) !== linkTo(target)) return;

@@ -9,27 +9,27 @@ import { ClusterPaths } from "../cluster/paths.js";
 import { textIfThere } from "../text.js";
 import { copyState } from "./backup.js";
 
-/** Returns the key that a folder for this new replica already contains. Returns null if there is none, or if the folder's client has ended. */
+/** Returns the key of the new replica `id` in `folder`. Returns null if there is no key, or if the replica's client has been revoked. */
 export function newcomerIn(dir: string, folder: string, id: number): PrincipalKey | null {
   const path = new ClusterPaths(folder).nextReplicaKey(id);
   const key = existsSync(path) ? readKeyFile(path) : null;
   return key !== null && clientFor(dir, key) !== undefined ? key : null;
 }
 
-/** If the operator gives up and chooses another host, the first new replica might still wait. So it must not speak for the second one. */
+/** The name includes the key, because an abandoned new replica with the same id might still run, and must not speak for its replacement. */
 function clientOf({ principal, publicKey }: PrincipalKey): string {
   return `new replica ${principal.id} (${toHex(publicKey).slice(0, 8)})`;
 }
 
 function clientFor(dir: string, key: PrincipalKey): number | undefined {
   const clients = clientsElsewhere(dir);
-  // An earlier release of bft can have written the folder. There, all new replicas with the same id share a client.
+  // In folders from an earlier release of bft, all new replicas with the same id share one client.
   return clients.get(clientOf(key)) ?? clients.get(`new replica ${key.principal.id}`);
 }
 
 /**
- * Returns the clients that only new replicas have used. The next change ends them, and frees their identities. It also frees those that have
- * ended without a new key in this folder. @param waiting the keys of new replicas that wait for a later change
+ * Returns the clients that the next change revokes, which frees their identities: the clients of new replicas, and revoked clients whose new key is
+ * not in `dir`. @param waiting the keys of new replicas that wait for a later change, and so keep their clients
  */
 export function clientsToEnd(dir: string, waiting: readonly PrincipalKey[]): readonly number[] {
   const needed = waiting.map((key) => clientFor(dir, key));
@@ -37,7 +37,7 @@ export function clientsToEnd(dir: string, waiting: readonly PrincipalKey[]): rea
   return given.map(([, id]) => id).filter((id) => !needed.includes(id));
 }
 
-/** Writes the folder for the host of a new replica: its key, a client's identity until it is a member, and a copy of the state. */
+/** Writes the folder for the host of a new replica: the replica's key, a client file for the time until it joins, and a copy of the state. */
 export async function createNewcomerFolder(
   dir: string,
   config: ClusterConfig,

@@ -13,29 +13,29 @@ const WAIT_MS = 24 * 3_600_000;
 const CALL_EVERY_MS = 5_000;
 
 /**
- * A new replica runs, and has copied the state, before the cluster changes. Until then, it is only a client. So the others need it only
- * when it can help, and it fetches only what has changed since the copy.
+ * A new replica starts, with a copy of the state, before the members change. Until the change, it is only a client. So the cluster depends
+ * on the new replica only once it is ready, and the replica fetches only what has changed since the copy.
  */
 export class Newcomer {
   /** Resolves with the cluster of which this replica is a member, or with null after `close`. Rejects if that takes longer than a day. */
   readonly joined: Promise<ClusterConfig | null>;
   readonly #client: ClusterClient;
   #isClosed = false;
-  /** The operator might begin to listen only now. */
+  /** Repeats the no-op that says that this replica is ready, because the operator might start to listen later. */
   readonly #calling = setInterval(() => {
     this.#client.submit([NO_OPERATION]).catch(() => undefined);
   }, CALL_EVERY_MS);
 
   /**
-   * Resolves when the replica is ready. A request of its client tells the operator so.
-   * @param onAnswer called if this cluster has just answered @throws ClusterError
+   * Resolves when the replica is ready. Its client submits a no-op to tell the operator. Can throw ClusterError.
+   * @param onAnswer called with the cluster that has answered the no-op
    */
   static async open(paths: ClusterPaths, id: number, onAnswer: (cluster: ClusterConfig) => void): Promise<Newcomer> {
     const file = paths.newcomersClient(id);
     const client = existsSync(file) ? await ClusterClient.openFile(file) : await ClusterClient.open(paths.dir);
     await client.submit([NO_OPERATION]).then(
       () => onAnswer(client.config),
-      // Once this replica is a member, its client has no rights.
+      // Ignore the error if this replica is already a member, because the change has revoked its client.
       (error) => isMember(paths, id, client.config) || Promise.reject(whyNotReady(error, id, client)),
     );
     return new Newcomer(paths, id, client);
@@ -54,10 +54,10 @@ export class Newcomer {
       if (this.#isClosed) return null;
     }
     await this.close();
-    // On one machine, other processes of the cluster do this, too.
+    // On one machine, other processes of the cluster write the same files, which is harmless.
     writeConfig(paths, cluster);
     renameKeys(paths, cluster);
-    // What the new replica needed as a client ends with the change.
+    // The change has revoked the replica's client, so its file is useless.
     rmSync(paths.newcomersClient(id), { force: true });
     return cluster;
   }
@@ -69,7 +69,7 @@ export class Newcomer {
   }
 }
 
-/** The client knows only that too few replicas answer. */
+/** If no replica can be reached, replaces the client's general error with one that says what a new replica needs. */
 function whyNotReady(error: unknown, id: number, { reachable, config: { replicas } }: ClusterClient): unknown {
   if (!(error instanceof NoQuorumError) || reachable > 0) return error;
   const places = listed(replicas.map(addressText));
@@ -79,7 +79,7 @@ function whyNotReady(error: unknown, id: number, { reachable, config: { replicas
   );
 }
 
-/** True if the cluster names a key that is here. */
+/** True if this folder has the key that the cluster lists for replica `id`. */
 function isMember(paths: ClusterPaths, id: number, { replicas }: ClusterConfig): boolean {
   return keysIn(paths, id).some(({ publicKey }) => toHex(publicKey) === replicas[id]?.publicKey);
 }

@@ -13,7 +13,7 @@ export type MemberAddress = Pick<ClusterConfig["replicas"][number], "host" | "po
 const aboutSchema = v.object({
   ends: v.string(),
   replicas: v.array(v.object({ host: v.string(), port: v.number(), publicKey: v.string() })),
-  /** New keys for clients whose rights end with the change. Only the operator has their secret parts. Earlier releases don't read this. */
+  /** New keys for the clients that the change revokes. Only the operator has the secret keys. Earlier releases ignore this field. */
   clients: v.optional(v.array(v.object({ id: natural, publicKey: v.string() })), []),
 });
 
@@ -46,8 +46,8 @@ export function whoStays(old: readonly MemberAddress[], next: readonly MemberAdd
 }
 
 /**
- * Returns the configuration of the cluster that continues after this order. All hosts compute the same one.
- * @throws TypeError if no replica could use it
+ * Returns the configuration of the cluster that continues after this order. All hosts compute the same configuration.
+ * @throws TypeError if the order is unreadable, or the configuration is invalid
  */
 export function nextCluster(config: ClusterConfig, { seq, stateDigest, order }: Beginning): ClusterConfig {
   const succession = readSuccession(order);

@@ -21,7 +21,7 @@ import { beginningOf, isPacked, pack, removeUnfinished } from "./packing.js";
 
 /** Limit on the total size of a cluster's histories. */
 const HISTORY_BYTES_MAX = 64 << 20;
-/** A client continues in a new file only if its old one has reached this share of the limit. */
+/** A client continues in a new file only if its current file has reached this share of `HISTORY_BYTES_MAX`. */
 const FILE_PART_MIN = 1 / 1024;
 /** Other processes write histories, too. So a process measures the folder again when it has used up this share of the free space. */
 const FREE_PART = 1 / 16;
@@ -46,8 +46,8 @@ export interface ClientHistoryOptions {
 const allowances = new Map<string, number>();
 
 /**
- * Records each request before it is sent. If all histories together reach the size limit, each continues in a new file. The old
- * ones are packed, and the oldest of them deleted. If the disk fails, the client continues without a history.
+ * Records each request before it is sent. If all histories together reach the size limit, each history continues in a new file. The old
+ * files are packed, and the oldest are deleted. If the disk fails, the client continues without a history.
  */
 export class ClientHistory {
   readonly #folder: string;
@@ -125,7 +125,7 @@ export class ClientHistory {
     appendFileSync(this.#fd, text);
   }
 
-  /** Makes room for some bytes, and returns how many can be written before the next measurement. */
+  /** Makes room for `bytes` more bytes, and returns how many can be written before the next measurement. */
   #measure(fd: number, bytes: number): number {
     const free = this.#bytesMax - bytesIn(this.#folder) - bytes;
     if (free < 0 && !this.#isPacking) this.#beginFile(fd);
@@ -157,7 +157,7 @@ export class ClientHistory {
   }
 }
 
-/** Returns the number in the file's header, and whether its last line is complete. */
+/** Returns the `part` in the file's header, and whether the file's last line is complete. */
 function stateOf(path: string): { readonly part: number; readonly isFinished: boolean } {
   if (!existsSync(path)) return { part: 0, isFinished: true };
   const [header = ""] = beginningOf(path, HEADER_BYTES_MAX).split("\n");
@@ -176,8 +176,8 @@ function bytesIn(folder: string): number {
 let packing: Promise<void> = Promise.resolve();
 
 /**
- * Packs the files that clients have filled, and deletes the oldest ones. Never fails: what can't be packed stays as it is. Calls wait for each
- * other. Otherwise, one could delete a newer file, because another is still packing the oldest.
+ * Packs the files that clients have filled, and deletes the oldest ones. Never fails: what can't be packed stays as it is. Calls run one
+ * after the other. Otherwise, one call could delete a newer file while another call is still packing the oldest file.
  */
 export function packParts(folder: string, bytesMax: number): Promise<void> {
   packing = packing.then(() => packNow(folder, bytesMax));

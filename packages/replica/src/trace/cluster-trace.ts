@@ -18,7 +18,7 @@ type JudgedCluster = Pick<ClusterConfig, "clusterId" | "replicas" | "faults" | "
 
 export class ClusterTrace {
   readonly histories: ReadHistories;
-  /** False if the replicas or the clients ran on several machines. The times are then estimated, except among clients. */
+  /** False if the replicas or the clients ran on several machines. The replicas' times are then only estimates. */
   readonly hasOneClock: boolean;
   readonly #folders: readonly string[];
   readonly #readers: readonly TraceReader[];
@@ -26,7 +26,7 @@ export class ClusterTrace {
   readonly #isOfThisBoot: boolean;
   readonly #faults: number;
   readonly #start: ClusterConfig["start"];
-  /** Returns the same trace as if these replicas had lied and recorded nothing. */
+  /** Returns the same trace, but as if `replicas` had lied and recorded nothing. */
   readonly without: (replicas: readonly number[]) => ClusterTrace;
   readonly #omitted: readonly number[];
 
@@ -49,7 +49,7 @@ export class ClusterTrace {
     const clocks = clocksOf(paths, this.#folders);
     this.hasOneClock = clocks.every(({ boot, shiftMs }) => boot === clocks[0]?.boot && shiftMs === 0);
     const boot = this.hasOneClock ? (clocks[0]?.boot ?? null) : bootId();
-    // The clock starts again at each boot, so `end` is later than all events from an earlier boot.
+    // Ignore `end` for a trace of an earlier boot. The clock starts again at each boot, and all events of that trace came before `end`.
     this.#isOfThisBoot = boot === bootId();
     const until = this.#isOfThisBoot ? end : Number.POSITIVE_INFINITY;
     const cut = window.kind === "judged" ? historiesSince({ folder: paths.history, boot, before }) : null;
@@ -96,7 +96,7 @@ export class ClusterTrace {
       .sort((a, b) => (b.since ?? 0) - (a.since ?? 0));
   }
 
-  /** Returns the oldest state in this cluster of a correct replica that has executed at least `seq`, or null if none was kept. */
+  /** Returns the oldest kept state of a correct replica that includes the batch `seq` of this cluster, or null if there is none. */
   stateAfter(seq: number): { readonly seq: number; readonly root: Snapshot } | null {
     const correct = this.#folders.filter((_, replica) => !this.liars.includes(replica));
     const states = correct.flatMap((folder) => keptState(folder, seq) ?? []);
@@ -109,7 +109,7 @@ export class ClusterTrace {
   events(): Generator<TraceEvent> {
     const readers = this.#readers.filter((_, replica) => !this.#omitted.includes(replica));
     const streams = [this.histories.events, ...readers.map((reader) => reader.events())];
-    // Times from several clocks are estimates. By them, a message can seem to arrive before it was sent.
+    // With several clocks, merge causally, because estimated times can make a message seem to arrive before it was sent.
     return this.#unknown.withMissing(this.hasOneClock ? mergedByTime(streams) : mergedCausally(streams));
   }
 
@@ -167,7 +167,7 @@ function beginningOf(clusterId: string, folders: readonly string[], clocks: read
   return times.length === 0 ? Number.NEGATIVE_INFINITY : Math.min(...times);
 }
 
-/** Returns the time from which at most f traces are cut. A replica with a small disk keeps less than the others. */
+/** Returns the earliest time that all but f traces cover. Traces begin at different times, because a replica with a small disk keeps less. */
 function cutAt(clusterId: string, folders: readonly string[], clocks: readonly TraceClock[], faults: number): number {
   const firsts = folders.map((folder, id) => firstSegment(clusterId, folder, clocks[id], true));
   const times = firsts.flatMap((first) => (first === undefined || first.isBeginning ? [] : (first.beginsAt ?? [])));
@@ -185,7 +185,7 @@ function firstSegment(
   return first && { ...first, isBeginning: isWhole && first === segments[0] };
 }
 
-/** Returns the clock of each trace. On one machine, all have the same. */
+/** Returns the clock of each trace. On one machine, all traces have the same clock. */
 function clocksOf(paths: ClusterPaths, folders: readonly string[]): readonly TraceClock[] {
   const measured = folders.map((_, replica) => clockOf(paths, replica));
   const own: TraceClock = { boot: bootOf(folders.filter((_, replica) => measured[replica] === null)), shiftMs: 0 };
@@ -227,7 +227,7 @@ export class UnknownRequests {
         if (this.#known.has(request) || this.#isCovered(client, timestamp)) continue;
         this.#known.add(request);
         const isOlder = event.at < (this.#histories.since ?? Number.NEGATIVE_INFINITY) + OPEN_MS_MAX;
-        // With such a request, a new replica on another machine tells the operator that it is ready. It leaves no history.
+        // A new replica on another machine submits a no-op to tell the operator that it is ready. Its client keeps no history.
         const asksNothing = operations.every((operation) => operation === NO_OPERATION);
         if (this.#clientsElsewhere.has(client)) this.elsewhere += 1;
         else if (!isOlder && !asksNothing && !this.#histories.earlier.has(request) && !this.#liars.has(client)) this.count += 1;

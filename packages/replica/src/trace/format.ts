@@ -8,7 +8,7 @@ export const TRACE_VERSION = 2;
 
 /** Should be enough for 30 minutes with 200 requests per second, even if each of them has its own batch. */
 export const TRACE_BOUNDS: RingBounds = { segmentBytesMax: 8 << 20, totalBytesMax: 128 << 20, segmentsMax: 2048 };
-/** The newest segments contain everything, up to this size. Older ones are packed. */
+/** The newest segments stay complete, up to this total size. Older segments are packed. */
 export const UNPACKED_BYTES_MAX = 24 << 20;
 
 /** Matches the beginning of a line if no rule needs its event. Such lines take up almost half of a trace. */
@@ -25,7 +25,7 @@ const segmentHeaderSchema = v.object({
   begins: v.boolean(),
   /** False if the replica ran with `--trace off`. The trace then contains little more than the times at which the replica started and lied. */
   traced: v.boolean(),
-  /** What ran the user's code (`ENGINE`). Missing if there is none, and in traces of earlier releases. */
+  /** What ran the user's code (`ENGINE`). Missing if the cluster has no such code, and in traces of earlier releases. */
   engine: v.optional(v.string()),
   /** The replica's state at this point, for readers that start here. */
   standing: v.object({

@@ -61,7 +61,7 @@ export const OPEN_MS_MAX = 60_000;
 
 export interface HistoryOptions extends Omit<TraceReaderOptions, "replica"> {
   readonly from?: number;
-  /** The ids of the clusters before this one. The same files contain their histories. */
+  /** The ids of the earlier clusters. Their histories are in the same files. */
   readonly before?: readonly string[];
 }
 

@@ -21,24 +21,24 @@ const KIND_LENGTH = 64;
 const NEWLINE = 10;
 
 /**
- * Replaces a file of JSON lines with a compressed one, without the lines whose beginning `omitted` matches. A killed process leaves
- * either file or both. @throws a system error
+ * Replaces a file of JSON lines with a compressed one, without the lines whose beginning `omitted` matches. If the process is killed, at least one of
+ * the two files remains. @throws a system error
  */
 export async function pack(path: string, omitted: RegExp | null = null): Promise<void> {
-  // Somebody else might be packing the same file.
+  // Use a unique name, because another process might be packing the same file.
   const unfinished = `${path}.${randomUUID()}${UNFINISHED}`;
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
   async function* pieces(): AsyncGenerator<Buffer> {
     for await (const lines of piecesOf(path)) {
       const kept = omitted === null ? lines : without(omitted, lines);
-      // While a small piece is compressed, the next one is already read into the same memory. So copy it.
+      // Copy a small piece, because the next piece is read into the same memory while the small one is still being compressed.
       yield kept.length < gzip.writableHighWaterMark ? Buffer.from(kept) : kept;
     }
   }
   try {
     const { atimeMs, mtimeMs } = await stat(path);
     await pipeline(pieces, gzip, createWriteStream(unfinished, { mode: 0o600 }));
-    // The oldest files are deleted first, so a packed file has the same age from the moment that others see it.
+    // Give the packed file the original's age before the rename, because the oldest files are deleted first.
     await utimes(unfinished, atimeMs / 1000, mtimeMs / 1000);
     await rename(unfinished, path + PACKED);
     await rm(path, { force: true });
@@ -63,7 +63,7 @@ async function* piecesOf(path: string): AsyncGenerator<Buffer> {
   }
 }
 
-/** Removes the lines whose beginning `omitted` matches. The others move together in the same memory. */
+/** Removes the lines whose beginning `omitted` matches. Moves the remaining lines to the front of `lines`. */
 function without(omitted: RegExp, lines: Buffer): Buffer {
   let kept = 0;
   for (let at = 0; at < lines.length; ) {
@@ -89,7 +89,7 @@ export async function removeUnfinished(folder: string): Promise<void> {
   }
 }
 
-/** A few compressed bytes from another machine could otherwise fill the memory. No segment is nearly as long. */
+/** Without this limit, a few compressed bytes from another machine could fill the memory. Real segments are much shorter. */
 const TEXT_BYTES_MAX = 64 << 20;
 
 /** Returns null if the file has just been deleted. @throws an error if a packed file is damaged or too long */
@@ -100,7 +100,7 @@ export function textOf(path: string): string | null {
   return isPacked(path) ? null : textOf(path + PACKED);
 }
 
-/** Returns the text of at most the first `length` bytes. It is empty if the file has just been deleted. @throws a system error */
+/** Returns the text of at most the first `length` bytes. The text is empty if the file has just been deleted. @throws a system error */
 export function beginningOf(path: string, length: number): string {
   if (!existsSync(path)) return isPacked(path) ? "" : beginningOf(path + PACKED, length);
   using file = openFile(path);

@@ -14,7 +14,7 @@ export interface TraceClock {
 
 const measuredSchema = v.object({
   boot: v.nullable(v.string()),
-  /** By how much the trace's clock is ahead of the wall clock of this machine, which goes on when the machine restarts. */
+  /** How far the trace's clock is ahead of this machine's wall clock. We use the wall clock because a reboot doesn't reset it. */
   aheadMs: v.pipe(v.number(), v.finite()),
 });
 export type MeasuredClock = v.InferOutput<typeof measuredSchema>;
@@ -31,17 +31,17 @@ export function keepClock(paths: ClusterPaths, replica: number, measured: Measur
 /** Returns null if the replica runs on this machine. */
 export function measuredClock(paths: ClusterPaths, replica: number): MeasuredClock | null {
   const trace = paths.trace(replica);
-  // In the folder of an earlier cluster, a link leads to the trace. The clock is beside the trace itself.
+  // In the folder of an earlier cluster, a link leads to the trace. `clock.json` is next to the real trace, not next to the link.
   const folder = existsSync(trace) ? dirname(realpathSync(trace)) : paths.replica(replica);
   return readJson(measuredSchema, textIfThere(join(folder, basename(paths.clock(replica)))) ?? "");
 }
 
-/** Estimates the times of a replica on another machine. Returns null if the replica runs on this one. */
+/** Estimates the times of a replica on another machine. Returns null if the replica runs on this machine. */
 export function clockOf(paths: ClusterPaths, replica: number): TraceClock | null {
   const measured = measuredClock(paths, replica);
   if (measured === null) return null;
   const { boot, aheadMs } = measured;
-  // Containers and tests share the clock of their machine.
+  // If the boot id is ours, the replica runs in a container or a test on this machine, and shares our clock.
   const isOurs = boot !== null && boot === bootId();
   return { boot, shiftMs: isOurs ? 0 : traceNow() - wallClockMs() - aheadMs };
 }

@@ -151,7 +151,7 @@ export class ReplicaTrace {
     return isNew;
   }
 
-  /** Writes the event immediately, so that no crash can hide the lie. */
+  /** Writes the `behaves` event immediately, so that no crash can hide the lie. */
   behaviourChanged(behaviour: string | null): void {
     this.#writer.add({ kind: "behaves", replica: this.#self, behaviour });
     void this.#writer.flush();

@@ -9,16 +9,16 @@ import { namesIn, numbersIn } from "../text.js";
 import { UNJUDGED } from "./format.js";
 import { isPacked, pack, removeUnfinished } from "./packing.js";
 
-/** After packing a segment, wait for this many times as long as that took. So packing never needs much of the processor. */
+/** After packing a segment, rest this many times as long as the packing took. So packing never uses much processor time. */
 const REST = 10;
-/** The limit for all kept states together. If they are larger, every second one is deleted. */
+/** The limit for all kept states together. If they exceed it, every second state is deleted. */
 export const STATES_BYTES_MAX = 32 << 20;
 const BETWEEN_STATES_MS = 300_000;
 
 /**
- * Packs old segments of a trace in the background. Packed segments lack the events that no rule is about, so they take up a tenth
- * of the space. It also keeps a state of the replica every few minutes, because `bft check` can only judge answers if it knows the
- * state before them.
+ * Packs old segments of a trace in the background. Packed segments lack the events that no checker needs, so they take up a tenth of the
+ * space. The packer also keeps a state of the replica every few minutes, because `bft check` can judge answers only if it knows the state
+ * before them.
  */
 export class SegmentPacker {
   readonly #folder: string;
@@ -41,7 +41,7 @@ export class SegmentPacker {
   async run(): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
-    // Some file systems have no hard links.
+    // Ignore errors, because some file systems have no hard links.
     orNull(() => keepState(this.#folder, this.#state));
     try {
       await removeUnfinished(this.#folder);
@@ -73,7 +73,7 @@ export class SegmentPacker {
   }
 }
 
-/** Keeps the state that the replica saved last, under the number of the segment that begins now. This needs no copy. */
+/** Keeps the state that the replica saved last, under the number of the segment that begins now. Uses a hard link instead of a copy. */
 function keepState(folder: string, path: string): void {
   const segments = ringSegments(folder);
   const first = segments[0]?.number ?? 0;
@@ -101,7 +101,7 @@ function nextState(folder: string): string {
 /** Returns the oldest kept state that includes everything up to `seq`, or null. */
 export function keptState(folder: string, seq: number): { readonly seq: number; readonly root: Snapshot } | null {
   for (const { path } of statesIn(folder)) {
-    // A damaged file is as good as none.
+    // Skip a damaged file.
     const state = orNull(() => readState(path));
     if (state !== null && state.seq >= seq) return state;
   }

@@ -40,8 +40,8 @@ export function traceSegments(folder: string, includesPacked = false, shiftMs = 
 }
 
 /**
- * Returns the segments of one cluster. A replica's folder can also contain those of the clusters before and after it (docs/adr/0077).
- * `isWhole` is true if none of them is missing.
+ * Returns the segments of one cluster. A replica's folder can also contain segments of earlier and later clusters (docs/adr/0077).
+ * `isWhole` is true if no segment of the cluster is missing.
  */
 export function segmentsOf(clusterId: string, all: readonly Segment[]): { segments: readonly Segment[]; isWhole: boolean } {
   const isOwn = ({ header }: Segment) => header?.clusterId === clusterId;
@@ -126,7 +126,7 @@ const VIEW_CHARACTERS = 1 << 20;
 const STATE_EVENTS =
   /"kind":"(?:started|crashed|disk-lost|behaves|broke|view-change-started|view-entered|abstaining|votes-again|state-installed|link-fault)"/g;
 
-/** Returns the lines in the window, but not the header. Before them, it puts the earlier events that change the replica's state. */
+/** Returns the lines in the window, without the header. The result begins with the earlier events that change the replica's state. */
 export function linesIn(window: TraceWindow, text: string): readonly string[] {
   const [from, to] = rangeIn(window, text);
   const start = from <= 0 ? 0 : text.indexOf("\n", from) + 1;

@@ -27,7 +27,7 @@ export interface TraceSummary {
   readonly fromTheBeginning: boolean;
   /** False if at least one of the replica's processes ran with `--trace off`. */
   readonly traced: boolean;
-  /** The latest engine of the replica that can give the user's code other results than the one of this process. */
+  /** The latest engine in the trace that differs from this process's `ENGINE`, or null. The user's code can give other results there. */
   readonly otherEngine: string | null;
   readonly lastExecuted: number;
   /** True if the trace, as far as it has been read, shows that the replica lied. */
@@ -35,7 +35,7 @@ export interface TraceSummary {
   readonly damage: string | null;
 }
 
-/** Packed segments take up about a tenth of this. Another machine can send any number of them. */
+/** Limits the unpacked length of a whole trace, because another machine can send segments that unpack to far more than real ones do. */
 const LENGTH_MAX = 32 * TRACE_BOUNDS.totalBytesMax;
 
 export class TraceReader {

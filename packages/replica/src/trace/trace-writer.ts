@@ -86,7 +86,7 @@ export class TraceWriter extends RingWriter {
   }
 }
 
-/** The largest number of bytes for each unit of a string's length. */
+/** UTF-8 needs at most this many bytes for each UTF-16 code unit. */
 const UTF8_BYTES_MAX = 3;
 
 /**
@@ -95,7 +95,7 @@ const UTF8_BYTES_MAX = 3;
  */
 function everLied(folder: string, clusters: readonly string[]): boolean {
   for (const { path } of ringSegments(folder).toReversed()) {
-    // A damaged segment must not prevent new ones.
+    // Skip a damaged segment, because an error would stop the writer.
     const text = orNull(() => textOf(path)) ?? "";
     const header = headerIn(text);
     if (header !== null && !clusters.includes(header.clusterId)) return false;

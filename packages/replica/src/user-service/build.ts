@@ -75,12 +75,12 @@ async function bundle(file: string) {
     const place = location && `${shownPath(resolve(folder, location.file))}:${location.line}:${location.column + 1}`;
     throw bad(`${place ?? shownPath(file)}: ${text}`);
   } finally {
-    // Otherwise, esbuild's process would run as long as ours.
+    // Stop esbuild's child process, which would otherwise run until our process ends.
     await stop();
   }
 }
 
-/** Node's own modules give access to files, the network and the clock. */
+/** Refuses Node's own modules, because they give access to files, the network and the clock. */
 const refuseNode: Plugin = {
   name: "refuse-node",
   setup(plugin) {

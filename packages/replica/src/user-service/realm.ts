@@ -157,7 +157,7 @@ export class Realm {
     const { global, hidden } = this.#intrinsics;
     const found = reachableFrom([global, ...hidden]);
     for (const object of found) {
-      // Reading `object.prototype` could run code.
+      // Use the descriptor, because reading `object.prototype` could run a getter.
       const prototype: unknown = Object.getOwnPropertyDescriptor(object, "prototype")?.value;
       if (typeof object === "function" && isObject(prototype)) this.#allowOverrides(prototype);
     }

@@ -194,7 +194,7 @@ function storeView(store: Store, realm: Realm, meter: Meter): object {
   });
 }
 
-/** This can run the service's code, because values can have getters. */
+/** Converting the result can run the service's code, because values can have getters. */
 function resultOf(returned: unknown): OperationResult {
   const text = textOf(returned);
   if (text !== undefined) return succeeded(text);
