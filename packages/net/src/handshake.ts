@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { bytesEqual, INTEGER_MAX, type ReplicaId, replicaPrincipal } from "@bft/core";
 import { CLUSTER_ID_BYTES, type Keyring, type Member } from "./crypto/keyring.js";
-import { KeyAgreement, type Macs } from "./crypto/macs.js";
+import { type Macs, newKeyAgreement } from "./crypto/macs.js";
 import { SIGNATURE_BYTES } from "./crypto/scheme.js";
 import { memberOf, ROLE_CODES } from "./envelope.js";
 
@@ -10,7 +10,7 @@ const KIND = { hello: 1, challenge: 2, proof: 3, welcome: 4, refusal: 5 } as con
 
 export const HANDSHAKE_FRAME_BYTES_MAX = 128;
 
-/** The layout of a hello. Format 2 had no range of versions, so releases with that format cannot connect to later ones. */
+/** The layout of a hello. A hello of format 2 had no range of versions, so releases with format 2 cannot connect to later releases. */
 const HELLO_FORMAT = 3;
 
 /**
@@ -33,7 +33,7 @@ const HELLO_BYTES = NONCE_AT + NONCE_BYTES;
 const ENGINE_AT = HELLO_BYTES + 1;
 const HINT_BYTES = 8;
 
-/** The signed bytes start with the side that signs. This prevents reflection attacks. */
+/** The first of the signed bytes says which side signs. This prevents reflection attacks. */
 const BY_DIALLER = Uint8Array.of(0);
 const BY_ACCEPTOR = Uint8Array.of(1);
 
@@ -44,7 +44,7 @@ const TOLD = [
   "handshake-unknown-sender",
   "handshake-execution",
   "client-in-use",
-  /** Another process has the key of the same replica, for example on a machine to which somebody copied the folder. */
+  /** Another process has the key of the same replica, for example because somebody has copied the folder to another machine. */
   "replica-in-use",
   "handshake-wrong-acceptor",
   "handshake-own-name",
@@ -60,48 +60,45 @@ export interface Self {
   readonly session: Uint8Array;
   /** Replicas talk to each other only if this number is equal, because otherwise they could execute operations differently. */
   readonly execution: number;
-  /** The same for what runs the user's code, such as `Unicode 15.1`. Empty if there is no such code. Earlier releases don't say it. */
+  /** Identifies what runs the user's code, such as `Unicode 15.1`, and must be equal too. Empty without such code, and in earlier releases. */
   readonly engine?: string;
-  /** True if a replica asks whether it is new (core/src/disk/first-start.ts). */
+  /** True if the dialling replica connects only to ask whether it is new (core/src/disk/first-start.ts). */
   readonly asks?: boolean;
 }
 
 /** Each `yield` waits for the peer's next frame. */
 export type Handshake<Proven> = Generator<void, Proven | HandshakeRefusalCode | ToldByPeer, Uint8Array>;
 
-/** The acceptor has refused us. This is unproven, because it could not authenticate itself yet. */
-export interface ToldByPeer {
-  readonly told: ToldRefusal;
-}
+/** The acceptor has refused us. The reason is unproven, because the acceptor has not authenticated itself yet. */
+export type ToldByPeer = `told-${ToldRefusal}`;
 
-export interface ProvenAcceptor {
+/** What both sides know after the handshake. */
+export interface Agreed {
   /** Null if the cluster signs all messages. */
   readonly macs: Macs | null;
-  readonly peer: Member;
   readonly version: number;
-  /** See `ProvenDialler.welcome`. */
-  readonly hint: number;
 }
 
-export interface ProvenDialler {
-  readonly macs: Macs | null;
+/** For `hint`, see `ProvenDialler.welcome`. */
+type ProvenAcceptor = Agreed & { readonly hint: number };
+
+export interface ProvenDialler extends Agreed {
   readonly peer: Member;
   /** The keys of the cluster that the dialler named. */
   readonly keyring: Keyring;
-  readonly version: number;
   readonly session: Uint8Array;
   /** See `Self`. */
   readonly asks: boolean;
   /**
-   * Ends the handshake. For a client, `hint` is our view, from which it guesses the primary. For a replica, it says whether that one can be new
-   * (core/src/disk/first-start.ts).
+   * Ends the handshake. For a client, `hint` is our view, from which the client guesses the primary. For a replica, `hint` says whether
+   * that replica can be new (core/src/disk/first-start.ts).
    */
   readonly welcome: (hint: number) => void;
 }
 
 type Send = (body: Uint8Array) => void;
 
-/** @param binding returns bytes that identify the encrypted connection, or none if it isn't encrypted */
+/** @param binding returns bytes that identify the encrypted connection, or no bytes if the connection isn't encrypted */
 export function* dialling(
   keyring: Keyring,
   self: Self,
@@ -120,7 +117,7 @@ export function* dialling(
   hello.writeUInt32BE(to, ACCEPTOR_AT);
   hello.writeUInt32BE(self.execution, EXECUTION_AT);
   hello.set(self.session, SESSION_AT);
-  const agreement = agreementFor(keyring);
+  const agreement = keyring.carriesMac && newKeyAgreement();
   hello.set(agreement?.publicKey ?? randomBytes(NONCE_BYTES), NONCE_AT);
   send(hello);
 
@@ -140,7 +137,7 @@ export function* dialling(
   const hint = new DataView(welcome.buffer, welcome.byteOffset).getBigUint64(1);
   const macs = agreement?.macs(challenge.subarray(2), said, true) ?? null;
   const isMalformed = hint > BigInt(INTEGER_MAX) || (agreement !== null && macs === null);
-  return isMalformed ? "handshake-malformed" : { peer: acceptor, version, hint: Number(hint), macs };
+  return isMalformed ? "handshake-malformed" : { version, hint: Number(hint), macs };
 }
 
 /**
@@ -171,7 +168,7 @@ export function* accepting(
   if (dialler.role === "replica" && isOther) return "handshake-execution";
   const engines = [self.engine ?? "", hello.toString("latin1", ENGINE_AT)];
   if (dialler.role === "replica" && !engines.includes("") && engines[0] !== engines[1]) return "handshake-engine";
-  const agreement = agreementFor(keyring);
+  const agreement = keyring.carriesMac && newKeyAgreement();
   const nonce = agreement?.publicKey ?? randomBytes(NONCE_BYTES);
   const challenge = Buffer.concat([Uint8Array.of(KIND.challenge, version), nonce]);
   send(challenge);
@@ -199,11 +196,7 @@ export function* accepting(
   };
 }
 
-function agreementFor({ carriesMac }: Keyring): KeyAgreement | null {
-  return carriesMac === null ? null : new KeyAgreement();
-}
-
-/** Returns the frame that tells the dialler why it is refused, or null if that concerns only us. */
+/** Returns the frame that tells the dialler why it is refused, or null if `code` is not in `TOLD`. */
 export function refusalFrame(code: string): Uint8Array | null {
   const index = TOLD.findIndex((told) => told === code);
   return index < 0 ? null : Uint8Array.of(KIND.refusal, index);
@@ -211,5 +204,5 @@ export function refusalFrame(code: string): Uint8Array | null {
 
 function toldBy(refusal: Uint8Array): ToldByPeer | "handshake-malformed" {
   const told = refusal.length === 2 ? TOLD[refusal[1] ?? TOLD.length] : undefined;
-  return told === undefined ? "handshake-malformed" : { told };
+  return told === undefined ? "handshake-malformed" : `told-${told}`;
 }

@@ -6,7 +6,7 @@ import { dialling } from "./handshake.js";
 
 export type PeerAddress = Readonly<{ id: ReplicaId; host: string; port: number }>;
 
-/** See `Link.timeAhead`. */
+/** Milliseconds. Null if the replica doesn't answer, and `earlier-release` if its release can't tell its time. */
 export type TimeAhead = number | "earlier-release" | null;
 
 export interface LinkStatus {
@@ -18,10 +18,10 @@ export interface LinkStatus {
 }
 
 export interface LinkEvents {
-  /** `hint` is the view that the replica reported when the link came up. It is null when the link goes down. */
+  /** `hint` comes from the handshake (`ProvenDialler.welcome`); for a client, it is the replica's view. Null when the link goes down. */
   readonly onChange: (up: boolean, hint: number | null) => void;
-  /** Called for each frame from the replica. Null means that the replica must not send any frames on this connection. */
-  readonly onFrame: ((body: Uint8Array, connection: FramedSocket) => void) | null;
+  /** Called for each frame from the replica. */
+  readonly onFrame: (body: Uint8Array, connection: FramedSocket) => void;
   /** Called if the connection could not be opened, or ended. */
   readonly onClosed?: (reason: CloseReason) => void;
 }
@@ -63,7 +63,7 @@ export class Link {
     );
   }
 
-  /** Resolves with how far the replica's time is ahead of our `Clock`. Null if it doesn't answer, and `earlier-release` if it can't. */
+  /** Resolves with how far the replica's time is ahead of our `Clock`. */
   async timeAhead(withinMs: number): Promise<TimeAhead> {
     const connection = this.#upSince === null ? null : this.#connection;
     if (connection === null) return null;
@@ -89,10 +89,7 @@ export class Link {
     this.#upSince = clock.now();
     this.#problem = null;
     const { onFrame, onChange } = this.#events;
-    connection.open(limits.clientFrameBytesMax, (body) => {
-      if (onFrame === null) connection.close("link-unexpected-frame");
-      else onFrame(body, connection);
-    });
+    connection.open(limits.clientFrameBytesMax, (body) => onFrame(body, connection));
     if (this.#context.encryption === "tls") this.#checkLater(connection);
     onChange(true, hint);
   }

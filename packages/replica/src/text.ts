@@ -1,9 +1,9 @@
 import { isUtf8 } from "node:buffer";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, renameSync, statSync, writeFileSync } from "node:fs";
 import * as v from "valibot";
-import { systemCode } from "./errors.js";
+import { orNull, systemCode } from "./errors.js";
 
-/** Text from a person that cannot be read for certain. The message is a clause that names the line and the column. */
+/** A user's text is not in a supported encoding. The message is a clause that names the line and the column. */
 export class TextError extends Error {
   override readonly name = "TextError";
 }
@@ -47,7 +47,7 @@ export function requireUtf8(bytes: Buffer, linesBefore = 0): void {
   if (isUtf8(bytes)) return;
   const text = bytes.toString();
   let at = text.indexOf("\ufffd");
-  // The text can also contain this character itself. Everything before it is valid, so its length in bytes is known.
+  // Skip each U+FFFD that the input really contains. The text before it is valid, so that text's length gives its position in `bytes`.
   for (let from = 0; ; at = text.indexOf("\ufffd", at + 1)) {
     from = Buffer.byteLength(text.slice(0, at));
     if (!bytes.subarray(from, from + REPLACEMENT.length).equals(REPLACEMENT)) break;
@@ -84,7 +84,7 @@ export class LineDecoder {
   /** Returns the lines that this piece completes. @throws TextError */
   add(piece: Buffer): readonly string[] {
     this.#rest = Buffer.concat([this.#rest, piece]);
-    // In UTF-16, the byte of a line feed can belong to another character. Such a text is decoded at its end.
+    // In UTF-16, the byte of a line feed can belong to another character. So decode UTF-16 only when `end` is called.
     if (this.#count === 0 && utf16Of(this.#rest) !== null) return [];
     return this.#take(this.#rest.lastIndexOf(LINE_FEED) + 1);
   }
@@ -116,18 +116,19 @@ export function jsonOf(text: string): unknown {
   }
 }
 
-export function readJson<Schema extends v.GenericSchema>(schema: Schema, text: string): v.InferOutput<Schema> | null {
-  const read = v.safeParse(schema, jsonOf(text));
+/** Returns null if the value does not fit the schema. */
+export function readAs<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> | null {
+  const read = v.safeParse(schema, value);
   return read.success ? read.output : null;
+}
+
+export function readJson<Schema extends v.GenericSchema>(schema: Schema, text: string): v.InferOutput<Schema> | null {
+  return readAs(schema, jsonOf(text));
 }
 
 /** Returns an empty list if the folder can't be read. */
 export function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
+  return orNull(() => readdirSync(folder)) ?? [];
 }
 
 /** Returns the numbers that `pattern` finds in the names, in ascending order. */
@@ -148,4 +149,50 @@ export function readIfThere(path: string): Buffer | null {
 
 export function textIfThere(path: string): string | null {
   return readIfThere(path)?.toString() ?? null;
+}
+
+/** Opens a file or a folder. With `using`, it is closed at the end of the block. */
+export function openFile(path: string, flags: string | number = "r"): { readonly fd: number } & Disposable {
+  const fd = openSync(path, flags, 0o600);
+  return { fd, [Symbol.dispose]: () => closeSync(fd) };
+}
+
+/** Readers see either the old file or the whole new one. Several processes can replace the same file at the same time. */
+export function replaceFile(path: string, text: string, flush = false): void {
+  const unfinished = `${path}.new-${process.pid}`;
+  writeFileSync(unfinished, text, { mode: 0o600, flush });
+  renameSync(unfinished, path);
+}
+
+/** Returns null if there is no link. */
+export function linkAt(path: string): string | null {
+  return orNull(() => readlinkSync(path));
+}
+
+/** Returns a clause such as `line 12, column 3: unexpected "}" after a comma`, or null if the text is JSON. */
+export async function jsonProblem(text: string): Promise<string | null> {
+  if (text.trim() === "") return "it is empty";
+  const mistake = thrownBy(() => JSON.parse(text));
+  if (mistake === null) return null;
+  // JSON.parse does not always say where a mistake is. Load a second parser only now, because only damaged files need it.
+  const { parse } = await import("@humanwhocodes/momoa");
+  const { message = "", offset, line, column } = thrownBy(() => parse(text)) ?? {};
+  if (offset === undefined) return `it is not JSON: ${mistake.message}`;
+  const isAtEnd = message.startsWith("Unexpected end of input") || /^[,:{[]\s*$/.test(text.slice(offset));
+  return isAtEnd ? "the text ends too early" : `line ${line}, column ${column}: unexpected ${signAt(text, offset)}`;
+}
+
+function thrownBy(parse: () => unknown): (Error & Partial<Record<"offset" | "line" | "column", number>>) | null {
+  try {
+    parse();
+    return null;
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+function signAt(text: string, offset: number): string {
+  const sign = String.fromCodePoint(text.codePointAt(offset) ?? 0);
+  const isAfterComma = (sign === "}" || sign === "]") && text.slice(0, offset).trimEnd().endsWith(",");
+  return `${JSON.stringify(sign)}${isAfterComma ? " after a comma" : ""}`;
 }

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import path from "node:path";
 import { isMainThread } from "node:worker_threads";
 import { isOwnModule, warningAbout } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, type OwnProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
@@ -8,7 +9,7 @@ import { lieOf, readLiesWith } from "@bft/sim/byzantine";
 import { addSimProtocol, type Program, type ProgramProtocol, programProtocol } from "@bft/sim/program";
 import { commandFor, directCommand } from "../grade/command.js";
 import { Programs } from "../grade/programs.js";
-import { misuse } from "./errors.js";
+import { asMisuse, misuse } from "./errors.js";
 
 const modules = new Map<string, unknown>();
 
@@ -32,11 +33,7 @@ export function allowOwnModules(): void {
 export function loadOwnProtocol(name: string): void {
   if (!isOwnModule(name)) throw misuse(`"${name}" is not a module of your own, such as ./mine.js`);
   allowOwnModules();
-  try {
-    protocolNamed(name);
-  } catch (error) {
-    throw error instanceof RangeError ? misuse(error.message) : error;
-  }
+  asMisuse(() => protocolNamed(name));
 }
 
 /** If `name` is the path to the user's own service, lets the simulator in this process use it. */
@@ -53,15 +50,21 @@ export function isProgram(name: string): boolean {
 let watchdogFile = "";
 let programs: Programs | null = null;
 
-/** Says where the bundled watchdog is. Each thread that runs programs must know it. */
+/** Sets the path of the bundled watchdog. Each thread that runs programs must call this. */
 export function watchProgramsWith(file: string): void {
   watchdogFile = file;
+}
+
+/** Lets the simulator in the main thread run the user's modules and programs. @param root the folder of this installation of bft */
+export function allowOwnCode(root: string): void {
+  allowOwnModules();
+  watchProgramsWith(path.join(root, "bundle", "watchdog.js"));
 }
 
 type Listener = (replica: number, text: string) => void;
 let listener: Listener | null = null;
 
-/** From now on, `next` gets each line that programs write to standard error. Null means nobody. */
+/** From now on, `next` gets each line that programs write to standard error. Null removes the listener. */
 export function listenToPrograms(next: Listener | null): void {
   listener = next;
 }
@@ -97,7 +100,7 @@ export function allowProgram(name: string | undefined): ProgramProtocol | null {
 
 type Start = OwnProtocol["start"];
 
-/** Returns the protocol, whose errors then say where in the user's file they happened. @param name the path of its module */
+/** Wraps `own` so that its errors say where in the user's file they happened. @param name the path of the protocol's module */
 function locating(own: OwnProtocol, name: string): OwnProtocol {
   if (typeof own?.start !== "function") return own;
   const places = new Map<string, string>();
@@ -110,7 +113,7 @@ function locating(own: OwnProtocol, name: string): OwnProtocol {
     return place;
   }
 
-  /** Keeps `this`, and everything else that the function can see. */
+  /** Wraps `run` without changing its `this` or its arguments. */
   function located<F extends (...args: never[]) => unknown>(run: F): F {
     return function (this: unknown, ...args: never[]) {
       try {

@@ -1,7 +1,7 @@
 import { isOwnModule, type ProtocolName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
-import { CliError, didYouMean } from "../command-line/errors.js";
+import { asMisuse, CliError, didYouMean } from "../command-line/errors.js";
 import { allowOwnModules } from "../command-line/own-code.js";
 
 type Behaviours = readonly BehaviourInfo[];
@@ -13,18 +13,14 @@ export function behaviourNamed(protocol: ProtocolName, name: string): BehaviourI
     return find(name, behavioursOf(protocol), protocolNamed(protocol).title, CLIENT_BEHAVIOURS, hint);
   }
   allowOwnModules();
-  try {
-    return behaviourOf(protocol, name);
-  } catch (error) {
-    throw error instanceof RangeError ? new CliError("bad-lie", error.message, 2) : error;
-  }
+  return asMisuse(() => behaviourOf(protocol, name), "", "bad-lie");
 }
 
 export function clientBehaviourNamed(name: string): BehaviourInfo {
   return find(name, CLIENT_BEHAVIOURS, "clients", behavioursOf(DEFAULT_PROTOCOL), `replicas; use: bft byzantine 0 ${name}`);
 }
 
-/** @param others behaviours that are not valid for `who` @param hint who they are valid for, and which command to use */
+/** @param others behaviours that are not valid for `who` @param hint says who can use `others`, and with which command */
 function find(name: string, known: Behaviours, who: string, others: Behaviours, hint: string): BehaviourInfo {
   const isNamed = (behaviour: BehaviourInfo) => behaviour.name === name;
   const found = known.find(isNamed);

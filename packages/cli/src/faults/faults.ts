@@ -20,15 +20,16 @@ import { faultAt, type Selector } from "@bft/sim/perf";
 import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
 import type { StartReport } from "../cluster/replicas.js";
 import { CliError } from "../command-line/errors.js";
+import type { Output } from "../command-line/output.js";
 import { lookAt } from "../status/status.js";
 import { replicasNamed } from "../terminal/text.js";
-import { groupOf, heal, impair, linksBetween, partition, planPartition } from "./link-faults.js";
+import { groupOf, heal, idsIn, impair, linksBetween, partition, planPartition } from "./link-faults.js";
 
 const POLL_MS = 50;
 
 /**
- * Returns the fault with the replicas that it means now. Waits while there are none, because a cluster can be without a primary for a while.
- * If `isOver` returns true first, the result says why it was impossible. Keeps `liars` up to date.
+ * Replaces words such as `primary` in `fault` by replica ids. Waits while no replica matches, because a cluster can briefly lack a primary.
+ * If `isOver` returns true first, the result says why no replica matched. Keeps `liars` up to date.
  */
 export async function whenPossible(
   cluster: Cluster,
@@ -75,15 +76,15 @@ function notRunning(cluster: Cluster, id: number): CliError {
   return new CliError("not-running", `replica ${id} is not running; start it with: bft ${start}${dirFlag(cluster.dir)}`);
 }
 
-/** A replica on another machine kills itself. */
+/** If the replica runs on another machine, this asks the replica to kill itself. */
 export async function kill(cluster: Cluster, id: number): Promise<void> {
   if (!isHere(cluster, id)) return AdminClient.use(cluster.dir, id, (admin) => admin.kill());
   if (!(await killReplica(cluster.dir, id))) throw notRunning(cluster, id);
 }
 
 /**
- * Pausing a process needs its machine. On several machines, `bft run` belongs to a terminal or to a tool such as systemd, so only
- * they can start it again. @throws CliError if the command cannot work here
+ * `pause` and `resume` work only on the replica's machine. `restart` never works in a cluster on several machines, because only the terminal
+ * or tool that started `bft run` can start it again. @throws CliError if the command cannot work on this machine
  */
 export function refuseElsewhere(cluster: Cluster, id: number, command: "restart" | "pause" | "resume"): void {
   const host = cluster.config.replicas[id]?.host;
@@ -94,6 +95,20 @@ export function refuseElsewhere(cluster: Cluster, id: number, command: "restart"
   if (isHere(cluster, id)) return;
   const what = `replica ${id} runs on another machine, and bft ${command} works only there`;
   throw new CliError("other-machine", `${what}: use it on ${host}, in the replica's folder`);
+}
+
+/** Returns the `run` function of `bft kill`, `bft pause` or `bft resume`. @param undo the command that undoes `act` */
+export function actingOn(act: (cluster: Cluster, id: number) => Promise<void>, did: string, undo: string | null) {
+  return async ({ args, cluster, output }: { args: { replica: string | string[] }; cluster: Cluster; output: Output }) => {
+    for (const replica of idsIn(args.replica, cluster.config)) {
+      await act(cluster, replica);
+      const how =
+        undo === "restart" && isSpread(cluster.config)
+          ? "its host starts it again if systemd, Docker or Kubernetes runs it"
+          : `${undo} it with: bft ${undo} ${replica}${dirFlag(cluster.dir)}`;
+      output.answer({ replica, did }, `${did} replica ${replica}${undo === null ? "" : `; ${how}`}`);
+    }
+  };
 }
 
 export async function restart(cluster: Cluster, id: number, onReplay?: StartReport["onReplay"]) {
@@ -139,7 +154,9 @@ export async function behave(cluster: Cluster, ids: readonly number[], behaviour
   try {
     const failed = connected.find((each) => each.status === "rejected");
     if (failed !== undefined) throw failed.reason;
-    const told = admins.map((admin, index) => admin.behave(behaviour, ids, isHere(cluster, ids[index] ?? 0) ? null : code));
+    const told = ids.map((id, i) =>
+      admins[i]?.ask("behave", { behaviour, accomplices: ids, code: isHere(cluster, id) ? null : code }),
+    );
     await Promise.all(told);
   } finally {
     for (const admin of admins) admin.close();

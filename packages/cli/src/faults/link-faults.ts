@@ -114,7 +114,7 @@ async function changeLinks(
   return {
     told,
     notTold: outcomes.flatMap(({ replica, state }) => (state === null ? [] : [{ replica, state }])),
-    /** A fault in both directions between two replicas is complete if it takes effect in at least one of them. */
+    /** A fault in both directions between two replicas counts as done if it takes effect in at least one direction. */
     done: links.every((link) => told.includes(link.from) || (isBack(link) && told.includes(link.to))),
   };
 }
@@ -125,7 +125,7 @@ type UnreachableState = "down" | "paused" | "silent" | "unknown";
 async function applyChange(dir: string, id: number, change: LinkChange): Promise<UnreachableState | null> {
   if (replicaProcess(dir, id)?.state === "paused") return "paused";
   try {
-    await AdminClient.use(dir, id, (admin) => admin.link(change));
+    await AdminClient.use(dir, id, (admin) => admin.ask("link", { change }));
     return null;
   } catch (error) {
     if (error instanceof UnreachableError) return "unknown";

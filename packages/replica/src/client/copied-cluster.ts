@@ -1,7 +1,6 @@
-import { once } from "node:events";
-import { connect } from "node:net";
 import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterError } from "../errors.js";
+import { connected } from "../ports.js";
 import { replicaProcess } from "../processes/process-file.js";
 import { ClusterClient } from "./cluster-client.js";
 
@@ -10,28 +9,16 @@ import { ClusterClient } from "./cluster-client.js";
  * @throws ClusterError `refused` if replicas of this cluster run, but all from another folder
  */
 export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
-  const answers = await Promise.all(config.replicas.map(({ host, port }) => accepts(host, port)));
-  if (!answers.includes(true)) return;
-  // Without a client, nobody can tell whose ports these are.
+  const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
+  if (!answers.some(Boolean)) return;
+  // Other programs might use these ports. Only a client's handshake shows whether replicas of this cluster listen there.
   const client = await ClusterClient.open(dir).catch(() => null);
   const reachable = client?.reachable ?? 0;
   await client?.close();
-  // Check this last. Replicas write their process files before they listen, so one that has just started here is found.
+  // Read the process files last. A replica writes its file before it listens, so we also find a replica that has just started in `dir`.
   if (reachable === 0 || config.replicas.some(({ id }) => replicaProcess(dir, id) !== null)) return;
   throw new ClusterError(
     "refused",
     `${dir} is a copy of a cluster that is running from another folder; stop that one first, because replicas with the same keys could contradict each other`,
   );
-}
-
-async function accepts(host: string, port: number): Promise<boolean> {
-  const socket = connect(port, host);
-  try {
-    await once(socket, "connect");
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
 }

@@ -1,14 +1,4 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  fstatSync,
-  openSync,
-  readFileSync,
-  realpathSync,
-  writeFileSync,
-} from "node:fs";
+import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { clientId, clientPrincipal, isOwnModule } from "@bft/core";
 import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
 import { parseKeyFile } from "@bft/net";
@@ -20,8 +10,8 @@ import { defaultExportOf } from "../cluster/own-module.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { serviceInUse } from "../cluster/service.js";
 import { ClusterError, reasonOf, shellWord, systemCode } from "../errors.js";
-import { decodeText, jsonOf, namesIn, natural, numbersIn, readJson, textIfThere } from "../text.js";
-import { type ClientHome, type ClientLease, leaseClient, whyNoClient } from "./home.js";
+import { decodeText, jsonOf, namesIn, natural, numbersIn, openFile, readJson, textIfThere } from "../text.js";
+import { type ClientHome, leaseClient, whyNoClient } from "./home.js";
 
 /** Everything that a program on another machine needs to use the cluster as one client. Whoever has the file is that client. */
 const clientFileSchema = v.object({
@@ -32,7 +22,7 @@ const clientFileSchema = v.object({
   key: v.unknown(),
   /** The operations of the service, for people. */
   usage: v.string(),
-  /** The code of the user's own protocol, because it contains rules for clients. */
+  /** The code of the user's own protocol. Clients need it, because it contains their rules. */
   protocol: v.nullable(v.string()),
 });
 
@@ -43,7 +33,7 @@ export function clientsElsewhere(dir: string): ReadonlyMap<string, number> {
   return new Map(ids.map((id) => [textIfThere(paths.clientGiven(id)) ?? "", id]));
 }
 
-/** The names that people can give. Others belong to clients that new replicas need, or that have ended. */
+/** The names that people can give to clients. `bft` uses other names for the clients of new replicas, and for revoked clients. */
 export const PROGRAM_NAME = /^[\w.-]{1,64}$/;
 
 /** Only the clients that people have named. */
@@ -69,15 +59,11 @@ export async function clientFile(dir: string, name: string): Promise<{ readonly 
 }
 
 function giveAway(paths: ClusterPaths, clients: number, name: string): number {
-  // The last one stays here. Without it, nobody could take back another.
+  // Keep at least one identity in this folder, because the operator needs a client to revoke other clients.
   if (clientsElsewhere(paths.dir).size >= clients - 1) throw new ClusterError("no-free-client", whyNoClient(paths, clients));
-  const lease: ClientLease = leaseClient(paths, clients);
-  try {
-    writeFileSync(paths.clientGiven(lease.id), name, { mode: 0o600, flush: true });
-    return lease.id;
-  } finally {
-    lease.release();
-  }
+  using lease = leaseClient(paths, clients);
+  writeFileSync(paths.clientGiven(lease.id), name, { mode: 0o600, flush: true });
+  return lease.id;
 }
 
 /** @throws ClusterError `bad-client-file` with a sentence for people */
@@ -98,29 +84,22 @@ export function homeInFile(path: string): ClientHome & { readonly usage: string 
   return { config, id, keyring, keyringIn, dir: null, usage, inUse, release: () => undefined };
 }
 
-/** Programs save such a file with the encoding and the permissions of their system. */
+/** Reads a client file, whose encoding and permissions depend on the program that saved it. `isOpen` means that all users can read it. */
 function textOf(path: string): { readonly text: string; readonly isOpen: boolean } {
-  let file: number;
   try {
-    file = openSync(path, "r");
+    using file = openFile(path);
+    // Refuse only access for all users, not for the file's group, because Kubernetes lets a group read secrets.
+    const { mode, uid } = fstatSync(file.fd);
+    const isOpen = process.platform !== "win32" && (mode & 0o007) !== 0 && !isMounted(path, uid);
+    return { text: decodeText(readFileSync(file.fd)), isOpen };
   } catch (error) {
     throw bad(path, systemCode(error) === "ENOENT" ? "does not exist" : `cannot be read (${reasonOf(error)})`);
-  }
-  try {
-    // Kubernetes gives a group the right to read secrets, so only all other users are refused.
-    const { mode, uid } = fstatSync(file);
-    const isOpen = process.platform !== "win32" && (mode & 0o007) !== 0 && !isMounted(path, uid);
-    return { text: decodeText(readFileSync(file)), isOpen };
-  } catch (error) {
-    throw bad(path, `cannot be read (${reasonOf(error)})`);
-  } finally {
-    closeSync(file);
   }
 }
 
 /**
- * Kubernetes and Docker let all users of a container read its secrets, and nobody there can change that: the files belong to root, and are
- * read-only. In Kubernetes, their names are links into a folder whose name begins with two dots.
+ * True if the file seems to be a secret of Kubernetes or Docker. All users of the container can read such files, and can't change that,
+ * because the files belong to root and are read-only. In Kubernetes, they are links into a folder whose name begins with two dots.
  */
 function isMounted(path: string, owner: number): boolean {
   if (owner === 0 && process.getuid?.() !== 0) return true;

@@ -5,18 +5,18 @@ import { CLIENTS_MAX, type ClusterConfig, openKeyring } from "../cluster/config.
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
-import { takeLock } from "../processes/lock.js";
+import { type Lock, takeLock } from "../processes/lock.js";
 
 /** Where a client gets its identity from. */
 export interface ClientHome {
   readonly config: ClusterConfig;
   readonly id: number;
   readonly keyring: Keyring;
-  /** The client has the same key in the clusters after this one. */
+  /** Returns the keyring for a later cluster, in which the client has the same key. */
   keyringIn(config: ClusterConfig): Keyring;
   /** The cluster's folder, in which the client records its requests. Null if the identity comes from a client file. */
   readonly dir: string | null;
-  /** What to say if another program uses the identity, on this machine or on another one. */
+  /** The error message for when another program, on any machine, uses the same identity. */
   readonly inUse: string;
   release(): void;
 }
@@ -48,10 +48,7 @@ export async function homeInFolder(dir: string, lies: boolean, except: ReadonlyS
 
 const NONE: ReadonlySet<number> = new Set();
 
-export interface ClientLease {
-  readonly id: number;
-  release(): void;
-}
+type ClientLease = Lock & { readonly id: number };
 
 /**
  * Reserves a client identity, because two processes with the same identity would get each other's replies.
@@ -88,7 +85,7 @@ function leaseFirst(paths: ClusterPaths, ids: readonly number[], whyNone: string
   for (const id of ids) {
     if (existsSync(paths.clientGiven(id))) continue;
     const lock = takeLock(paths.clientLease(id));
-    if (lock !== null) return { id, release: lock.release };
+    if (lock !== null) return { ...lock, id };
   }
   throw new ClusterError("no-free-client", whyNone);
 }

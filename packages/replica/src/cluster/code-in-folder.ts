@@ -1,11 +1,11 @@
-import { closeSync, fstatSync, lstatSync, mkdirSync, openSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { fstatSync, lstatSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
 import { ClusterError, dirFlag } from "../errors.js";
-import { textIfThere } from "../text.js";
+import { openFile, textIfThere } from "../text.js";
 import { ClusterPaths } from "./paths.js";
 
-/** A folder that somebody else has prepared must not run code with the user's rights, unless the user has allowed it. */
+/** Lets the code in `dir` run with the user's rights, even if that code belongs to another user. `readCode` refuses such code otherwise. */
 export function allowCode(dir: string): void {
   const folder = realpathSync(dir);
   const list = allowedFolders();
@@ -15,25 +15,21 @@ export function allowCode(dir: string): void {
 }
 
 /**
- * Reads a file with code that will run. @throws ClusterError `refused` if it belongs to another user, whom the user has not allowed to
- * run code, or a system error
+ * Reads a file with code that will run.
+ * @throws ClusterError `refused` if the file belongs to another user and `allowCode` was not called for `dir`. Can also throw a system error.
  */
 export function readCode(dir: string, file: string): Buffer {
-  const opened = openSync(file, "r");
-  try {
-    // A link belongs to whoever made it. The opened file can be another one, if somebody has just replaced it.
-    const owner = [lstatSync(file), fstatSync(opened)].map(({ uid }) => uid).find((uid) => !isTrusted(uid));
-    if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened);
-    throw new ClusterError(
-      "refused",
-      `${file} belongs to another user (id ${owner}), and would run with your rights; if you trust it, first run: bft allow${dirFlag(dir)}`,
-    );
-  } finally {
-    closeSync(opened);
-  }
+  using opened = openFile(file);
+  // Check both owners, because `file` can be a link, or somebody might have replaced it since we opened it.
+  const owner = [lstatSync(file), fstatSync(opened.fd)].map(({ uid }) => uid).find((uid) => !isTrusted(uid));
+  if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened.fd);
+  throw new ClusterError(
+    "refused",
+    `${file} belongs to another user (id ${owner}), and would run with your rights; if you trust it, first run: bft allow${dirFlag(dir)}`,
+  );
 }
 
-/** Root can do anything anyway, and so can a user who runs `sudo`. */
+/** Trusts the current user, root, and the user who ran `sudo`. The last two can do anything anyway. */
 function isTrusted(uid: number): boolean {
   const self = process.getuid?.() ?? uid;
   return uid === 0 || uid === self || (self === 0 && `${uid}` === process.env["SUDO_UID"]);

@@ -16,19 +16,20 @@ import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { DamageError } from "@bft/core";
 import type { Work } from "@bft/net";
+import { openFile } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 import { makesRoom } from "./ring.js";
 
 /** If syncs usually take less time than this, blocking is cheaper than using another thread. */
 const FAST_SYNC_MS = 2;
-/** How much the latest sync counts in the average. A single slow one says little, because the machine might just be busy. */
+/** How much the latest sync counts in the average. A single slow sync says little, because the machine might just be busy. */
 const LATEST_SHARE = 1 / 8;
 
 /** Zeros that extend the file in advance. Later records overwrite them. */
 const ROOM = new Uint8Array(256 << 10);
 /** If a group is larger than this, we don't extend the file with zeros first. */
 const WITH_ROOM_BYTES_MAX = 64 << 10;
-/** More records than this, such as those of a fetched state, are written in several groups. Each blocks the replica for a moment. */
+/** More bytes than this, such as a fetched state, are written in several groups, because each write blocks the replica. */
 const GROUP_BYTES = 4 << 20;
 
 /** `fsync`: durable records are on disk. `buffered`: the operating system has them, but a power cut can lose them. */
@@ -39,7 +40,7 @@ export type Durability = "fsync" | "buffered";
  * where the unsynced part of the file began. Zeros can follow the last group, to reserve space for later groups.
  */
 export class FileLog {
-  /** The replica's folder. If its disk is full, old traces and recordings make room. */
+  /** The folder of this log. If the disk is full, `makesRoom` deletes the replica's old traces and recordings. */
   readonly #folder: string;
   readonly #file: number;
   readonly #durability: Durability;
@@ -83,13 +84,13 @@ export class FileLog {
 
   /** Call `readLog` first. It removes torn groups and the zeros at the end, and makes the rest durable. */
   static open(path: string, durability: Durability): FileLog {
-    const mark = reading(path, (log) => log.mark);
-    return new FileLog(path, openSync(path, "r+"), durability, mark);
+    using log = new GroupFile(path);
+    return new FileLog(path, openSync(path, "r+"), durability, log.mark);
   }
 
   /**
-   * The work is done when the operating system has the records. If `sync` is true, they are then also durable. After a crash, records can be
-   * missing only at the end of the log.
+   * The returned `Work` is done when the operating system has the records. If `sync` is true, the records are then also durable. After a
+   * crash, records can be missing only at the end of the log.
    */
   append(records: readonly Uint8Array[], sync: boolean): Work {
     const mustSync = sync && this.#durability === "fsync";
@@ -159,8 +160,8 @@ export class FileLog {
   }
 
   /**
-   * Syncs everything, and returns whether it is durable now. After a failure, the answer is always false: Linux reports a failure only once, so
-   * a later success proves nothing.
+   * Syncs the file, and returns whether all records are durable now. After a failed write or sync, always returns false, because Linux
+   * reports a failure only once, so a later success proves nothing.
    */
   sync(): boolean {
     if (this.#hasFailed) return false;
@@ -192,82 +193,52 @@ function partsOf(records: readonly Uint8Array[]): readonly (readonly Uint8Array[
   return parts;
 }
 
-export { DamageError };
-
 /** The records of a log. They stay on the disk, and are read again whenever somebody iterates over them. */
-export class LogRecords implements Iterable<Buffer> {
-  readonly #path: string;
+export interface LogRecords extends Iterable<Buffer> {
   /** The size of the log when it was opened. */
   readonly bytes: number;
   readonly count: number;
+}
 
-  constructor(path: string, bytes: number, count: number) {
-    this.#path = path;
-    this.bytes = bytes;
-    this.count = count;
-  }
-
-  *[Symbol.iterator](): Generator<Buffer> {
-    const file = new GroupFile(this.#path);
-    try {
-      for (const { records, end } of file.groups()) {
-        if (end > this.bytes) return;
-        yield* records;
-      }
-    } finally {
-      file.close();
-    }
+function* recordsIn(path: string, bytes: number): Generator<Buffer> {
+  using file = new GroupFile(path);
+  for (const { records, end } of file.groups()) {
+    if (end > bytes) return;
+    yield* records;
   }
 }
 
-function reading<T>(path: string, read: (file: GroupFile) => T): T {
-  const file = new GroupFile(path);
-  try {
-    return read(file);
-  } finally {
-    file.close();
-  }
-}
-
-/** Cuts off an unfinished write. @param durableBytes known to be durable @throws DamageError if such a write can't explain the damage */
+/** Cuts off a torn last write. @param durableBytes this many bytes are known to be durable @throws DamageError for any other damage */
 export function readLog(path: string, durableBytes = 0): { readonly records: LogRecords; readonly tornBytes: number } {
-  return reading(path, (log) => {
-    let [count, goodBytes] = [0, 0];
-    for (const { records, end } of log.groups()) [count, goodBytes] = [count + records.length, end];
-    if (goodBytes === 0 || goodBytes < durableBytes || log.wasDurable(goodBytes))
-      throw new DamageError(`${basename(path)} ${goodBytes < log.bytes ? "is damaged" : "is truncated"} at byte ${goodBytes}`);
-    const tornBytes = log.dataEnd(goodBytes) - goodBytes;
-    const file = openSync(path, "r+");
-    // After a failed sync, Linux still shows the lost records, but considers them synced. So write them again.
-    for (let at = durableBytes; at < goodBytes; ) {
-      const piece = log.from(at);
-      at += writeSync(file, piece, 0, Math.min(piece.length, goodBytes - at), at);
-    }
-    ftruncateSync(file, goodBytes);
-    // The records might not be on disk yet, if they were written in `buffered` mode.
-    fdatasyncSync(file);
-    closeSync(file);
-    return { records: new LogRecords(path, goodBytes, count), tornBytes };
-  });
+  using log = new GroupFile(path);
+  let [count, goodBytes] = [0, 0];
+  for (const { records, end } of log.groups()) [count, goodBytes] = [count + records.length, end];
+  if (goodBytes === 0 || goodBytes < durableBytes || log.wasDurable(goodBytes))
+    throw new DamageError(`${basename(path)} ${goodBytes < log.bytes ? "is damaged" : "is truncated"} at byte ${goodBytes}`);
+  const tornBytes = log.dataEnd(goodBytes) - goodBytes;
+  using file = openFile(path, "r+");
+  // After a failed sync, Linux still shows the lost records, but considers them synced. So write them again.
+  for (let at = durableBytes; at < goodBytes; ) {
+    const piece = log.from(at);
+    at += writeSync(file.fd, piece, 0, Math.min(piece.length, goodBytes - at), at);
+  }
+  ftruncateSync(file.fd, goodBytes);
+  // Sync, because the records might not be on disk yet if they were written in `buffered` mode.
+  fdatasyncSync(file.fd);
+  return { records: { bytes: goodBytes, count, [Symbol.iterator]: () => recordsIn(path, goodBytes) }, tornBytes };
 }
 
 /** Reads a log of an earlier release without changing it. @throws DamageError if a durable group is invalid */
 export function readWholeLog(path: string): readonly Buffer[] {
-  return reading(path, (log) => {
-    const read: Buffer[] = [];
-    let goodBytes = 0;
-    for (const { records, end } of log.groups()) {
-      for (const record of records) read.push(record);
-      goodBytes = end;
-    }
-    if (log.wasDurable(goodBytes)) throw new DamageError(`${basename(path)} is damaged at byte ${goodBytes}`);
-    return read;
-  });
+  using log = new GroupFile(path);
+  const groups = [...log.groups()];
+  const goodBytes = groups.at(-1)?.end ?? 0;
+  if (log.wasDurable(goodBytes)) throw new DamageError(`${basename(path)} is damaged at byte ${goodBytes}`);
+  return groups.flatMap(({ records }) => records);
 }
 
 /** Makes the names of new files in a folder durable. */
 export function syncFolder(path: string): void {
-  const folder = openSync(path, "r");
-  fsyncSync(folder);
-  closeSync(folder);
+  using folder = openFile(path);
+  fsyncSync(folder.fd);
 }

@@ -3,9 +3,10 @@ import { closeSync, fsyncSync, openSync, readdirSync, rmSync, writeFileSync, wri
 import { unlink } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
+import { DamageError } from "@bft/core";
 import { afterwards, type Work } from "@bft/net";
 import { numbersIn, readIfThere } from "../text.js";
-import { DamageError, type Durability, FileLog, type LogRecords, readLog, syncFolder } from "./durable-log.js";
+import { type Durability, FileLog, type LogRecords, readLog, syncFolder } from "./durable-log.js";
 import { encodeGroup } from "./group-file.js";
 import { bootId } from "./machine-clock.js";
 
@@ -20,40 +21,29 @@ function firstRecord(before: LogPlace): Uint8Array {
 }
 
 /** The records of several segments, without the first record of each. They stay on the disk until they are needed. */
-class SavedRecords implements Iterable<Uint8Array> {
-  readonly #segments: readonly LogRecords[];
-
-  constructor(segments: readonly LogRecords[]) {
-    this.#segments = segments;
-  }
-
-  get count(): number {
-    return this.#segments.reduce((sum, { count }) => sum + count - 1, 0);
-  }
-
-  get bytes(): number {
-    return this.#segments.reduce((sum, { bytes }) => sum + bytes, 0);
-  }
-
-  *[Symbol.iterator](): Generator<Uint8Array> {
-    for (const segment of this.#segments) {
-      const records = segment[Symbol.iterator]();
-      records.next();
-      yield* records;
-    }
-  }
+function joined(segments: readonly LogRecords[]): LogRecords {
+  return {
+    count: segments.reduce((sum, { count }) => sum + count - 1, 0),
+    bytes: segments.reduce((sum, { bytes }) => sum + bytes, 0),
+    *[Symbol.iterator]() {
+      for (const segment of segments) {
+        let index = 0;
+        for (const record of segment) if (index++ > 0) yield record;
+      }
+    },
+  };
 }
 
 interface OpenedLog {
   readonly log: SegmentedLog;
-  readonly records: SavedRecords;
+  readonly records: LogRecords;
   readonly tornBytes: number;
   /** True if the power might have failed, and destroyed records that were not synced. */
   readonly powerFailed: boolean;
 }
 
 export function createLog(folder: string): void {
-  // A log without this file counts as damaged.
+  // Create `protocol.end` first, because a log without it counts as damaged.
   const end = openSync(join(folder, LOG_END), "w", 0o600);
   writeLogEnd(end, { seq: 0, bytes: 0, boot: bootId() });
   fsyncSync(end);
@@ -107,14 +97,14 @@ export class SegmentedLog {
     for (const seq of segments) if (seq < from) rmSync(segmentPath(folder, seq));
     // A crash can leave an unfinished segment behind.
     for (const name of readdirSync(folder)) if (name.endsWith(".log.new")) rmSync(join(folder, name));
-    // A process can be killed after it has named a segment, but before the name is durable.
+    // Sync the folder, because the previous process might have been killed before the name of its last segment was durable.
     syncFolder(folder);
     const segment = FileLog.open(segmentPath(folder, last), durability);
     const log = new SegmentedLog(folder, durability, openSync(join(folder, LOG_END), "r+"), segment, last);
     // The log is in use again, and a power failure could destroy records. So replace the mark `CLOSED` with the boot id.
     if (end.boot === CLOSED) log.#moveEnd(true);
     const powerFailed = end.boot !== CLOSED && (end.boot === null || end.boot !== bootId());
-    return { log, records: new SavedRecords(read), tornBytes, powerFailed };
+    return { log, records: joined(read), tornBytes, powerFailed };
   }
 
   append(records: readonly Uint8Array[], sync: boolean): Work {
@@ -168,7 +158,7 @@ const SEQ_AT = 4;
 const BYTES_AT = 10;
 const BOOT_AT = 16;
 const BYTES = BOOT_AT + 36;
-/** Stands for the boot id once the log is closed and everything in it is synced. */
+/** Replaces the boot id once the log is closed and everything in it is synced. */
 const CLOSED = "closed";
 
 /** @param boot null if the machine has no boot id */

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import type { ClientMessage, SignedOf } from "@bft/core";
 import { type ProofRefusal, type ProofVerdict, type SignedBytes, verifyProof } from "@bft/core/evidence";
@@ -6,13 +6,14 @@ import { protocolNamed } from "@bft/core/protocols";
 import { type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
-import { namesIn, natural, readJson } from "../text.js";
+import { orNull } from "../errors.js";
+import { namesIn, natural, readJson, replaceFile } from "../text.js";
 import { beginningOf } from "../trace/packing.js";
 
 /** Enough for two frames of 8 MiB. Base64 turns three bytes into four. */
 export const PROOF_BYTES_MAX = 24 << 20;
 
-/** Valibot's own regular expression overflows the stack on strings of several megabytes. */
+/** We don't use Valibot's check for base64, because its regular expression overflows the stack on strings of several megabytes. */
 const base64 = v.pipe(
   v.string(),
   v.check((text) => Buffer.from(text, "base64").toString("base64") === text, "expected base64"),
@@ -54,15 +55,8 @@ export function proofText({ accused, rule, first, second }: FoundProof, { cluste
     payload: Buffer.from(payload).toString("base64"),
     signature: Buffer.from(signature).toString("base64"),
   });
-  const file: v.InferInput<typeof proofFileSchema> = {
-    version: 1,
-    clusterId,
-    protocol,
-    accused,
-    rule,
-    first: part(first),
-    second: part(second),
-  };
+  const messages = { first: part(first), second: part(second) };
+  const file: v.InferInput<typeof proofFileSchema> = { version: 1, clusterId, protocol, accused, rule, ...messages };
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 
@@ -82,7 +76,7 @@ export function verifyProofText(text: string, config: ClusterConfig, keys = publ
 /** Without this limit, a persistent liar could fill the disk. */
 const PROOFS_PER_REPLICA_MAX = 100;
 
-/** Contains the id of the cluster. */
+/** This many bytes at the start of a proof file include the cluster's id. */
 const BEGINNING_BYTES = 200;
 
 const NAME = /^replica-\d{1,5}-[a-z-]+-[0-9a-f]{12}\.json$/;
@@ -116,14 +110,12 @@ export class EvidenceFolder {
     const file = join(this.#folder, name);
     if (names.includes(name)) return file;
     if (this.#isEnough(againstIn(names, proof.accused), proof.accused)) return null;
-    // Readers must never see half a proof. The name contains the process id, because other processes might write the same proof.
-    const part = `${file}.${process.pid}`;
-    writeFileSync(part, proofText(proof, this.#config), { mode: 0o600 });
-    renameSync(part, file);
+    // Write atomically, because readers must never see half a proof, and other processes might write the same proof.
+    replaceFile(file, proofText(proof, this.#config));
     return file;
   }
 
-  /** The folder also contains the proofs of earlier clusters, in which another replica might have had this id (docs/adr/0077). */
+  /** Counts only this cluster's proofs, because another replica might have had the id `accused` in an earlier cluster (docs/adr/0077). */
   #isEnough(names: readonly string[], accused: number): boolean {
     if (this.#sufficient.has(accused)) return true;
     if (names.length < PROOFS_PER_REPLICA_MAX) return false;
@@ -156,16 +148,14 @@ export class EvidenceFolder {
 
   #read(name: string, keys: PublicKeys): KeptProof | null {
     const file = join(this.#folder, name);
-    try {
+    return orNull(() => {
       const { size, mtimeMs: foundAtMs } = statSync(file);
       if (size > PROOF_BYTES_MAX) return null;
       const verdict = verifyProofText(readFileSync(file, "utf8"), this.#config, keys);
       if (!verdict.ok) return null;
       const { ok: _, ...proof } = verdict;
       return { file, ...proof, foundAtMs };
-    } catch {
-      return null;
-    }
+    });
   }
 
   #names(): readonly string[] {
@@ -197,7 +187,7 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
   // Without signatures, an answer proves nothing to others.
   if (config.auth !== "signatures") return () => undefined;
   const evidence = new EvidenceFolder(folder, config);
-  /** Each replica's first reply to each request, by timestamp. Null if the replica has contradicted it. */
+  /** Each replica's first reply to each request, by timestamp. Null once the replica has contradicted that reply. */
   const firstReplies = config.replicas.map(() => new Map<number, FoundProof["first"] | null>());
   return ({ kind, signer, message, payload, signature }) => {
     // Correct answers to an unordered read can differ, so they prove nothing.
@@ -211,20 +201,16 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
       if (replies.size > REQUESTS_MAX) replies.delete(replies.keys().next().value as number);
       return;
     }
-    const found = contradictionOf({ accused: signer.id, first, second }, config);
-    if (found === null) return;
+    const pair = { accused: signer.id, first, second };
+    // The client has already verified both signatures.
+    const verdict = verifyProof(pair, {
+      protocol: protocolNamed(config.protocol),
+      replicas: config.replicas.length,
+      verify: () => true,
+    });
+    if (!verdict.ok) return;
     replies.set(message.timestamp, null);
-    try {
-      evidence.keep(found);
-    } catch {
-      // The client can continue without the proof.
-    }
+    // Ignore errors, because the client can continue without the proof.
+    orNull(() => evidence.keep({ ...pair, rule: verdict.rule }));
   };
-}
-
-/** Returns null if the two messages, whose signatures must be valid, don't contradict each other. */
-function contradictionOf(pair: Omit<FoundProof, "rule">, config: ClusterConfig): FoundProof | null {
-  const context = { protocol: protocolNamed(config.protocol), replicas: config.replicas.length, verify: () => true };
-  const verdict = verifyProof(pair, context);
-  return verdict.ok ? { ...pair, rule: verdict.rule } : null;
 }

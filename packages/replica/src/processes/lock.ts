@@ -1,25 +1,14 @@
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import {
-  closeSync,
-  constants,
-  existsSync,
-  linkSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { constants, existsSync, linkSync, mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
-import { systemCode } from "../errors.js";
-import { readJson, textIfThere } from "../text.js";
+import { bootId } from "../disk/machine-clock.js";
+import { orNull, systemCode } from "../errors.js";
+import { linkAt, openFile, readJson, textIfThere } from "../text.js";
 
 export const identitySchema = v.object({
   pid: v.number(),
@@ -27,7 +16,7 @@ export const identitySchema = v.object({
   started: v.string(),
   /** Identifies the folder of the file, because people copy folders of running clusters. Missing in files of earlier releases. */
   folder: v.optional(v.string()),
-  /** Only processes of the same container and the same boot see this process id. Missing on macOS and in files of earlier releases. */
+  /** Identifies the container and the boot in which `pid` is valid. Missing on macOS and in files of earlier releases. */
   container: v.optional(v.string()),
   /** The name of a socket next to the file, for processes in other containers. */
   socket: v.optional(v.string()),
@@ -40,8 +29,8 @@ const CONTAINER = containerOfSelf();
 
 type FoundProcess = Readonly<{ started: ProcessIdentity["started"]; paused: boolean }>;
 
-export interface Lock {
-  /** Whoever writes to the lock file must keep this. */
+export interface Lock extends Disposable {
+  /** If you rewrite the lock file, include these fields. */
   readonly holder: ProcessIdentity;
   release(): void;
 }
@@ -78,13 +67,9 @@ export function isElsewhere({ container }: ProcessIdentity): boolean {
 }
 
 function containerOfSelf(): string | null {
-  if (process.platform !== "linux") return null;
-  try {
-    return `${readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()} ${readlinkSync("/proc/self/ns/pid")}`;
-  } catch {
-    // Some sandboxes imitate only a part of /proc.
-    return null;
-  }
+  // Some sandboxes imitate only a part of /proc.
+  const [boot, namespace] = process.platform === "linux" ? [bootId(), linkAt("/proc/self/ns/pid")] : [];
+  return boot && namespace ? `${boot} ${namespace}` : null;
 }
 
 /** A folder that is moved keeps its inode, and a copy gets another one. */
@@ -106,18 +91,12 @@ function lookUpLinux(pid: number): FoundProcess | null {
 
 /** For macOS, which has no /proc. */
 export function lookUpByPs(pid: number): FoundProcess | null {
-  try {
-    // ps uses the caller's language and time zone, so set both explicitly.
-    const env = { ...process.env, LC_ALL: "C", TZ: "UTC" };
-    const [state = "", ...started] = execFileSync("ps", ["-o", "state=,lstart=", "-p", String(pid)], { encoding: "utf8", env })
-      .trim()
-      .split(/\s+/);
-    if (state === "" || state.startsWith("Z")) return null;
-    return { started: started.join(" "), paused: state.startsWith("T") };
-  } catch {
-    // ps exits with 1 if there is no such process.
-    return null;
-  }
+  // ps uses the caller's language and time zone, so set both explicitly.
+  const env = { ...process.env, LC_ALL: "C", TZ: "UTC" };
+  // ps exits with 1 if there is no such process.
+  const line = orNull(() => execFileSync("ps", ["-o", "state=,lstart=", "-p", String(pid)], { encoding: "utf8", env })) ?? "";
+  const [state = "", ...started] = line.trim().split(/\s+/);
+  return state === "" || state.startsWith("Z") ? null : { started: started.join(" "), paused: state.startsWith("T") };
 }
 
 /** Returns null if a running process holds the lock. @param more extra fields to write to the lock file */
@@ -125,17 +104,17 @@ export function takeLock(path: string, more: object = {}): Lock | null {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   if (lockHolder(path) !== null) return null;
   const holder = selfIdentity(path);
-  // Other containers must never see the lock without its socket.
+  // Open the socket first, because other containers would treat a lock without its socket as abandoned.
   const socket = holder.socket === undefined ? null : openProcessSocket(join(dirname(path), holder.socket));
   const text = JSON.stringify({ ...holder, ...more });
   let isHeld = true;
   const release = () => {
-    // The folder might contain another cluster by now, with a lock of another process.
+    // Delete only our own lock. The folder might contain another cluster by now, with a lock of another process.
     if (isHeld && textIfThere(path) === text) rmSync(path, { force: true });
     isHeld = false;
     socket?.close();
   };
-  if (take(path, text)) return { holder, release };
+  if (take(path, text)) return { holder, release, [Symbol.dispose]: release };
   socket?.close();
   return null;
 }
@@ -169,7 +148,7 @@ function take(path: string, own: string): boolean {
  * exists.
  */
 function create(path: string, text: string): boolean {
-  // Processes in different containers can have the same id.
+  // Use a random name, because processes in different containers can have the same process id.
   const unnamed = `${path}.new-${randomUUID()}`;
   try {
     writeFileSync(unnamed, text, { mode: 0o600 });
@@ -189,10 +168,10 @@ function livingHolder(path: string, text: string): ProcessIdentity | null {
 }
 
 /**
- * Processes in different containers don't see each other's process ids. But if they share a folder, they can connect to each other's
- * sockets there. The system accepts connections for a process until it ends, even while the process is paused or busy.
+ * Opens a socket that shows other containers that this process is alive. They don't see our process id, but can connect to a socket in a
+ * shared folder. The system accepts connections for a process until it ends, even while the process is paused or busy.
  */
-export function openProcessSocket(path: string): { close(): void } {
+function openProcessSocket(path: string): { close(): void } {
   if (openPaths.size === 0) process.once("exit", removeAll);
   openPaths.add(path);
   const server = createServer((socket) => socket.destroy()).unref();
@@ -212,7 +191,7 @@ export function openProcessSocket(path: string): { close(): void } {
 
 const openPaths = new Set<string>();
 
-/** Removes the sockets, because many programs that copy folders fail if they find one. */
+/** Removes the sockets, because many programs that copy folders fail if they find a socket. */
 function removeAll(): void {
   for (const path of openPaths) rmSync(path, { force: true });
 }
@@ -235,8 +214,8 @@ const PROBE_TIMEOUT_MS = 10_000;
 
 let probe: { readonly worker: Worker; readonly answer: Int32Array } | null = null;
 
-/** Blocks until the answer is there. Otherwise, all callers would have to be asynchronous, only because of containers. */
-export function isProcessSocketOpen(path: string): boolean {
+/** Blocks until a worker has tried the socket. Otherwise, all callers would have to be asynchronous, just to support containers. */
+function isProcessSocketOpen(path: string): boolean {
   if (!existsSync(path)) return false;
   if (probe === null) {
     const answer = new Int32Array(new SharedArrayBuffer(4));
@@ -252,12 +231,8 @@ export function isProcessSocketOpen(path: string): boolean {
   });
 }
 
-/** Socket paths can have only about 100 bytes, but on Linux, the path of an open folder is always short. */
+/** Calls `use` with a short alias of `path` in /proc, because socket paths can have only about 100 bytes. Works only on Linux. */
 function throughFolder<T>(path: string, use: (short: string) => T): T {
-  const folder = openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
-  try {
-    return use(`/proc/self/fd/${folder}/${basename(path)}`);
-  } finally {
-    closeSync(folder);
-  }
+  using folder = openFile(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
+  return use(`/proc/self/fd/${folder.fd}/${basename(path)}`);
 }

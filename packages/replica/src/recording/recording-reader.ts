@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { ringSegments } from "../disk/ring.js";
+import { orNull } from "../errors.js";
 import { readJson } from "../text.js";
 import { type RecordedBase, readBase } from "./base.js";
 import {
@@ -35,7 +36,7 @@ export function* readRecording({ folder, clusterId, replica }: RecordingOf): Gen
   let inputs: number | null = null;
   for (const { number: segment, path } of ringSegments(folder)) {
     const bytes = segmentBytes(path);
-    // The segment has just been deleted or created.
+    // Skip a segment that has just been deleted, or that is still empty.
     if (bytes === null || bytes.length === 0) continue;
     const first = itemAt(bytes, 0);
     const header = first?.kind === ITEM.header ? readJson(headerSchema, first.body.toString()) : null;
@@ -94,9 +95,5 @@ function beginLife(
  * counts as unreadable.
  */
 function segmentBytes(path: string): Buffer | null {
-  try {
-    return statSync(path).size > RECORDING_BOUNDS.totalBytesMax ? Buffer.from([0]) : readFileSync(path);
-  } catch {
-    return null;
-  }
+  return orNull(() => (statSync(path).size > RECORDING_BOUNDS.totalBytesMax ? Buffer.from([0]) : readFileSync(path)));
 }

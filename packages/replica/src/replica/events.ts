@@ -1,5 +1,5 @@
 import { type Effect, type MessageBase, type Principal, principalName } from "@bft/core";
-import type { ExecutedBatch, ReplicaEvent } from "../admin/answers.js";
+import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
 
 /** If more events than this happen between two updates, a watcher misses the oldest ones. */
 const EVENTS_KEPT = 400;
@@ -7,17 +7,22 @@ const EVENTS_KEPT = 400;
 /** Keeps the latest events, and numbers them so that a watcher gets each event only once. */
 export class EventFeed {
   #events: ReplicaEvent[] = [];
-  end = 0;
+  #end = 0;
 
   add(event: ReplicaEvent["event"]): void {
     this.#events.push({ atMs: Date.now(), event });
-    this.end += 1;
+    this.#end += 1;
     if (this.#events.length > 2 * EVENTS_KEPT) this.#events = this.#events.slice(-EVENTS_KEPT);
   }
 
-  since(from: number): readonly ReplicaEvent[] {
-    const wanted = Math.min(this.end - from, EVENTS_KEPT);
-    return wanted <= 0 ? [] : this.#events.slice(-wanted);
+  /** Returns a function that returns the events since its last call. */
+  reader(): () => readonly ReplicaEvent[] {
+    let read = 0;
+    return () => {
+      const wanted = Math.min(this.#end - read, EVENTS_KEPT);
+      read = this.#end;
+      return wanted === 0 ? [] : this.#events.slice(-wanted);
+    };
   }
 }
 
@@ -63,8 +68,8 @@ type OnExecuted = (batch: ExecutedBatch) => void;
 const CHARACTERS_MAX = 4 << 20;
 
 /**
- * Tells programs what the replica executes. They lose their connections when another cluster continues in the same process
- * (docs/adr/0077). So once somebody has followed, the latest batches are kept for those who come back.
+ * Tells followers what the replica executes. Followers lose their connections when the members change (docs/adr/0077). So once there has
+ * been a follower, the feed keeps the latest batches for followers that reconnect.
  */
 export class ExecutedFeed {
   readonly #followers = new Set<OnExecuted>();
@@ -87,7 +92,7 @@ export class ExecutedFeed {
     if (old > 0) this.#recent = this.#recent.slice(old);
   }
 
-  /** Returns a function that stops the calls of `onExecuted`. @param since the last batch that the follower has got from this replica, or null */
+  /** Returns a function that stops the calls. @param since the sequence number of the last batch that the follower has received, or null */
   follow(onExecuted: OnExecuted, since: number | null): () => void {
     this.#isWanted = true;
     if (since !== null) for (const { batch } of this.#recent) if (batch.seq > since) onExecuted(batch);

@@ -1,31 +1,22 @@
-import type {
-  Beginning,
-  Identity,
-  MessageBase,
-  NamedLog,
-  ProtocolName,
-  ReplicaConfig,
-  ReplicaId,
-  Service,
-  Snapshot,
-} from "@bft/core";
-import type { Behaviour, EndedCluster, Keyring, portsOf } from "@bft/net";
+import type { Beginning, Identity, MessageBase, NamedLog, Ports, ReplicaConfig, ReplicaId, Service, Snapshot } from "@bft/core";
+import type { Behaviour, EndedCluster, Keyring, PeerAddress } from "@bft/net";
 import type { Logger } from "pino";
-import type { ReplicaEvent } from "../admin/answers.js";
+import type { ReplicaEvent } from "../admin/status.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import type { ClusterPaths } from "../cluster/paths.js";
 import type { ReplicaDisk } from "../disk/replica-disk.js";
 import type { MetricsPlace } from "../metrics/server.js";
 import type { OwnProcessFile } from "../processes/process-file.js";
+import type { HeapWatch } from "./load.js";
 
 export interface BehaviourContext {
-  readonly protocol: ProtocolName;
+  readonly protocol: string;
   readonly config: ReplicaConfig;
   /** Contains only this replica's key, so a liar can't forge the signatures of other replicas. */
-  readonly ports: ReturnType<typeof portsOf>;
+  readonly ports: Ports;
   readonly service: Service;
   readonly state: Snapshot;
-  /** All replicas that lie together, including this one, in ascending order of id. */
+  /** All replicas that lie together, including this replica, in ascending order of id. */
   readonly accomplices: readonly ReplicaId[];
 }
 
@@ -38,18 +29,13 @@ export interface ReplicaProcessOptions {
   readonly onEvent?: ((event: ReplicaEvent["event"]) => void) | undefined;
 }
 
-/** What is true only for the machine of this replica. */
+/** Settings that apply only to the machine of this replica. */
 export interface LocalSettings {
-  /** By default, the replica listens on its port of all addresses, or only on its own address if that is a loopback address. */
+  /** By default, the replica listens on all addresses. If its address in `cluster.json` is a loopback address, it listens only there. */
   readonly listen?: { readonly host: string | null; readonly port: number } | undefined;
-  /** Addresses at which this machine finds other replicas, if those in `cluster.json` are wrong here. */
-  readonly peers?: ReadonlyMap<number, Place> | undefined;
+  /** Addresses at which this machine finds other replicas, if the addresses in `cluster.json` don't work from this machine. */
+  readonly peers?: ReadonlyMap<number, Omit<PeerAddress, "id">> | undefined;
   readonly metrics?: MetricsPlace | undefined;
-}
-
-export interface Place {
-  readonly host: string;
-  readonly port: number;
 }
 
 /** The log that the replica's record names. */
@@ -57,7 +43,7 @@ export type ReplicaLog = NamedLog & { readonly identity: Identity; readonly disk
 
 export interface ReplicaParts {
   readonly cluster: ClusterConfig;
-  /** The clusters that this one has succeeded. */
+  /** The earlier clusters of which this replica was a member. */
   readonly ended: readonly EndedCluster[];
   /** Null if the replica only asks the others whether it is new. */
   readonly log: ReplicaLog | null;
@@ -65,11 +51,12 @@ export interface ReplicaParts {
   readonly keyring: Keyring;
   readonly own: OwnProcessFile;
   readonly text: Logger;
+  readonly heap: HeapWatch;
 }
 
 /** How the cluster has ended (docs/adr/0077). */
 export interface Succeeded {
   readonly beginning: Beginning;
-  /** The message that proves this. */
+  /** The message that proves `beginning`. */
   readonly proof: Uint8Array;
 }

@@ -1,36 +1,44 @@
-import { fstatSync, openSync } from "node:fs";
-import { type ClusterHere, type Decision, Identity, RecoveryError, replicaId, replicaPrincipal } from "@bft/core";
+import { fstatSync, openSync, writeSync } from "node:fs";
+import {
+  type ClusterHere,
+  DamageError,
+  type Decision,
+  Identity,
+  type NamedLog,
+  RecoveryError,
+  replicaId,
+  replicaPrincipal,
+} from "@bft/core";
 import { KeyFileError, type Keyring } from "@bft/net";
-import { type DestinationStream, type Logger, pino } from "pino";
+import { type DestinationStream, pino } from "pino";
 import { type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { keyFileOf, removeKey } from "../cluster/replica-keys.js";
-import { DamageError } from "../disk/durable-log.js";
 import { ReplicaDisk } from "../disk/replica-disk.js";
-import { ClusterError } from "../errors.js";
+import { ClusterError, orNull } from "../errors.js";
 import { holdLifeline } from "../processes/lifeline.js";
 import { OwnProcessFile } from "../processes/process-file.js";
 import { reportStart } from "../processes/start-and-stop.js";
 import { adoptNext, answersOf, clusterAfter } from "../succession/earlier-clusters.js";
 import { Newcomer } from "../succession/newcomer.js";
 import { nextCluster } from "../succession/next-cluster.js";
-import type { ReplicaLog, ReplicaProcessOptions, Succeeded } from "./options.js";
+import { HeapWatch } from "./load.js";
+import type { ReplicaLog, ReplicaParts, ReplicaProcessOptions, Succeeded } from "./options.js";
 import { ReplicaProcess, whyDown } from "./replica-process.js";
-import { textLog } from "./text-log.js";
 
 const FOLDER_MS = 1_000;
 
 /**
- * Ends the process if somebody deletes the cluster's folder, because no command could find and stop it then. If the folder is only
+ * Ends the process if somebody deletes the cluster's folder, because no command could then find and stop the process. If the folder is only
  * moved, the replica goes on.
  */
 function endWithFolder(dir: string): void {
   const folder = openSync(dir, "r");
   const isLinked = () => fstatSync(folder).nlink > 0;
-  // Some file systems count no links at all.
+  // Some file systems always report 0 links. There, we can't detect a deletion.
   if (!isLinked()) return;
-  // A clean end would write files, perhaps into the folder of a new cluster in the same identity.
+  // Use SIGKILL, because a clean shutdown would write files, perhaps into a new cluster's folder at the same path.
   setInterval(() => isLinked() || process.kill(process.pid, "SIGKILL"), FOLDER_MS).unref();
 }
 
@@ -58,17 +66,14 @@ export async function runReplica(options: ReplicaProcessOptions): Promise<void> 
   }
 }
 
-/** A replica that cannot read its log creates another one. */
+/** A replica that cannot read its log creates a new log. It gives up after this many unreadable logs. */
 const LOGS_MAX = 3;
 
-/** What every cluster of this process has in common. */
-interface Context {
+/** The parts that stay the same when this process continues in the next cluster. */
+interface Context extends Pick<ReplicaParts, "paths" | "own" | "text" | "heap"> {
   readonly options: ReplicaProcessOptions;
-  readonly paths: ClusterPaths;
   readonly disk: ReplicaDisk;
   readonly identity: Identity;
-  readonly own: OwnProcessFile;
-  readonly text: Logger;
   readonly onListening: (replica: ReplicaProcess) => void;
 }
 
@@ -92,7 +97,8 @@ export async function openReplica(
     own = new OwnProcessFile(paths.process(id));
     const disk = new ReplicaDisk(paths, id, cluster);
     const identity = new Identity(disk, isSpread(cluster));
-    const running = new RunningReplica({ options, paths, disk, identity, own, text, onListening });
+    const heap: HeapWatch = new HeapWatch(() => text.warn(heap.memory, "the heap is almost full (see bft status)"));
+    const running = new RunningReplica({ options, paths, disk, identity, own, text, heap, onListening });
     await running.enter(cluster, null);
     return running;
   } catch (error) {
@@ -102,11 +108,11 @@ export async function openReplica(
   }
 }
 
-/** A replica's process. Its identity says what the replica is in each cluster (core/src/disk/identity.ts). */
+/** A replica's process. Its `Identity` decides which role the replica has in each cluster (core/src/disk/identity.ts). */
 export class RunningReplica {
   /** Resolves with the error that stopped the replica, or with null. */
   readonly ended: Promise<string | null>;
-  /** True if it has ended because it is no member of the cluster any more. */
+  /** True if the replica has stopped because it is no longer a member of the cluster. */
   hasLeft = false;
   readonly #context: Context;
   #replica: ReplicaProcess | Newcomer | null = null;
@@ -125,7 +131,7 @@ export class RunningReplica {
     return this.#replica instanceof ReplicaProcess ? this.#replica.recovers : null;
   }
 
-  /** True if it is only a client until the members change. */
+  /** True if the replica is not a member yet. Until the members change, it is only a client. */
   get isWaiting(): boolean {
     return this.#replica instanceof Newcomer;
   }
@@ -151,15 +157,15 @@ export class RunningReplica {
       const decision = identity.enter(clusterHere(cluster, options.id), isNew);
       if (decision.role === "asks") isNew = await this.#ask(cluster);
       else if (decision.role === "member") {
-        if (await this.#runAs(decision, cluster, before)) return;
-        // The replica has just created the last one.
+        if (await this.#runAs(decision.record.logs.at(-1), cluster, before)) return;
+        // The log was unreadable, so the next round creates a new one. If even new logs are unreadable, give up.
         logs += 1;
         if (logs === LOGS_MAX) throw new ClusterError("start-failed", `it cannot read a new log: ${identity.whyLost}`);
       } else return this.#stayOut(decision, cluster);
     }
   }
 
-  /** On several machines, the others know whether this replica is new. It answers them meanwhile. */
+  /** On several machines, asks the other replicas whether this replica is new. Meanwhile, answers the same question from them. */
   async #ask(cluster: ClusterConfig): Promise<boolean> {
     const replica = this.#open(cluster, null);
     this.#replica = replica;
@@ -170,13 +176,8 @@ export class RunningReplica {
     return isNew;
   }
 
-  async #runAs(
-    { record }: Extract<Decision, { role: "member" }>,
-    cluster: ClusterConfig,
-    before: ReplicaProcess | null,
-  ): Promise<boolean> {
+  async #runAs(log: NamedLog | undefined, cluster: ClusterConfig, before: ReplicaProcess | null): Promise<boolean> {
     const { identity, disk, onListening } = this.#context;
-    const log = record.logs.at(-1);
     if (log === undefined) throw new TypeError("the replica's record names no log");
     try {
       const replica = this.#open(cluster, { ...log, identity, disk });
@@ -196,10 +197,10 @@ export class RunningReplica {
   }
 
   #open(cluster: ClusterConfig, log: ReplicaLog | null): ReplicaProcess {
-    const { options, paths, own, text } = this.#context;
+    const { options, paths } = this.#context;
     const keyring = openOwnKeyring(cluster, paths, options.id);
     const ended = answersOf(paths, cluster, options.id);
-    return new ReplicaProcess(options, { cluster, ended, log, paths, keyring, own, text });
+    return new ReplicaProcess(options, { ...this.#context, cluster, ended, log, keyring });
   }
 
   async #stayOut(decision: Exclude<Decision, { role: "member" | "asks" }>, cluster: ClusterConfig): Promise<void> {
@@ -213,9 +214,9 @@ export class RunningReplica {
         openOwnKeyring(cluster, paths, options.id);
         throw new ClusterError("start-failed", "it needs its private key; restore a copy of it");
       case "waits": {
-        // Read it now, because nobody needs this replica yet.
+        // Read the copied state now, while the cluster doesn't need this replica yet.
         disk.copiedState();
-        // The cluster has just answered. If this replica is no member yet, it has never voted.
+        // The callback gets the cluster that has just answered. If this replica is not a member of that cluster, it has never voted.
         const newcomer = await Newcomer.open(paths, options.id, (now) => {
           const here = clusterHere(now, options.id);
           if (here.key === null || !disk.keys().includes(here.key)) identity.enter(here, true);
@@ -232,7 +233,7 @@ export class RunningReplica {
     text.info("this replica is not a member of the cluster any more");
     this.hasLeft = true;
     removeKey(paths, options.id, old.replicas[options.id]?.publicKey);
-    // On one machine, the new replica in this identity begins with the data of the old one.
+    // On one machine, keep the data if a new replica gets this id, because that replica begins with the data.
     if (isSpread(next) || next.replicas[options.id] === undefined) identity.vacate(clusterHere(next, options.id));
     this.#end(null);
   }
@@ -268,7 +269,7 @@ export class RunningReplica {
     adoptNext(paths.dir, { config: old, proof }, next);
     text.info({ clusterId: next.clusterId, after: beginning.seq }, "another cluster continues");
     const keyIn = ({ replicas }: ClusterConfig) => replicas[options.id]?.publicKey;
-    // A new replica in this identity begins with a process of its own.
+    // If this id has another key now, this replica leaves. A new replica with the same id starts its own process.
     if (keyIn(next) !== keyIn(old)) return this.#leave(old, next);
     await this.enter(next, replica);
   }
@@ -286,4 +287,20 @@ function openOwnKeyring(cluster: ClusterConfig, paths: ClusterPaths, id: number)
     const why = `it needs its private key, but ${error.message}; if there is none, give the replica a new key: bft replace ${id}`;
     throw new ClusterError("start-failed", why, { cause: error });
   }
+}
+
+/**
+ * Writes lines to a file, and drops those for which the disk has no room. The usual destination of pino would try to write them
+ * forever, so a replica with a full disk could neither continue nor stop.
+ */
+export function textLog(file: number): DestinationStream {
+  /** True if only a part of the last line was written. */
+  let isTorn = false;
+  return {
+    write(line) {
+      const bytes = Buffer.from(isTorn ? `\n${line}` : line);
+      // Ignore errors, because there is no other log in which to report them.
+      isTorn = orNull(() => writeSync(file, bytes) < bytes.length) ?? isTorn;
+    },
+  };
 }

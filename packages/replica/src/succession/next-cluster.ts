@@ -1,7 +1,7 @@
-import { type Beginning, readSuccession, type Succession, successionOperation, toHex } from "@bft/core";
-import { OPERATOR, sha256 } from "@bft/net";
+import { type Beginning, readSuccession, type Succession, successionOperation } from "@bft/core";
+import { sha256 } from "@bft/net";
 import * as v from "valibot";
-import { type ClusterConfig, openKeyring, parseClusterConfig, VERSION_WITH_START } from "../cluster/config.js";
+import { type ClusterConfig, operatorSigning, parseClusterConfig, VERSION_WITH_START } from "../cluster/config.js";
 import { publicPart } from "../cluster/files.js";
 import type { ClusterPaths } from "../cluster/paths.js";
 import { nextClientKeyIn } from "../cluster/replica-keys.js";
@@ -13,7 +13,7 @@ export type MemberAddress = Pick<ClusterConfig["replicas"][number], "host" | "po
 const aboutSchema = v.object({
   ends: v.string(),
   replicas: v.array(v.object({ host: v.string(), port: v.number(), publicKey: v.string() })),
-  /** New keys for clients whose rights end with the change. Only the operator has their secret parts. Earlier releases don't read this. */
+  /** New keys for the clients that the change revokes. Only the operator has the secret keys. Earlier releases ignore this field. */
   clients: v.optional(v.array(v.object({ id: natural, publicKey: v.string() })), []),
 });
 
@@ -24,7 +24,7 @@ export function orderFor(
   next: Pick<Succession, "faults" | "leader"> &
     Readonly<{ replicas: readonly MemberAddress[]; endedClients?: readonly number[] }>,
 ): string {
-  const keyring = openKeyring(config, OPERATOR, paths.operatorKey);
+  const sign = operatorSigning(paths, config);
   const about: v.InferInput<typeof aboutSchema> = {
     ends: config.clusterId,
     replicas: next.replicas.map(({ host, port, publicKey }) => ({ host, port, publicKey })),
@@ -37,7 +37,7 @@ export function orderFor(
     leader: next.leader,
     about: JSON.stringify(about),
   };
-  return successionOperation(succession, (text) => toHex(keyring.sign("bft operator", Buffer.from(text))));
+  return successionOperation(succession, sign);
 }
 
 /** Returns the ids of the replicas that are in both clusters. They keep their ids. */
@@ -46,8 +46,8 @@ export function whoStays(old: readonly MemberAddress[], next: readonly MemberAdd
 }
 
 /**
- * Returns the configuration of the cluster that continues after this order. All hosts compute the same one.
- * @throws TypeError if no replica could use it
+ * Returns the configuration of the cluster that continues after this order. All hosts compute the same configuration.
+ * @throws TypeError if the order is unreadable, or the configuration is invalid
  */
 export function nextCluster(config: ClusterConfig, { seq, stateDigest, order }: Beginning): ClusterConfig {
   const succession = readSuccession(order);

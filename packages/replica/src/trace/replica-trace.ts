@@ -10,7 +10,6 @@ import {
   type ReplicaConfig,
   type ReplicaHappening,
   type ReplicaId,
-  type SavedState,
 } from "@bft/core";
 import { afterwards, type DurableLog, systemClock, tokenBucket } from "@bft/net";
 import { bootId } from "../disk/machine-clock.js";
@@ -66,11 +65,6 @@ export class ReplicaTrace {
           this.#writer.recordsDurable += entries.length;
         }),
     };
-  }
-
-  /** Keeps the state with which the cluster began, because `bft check` needs it. */
-  keepBeginning(state: NonNullable<SavedState["state"]>): void {
-    this.#writer.keepBeginning(state);
   }
 
   /** Call this with each input, before you call `note` with the input's effects. */
@@ -157,7 +151,7 @@ export class ReplicaTrace {
     return isNew;
   }
 
-  /** Writes the event immediately, so that no crash can hide the lie. */
+  /** Writes the `behaves` event immediately, so that no crash can hide the lie. */
   behaviourChanged(behaviour: string | null): void {
     this.#writer.add({ kind: "behaves", replica: this.#self, behaviour });
     void this.#writer.flush();
