@@ -118,6 +118,8 @@ describe("the client library", function () {
       expect(await lab.ok("client", "list")).to.not.include("stolen");
       const next = await connect({ file: await fileOf("stolen"), timeoutMs: PATIENCE_MS });
       expect(await next.submit("get z")).to.equal("3");
+      await fileOf("spare");
+      expect((await lab.ok("client", "list")).match(/stolen|spare/g)).to.have.members(["stolen", "spare"]);
       await next.close();
       expect((await lab.run("client", "revoke", "nobody")).stderr).to.match(/no program has the name "nobody"/);
     });

@@ -328,7 +328,8 @@ export class FramedSocket {
     const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
     if (body[0] === PING) {
       if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeMs()))), 1);
-      this.writeNow(pong);
+      // A peer that pings but never reads must not fill our memory. If it reads, the waiting bytes show that we are there.
+      if (!this.#socket.writableNeedDrain) this.writeNow(pong);
     } else if (body.length === PONG_WITH_TIME_BYTES) {
       this.#onTime(Number(Buffer.from(body).readBigUInt64BE(1)));
     }

@@ -1,8 +1,9 @@
 import { Socket } from "node:net";
+import { Duplex } from "node:stream";
 import { replicaId } from "@bft/core";
 import { askWhetherNew, ListenError } from "@bft/net";
 import { expect } from "chai";
-import { FrameQueue } from "../src/frame.js";
+import { encodeFrame, FrameQueue } from "../src/frame.js";
 import { FramedSocket, type NetContext } from "../src/framed-socket.js";
 import type { Handshake } from "../src/handshake.js";
 import { DEFAULT_LIMITS } from "../src/limits.js";
@@ -92,6 +93,16 @@ describe("host: links between replicas", () => {
     await until("the refusals", () => [problemOf(one, 1), problemOf(other, 0)].every((why) => why === "told-handshake-engine"));
     await until("the other links", () => [one, other].every((from) => connected(from).includes(true)));
     await until("the links of the third", () => connected(silent).every(Boolean));
+  });
+
+  it("does not pile up answers for a peer that pings and never reads", () => {
+    const socket = new Duplex({ read: () => undefined, write: () => undefined, highWaterMark: 100 });
+    const limits = { ...DEFAULT_LIMITS, framesPerTurn: 2_000 };
+    const context = { clock: new ManualClock(), limits, traffic: { bytesIn: 0, bytesOut: 0 } } as unknown as NetContext;
+    const connection = new FramedSocket(context, socket as Socket, new FrameQueue(), () => undefined);
+    connection.open(1024, () => undefined);
+    socket.emit("data", Buffer.concat(Array.from({ length: 1_000 }, () => encodeFrame(Uint8Array.of(0xfe)))));
+    expect(connection.socketBytes).to.be.within(100, 120);
   });
 
   it("gives name servers all the time that they need, and begins to measure the replica's time after that", () => {

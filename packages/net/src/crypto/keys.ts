@@ -32,18 +32,23 @@ export function readKeyFile(path: string): PrincipalKey {
 }
 
 function readOwnersFile(path: string): string {
-  let [mode, text] = [0, ""];
+  let file: number;
   try {
-    const file = openSync(path, "r");
-    using _ = { [Symbol.dispose]: () => closeSync(file) };
-    [mode, text] = [fstatSync(file).mode & 0o777, readFileSync(file, "utf8")];
+    file = openSync(path, "r");
   } catch (error) {
     throw new KeyFileError(`key file ${path} cannot be read (${reasonOf(error)}); restore a copy of it`, { cause: error });
   }
-  // Windows has no such permission bits. Node reports every file there as readable by all users.
-  if (process.platform === "win32" || (mode & 0o077) === 0) return text;
-  const digits = mode.toString(8).padStart(4, "0");
-  throw new KeyFileError(`other users can access key file ${path} (mode ${digits}); run: chmod 600 ${path}`);
+  try {
+    const mode = fstatSync(file).mode & 0o777;
+    // Windows has no such permission bits. Node reports every file there as readable by all users.
+    if (process.platform !== "win32" && (mode & 0o077) !== 0)
+      throw new KeyFileError(
+        `other users can access key file ${path} (mode ${mode.toString(8).padStart(4, "0")}); run: chmod 600 ${path}`,
+      );
+    return readFileSync(file, "utf8");
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** @param path only for messages @throws KeyFileError */

@@ -14,7 +14,6 @@ import {
   StoreError,
   succeeded,
 } from "@bft/core";
-import { orNull } from "../errors.js";
 import { Meter } from "./meter.js";
 import { Realm } from "./realm.js";
 
@@ -124,13 +123,19 @@ export class UserService implements Service {
   }
 
   #reasonOf(error: unknown): string {
-    if (typeof error === "string") return error;
-    // Even reading an error can run the service's code, which can fail.
-    const [name, message]: unknown[] = orNull(() => [(error as Error).name, (error as Error).message]) ?? [];
-    if (typeof name !== "string" || typeof message !== "string") return "the service threw something that is not an error";
-    if (!ENGINE_ERROR.test(name)) return name === "Error" ? message : `${name}: ${message}`;
-    this.#onEngineError(`${name}: ${message}`);
-    return `${name} in the service; see replica.log in the folder of any replica`;
+    try {
+      if (typeof error === "string") return error;
+      const { name, message } = error as Error;
+      if (typeof name !== "string" || typeof message !== "string") return "the service threw something that is not an error";
+      if (ENGINE_ERROR.test(name)) {
+        this.#onEngineError(`${name}: ${message}`);
+        return `${name} in the service; see replica.log in the folder of any replica`;
+      }
+      return name === "Error" ? message : `${name}: ${message}`;
+    } catch {
+      // Even reading an error can run the service's code, which can fail.
+      return "the service threw something that is not an error";
+    }
   }
 }
 

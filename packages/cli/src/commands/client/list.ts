@@ -8,11 +8,7 @@ export default clusterCommand({
   examples: ["bft client list"],
   async run({ cluster, output }) {
     const clients = [...programsElsewhere(cluster.dir)];
-    for (const [name, client] of clients)
-      output.answer(
-        { name, client },
-        clients.map(([name, client]) => [span(`client ${client}  `, "dim"), span(name)]),
-      );
+    for (const [name, client] of clients) output.answer({ name, client }, [[span(`client ${client}  `, "dim"), span(name)]]);
     if (clients.length === 0) output.note(span("there is none; add one with: bft client add <name>", "dim"));
   },
 });
