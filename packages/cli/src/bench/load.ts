@@ -97,11 +97,11 @@ export async function withClients<Result>(
   }
 }
 
-export function submitTo(client: ClusterClient, timeoutMs: () => number): Submit {
+export function submitTo(client: ClusterClient, timeoutMs: () => number, pauseMs = PAUSE_MS): Submit {
   return ({ operations, readOnly }) =>
     client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }).catch(async (error) => {
       // Prevent a busy loop.
-      await setTimeout(PAUSE_MS);
+      await setTimeout(pauseMs);
       throw error;
     });
 }

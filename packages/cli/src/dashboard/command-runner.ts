@@ -1,3 +1,4 @@
+import path from "node:path";
 import { Worker } from "node:worker_threads";
 import type { Fault } from "@bft/sim/faults";
 import type { Cluster } from "../cluster/cluster.js";
@@ -55,8 +56,6 @@ export function commandRunner(cluster: Cluster, onAction: (action: DashboardActi
     close,
   };
 }
-
-import path from "node:path";
 
 type ChartCommand = Omit<Extract<Command, { kind: "chart" }>, "kind">;
 export type ChartRequest = ChartCommand & { readonly dir: string };

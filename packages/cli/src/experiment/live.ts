@@ -102,8 +102,8 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
     newestMs = Math.max(newestMs, dueMs);
     if (dueMs >= 0 && !isOver) answers.push({ ...answer, dueMs, atMs: answer.atMs - beganAt });
   };
-  const loading = clients.map((client, id) =>
-    submitRequests(client, id % setting.roundTripMs.length, setting.load, next, () => isOver, onAnswer),
+  const loading = clients.map((client) =>
+    submitRequests(client, client.id % setting.roundTripMs.length, setting.load, next, () => isOver, onAnswer),
   );
   await until(0);
   const before = await statusesOf(cluster);
@@ -183,7 +183,7 @@ async function submitRequests(
   ended: () => boolean,
   onAnswer: (answer: MeasuredAnswer) => void,
 ): Promise<unknown> {
-  const submit = submitTo(client, () => ANSWER_TIMEOUT_MS);
+  const submit = submitTo(client, () => ANSWER_TIMEOUT_MS, GRACE_MS);
   const options: LoadOptions = {
     submitters: Array.from({ length: "rate" in load ? client.window : load.outstanding }, () => submit),
     next: () => ({ operations: [...next()], readOnly: false }),

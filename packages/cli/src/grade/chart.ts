@@ -82,7 +82,7 @@ function withRetries(events: readonly TraceEvent[], retryMs: number): readonly T
   const waiting = new Map<string, { readonly client: number; readonly timestamp: number; due: number }>();
   return events.flatMap((event): TraceEvent[] => {
     if (event.kind === "invoked") waiting.set(requestKey(event), { ...event, due: event.at + retryMs });
-    if (event.kind === "answered" && event.at < (waiting.get(requestKey(event))?.due ?? 0)) waiting.delete(requestKey(event));
+    if (event.kind === "answered") waiting.delete(requestKey(event));
     const request = event.kind === "took" ? waiting.get(`${event.signer}#${event.timestamp}`) : undefined;
     if (request === undefined || event.at < request.due) return [event];
     request.due = event.at + retryMs;

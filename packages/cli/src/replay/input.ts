@@ -3,7 +3,7 @@ import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { dirFlag, inputOf, markKind, type ReplayEvent, type ReplayWish, ReplicaReplay, recordedParts } from "@bft/replica";
 import { CliError } from "../command-line/errors.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
-import { counted, countsText, fit, missingText, printable, shorten } from "../terminal/text.js";
+import { counted, fit, missingText, printable, shorten } from "../terminal/text.js";
 import { effectText, identityOf, inputText, kindsText, notDoneFor, notDoneText, nothingRecorded } from "./replay.js";
 
 interface RecordedLife {
@@ -180,6 +180,7 @@ export function machineStateLines(status: MachineStatus, protocol: string, width
   const leads = primary === null ? `${words.primary} unknown` : `${words.primary} ${primary}${isPrimary ? " (itself)" : ""}`;
   const row = (title: string, text: string | null) =>
     text === null ? [] : paragraph(text, width, "plain", span(fit(title, TITLE_WIDTH), "dim"));
+  const retained = Object.entries(status.retained).map(([what, count]) => `${what} ${count}`);
   return [
     ...row(words.view, `${viewName(view)}, ${leads}; quorum ${status.quorum}`),
     ...row(words.viewChange, viewChange && `to ${viewName(viewChange.view)}, votes: ${ids(viewChange.votes)}`),
@@ -190,7 +191,7 @@ export function machineStateLines(status: MachineStatus, protocol: string, width
     ...row("requests", `${status.queued} not executed yet${named(status.waiting)}`),
     ...row("abstains", abstaining && "until it has joined again"),
     ...row("fetches", transfer && `the state at ${transfer.seq}: ${transfer.fetched} parts received${missingText(transfer)}`),
-    ...row("keeps", countsText(status.retained) || "nothing"),
+    ...row("keeps", retained.join(", ")),
     ...slotLines(slots, protocol, width),
   ];
 }

@@ -43,7 +43,9 @@ export default command({
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
     output.note(span(`${name}: `), ...verdictLine(violation));
-    const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, signals());
+    const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, signals()).finally(() =>
+      signals().dispose(),
+    );
     const { trace, report } = tracedRun(plan, simulate);
     const { checker: violated, what } = report.violation ?? violation;
     const purpose = `${what} (shrunk from ${name})`;
