@@ -249,6 +249,46 @@ describe("the host of a protocol with certificates", () => {
     expect(hosted.machine.status.retained.votes).to.equal(256 + 1);
   });
 
+  it("drops a message that is nested so deeply that it could not be saved", () => {
+    const { hosted } = replicaWith((replica) => {
+      const my = replica.remember({ last: null as Message | null });
+      return { onMessage: (message) => void Object.assign(my, { last: message }) };
+    });
+    for (const depth of [100, 2_500, 100_000]) {
+      const body = `${'{"a":'.repeat(depth)}0${"}".repeat(depth)}`;
+      hosted.machine.deliver(signedBy(0, { ...saying(0, { kind: "block" }).message, body }));
+    }
+    expect(reasonsIn(hosted.machine.effects)).to.deep.equal(["malformed", "malformed"]);
+  });
+
+  it("describes a decision even if a liar has added odd fields to its proof", () => {
+    const { hosted } = replicaWith((replica) => ({ onMessage: (message) => replica.execute(message["batch"], message) }));
+    hosted.hear([0, { kind: "decided", batch: batchNamed("a"), odd: { kind: { toString: 0 } } }]);
+    expect(hosted.machine.status.slots).to.have.lengthOf(1);
+  });
+
+  it("forgets a certificate that an undone event has formed, so that a later vote can form it", () => {
+    const { hosted } = replicaWith(
+      (replica) => ({
+        onMessage({ kind, bad }) {
+          if (kind === "vote" && replica.certificate("qc", vote) !== null) replica.tell({ kind: "proven" });
+          if (bad) throw new Error("bad");
+        },
+      }),
+      { skipsLateVotes: true },
+    );
+    expect(hosted.hear([0, vote], [1, vote], [2, { ...vote, bad: true }])).to.deep.equal([]);
+    expect(hosted.hear([2, vote])).to.deep.equal([{ kind: "proven" }]);
+  });
+
+  it("leaves out the requests of a batch in progress, even if they arrive after the batch", () => {
+    const except = [batchNamed("a", 1)];
+    const taken: unknown[] = [];
+    const { hosted } = replicaWith((replica) => ({ advance: () => void taken.push(replica.take({ except })) }));
+    hosted.ask("a", 1);
+    expect(taken).to.deep.equal([null, null]);
+  });
+
   it("writes the JSON of earlier releases", () => {
     const value = { 'a "b"': ["ü\n\\", -0, -7, true, null, undefined, [{}]], gone: undefined, at: new Date(0), "": "\ud800" };
     expect(new Writer("a test", null).object(value)).to.equal(JSON.stringify(value));
@@ -273,6 +313,7 @@ describe("the host of a protocol with certificates", () => {
         return runs;
       };
       expect([runsFor(({ isBusy }) => isBusy), runsFor(({ waiting }) => waiting)]).to.deep.equal([1, 3]);
+      expect(runsFor((replica) => replica.take())).to.equal(3);
     });
 
     it("checks a known vote in a certificate only if it has another signature", () => {

@@ -37,7 +37,7 @@ export interface Said {
 
 /** What a message says, and what its certificates prove. Other fields are not searched, because a liar can put anything into them. */
 export function* saidIn(own: Phases, message: Readonly<Record<string, unknown>>, by: number): Iterable<Said> {
-  const kind = String(message["kind"]);
+  const kind = typeof message["kind"] === "string" ? message["kind"] : "";
   const topic = topicOf(own, kind, message);
   if (topic !== null) yield { kind, topic, by: [by], batch: message["batch"] };
   for (const name of Object.keys(own.certificates ?? {})) yield* provenBy(own, message[name]);

@@ -177,6 +177,9 @@ export function fieldsOf(own: Own): Message | null {
   return latest.fields;
 }
 
+/** A message with much deeper lists or objects could be read, but the stack would overflow when the replica saves it. */
+const NESTING_MAX = 256;
+
 /** Puts batches and certificates back into decoded JSON. Returns null if `body` is not an object, or if a part is missing or in the wrong field. */
 export function unpack(
   body: unknown,
@@ -184,10 +187,13 @@ export function unpack(
   certificates: readonly Certificate[],
   places: Places | null,
 ): Omit<Message, "kind"> | null {
+  let depth = 0;
   const read = (field: string, value: unknown): unknown => {
     let part = value;
     if (typeof value === "object" && value !== null) {
+      if (++depth > NESTING_MAX && places !== null) throw new RangeError("this part is nested too deeply");
       part = withParts(value, read);
+      depth -= 1;
       if (isObject(part) && BATCH in part) part = batches.get(part[BATCH]);
       else if (isObject(part) && CERTIFICATE in part) part = certificates[Number(part[CERTIFICATE])];
     }
