@@ -138,7 +138,7 @@ function conflictStart(r: RaftState, prevLogIndex: Index): number {
 
 function readEntries(r: RaftState, message: AppendEntries): readonly LogEntry[] | RaftDropReason {
   const { term: leaderTerm, prevLogIndex, prevLogTerm, entries } = message;
-  // If the preceding entry is missing, the follower stores nothing. Its log then cannot grow, so only `INDEX_MAX` applies.
+  // If the preceding entry is missing, the follower stores nothing. Its log then cannot grow, so check only `INDEX_MAX`, and not the window.
   const indexMax = isConsistent(r, message) ? r.snapshot.seq + FOLLOWER_WINDOWS * r.window + NO_OPS_MAX : INDEX_MAX;
   if (prevLogIndex + entries.length > indexMax) return "beyond-window";
   // §5.4: every later leader has all committed entries. So entries from a correct leader never conflict with committed entries.

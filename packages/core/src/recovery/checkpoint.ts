@@ -16,7 +16,7 @@ export const SNAPSHOTS_KEPT = 4;
 export function takeCheckpoint(r: Checkpointing): void {
   const logged = r.logged.get(r.lastExecuted);
   if (logged !== undefined) {
-    // During recovery, only the last logged checkpoint's digest is computed again, because its state includes all earlier changes.
+    // During recovery, compute only the last checkpoint's digest again. An error in any earlier change would show there, too.
     const isLast = logged === [...r.logged.values()].at(-1);
     const digest = isLast ? r.state.digest(r.ports.hash) : logged.stateDigest;
     r.snapshots.set(r.lastExecuted, { digest, root: r.state.snapshot() });
@@ -42,7 +42,7 @@ export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerSt
   const signed = r.sign<Checkpoint>({ kind: "checkpoint", seq, stateDigest: digest });
   r.broadcast(signed);
   onCheckpoint(r, signed, r.self);
-  // If other replicas reached this checkpoint first, end the transfer of its state now. Otherwise, installing that state would undo later executions.
+  // This checkpoint might already be stable. `noteStable` then adopts it, and cancels any transfer of its state. Otherwise, installing that state would undo later executions.
   for (const stable of [r.catchUp.transfer?.target, r.catchUp.reached, r.catchUp.ahead]) if (stable) noteStable(r, stable);
   return true;
 }
@@ -81,7 +81,7 @@ export function reasonToDropStable(
   if (seq === undefined) return "stable-checkpoint-bad-certificate";
   const { ahead, reached, isGone } = r.catchUp;
   if (!isGone && seq > r.lastExecuted && isAwaited(r, from)) return null;
-  // The window can move to a checkpoint that this replica has reached, even if other replicas are already further ahead.
+  // The proof of an executed checkpoint can still move the window. So compare it with `reached`, and not with a later `ahead`.
   const known = seq <= r.lastExecuted && seq !== ahead?.seq ? reached : ahead;
   return seq <= Math.max(r.stable.seq, known?.seq ?? 0) ? "duplicate" : null;
 }

@@ -43,13 +43,13 @@ export interface StorageOptions {
   readonly durability: Durability;
   readonly executedMs: () => number;
   readonly onError: (error: unknown) => void;
-  /** Returns the first state if none was saved: the state with which the cluster began, or an older one. By default, the state is empty. */
+  /** Returns the state to start from if none was saved: this cluster's first state, or one from an earlier cluster. By default, the state is empty. */
   readonly initial?: () => SavedState["state"];
   /** The sequence number after which the cluster began. The logs of earlier releases can begin there. */
   readonly start?: number;
   /** The size of the last state that the replica saved in an earlier cluster. */
   readonly earlierBytes?: number;
-  /** True if the replica has lost votes, and the log doesn't record that yet. `onLossWritten` is called once the log records the loss. */
+  /** True if the replica has forgotten its own votes, and the log doesn't record that yet. `onLossWritten` is called once the log records the loss. */
   readonly lost?: boolean;
   readonly onLossWritten?: () => void;
   /** Called whenever a state has been saved. */

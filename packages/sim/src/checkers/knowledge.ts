@@ -73,7 +73,7 @@ export class Knowledge {
     return this.#clusters.find(({ epoch }) => epoch <= epochOf(view)) ?? this.cluster;
   }
 
-  /** True if the cluster of `view` has ended. The trace then lacks the messages of old replicas whose ids new replicas have taken. */
+  /** True if the cluster of `view` has ended. If a new replica has taken over an id, the trace lacks the old replica's messages. */
   hasEnded(view: number): boolean {
     return this.clusterIn(view) !== this.cluster;
   }
