@@ -118,7 +118,7 @@ export class Replicas extends Processes {
     live.timers.clear();
     const history = this.#history(live, causes);
     const effects = effectsIn(history);
-    if (this.#twins++ < TWINS_MAX) this.#compareTwin(before, [...requests, ...causes], effects);
+    if (this.#twins++ < TWINS_MAX) this.#compareTwin(before, requests, causes, effects);
     if (!this.isVisible(before.replica, effects))
       return { steps: [], timers: effects.some(({ kind }) => kind === "dropped") ? null : [...live.timers] };
     // Many inputs have the same effects, and then the restart need not be repeated.
@@ -131,11 +131,14 @@ export class Replicas extends Processes {
   }
 
   /** @throws RangeError if a replica acts differently when messages arrive twice, because then it remembers more than the search can see */
-  #compareTwin({ replica, records }: State, causes: readonly Cause[], effects: Effects): void {
-    const twice = causes.flatMap((each) => ("signed" in each ? [each, each] : each));
-    const twin = effectsIn(this.#history(this.start(replica, records), [RESTART, ...twice]));
-    const lasting = (all: Effects) => all.filter(({ kind }) => kind === "persist" || kind === "executed").length;
-    if (lasting(twin) !== lasting(effects))
+  #compareTwin(before: State, requests: readonly Cause[], causes: readonly Cause[], effects: Effects): void {
+    const twice = (all: readonly Cause[]) => all.flatMap((each) => ("signed" in each ? [each, each] : each));
+    const twin = effectsIn(this.#history(this.awake(before, twice(requests)), twice(causes)));
+    const shown = (each: Effects[number]) => (each.kind === "executed" ? each.digest : (this.saidIn(before.replica, each) ?? []));
+    if (
+      this.messages.contentOf(new Set(twin.flatMap<unknown>(shown))) !==
+      this.messages.contentOf(new Set(effects.flatMap<unknown>(shown)))
+    )
       throw new RangeError(
         `the states of ${this.plan.protocol} cannot be compared: replicas act differently when messages arrive twice, so they keep something outside of remember()`,
       );
