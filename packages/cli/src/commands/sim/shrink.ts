@@ -42,10 +42,10 @@ export default command({
     const { violation } = explaining(name, () => simulate(whole));
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
+    // Whoever presses Ctrl-C after this note must get a transcript.
+    const caught = signals();
     output.note(span(`${name}: `), ...verdictLine(violation));
-    const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, signals()).finally(() =>
-      signals().dispose(),
-    );
+    const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, caught).finally(caught.dispose);
     const { trace, report } = tracedRun(plan, simulate);
     const { checker: violated, what } = report.violation ?? violation;
     const purpose = `${what} (shrunk from ${name})`;
