@@ -5,7 +5,7 @@ import { inProject } from "../../test/support/project.js";
 import { type BenchResult, bench, load, medianMs, throughput } from "../bench-command.js";
 import { median, type Row, type Section } from "../report.js";
 
-const ROUNDS = 5;
+const ROUNDS = 3;
 
 /** The goal is the most processor time that a protocol should need, as a ratio to PBFT. */
 const PROTOCOLS: readonly { readonly title: string; readonly name: string; readonly goal?: number }[] = [
@@ -28,7 +28,7 @@ async function warmCluster(clone: string, name: string, labs: Lab[]): Promise<La
   lab.reusesProcesses = false;
   await lab.ok("up", "--detach", "--protocol", protocol, "--clients", "210");
   // During the first thousands of batches, much of the time is that of the compiler.
-  await bench(lab, ...load(1, 1), "--duration", "15s");
+  await bench(lab, ...load(1, 1), "--duration", "10s");
   return lab;
 }
 
@@ -48,12 +48,16 @@ type Clusters = (typeof PROTOCOLS)[number] & { readonly labs: readonly (Lab | nu
 
 async function rowsFor(what: string, flags: readonly string[], clusters: readonly Clusters[]): Promise<readonly Row[]> {
   const all = clusters.map((each) => ({ ...each, runs: each.labs.map((): BenchResult[] => []) }));
-  // The first round is the warm-up for this load.
-  for (let round = 0; round <= ROUNDS; round++)
-    for (const { labs, runs } of all)
+  for (let round = 0; round < ROUNDS; round++)
+    for (const { title, labs, runs } of all)
       for (const [i, lab] of labs.entries()) {
-        const result = lab && (await bench(lab, ...flags, "--warm-up", "500ms", "--duration", "2s"));
-        if (result !== null && round > 0) runs[i]?.push(result);
+        if (lab === null) continue;
+        const measure = () => bench(lab, ...flags, "--warm-up", "2s", "--duration", "2s");
+        const again = () => {
+          process.stderr.write(`${what}, ${title}${i === 0 ? "" : ", before"}: a run has failed, and is repeated\n`);
+          return measure();
+        };
+        runs[i]?.push(await measure().catch(again));
       }
   const pbft = all[0]?.runs[0] ?? [];
   return all.map(({ title, goal, runs: [now = [], earlier = []] }): Row => {
