@@ -52,7 +52,11 @@ interface Table {
 export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
   const cluster = (of: Pick<Point, "protocol" | "replicas">) => [titleOf(of.protocol), String(of.replicas), toleratedBy(of)];
   const milliseconds = (estimate: Estimate | null) => (estimate === null ? "no answers" : `${rounded(estimate)} ms`);
-  const waits = ({ latency, p99, gap }: Point) => [latency, p99, gap].map(milliseconds);
+  const waits = ({ latency, p99, gap }: Point) => [
+    milliseconds(latency),
+    milliseconds(p99),
+    gap === null ? "unknown" : milliseconds(gap),
+  ];
   const titles = ["median latency", "99th percentile", "longest gap"];
   if (experiment.load.kind === "saturation") {
     return {

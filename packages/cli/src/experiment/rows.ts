@@ -37,7 +37,7 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
   busiest_link_mbit_per_s: ({ figures }) => figures.megabitsOut.toFixed(2),
   messages: ({ figures }) => figures.messages,
   f: ({ run }) => faultsOf(run.protocol, run.replicas),
-  longest_gap_ms: ({ figures }) => figures.gapMs.toFixed(2),
+  longest_gap_ms: ({ figures }) => figures.gapMs?.toFixed(2) ?? "",
   what_happened: ({ figures }) => figures.caused?.join("; ") ?? "",
   crash_has_shown: ({ figures }) => (figures.unfelt === undefined ? "" : figures.unfelt ? "no" : "yes"),
 };

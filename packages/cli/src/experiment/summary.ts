@@ -13,7 +13,7 @@ export type Point = NonNullable<ReturnType<typeof pointOf>>;
 function pointOf(rows: readonly Row[]) {
   const [first] = rows;
   if (first === undefined) return null;
-  /** Null if a run had no answers. */
+  /** Null if a run lacks the figure, for example because it had no answers. */
   const average = (of: (figures: Figures) => number | undefined) => {
     const values = rows.flatMap(({ figures }) => of(figures) ?? []);
     return values.length < rows.length ? null : estimateOf(values);
@@ -29,7 +29,7 @@ function pointOf(rows: readonly Row[]) {
     /** The latencies of the clients in each region. Empty if there is only one. */
     regions: (first.figures.regions ?? []).map((_, place) => waits((figures) => figures.regions?.[place])),
     /** The longest time without an answer. */
-    gap: estimateOf(rows.map(({ figures }) => figures.gapMs)),
+    gap: average((figures) => figures.gapMs),
     /** The messages per answered operation. */
     messages: average((figures) =>
       answeredIn(figures) > 0 && figures.messages > 0 ? figures.messages / answeredIn(figures) : undefined,
@@ -114,6 +114,8 @@ export function warningsAbout({ load }: Pick<Experiment, "load">, rows: readonly
     "a fault did not happen in RUNS, because there was never such a replica": ({ missed = 0 }) => missed > 0,
     "RUNS ended before the others had recovered from a crash, so its whole cost is unknown": ({ unfelt, latencyMs }) =>
       unfelt === true && latencyMs !== null,
+    "an earlier release measured RUNS, which might differ from new ones (--out with a new folder repeats all)": ({ gapMs }) =>
+      gapMs === undefined,
   };
   return Object.entries(warnings).flatMap(([text, applies]) => {
     const such = rows.filter(({ figures }) => applies(figures));

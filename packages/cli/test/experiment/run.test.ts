@@ -46,6 +46,22 @@ describe("bft experiment", () => {
       output,
     );
 
+  it("keeps the runs of an earlier release, which lack the longest gap", async () => {
+    const fields = ["name: old", "replicas: 4", "load: { clients: 1 }", "duration: 200 ms", "plots: longest gap over replicas"];
+    writeFileSync(inDir("old.yaml"), fields.join("\n"));
+    await run("old", { file: inDir("old.yaml") });
+    const [file = ""] = readdirSync(inDir("old", "runs"));
+    const earlier = read("old", "runs", file).replace(/"gapMs":[^,]+,/, "");
+    writeFileSync(inDir("old", "runs", file), earlier);
+    expect(await run("old", { file: inDir("old.yaml") })).to.equal(0);
+    const [head = [], row = []] = read("old", "runs.csv")
+      .split("\n")
+      .map((line) => line.split(","));
+    expect(row[head.indexOf("longest_gap_ms")]).to.equal("");
+    expect(read("old", "runs", file)).to.equal(earlier);
+    expect(read("old", "summary.md")).to.include("| unknown |").and.to.include("an earlier release measured 1 run");
+  });
+
   it("measures the small clusters with real processes, too, which are as far apart, and waits for the turn of a dead leader", async () => {
     const fields = ["name: near", "protocols: hotstuff", "replicas: [4, 5]", "regions: [us-west-2, eu-west-1]"];
     const crash = "faults: { crash: [kill 1 @400ms] }";

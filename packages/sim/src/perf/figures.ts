@@ -12,8 +12,8 @@ export interface Figures {
   readonly latencyMs: Latency | null;
   /** The latencies for the clients of each region, if there are several regions. */
   readonly regions?: readonly (Latency | null)[];
-  /** The longest time without any answer after the warm-up. */
-  readonly gapMs: number;
+  /** The longest time without any answer after the warm-up. Runs of earlier releases lack it. */
+  readonly gapMs?: number;
   /** False if more and more requests had to wait. */
   readonly keptUp: boolean;
   /** The share of time for which the busiest replica's processor worked. */
