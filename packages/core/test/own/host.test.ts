@@ -1,37 +1,16 @@
-import { type Effect, type MessageBase, type ReplicaId, replicaPrincipal, type SeqNum, type SessionId } from "@bft/core";
+import { type MessageBase, type ReplicaId, replicaPrincipal, type SeqNum, type SessionId } from "@bft/core";
 import { claimOf, makeBatch } from "@bft/core/pbft";
-import { addProtocol, type OwnProtocol, protocolNamed } from "@bft/core/protocols";
+import { type OwnProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
 import type { Status } from "../../src/own/host/messages.js";
-import { Certified, Writer } from "../../src/own/host/values.js";
+import { Writer } from "../../src/own/host/values.js";
 import type { Message, Replica, Rules } from "../../src/own/interface.js";
 import { EMPTY_DIGEST } from "../../src/replication/batch.js";
 import { joinRequest } from "../../src/replication/joining.js";
 import { ReplicatedState } from "../../src/replication/replicated-state.js";
 import { batchNamed, ports, requestOf, signAs } from "../support/forge.js";
-import { certified, Hosted, saying, signedBy } from "../support/hosted.js";
+import { certified, Hosted, reasonsIn, replicaWith, saying, signedBy, vote } from "../support/hosted.js";
 import { effectsIn, messagesIn } from "../support/lone-replica.js";
-
-let count = 0;
-
-/** Replica 3 among four, with these rules. */
-function replicaWith(rules: (replica: Replica) => Rules, declared: Partial<OwnProtocol> = {}) {
-  const name = `./host-${count++}.js`;
-  const replicas: Replica[] = [];
-  addProtocol(name, {
-    tolerates: "lies",
-    certificates: { qc: { of: "vote", same: ["view"] } },
-    ...declared,
-    start(replica) {
-      replicas.push(replica);
-      return rules(replica);
-    },
-  });
-  return { name, replicas, hosted: new Hosted(name, 3) };
-}
-
-const vote = { kind: "vote", view: 1 };
-const reasonsIn = (effects: readonly Effect<MessageBase>[]) => effectsIn(effects, "dropped").map(({ reason }) => reason);
 
 describe("the host of a protocol with certificates", () => {
   const forged: Readonly<Record<string, Message>> = {
@@ -249,6 +228,13 @@ describe("the host of a protocol with certificates", () => {
     expect(hosted.machine.status.retained.votes).to.equal(256 + 1);
   });
 
+  it("keeps only a limited number of bytes from each replica", () => {
+    const { hosted, replicas } = replicaWith(() => ({ advance() {} }));
+    const has = (view: number) => replicas[0]?.heard({ kind: "long", view }).size;
+    for (let view = 1; view <= 30; view++) hosted.hear([0, { kind: "long", view, text: "x".repeat(1_000_000) }]);
+    expect([has(1), has(30)]).to.deep.equal([0, 1]);
+  });
+
   it("drops a message that is nested so deeply that it could not be saved", () => {
     const { hosted } = replicaWith((replica) => {
       const my = replica.remember({ last: null as Message | null });
@@ -292,73 +278,6 @@ describe("the host of a protocol with certificates", () => {
   it("writes the JSON of earlier releases", () => {
     const value = { 'a "b"': ["ü\n\\", -0, -7, true, null, undefined, [{}]], gone: undefined, at: new Date(0), "": "\ud800" };
     expect(new Writer("a test", null).object(value)).to.equal(JSON.stringify(value));
-  });
-
-  describe("saves work", () => {
-    for (const skipsLateVotes of [true, false])
-      it(`${skipsLateVotes ? "drops" : "delivers"} a vote for a certificate that exists, with skipsLateVotes: ${skipsLateVotes}`, () => {
-        const { hosted } = replicaWith((replica) => ({ advance: () => void replica.certificate("qc", vote) }), {
-          skipsLateVotes,
-        });
-        hosted.hear([0, vote], [1, vote], [2, vote], [0, { ...vote, view: 2 }], [0, vote]);
-        expect(reasonsIn(hosted.machine.effects)).to.deep.equal(skipsLateVotes ? ["already-proven"] : []);
-      });
-
-    it("runs the rules for a further request only if they can notice it", () => {
-      const runsFor = (look: (replica: Replica) => unknown) => {
-        let runs = 0;
-        const { hosted } = replicaWith((replica) => ({ advance: () => void [look(replica), runs++] }));
-        runs = 0;
-        for (const timestamp of [1, 2, 3]) hosted.ask("a", timestamp);
-        return runs;
-      };
-      expect([runsFor(({ isBusy }) => isBusy), runsFor(({ waiting }) => waiting)]).to.deep.equal([1, 3]);
-      expect(runsFor((replica) => replica.take())).to.equal(3);
-    });
-
-    it("checks a known vote in a certificate only if it has another signature", () => {
-      const { hosted, replicas } = replicaWith(() => ({ advance() {} }));
-      hosted.hear([0, vote], [1, vote]);
-      const votes = [0, 1, 2].map((from) => ({ ...saying(from, vote), from, message: vote }));
-      const stolen = votes.map((each) => (each.from === 1 ? { ...each, signature: saying(0, vote).signature } : each));
-      hosted.hear([2, { kind: "proof", qc: new Certified("qc", ["view"], vote, stolen) }]);
-      expect(reasonsIn(hosted.machine.effects)).to.deep.equal(["malformed"]);
-      hosted.hear([2, { kind: "proof", qc: certified("qc", vote) }]);
-      expect(replicas[0]?.heard({ kind: "proof" }).size).to.equal(1);
-    });
-
-    it("answers without waiting for the disk only if the decision has a proof that no liar can forge", () => {
-      const syncs = (tolerates: "lies" | "crashes", isProven: boolean) => {
-        const { hosted } = replicaWith(
-          (replica) => ({ onMessage: (message) => replica.execute(message["batch"], isProven ? message : undefined) }),
-          { tolerates },
-        );
-        hosted.hear([0, { kind: "decided", batch: batchNamed("a") }]);
-        return effectsIn(hosted.machine.effects, "persist").map(({ sync }) => sync);
-      };
-      expect([syncs("lies", true), syncs("lies", false), syncs("crashes", true)]).to.deep.equal([[false], [true], [true]]);
-    });
-
-    it("asks for the votes again if a power failure has undone such a decision", () => {
-      const { hosted } = replicaWith(
-        (replica) => ({
-          onMessage({ kind, batch }) {
-            if (kind === "propose") replica.tell({ kind: "vote", view: 0, seq: 1, digest: batch.digest });
-            if (kind === "decided") replica.execute(batch, { kind, batch });
-          },
-        }),
-        { phases: ["propose", "vote"] },
-      );
-      hosted.hear([0, { kind: "propose", batch: batchNamed("a") }]);
-      const synced = hosted.machine.records;
-      hosted.hear([0, { kind: "decided", batch: batchNamed("a") }]);
-      const getsStuck = (records: readonly Uint8Array[]) => {
-        const restarted = hosted.machine.restarted(records);
-        for (let i = 0; i < 8; i++) restarted.fire("status");
-        return restarted.said("status").some((status) => (status as Status).isStuck);
-      };
-      expect([getsStuck(synced), getsStuck(hosted.machine.records)]).to.deep.equal([true, false]);
-    });
   });
 
   describe("with a window", () => {

@@ -1,11 +1,12 @@
+import type { Effect } from "@bft/core";
 import { type MessageBase, type ReplicaConfig, type ReplicaId, replicaPrincipal, type SavedState, type Signed } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
+import { addProtocol, type OwnProtocol, protocolNamed } from "@bft/core/protocols";
 import { codec, type HostMessage, type Own } from "../../src/own/host/messages.js";
 import { Certified, pack } from "../../src/own/host/values.js";
-import type { Message } from "../../src/own/interface.js";
+import type { Message, Replica, Rules } from "../../src/own/interface.js";
 import { requestOf } from "./forge.js";
 import { portsOf } from "./keys.js";
-import { LoneReplica, messagesIn } from "./lone-replica.js";
+import { effectsIn, LoneReplica, messagesIn } from "./lone-replica.js";
 
 /** A message as replica `from` sends it, or as it would send it if it lied. */
 export function saying(from: number, message: Message, epoch = 0): Signed<Own> {
@@ -59,3 +60,24 @@ export class Hosted {
 function said(effects: Parameters<typeof messagesIn>[0]): readonly Message[] {
   return (messagesIn(effects, "own") as unknown as Own[]).map(({ name, body }) => ({ ...JSON.parse(body), kind: name }));
 }
+
+let count = 0;
+
+/** Replica 3 among four, with these rules. */
+export function replicaWith(rules: (replica: Replica) => Rules, declared: Partial<OwnProtocol> = {}) {
+  const name = `./host-${count++}.js`;
+  const replicas: Replica[] = [];
+  addProtocol(name, {
+    tolerates: "lies",
+    certificates: { qc: { of: "vote", same: ["view"] } },
+    ...declared,
+    start(replica) {
+      replicas.push(replica);
+      return rules(replica);
+    },
+  });
+  return { name, replicas, hosted: new Hosted(name, 3) };
+}
+
+export const vote = { kind: "vote", view: 1 };
+export const reasonsIn = (effects: readonly Effect<MessageBase>[]) => effectsIn(effects, "dropped").map(({ reason }) => reason);
