@@ -81,9 +81,11 @@ export async function exploreAll(flags: Flags, output: Output): Promise<number> 
   }
   const size = `${counted(reached.states, "state")} in ${timeSpan(elapsed())}`;
   const random = counted(randomRuns, "random run");
-  const tried = reached.views === 0 ? `in ${random}` : `within ${counted(reached.views, "view")}, nor in ${random}`;
+  const timers = timeouts === 0 ? " without timers" : ` with timers only in ${counted(timeouts, "view")}`;
+  const within = `within ${counted(reached.views, "view")}${timeouts < reached.views ? timers : ""}`;
+  const tried = reached.views === 0 ? `in ${random}` : `${within}, nor in ${random}`;
   const verdict: Line = isComplete
-    ? [span("everything within the bound", "good"), span(`: no rule is broken; ${size}`)]
+    ? [span("everything within the bound", "good"), span(`: no rule is broken ${within}; ${size}`)]
     : [span(interrupted ? "interrupted" : "the time was not enough", "warn"), span(`: no rule is broken ${tried}; ${size}`)];
   const doubts = `${counted(reached.unconfirmed, "run")} looked wrong, but the simulator could not repeat them`;
   output.lines([verdict, ...(reached.unconfirmed > 0 ? [[span(doubts, "warn")]] : []), [span(MERGED, "dim")]]);
