@@ -1,12 +1,12 @@
 import { bytesEqual } from "./bytes.js";
-import { replicaId, replicaPrincipal } from "./ids.js";
+import { isNatural, replicaId, replicaPrincipal } from "./ids.js";
 import type { MessageBase, Ports } from "./machine.js";
 import { epochOf } from "./replication/epochs.js";
 import type { Claimed, Reply } from "./replication/messages.js";
 import type { Protocol } from "./replication/protocol.js";
 import type { Statement } from "./trace/statements.js";
 
-/** A signed message. Findings identify it by its tag. */
+/** A signed message. A `Finding` refers to the message by its `tag`. */
 export interface Deposition<Tag> {
   readonly signer: number;
   readonly statement: Statement;
@@ -40,7 +40,7 @@ function commitment(rule: Rule, view: number | null, seq: number | null, value: 
 
 function commitmentsIn({ statement, payload, reply }: Deposition<unknown>): readonly Commitment[] {
   if (reply !== null) {
-    // §4.1: a request is executed only once, at one sequence number. If the client asks again, the replica repeats its reply.
+    // §4.1: a request is executed only once, at one sequence number.
     const { client, timestamp, seq, ordered, results } = reply;
     return ordered ? [commitment("two-replies", null, seq, { seq, results }, `${client} ${timestamp}`)] : [];
   }
@@ -58,8 +58,7 @@ function commitmentsIn({ statement, payload, reply }: Deposition<unknown>): read
     case "accept":
       return statement.values.map(({ seq, digest }) => commitment("two-proposals", statement.view, seq, digest));
     default:
-      // Messages of other kinds don't prove that their signer lied. For example, a lying Raft leader can make a correct replica
-      // acknowledge two different entries in one slot.
+      // Other messages prove no lie. For example, a lying Raft leader can make a correct replica acknowledge two entries in one slot.
       return [];
   }
 }
@@ -75,30 +74,25 @@ function hiddenCertificate(a: Statement, b: Statement): Contradiction | null {
   const { view, seq } = a;
   const { newView, stableSeq, prepared } = b;
   // A view-change contains only certificates of its own epoch.
-  if (
-    view >= newView ||
-    epochOf(view) !== epochOf(newView) ||
-    seq <= stableSeq ||
-    prepared.some((each) => each.seq === seq && each.view >= view)
-  )
-    return null;
-  return { rule: "hidden-certificate", view: newView, seq };
+  const mustContain = view < newView && epochOf(view) === epochOf(newView) && seq > stableSeq;
+  const isHidden = mustContain && !prepared.some((each) => each.seq === seq && each.view >= view);
+  return isHidden ? { rule: "hidden-certificate", view: newView, seq } : null;
 }
 
-/** The number of subjects that are remembered for each signer. Under full load, a subject is forgotten after a few seconds or minutes. */
+/** For each signer. Under full load, a subject is forgotten after a few seconds or minutes. */
 const SUBJECTS_MAX = 20_000;
-/** When there are too many subjects, the oldest are deleted until this fraction of the limit is left. */
+/** The oldest subjects are deleted until this fraction of the limit is left. */
 const KEPT_PART = 0.9;
 const VIEW_CHANGES_MAX = 100;
 
-interface Signer<Tag> {
+class Signer<Tag> {
   /** The first message about each subject. A forged message is replaced once a genuine one contradicts it. */
-  readonly messages: Map<string, Deposition<Tag>>;
-  readonly viewChanges: Deposition<Tag>[];
-  /** No view-change of this signer has asked for a higher view. */
-  highestWanted: number;
+  readonly messages = new Map<string, Deposition<Tag>>();
+  readonly viewChanges: Deposition<Tag>[] = [];
+  /** The highest view that this signer has asked for. */
+  highestWanted = 0;
   /** Subjects on which the signer has already contradicted itself. */
-  readonly found: Set<string>;
+  readonly found = new Set<string>();
 }
 
 /** Finds replicas that contradict themselves. Checks signatures (with `genuine`) only after finding a contradiction. */
@@ -113,12 +107,7 @@ export class EvidenceBook<Tag> {
   }
 
   add(deposition: Deposition<Tag>): Finding<Tag> | null {
-    const signer = this.#signers.get(deposition.signer) ?? {
-      messages: new Map(),
-      viewChanges: [],
-      highestWanted: 0,
-      found: new Set(),
-    };
+    const signer = this.#signers.get(deposition.signer) ?? new Signer();
     this.#signers.set(deposition.signer, signer);
     return this.#contradicted(signer, deposition) ?? this.#hidden(signer, deposition);
   }
@@ -140,14 +129,13 @@ export class EvidenceBook<Tag> {
       for (const oldest of messages.keys()) {
         if (messages.size <= KEPT_PART * this.#subjectsMax) break;
         messages.delete(oldest);
-        // Also shrink `found`, or a liar that contradicts itself again and again could fill the memory.
+        // A liar could otherwise fill the memory with contradictions.
         found.delete(oldest);
       }
     }
     return null;
   }
 
-  /** Compares a commit with its signer's view-changes, or a view-change with its signer's commits. */
   #hidden(signer: Signer<Tag>, deposition: Deposition<Tag>): Finding<Tag> | null {
     const { messages, viewChanges, found } = signer;
     const { statement } = deposition;
@@ -174,7 +162,7 @@ function findingOf<Tag>(found: Contradiction, first: Deposition<Tag>, second: De
   return { accused: second.signer, first: first.tag, second: second.tag, ...found };
 }
 
-/** Finds the signed messages inside a message, such as the votes in certificates. Does not check their signatures. */
+/** Finds the signed messages inside a message, such as the votes in certificates. Checks no signatures. */
 export function* claimsIn(value: unknown): Generator<Claimed<MessageBase>> {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
   // Only signed messages have both of these fields.
@@ -199,7 +187,7 @@ export interface ProofContext {
 /** Checks that the accused signed both messages, and that they contradict each other. Never throws, even for hostile data. */
 export function verifyProof({ accused, first, second }: Proof, { protocol, replicas, verify }: ProofContext): ProofVerdict {
   const refused = (reason: ProofRefusal): ProofVerdict => ({ ok: false, reason });
-  if (!Number.isSafeInteger(accused) || accused < 0 || accused >= replicas) return refused("unknown-replica");
+  if (!isNatural(accused) || accused >= replicas) return refused("unknown-replica");
   const signer = replicaPrincipal(replicaId(accused));
   if (![first, second].every(({ payload, signature }) => verify(signer, payload, signature))) return refused("signature-invalid");
   const book = new EvidenceBook<string>(() => true);
@@ -219,8 +207,7 @@ export function bindingOf(
   { telling, toleratesLies }: Pick<Protocol, "telling" | "toleratesLies">,
   replicas: number,
 ): Pick<Deposition<unknown>, "statement" | "reply"> {
-  // If a protocol trusts its leader, a lying leader can make a correct replica give two different answers to one request. So
-  // different answers don't prove that the replica lied.
+  // If a protocol trusts its leader, different replies prove no lie, because a lying leader can make a correct replica give them.
   const reply = toleratesLies && message.kind === "reply" ? (message as Reply) : null;
   return { statement: telling.statementOf(message, { to: signer, replicas }), reply };
 }

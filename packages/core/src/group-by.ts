@@ -1,4 +1,4 @@
-/** Groups the items by key, in the order in which the keys first appear. Node.js 20 has no `Map.groupBy`. */
+/** Like `Map.groupBy`, which Node.js 20 lacks. */
 export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
   const groups = new Map<Key, [Item, ...Item[]]>();
   for (const item of items) {

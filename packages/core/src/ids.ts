@@ -1,16 +1,16 @@
 declare const brand: unique symbol;
 type Brand<Base, Name extends string> = Base & { readonly [brand]: Name };
 
-/** Index of a replica in the cluster, an integer from 0 to n-1 (§4). */
+/** From 0 to n-1 (§4). */
 export type ReplicaId = Brand<number, "ReplicaId">;
 
-/** Index of a client in the cluster's list of client keys, an integer >= 0. */
+/** An index into the cluster's list of client keys. */
 export type ClientId = Brand<number, "ClientId">;
 
-/** View number, an integer >= 0. The primary of view v is replica `v mod n` (§4). */
+/** The primary of view v is replica `v mod n` (§4). */
 export type View = Brand<number, "View">;
 
-/** Sequence number, an integer >= 0. The initial state has number 0, and the first batch gets number 1 (§4.2). */
+/** The initial state has number 0, and the first batch gets number 1 (§4.2). */
 export type SeqNum = Brand<number, "SeqNum">;
 
 /** Identifies a client's request: an integer >= 1 that grows with each request (§4.1, docs/adr/0025). */
@@ -19,7 +19,7 @@ export type Timestamp = Brand<number, "Timestamp">;
 /** A random number from 0 to 2^48-1. Each program that uses a client's key chooses one when it starts. */
 export type SessionId = Brand<number, "SessionId">;
 
-/** A SHA-256 hash as 64 lower-case hexadecimal digits. On the wire, it takes 32 bytes. */
+/** A SHA-256 hash as 64 lower-case hexadecimal digits. */
 export type Digest = Brand<string, "Digest">;
 
 /** The signer of a message. A replica and a client can have the same id. */
@@ -27,6 +27,10 @@ export type Principal = { readonly role: "replica"; readonly id: ReplicaId } | {
 
 export const replicaPrincipal = (id: ReplicaId): Principal => ({ role: "replica", id });
 export const clientPrincipal = (id: ClientId): Principal => ({ role: "client", id });
+
+export function isSamePrincipal(a: Principal, b: Principal): boolean {
+  return a.role === b.role && a.id === b.id;
+}
 
 export function principalName({ role, id }: Principal): string {
   return `${role} ${id}`;
@@ -40,9 +44,13 @@ export function requestText({ client, timestamp }: { readonly client: number; re
 /** The largest integer in any message. Larger numbers would lose precision. */
 export const INTEGER_MAX = Number.MAX_SAFE_INTEGER;
 
+export function isNatural(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
 function natural<Id extends number>(what: string): (value: number) => Id {
   return (value) => {
-    if (!Number.isSafeInteger(value) || value < 0) throw new RangeError(`${what} must be an integer >= 0, got ${value}`);
+    if (!isNatural(value)) throw new RangeError(`${what} must be an integer >= 0, got ${value}`);
     return value as Id;
   };
 }

@@ -1,17 +1,8 @@
 export * from "./bytes.js";
-export { ASKS_TOO, answerTo, type Verdict, verdictOn } from "./disk/first-start.js";
-export { type ClusterHere, DamageError, type Disk, type Heritage, Identity } from "./disk/identity.js";
+export * from "./disk/first-start.js";
+export * from "./disk/identity.js";
 export * from "./disk/log.js";
-export {
-  type Change,
-  type Decision,
-  isLogName,
-  type NamedLog,
-  NEVER_VOTED,
-  type ReplicaRecord,
-  withHeard,
-  withLossInLog,
-} from "./disk/record.js";
+export * from "./disk/record.js";
 export { groupBy } from "./group-by.js";
 export * from "./ids.js";
 export * from "./invariant.js";
@@ -33,15 +24,7 @@ export { NOTHING_SAVED, RecoveryError, type SavedState } from "./replication/rep
 export { continuedAfter, endOf, heritageOf, isUsable, successorState } from "./replication/replicated-state.js";
 export { clientCodecWithSuccession } from "./replication/succeeding.js";
 export { isSuccession, readSuccession, type Succession, successionOperation, whyNoSuccession } from "./replication/succession.js";
-export {
-  type Beginning,
-  digestOfOrder,
-  type End,
-  provenBeginning,
-  type Successor,
-  successionCodec,
-  successorOf,
-} from "./replication/succession-messages.js";
+export * from "./replication/succession-messages.js";
 export * from "./service.js";
 export * from "./service-calls.js";
 export { CODE_VERSION_OPERATION, codeIn, codeOperations, isCodeOperation } from "./service-code.js";
@@ -54,18 +37,8 @@ export { contentDigest, decodeNode, encodeLeaf, encodeNode, leavesOf, rootDigest
 export * from "./store/store.js";
 export { StoredLeaf } from "./store/stored-leaf.js";
 export { type Entry, type Leaf, type Snapshot, sameEntries, sizeOf, treeOf, treeOfLeaves, trieAppend } from "./store/trie.js";
-export {
-  type ClientHappening,
-  type Happening,
-  happeningText,
-  isTraceEvent,
-  type ReplicaHappening,
-  type Report,
-  type Retained,
-  readTraceEvent,
-  type TraceEvent,
-} from "./trace/events.js";
+export * from "./trace/events.js";
 export type { Proposed, Statement, ViewChangeClaim } from "./trace/statements.js";
 export * from "./trace/telling.js";
 export * from "./wire/cbor.js";
-export { isWireText, listed, quoted, utf8Length } from "./wire/text.js";
+export { isWireText, jsonIn, listed, quoted, utf8Length } from "./wire/text.js";

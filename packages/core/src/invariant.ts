@@ -1,4 +1,4 @@
-/** Thrown for a bug in our own code, never for a peer's mistake. The host then stops the replica and reports the error. */
+/** A bug in our own code, never a peer's mistake. The host then stops the replica. */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";
 }

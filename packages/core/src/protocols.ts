@@ -12,9 +12,8 @@ import tendermint from "./tendermint/tendermint.js";
 
 export type { Protocol as OwnProtocol } from "./own/interface.js";
 
-/** The protocols of the lecture, starting with the default. The cast hides the types of their messages. */
+/** The casts hide the types of the messages. */
 const BUILT_IN = [PBFT, MULTIPAXOS, RAFT] as unknown as readonly Protocol<MessageBase>[];
-/** Written against the same interface as users' own protocols. */
 const MODERN = [ownProtocol("hotstuff", hotstuff), ownProtocol("tendermint", tendermint)] as unknown as typeof BUILT_IN;
 
 /** The protocols that `bft compare` runs, and that a scenario runs unless it names its own. */
@@ -24,7 +23,7 @@ export const ALL_PROTOCOL_NAMES: readonly ProtocolName[] = [...BUILT_IN, ...MODE
 export const DEFAULT_PROTOCOL: ProtocolName = PBFT.name;
 
 const protocols = new Map([...BUILT_IN, ...MODERN].map((protocol) => [protocol.name, succeeding(protocol)]));
-/** Reads a protocol's module. The host provides this function, because the core cannot read files. */
+/** The host provides this function, because the core cannot read files. */
 let read: ((path: string) => OwnProtocol) | null = null;
 
 export function readProtocolsWith(reader: (path: string) => OwnProtocol): void {
@@ -54,18 +53,18 @@ export function protocolNamed(name: string): Protocol {
   return protocol;
 }
 
-/** Returns the protocol's words for things such as the view. For a protocol that this version of bft does not know, returns PBFT's words. */
+/** A protocol that this release does not know gets the words of PBFT. */
 export function wordsOf(protocol: string): ProtocolWords {
-  return protocolNamed(isProtocol(protocol) ? protocol : DEFAULT_PROTOCOL).words;
+  return (protocols.get(protocol) ?? PBFT).words;
 }
 
 export function titleOf(protocol: string): string {
-  return isProtocol(protocol) ? protocolNamed(protocol).title : protocol;
+  return protocols.get(protocol)?.title ?? protocol;
 }
 
-/** Returns whether a single liar can break the protocol. */
+/** Whether a single liar can break the protocol. */
 export function trustsLeader(protocol: string): boolean {
-  return isProtocol(protocol) && !protocolNamed(protocol).toleratesLies;
+  return protocols.get(protocol)?.toleratesLies === false;
 }
 
 /** True for users' own modules, and for their programs in any language. */
@@ -75,17 +74,15 @@ export function isOfUser(protocol: string): boolean {
 
 /** True for HotStuff, Tendermint, and users' own protocols with certificates. */
 export function isHosted(protocol: string): boolean {
-  return isProtocol(protocol) && protocolNamed(protocol).isHosted === true;
+  return protocols.get(protocol)?.isHosted === true;
 }
 
 /** Whether traces say which view a replica is in. */
 export function tellsViews(protocol: string): boolean {
-  if (!isProtocol(protocol)) return true;
-  const { isHosted = false, hasSecretViews = false } = protocolNamed(protocol);
-  return !isHosted && !hasSecretViews;
+  return !isHosted(protocol) && !protocols.get(protocol)?.hasSecretViews;
 }
 
-/** Returns the replica that leads a view, or null if the protocol elects its leaders. */
+/** Null if the protocol elects its leaders. */
 export function leaderOf(protocol: string, view: number, replicas: number): number | null {
-  return isProtocol(protocol) ? protocolNamed(protocol).leaderOf(view, replicas) : null;
+  return protocols.get(protocol)?.leaderOf(view, replicas) ?? null;
 }

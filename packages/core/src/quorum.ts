@@ -1,15 +1,15 @@
-import { type ReplicaId, replicaId, type View } from "./ids.js";
+import { isNatural, type ReplicaId, replicaId, type View } from "./ids.js";
 import { invariant } from "./invariant.js";
 
 /** The size of a cluster, and how many replicas its decisions require (§3, §4). */
 export interface QuorumSystem {
   /** n, the number of replicas. */
   readonly replicas: number;
-  /** f, the largest number of faulty replicas that the cluster tolerates. */
+  /** f, the number of faulty replicas that the cluster tolerates. */
   readonly faults: number;
-  /** The size of a quorum. Any two quorums share a replica that does not lie. In PBFT, the size is 2f+1 if n = 3f+1. */
+  /** Any two quorums share a replica that does not lie. In PBFT, this is 2f+1 if n = 3f+1. */
   readonly quorum: number;
-  /** Any group of this size contains a replica that does not lie. In PBFT, the size is f+1 (a weak certificate). */
+  /** Any group of this size contains a replica that does not lie. In PBFT, this is f+1 (a weak certificate). */
   readonly weakQuorum: number;
 }
 
@@ -21,7 +21,7 @@ export const majorityQuorums = quorumsOf(2);
 
 function quorumsOf(perFault: 2 | 3): (replicas: number, faults: number) => QuorumSystem {
   return (replicas, faults) => {
-    if (!Number.isSafeInteger(faults) || faults < 0) throw new RangeError(`f must be an integer >= 0, got ${faults}`);
+    if (!isNatural(faults)) throw new RangeError(`f must be an integer >= 0, got ${faults}`);
     const fewest = perFault * faults + 1;
     if (!Number.isSafeInteger(replicas) || replicas < fewest)
       throw new RangeError(`n must be an integer >= ${perFault}f+1 = ${fewest}, got ${replicas}`);
@@ -39,7 +39,6 @@ export interface CertificateSize {
   readonly fewer?: number;
 }
 
-/** How many votes a certificate needs: a quorum, unless the protocol says otherwise. */
 export function votesNeeded(
   { votes, fewer = 0 }: CertificateSize,
   system: Pick<QuorumSystem, "replicas" | "faults" | "quorum">,
@@ -47,7 +46,7 @@ export function votesNeeded(
   return Math.max(1, (votes?.(system) ?? system.quorum) - fewer);
 }
 
-/** The primary of a view: p = v mod n (§4). */
+/** p = v mod n (§4). */
 export function primaryOf(view: View, system: QuorumSystem): ReplicaId {
   return replicaId(view % system.replicas);
 }

@@ -14,7 +14,7 @@ import {
 } from "./service.js";
 import { changeCode, isCodeOperation, type ServiceHost, serviceNow } from "./service-code.js";
 import { PrefixStore, type Store } from "./store/store.js";
-import { isWireText, jsonIn, quotedLength } from "./wire/text.js";
+import { arrayIn, isWireText, quotedLength } from "./wire/text.js";
 
 /** A leaf of the state tree can hold the results of sixteen requests, and the leaf must fit into a message. */
 const RESULTS_BYTES_MAX = 262_144;
@@ -42,18 +42,6 @@ export const callService: Call = (host, store, { client, seq, steps = new StepBu
   const service = serviceNow(host);
   let bytesLeft = RESULTS_BYTES_MAX;
 
-  function execute(operation: string): OperationResult {
-    let result = refused("");
-    host.store.attempt(() => {
-      result = resultOf(operation);
-      const problem = whyNoResult(result.value, bytesLeft);
-      if (problem !== null) result = refused(problem);
-      return result.ok;
-    });
-    return result;
-  }
-
-  /** If the service throws, the operation fails with the same result on every correct replica. */
   function resultOf(operation: string): OperationResult {
     const isFirst = steps.left === REQUEST_STEPS_MAX;
     try {
@@ -66,7 +54,8 @@ export const callService: Call = (host, store, { client, seq, steps = new StepBu
   }
 
   return operations.map((operation) => {
-    const result = steps.left > 0 ? execute(operation) : refused(TOO_MANY_STEPS);
+    const execute = () => checked(resultOf(operation), bytesLeft);
+    const result = steps.left > 0 ? host.store.attempt(execute, isOk) : refused(TOO_MANY_STEPS);
     const { value } = result;
     if (value !== null) bytesLeft = Math.max(0, bytesLeft - quotedLength(value));
     // Each character of a result costs a whole step, because every replica encodes, signs, keeps and sends it.
@@ -75,24 +64,28 @@ export const callService: Call = (host, store, { client, seq, steps = new StepBu
   });
 };
 
-function whyNoResult(value: unknown, bytesMax: number): string | null {
-  if (value === null) return null;
-  if (typeof value !== "string") return "the service returned no result";
-  if (!isWireText(value)) return "the result is not well-formed Unicode text, or begins with a byte order mark";
+const isOk = ({ ok }: OperationResult) => ok;
+
+function checked(result: OperationResult, bytesMax: number): OperationResult {
+  const { value } = result;
+  if (value === null) return result;
+  if (typeof value !== "string") return refused("the service returned no result");
+  if (!isWireText(value)) return refused("the result is not well-formed Unicode text, or begins with a byte order mark");
   const bytes = quotedLength(value);
-  return bytes > bytesMax ? `the result has ${bytes} bytes, but this request has only ${bytesMax} bytes left` : null;
+  return bytes > bytesMax ? refused(`the result has ${bytes} bytes, but this request has only ${bytesMax} bytes left`) : result;
 }
 
 /** Marks the first operation of a request that has an idempotency key. The state stores the results for the latest keys. */
 const MARK = "\0once ";
 
-/** A request that contains only this operation is ordered, but the service never sees it: the operation has no valid key, so it is refused. */
+/** Ordered like any operation, but then refused, because it has no valid key. The service never sees it. */
 export const NO_OPERATION = MARK;
 
 /** After this many keys, each new key replaces the oldest one. */
 const KEYS_MAX = 10_000;
-/** Maximum length of the JSON text that stores the results for one key. */
+/** For the JSON text that stores the results of one key. */
 const RESULTS_LENGTH_MAX = 4096;
+const TOO_LONG = `the results are too long to be remembered; with an idempotency key they have at most ${RESULTS_LENGTH_MAX} characters`;
 
 export const IDEMPOTENCY_KEY = /^[!-~]{1,128}$/;
 
@@ -109,13 +102,11 @@ export function isIdempotencyOperation(operation: string): boolean {
 export const callOrdered: Call = (host, store, { client, seq, steps = new StepBudget() }, operations) => {
   const context = { client, seq, steps };
   const [first = "", ...rest] = operations;
-  if (isCodeOperation(first)) {
-    if (rest.length > 0) return operations.map(() => refused("new code needs a request of its own"));
-    return [changeCode(host, store, steps, first)];
-  }
+  const refuse = (why: string) => operations.map(() => refused(why));
+  if (isCodeOperation(first))
+    return rest.length > 0 ? refuse("new code needs a request of its own") : [changeCode(host, store, steps, first)];
   if (!isIdempotencyOperation(first)) return callService(host, store, context, operations);
   const [key = "", fingerprint = "", ...more] = first.slice(MARK.length).split(" ");
-  const refuse = (why: string) => operations.map(() => refused(why));
   if (!IDEMPOTENCY_KEY.test(key) || !IDEMPOTENCY_KEY.test(fingerprint) || more.length > 0)
     return refuse("an idempotency key has 1 to 128 visible ASCII characters");
   const memory = new PrefixStore(host.store, "o/");
@@ -127,26 +118,21 @@ export const callOrdered: Call = (host, store, { client, seq, steps = new StepBu
       return refuse("this idempotency key was used for other operations; use a new key for each request");
     return [succeeded("repeated"), ...results];
   }
-  let results: readonly OperationResult[] = [];
-  let text = "";
-  host.store.attempt(() => {
-    results = callService(host, store, context, rest);
-    text = JSON.stringify([fingerprint, results]);
-    return text.length <= RESULTS_LENGTH_MAX;
+  const results = host.store.attempt(() => {
+    const fresh = callService(host, store, context, rest);
+    const text = JSON.stringify([fingerprint, fresh]);
+    if (text.length > RESULTS_LENGTH_MAX) return null;
+    remember(memory, key, text);
+    return fresh;
   });
-  if (text.length > RESULTS_LENGTH_MAX)
-    return refuse(
-      `the results are too long to be remembered; with an idempotency key they have at most ${RESULTS_LENGTH_MAX} characters`,
-    );
-  remember(memory, key, text);
-  return [succeeded("executed"), ...results];
+  return results === null ? refuse(TOO_LONG) : [succeeded("executed"), ...results];
 };
 
-/** True if `text` is a valid stored result for an idempotency key, which `callOrdered` can read. */
+/** Whether `callOrdered` can read `text` as the stored results of an idempotency key. */
 export function isRemembered(text: string): boolean {
-  const value = jsonIn(text);
-  if (!Array.isArray(value) || typeof value[0] !== "string" || !Array.isArray(value[1])) return false;
-  return value[1].every((each) => typeof each?.ok === "boolean" && (each.value === null || typeof each.value === "string"));
+  const [fingerprint, results] = arrayIn(text);
+  if (typeof fingerprint !== "string" || !Array.isArray(results)) return false;
+  return results.every((each) => typeof each?.ok === "boolean" && (each.value === null || typeof each.value === "string"));
 }
 
 /** Also stores the order in which keys arrived, to find the oldest one. */

@@ -11,21 +11,19 @@ import {
   succeeded,
 } from "./service.js";
 import { type MerkleStore, PrefixStore, type Store } from "./store/store.js";
-import { jsonIn } from "./wire/text.js";
+import { jsonIn, splitOnce } from "./wire/text.js";
 
 /**
- * The operator can change the code of the service while the cluster runs. The new code travels in ordinary requests and becomes a
- * part of the replicated state. So it takes effect after the same request on every replica, whatever the protocol, and replicas
- * that recover or join later have it, too.
+ * The operator can change the service's code while the cluster runs. The code travels in ordinary requests and becomes part of
+ * the replicated state. So every replica switches to it after the same request, even a replica that recovers or joins later.
  */
 const MARK = "\0code ";
 
-/**
- * A piece has up to 8192 code points, so that it fits into a request and into a leaf of the state tree. A piece never ends between the two
- * halves of a surrogate pair, because the store would refuse it.
- */
+/** A piece fits into a request and into a leaf of the state tree. It never splits a surrogate pair, which the store would refuse. */
 const PIECE = /.{1,8192}/gsu;
 const PIECES_MAX = 2_000;
+
+const NOT_THE_OPERATOR = "only the operator can change the code";
 
 export type ServiceHost = Readonly<{ service: Service; store: MerkleStore }>;
 
@@ -33,34 +31,31 @@ type Command =
   | readonly ["piece", version: number, index: number | typeof FINAL, text: string]
   | readonly ["start", version: number, pieces: number, digest: string];
 
-/** The key of the name of the version that is in use. Missing until the code changes for the first time. */
+/**
+ * The key of the current version's name: `<number> <pieces> <digest> <operator's signature>`.
+ * Missing while the cluster has its first code, which is version 0.
+ */
 const NOW = "now";
 /**
- * If an order has this piece, a refusal is final: the order's version number is used up, so nobody can replay the order later, when the data
- * would allow it. Earlier releases neither send the piece nor know the rule.
+ * If the operator sends this piece, a refusal uses up the version number. So nobody can replay the refused commands later, when
+ * the data would allow them. Earlier releases don't know this rule.
  */
 const FINAL = "final";
-/** The key of the latest version number that was used, and of the count of refused orders. Missing until the first final refusal. */
+/** The key of `<latest used version number> <count of refusals>`. Missing until the first final refusal. */
 const REFUSED = "refused";
 
 function codeStore(tree: MerkleStore): Store {
   return new PrefixStore(tree, "u/", Number.POSITIVE_INFINITY);
 }
 
-/**
- * The result of this operation is the latest version number that was used, a space, and the code's digest if the operator's signature is known.
- * If there were final refusals, their count follows.
- */
+/** Its result is `<latest used version number> <digest, if the code is signed> <count of final refusals, if any>`. */
 export const CODE_VERSION_OPERATION = MARK;
 
 export function isCodeOperation(operation: string): boolean {
   return operation.startsWith(MARK);
 }
 
-/**
- * Returns the operations that replace version `before` of the code. Each of them needs a request of its own.
- * @param digest a hash of the code @param sign signs as the operator
- */
+/** Returns the operations that replace version `before`. Each needs a request of its own. `sign` signs as the operator. */
 export function codeOperations(
   before: number,
   code: string,
@@ -81,11 +76,6 @@ export function codeOperations(
   });
 }
 
-/** Returns the number of the version that this state uses. The code with which the cluster began is version 0. */
-function codeVersionIn(tree: MerkleStore): number {
-  return Number.parseInt(codeStore(tree).get(NOW) ?? "0", 10);
-}
-
 /** Returns the code that this state uses, or null if it has never changed. */
 export function codeIn(tree: MerkleStore): string | null {
   const store = codeStore(tree);
@@ -93,7 +83,7 @@ export function codeIn(tree: MerkleStore): string | null {
   return now === undefined ? null : assembled(store, now);
 }
 
-/** Removes all versions of the code except `kept`. Without `kept`, also forgets which version was in use. */
+/** Removes all versions except `kept`. Without `kept`, also forgets which version was in use. */
 export function forgetCode(tree: MerkleStore, kept: number | null = null): void {
   const store = codeStore(tree);
   for (const [key] of store.scan("", null, Number.POSITIVE_INFINITY))
@@ -101,8 +91,8 @@ export function forgetCode(tree: MerkleStore, kept: number | null = null): void 
 }
 
 /**
- * Returns the service with the code that this state uses. The state can come from another machine, so the code runs only if the operator
- * has started it. @throws OperationError if the code must not run, or cannot be loaded
+ * Returns the service with the code in this state. The state can come from another machine, so the code must be the operator's.
+ * @throws OperationError if the code must not run, or cannot be loaded
  */
 export function serviceNow({ service, store: tree }: ServiceHost): Service {
   const { builder } = service;
@@ -112,10 +102,7 @@ export function serviceNow({ service, store: tree }: ServiceHost): Service {
   return builder.serviceOf(now, () => (isSigned(now) ? provenCode : codeNamed)(builder, tree, now));
 }
 
-/**
- * Whether `name` contains the operator's signature, which earlier releases omitted. Replicas still execute unsigned code, but they don't accept it
- * in a state that comes from a single replica.
- */
+/** Earlier releases omitted the signature. Replicas still run unsigned code, but refuse it in a state from a single replica. */
 function isSigned(name: string): boolean {
   return name.split(" ").length > 3;
 }
@@ -137,8 +124,7 @@ export function hasUsableCode(tree: MerkleStore, { builder }: Service): boolean 
 function provenCode(builder: ServiceBuilder, tree: MerkleStore, name: string): string {
   const [version, pieces, digest = "", signature = ""] = name.split(" ");
   const command: Command = ["start", Number(version), Number(pieces), digest];
-  if (!builder.isFromOperator(JSON.stringify(command), signature))
-    throw new OperationError("only the operator can change the code");
+  if (!builder.isFromOperator(JSON.stringify(command), signature)) throw new OperationError(NOT_THE_OPERATOR);
   return codeNamed(builder, tree, name);
 }
 
@@ -151,30 +137,28 @@ function codeNamed({ digestOf }: ServiceBuilder, tree: MerkleStore, name: string
   return code;
 }
 
-/** `name` consists of the version's number, its number of pieces, its digest and the operator's signature. */
 function assembled(store: Store, name: string): string {
   const [version = "", pieces = ""] = name.split(" ");
   return Array.from({ length: Number(pieces) }, (_, index) => store.get(`${version}/${index}`) ?? "").join("");
 }
 
-/** Executes an operation that changes the code. `data` is the service's part of the store. If the operation fails, the old code stays. */
+/** `data` is the service's part of the store. If the operation fails, the old code stays. */
 export function changeCode(host: ServiceHost, data: Store, steps: StepBudget, operation: string): OperationResult {
   return orUndone(host.store, () => orderedCode(host, data, steps, operation));
 }
 
 function orderedCode(host: ServiceHost, data: Store, steps: StepBudget, operation: string): OperationResult {
   const { builder } = host.service;
-  const [signature = ""] = operation.slice(MARK.length).split(" ", 1);
-  const text = operation.slice(MARK.length + signature.length + 1);
+  const [signature, text = ""] = splitOnce(operation.slice(MARK.length));
   steps.use(STORE_CALL_STEPS + text.length);
   const store = codeStore(host.store);
   const now = store.get(NOW) ?? "";
-  const current = codeVersionIn(host.store);
+  const current = Number.parseInt(store.get(NOW) ?? "0", 10);
   const [latest = current, refusals = 0] = store.get(REFUSED)?.split(" ").map(Number) ?? [];
   const inUse = isSigned(now) ? now.split(" ")[2] : "";
   if (operation === CODE_VERSION_OPERATION) return succeeded(`${latest} ${inUse}${refusals === 0 ? "" : ` ${refusals}`}`);
   if (builder === undefined) return refused("the code of this service cannot change");
-  if (!builder.isFromOperator(text, signature)) return refused("only the operator can change the code");
+  if (!builder.isFromOperator(text, signature)) return refused(NOT_THE_OPERATOR);
   const command = jsonIn(text) as Command;
   const version = command[1];
   if (version !== latest + 1)
@@ -191,27 +175,22 @@ function orderedCode(host: ServiceHost, data: Store, steps: StepBudget, operatio
     // Check the pieces even if the builder has cached this version. Otherwise, replicas with different caches could disagree.
     const code = provenCode(builder, host.store, name);
     const next = builder.serviceOf(name, () => code);
-    // Don't migrate if the operator starts the same code again, because the data already has the new form.
+    // If the operator starts the same code again, the data already has the new form.
     if (digest !== now.split(" ")[2]) next.migrate?.(data, steps);
     store.put(NOW, name);
     return succeeded(`version ${version - refusals}`);
   });
   if (!result.ok && store.get(`${version}/${FINAL}`) === undefined) return result;
-  // Remove the other versions. A replica that replays its log begins with a state that contains the code that it needs.
+  // Old versions can go: a replica that replays its log starts from a saved state, which contains the code of that time.
   forgetCode(host.store, result.ok ? version : current);
   if (!result.ok || refusals > 0) store.put(REFUSED, `${version} ${refusals + (result.ok ? 0 : 1)}`);
   return result;
 }
 
-/** If the work throws, the operation fails with the same result on every correct replica, and changes nothing. */
+/** If `work` throws, the operation fails and changes nothing. */
 function orUndone(store: MerkleStore, work: () => OperationResult): OperationResult {
-  let result = refused("");
   try {
-    store.attempt(() => {
-      result = work();
-      return true;
-    });
-    return result;
+    return store.attempt(work, () => true);
   } catch (error) {
     if (error instanceof InvariantError) throw error;
     return refused(reasonOf(error));

@@ -7,7 +7,7 @@ import { isWireText } from "./wire/text.js";
 export type RequestContext = Readonly<{ client: ClientId; seq: SeqNum }>;
 
 export interface OperationContext extends RequestContext {
-  /** The number of steps remaining for the whole request. A service must charge its long computations to this budget. */
+  /** For the whole request. A service must charge its long computations to this budget. */
   readonly steps: StepBudget;
 }
 
@@ -18,12 +18,12 @@ export interface Service {
   /** Operations for tests and measurements. Built-in services have workloads instead. */
   readonly examples?: readonly string[];
   execute(store: Store, operation: string, context: OperationContext): OperationResult;
-  /** Called once when this code replaces older code, to convert the older code's data. @throws OperationError if the older code should stay */
+  /** Converts the data when this code replaces older code. @throws OperationError if the older code should stay */
   migrate?(store: Store, steps: StepBudget): void;
   readonly builder?: ServiceBuilder | undefined;
 }
 
-/** Thrown by a service to refuse an operation. The message becomes the result, so it must be the same on every replica. */
+/** Refuses an operation. The message becomes the result, so it must be the same on every replica. */
 export class OperationError extends Error {
   override readonly name = "OperationError";
 }
@@ -34,15 +34,15 @@ export const ENGINE_ERROR = /^(?:Type|Range|Reference|Syntax|URI|Eval)Error$/;
 export const succeeded = (value: string | null): OperationResult => ({ ok: true, value });
 export const refused = (reason: string): OperationResult => ({ ok: false, value: reason });
 
-/** The limit for one request, about 2 to 50 ms of work. It counts steps, because with a time limit, each replica would stop at a different point. */
+/** About 2 to 50 ms of work. A limit on time would stop each replica at a different point. */
 export const REQUEST_STEPS_MAX = 1_000_000;
 /** The cost of each call to the store, and the extra cost of each entry that a scan returns. */
 export const STORE_CALL_STEPS = 100;
 export const STORE_ENTRY_STEPS = 10;
-/** This many characters cost one step: in the text of operations, and in what the built-in services read and write in the store. */
+/** Applies to the text of operations, and to what the built-in services read and write. */
 export const CHARACTERS_PER_STEP = 4;
 
-/** Formats a number with commas, like `1,000,000`. `toLocaleString` would depend on the machine and slow down startup. */
+/** Returns text such as `1,000,000`. `toLocaleString` would depend on the machine and slow down startup. */
 export function grouped(value: number): string {
   return String(value).replace(/\B(?=(\d{3})+$)/g, ",");
 }
@@ -79,7 +79,7 @@ export class OutOfStepsError extends OperationError {
   }
 }
 
-/** Makes each call to the store use up steps, because nearly all of a built-in service's work happens in these calls. */
+/** Charges steps for each call to the store, where a built-in service does nearly all of its work. */
 export function metered(service: Service): Service {
   return {
     ...service,
@@ -107,10 +107,8 @@ function chargingStore(store: Store, steps: StepBudget): Store {
     },
     scan(from, to, limit) {
       const entries = store.scan(from, to, limit);
-      charge(
-        entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0),
-        entries.length,
-      );
+      const characters = entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
+      charge(characters, entries.length);
       return entries;
     },
   };
@@ -122,11 +120,7 @@ export interface ServiceBuilder {
   isFromOperator(command: string, signature: string): boolean;
   /** Like `isFromOperator`, but an order that was signed for an earlier cluster does not count (replication/succession.ts). */
   isOrderForNow(order: string, signature: string): boolean;
-  /** Returns the digest with which the operator names this code. */
   digestOf(code: string): string;
-  /**
-   * Returns the service of `version`, and caches it under that name. @param code reads the code, which takes time
-   * @throws Error with a reason that is the same on every replica
-   */
+  /** Caches the service, because reading `code` takes time. @throws Error with the same message on every replica */
   serviceOf(version: string, code: () => string): Service;
 }

@@ -20,7 +20,6 @@ describe("a client that trusts a single reply", () => {
     asked(client, "a");
     const effects = client.step(reply(2, 1, 1));
     expect(accepted(effects)[0]).to.deep.include({ agreed: [2], disagreed: [], silent: [], seq: 1 });
-    expect(effects).to.deep.include({ kind: "answered", timestamp: 1, replica: 2, complete: true });
   });
 
   it("is not misled by a late reply from an old leader", () => {

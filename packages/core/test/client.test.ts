@@ -181,13 +181,14 @@ describe("§4.1: a client", () => {
     expect(oldest(), "its own").to.equal(5);
   });
 
-  it("marks the answers to a request as complete once every replica has answered", () => {
+  it("counts a replica as silent until it has answered, even after the result is accepted", () => {
     const client = clientWith();
     submit(client, "x");
-    const answered = [0, 1, 2, 3].map((from) =>
-      client.step(replyOf(from, 1)).flatMap((effect) => (effect.kind === "answered" ? [effect.complete] : [])),
-    );
-    expect(answered).to.deep.equal([[false], [false], [false], [true]]);
+    const silent = [0, 1, 2, 3].map((from) => {
+      client.step(replyOf(from, 1));
+      return client.outcome(1 as Timestamp)?.silent;
+    });
+    expect(silent).to.deep.equal([undefined, [2, 3], [3], []]);
     expect(client.outcome(1 as Timestamp)?.agreed).to.deep.equal([0, 1, 2, 3]);
   });
 

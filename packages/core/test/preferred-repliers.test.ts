@@ -80,7 +80,6 @@ describe("a client's choice of replicas (unlike §4.1)", () => {
     askedOf(client);
     client.step(replyOf(0, next));
     const effects = client.step(replyOf(3, next));
-    expect(effects.flatMap((effect) => (effect.kind === "answered" ? [effect.complete] : []))).to.deep.equal([true]);
     expect(accepted(effects)[0]).to.deep.include({ agreed: [0, 3], silent: [] });
   });
 

@@ -111,7 +111,7 @@ describe("the code of a service", () => {
       const root = store.snapshot();
       const ports = portsOf(replicaPrincipal(0 as ReplicaId));
       const arriving = new ArrivingState();
-      for (const leaves of leafGroups(root)) arriving.add(leaves, ports.hash);
+      for (const leaves of leafGroups(root, 1 << 20)) arriving.add(leaves, ports.hash);
       return typeof arriving.finish(rootDigest(root, ports.hash), { ports, service }) !== "string";
     };
     expect(accepts()).to.equal(true);

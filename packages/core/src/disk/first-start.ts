@@ -11,11 +11,7 @@ import type { ReplicaRecord } from "./record.js";
  */
 export const ASKS_TOO = INTEGER_MAX;
 
-/**
- * Returns the answer of a replica that has a record.
- * @param key the public key of the replica that asks
- * @param executed how much this replica has executed since the cluster began
- */
+/** The answer to the replica with the public `key`, from a replica that has executed `executed` batches of this cluster. */
 export function answerTo(key: string, record: ReplicaRecord | null, executed: number): number {
   // A replica that has lost its `heard` list might have heard of the asker, so it must not answer 0.
   const mightHaveHeard = record === null || record.heard === null || record.heard.includes(key);
@@ -29,7 +25,7 @@ export interface Verdict {
   readonly answer: 0 | typeof ASKS_TOO;
 }
 
-/** Decides by the rules of docs/adr/0024. @param answers the latest answer of each other replica */
+/** Decides by the rules of docs/adr/0024, from the latest answer of each other replica. */
 export function verdictOn(
   answers: readonly number[],
   { replicas, quorum, weakQuorum }: Pick<QuorumSystem, "replicas" | "quorum" | "weakQuorum">,

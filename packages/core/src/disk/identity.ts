@@ -1,48 +1,33 @@
 import type { Machine, MessageBase } from "../machine.js";
 import { RecoveryError, type SavedState } from "../replication/replica-base.js";
 import { endOf, heritageOf, isUsable } from "../replication/replicated-state.js";
-import {
-  type Change,
-  type Decision,
-  decide,
-  type Found,
-  type NamedLog,
-  NEVER_VOTED,
-  type ReplicaRecord,
-  withoutEarlierLogs,
-  withoutPlace,
-} from "./record.js";
+import type { Change, Decision, Found, NamedLog, ReplicaRecord } from "./record.js";
+import { decide, NEVER_VOTED, withoutEarlierLogs, withoutPlace } from "./record.js";
 
 /** Durable data is missing or damaged. `message` is a clause that says what is wrong. */
 export class DamageError extends Error {
   override readonly name = "DamageError";
 }
 
-/** The files of one replica. A real replica keeps them in its folder, and the simulator has its own implementation. */
+/** The files of one replica, in its folder or in the simulator. */
 export interface Disk {
   /** Returns null if the record is missing or damaged. */
   readRecord(): ReplicaRecord | null;
-  /** `logs` returns the names of the log folders. `keys` returns the public keys whose secret keys are on this disk. */
+  /** The names of the log folders, and the public keys whose secret keys are on this disk. */
   logs(): readonly string[];
   keys(): readonly string[];
-  /** The replica can crash before any change. */
   carryOut(change: Change): void;
-  /**
-   * Repeats what the replica did with this log in an earlier cluster.
-   * @param beginning returns the state to start from if the log has no saved state @throws DamageError or RecoveryError
-   */
+  /** Replays the log of an earlier cluster, from `beginning` if the log has no saved state. @throws DamageError or RecoveryError */
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase>;
   /** The state with which the first cluster began. */
   initialState(): SavedState["state"];
-  /** A recent state that somebody has copied for a new replica. Any replica can have written it. */
+  /** A recent state that was copied for a new replica. Any replica can have written it. */
   copiedState(): SavedState["state"];
   removeCopy(): void;
 }
 
-/** A cluster as one of its replicas sees it. */
 export type ClusterHere = Found["cluster"];
 
-/** What a replica brings into the next cluster. */
 export type Heritage = Pick<ReturnType<typeof heritageOf>, "state" | "hasLostDisk">;
 
 /** Decides the replica's role (record.ts) at each start, and after each change of the members. */
@@ -52,10 +37,9 @@ export class Identity {
   #cluster: ClusterHere = { id: "", earlier: [], key: null };
   #record: ReplicaRecord | null = null;
   #hadRecord = true;
-  /** For each log, the result of replaying it, or the error. The results are cached, because replaying takes time. */
+  /** The outcome of replaying each log, because replaying takes time. */
   readonly #read = new Map<string, Heritage | Error>();
 
-  /** @param isSpread true if the replicas run on several machines */
   constructor(disk: Disk, isSpread: boolean) {
     this.#disk = disk;
     this.#isSpread = isSpread;
@@ -65,10 +49,7 @@ export class Identity {
     return this.#record;
   }
 
-  /**
-   * Call this at each start, after each change of the members, and after `note`.
-   * @param isNew whether the other replicas say that this replica has never voted; null if nobody knows yet
-   */
+  /** Call this again after `note`. For `isNew`, see `decide`. */
   enter(cluster: ClusterHere, isNew: boolean | null = null): Decision {
     this.#cluster = cluster;
     const disk = this.#disk;
@@ -106,8 +87,8 @@ export class Identity {
   }
 
   /**
-   * Call this if the replica has left, its key is gone, and nobody on this machine takes its place.
-   * @param cluster the cluster in which the replica has no place. It can be later than the cluster that was passed to `enter`.
+   * Call this if the replica has left, its key is gone, and nobody on this machine takes its place in `cluster`. That cluster can
+   * be later than the one that was passed to `enter`.
    */
   vacate(cluster: ClusterHere): void {
     this.#cluster = cluster;
@@ -117,7 +98,7 @@ export class Identity {
     for (const name of this.#disk.logs()) this.#disk.carryOut({ kind: "remove-log", name });
   }
 
-  /** Notes the error if a log can't be read, or the result of replaying the log if the caller already knows that result. */
+  /** Notes that a log can't be read, or what the caller knows that a replay would give. */
   note({ name }: NamedLog, what: Heritage | Error): void {
     this.#read.set(name, what);
   }

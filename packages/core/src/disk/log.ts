@@ -20,8 +20,8 @@ export type LogChange = Readonly<
 >;
 
 /**
- * Returns the changes that make `entries` durable. Messages that depend on the entries are sent only after all of the changes. A fetched state
- * can't be computed from the earlier records, so it is saved before its segment begins.
+ * Returns the changes that make `entries` durable. A fetched state can't be computed from the earlier records, so it is saved
+ * before its segment begins.
  */
 export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
   const at = entries.findLastIndex(({ kind }) => kind === "checkpoint-stable");
@@ -31,12 +31,12 @@ export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
       { kind: "append", records: recordsIn(entries), sync: entries.some((entry) => entry.kind === "persist" && entry.sync) },
     ];
   const { seq, state: root, records } = checkpoint;
-  // Leave out the records between a fetched state and the last checkpoint. They don't fit the old segment, and the checkpoint repeats what is needed.
+  // The records between a fetched state and the last checkpoint don't fit the old segment. The checkpoint repeats what is needed.
   const fetchedAt = entries.findIndex((entry) => entry.kind === "checkpoint-stable" && entry.isFetched === true);
   const isFetched = fetchedAt >= 0;
   const before = recordsIn(entries.slice(0, isFetched ? fetchedAt : at));
   return [
-    // Always sync these records. Otherwise, a crash could lose them but keep the new segment.
+    // Without a sync, a crash could lose these records but keep the new segment.
     { kind: "append", records: before, sync: true },
     ...(isFetched ? [{ kind: "save-state", seq, root, isFetched } as const] : []),
     { kind: "begin-segment", seq, records: [...records, ...recordsIn(entries.slice(at + 1))] },

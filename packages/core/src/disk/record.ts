@@ -8,9 +8,7 @@ export interface ReplicaRecord {
   readonly key: string | null;
   /** The last log gets all new records. Earlier logs are kept only to compute its first state, until a state is saved in the last log. */
   readonly logs: readonly NamedLog[];
-  /**
-   * On several machines: the public keys of the members that have ever sent this replica a message. Null if the list was lost.
-   */
+  /** On several machines: the public keys of the members that have ever sent this replica a message. Null if the list was lost. */
   readonly heard: readonly string[] | null;
 }
 
@@ -23,10 +21,9 @@ export interface NamedLog {
   readonly lost: boolean;
 }
 
-/** The record of a replica that has never voted. */
 export const NEVER_VOTED: ReplicaRecord = { key: null, logs: [], heard: [] };
 
-/** What a replica finds when it starts, or when its cluster has ended and another one continues. */
+/** What a replica finds when it starts, or when a new cluster continues its old one. */
 export interface Found {
   /** True if the replicas run on several machines. Then a new replica has no record yet, so it must ask whether it is new. */
   readonly isSpread: boolean;
@@ -36,36 +33,33 @@ export interface Found {
   readonly keys: readonly string[];
   /** Null if the record is missing or damaged. */
   readonly record: ReplicaRecord | null;
-  /** The names of the folders with logs. */
   readonly logs: readonly string[];
-  /** Reads a log, and returns whether it has all of the replica's votes, says that some are lost, or is damaged. */
   readonly read: (log: NamedLog) => "knows-votes" | "lost-votes" | "damaged";
 }
 
 /** A change to the replica's folder. The replica can crash before any change. */
-export type Change =
-  | { readonly kind: "create-log" | "remove-log" | "set-aside"; readonly name: string }
+export type Change = Readonly<
+  | { kind: "create-log" | "remove-log" | "set-aside"; name: string }
   /** Replaces the record atomically. */
-  | { readonly kind: "write-record"; readonly record: ReplicaRecord }
-  /** Makes the earlier changes durable, so that a power failure can't undo them. */
-  | { readonly kind: "sync" };
+  | { kind: "write-record"; record: ReplicaRecord }
+  /** Makes the earlier changes survive a power failure. */
+  | { kind: "sync" }
+>;
 
-export type Decision = Readonly<{
-  /** The caller must make these changes, in order, before the replica takes its role. */
-  changes: readonly Change[];
-}> &
-  Readonly<
+/** The caller must make the `changes`, in order, before the replica takes its role. */
+export type Decision = Readonly<
+  { changes: readonly Change[] } & (
     | { role: "member"; record: ReplicaRecord }
     /** The replica must first ask the other replicas whether they have heard of it (first-start.ts). */
     | { role: "asks" }
     /** The replica acts as a client until the members change. */
     | { role: "waits" }
-    /** The replica is no longer a member. */
     | { role: "leaves" }
     | { role: "needs-key" }
     /** `cluster.json` is older than the record, so somebody has restored an old copy. */
     | { role: "outdated"; cluster: string }
-  >;
+  )
+>;
 
 /** @param isNew whether the other replicas say that this replica has never voted; null if nobody knows yet */
 export function decide(found: Found, isNew: boolean | null = null): Decision {
@@ -95,7 +89,7 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
 
   const knowsVotes = record === null ? knowsWithoutRecord(isSpread, last, isNew) : knowsVotesFrom(last, cluster.id, read);
   if (knowsVotes === null) return { role: "asks", changes: [] };
-  // Reading a log takes time, so logs before the last one are checked only if this cluster's log has to be replaced.
+  // Reading takes time, so logs before the last one are checked only if this cluster's log has to be replaced.
   const isLegible = (log: NamedLog) => log.name !== "" && (isOwn || log === last ? read(log) !== "damaged" : true);
   const earlier = logs.filter((log) => log.cluster !== cluster.id && isLegible(log));
   const log = { cluster: cluster.id, name: newName(cluster.id, record === null ? undefined : last), lost: !knowsVotes };
@@ -118,7 +112,7 @@ function knowsVotesFrom(last: NamedLog | undefined, cluster: string, read: Found
   return last.cluster !== cluster && !last.lost && read(last) === "knows-votes";
 }
 
-/** On one machine, each new member gets a record, so a missing record is a loss. On several, the folder can be a fresh copy, so `isNew` decides. */
+/** On one machine, every new member gets a record, so a missing record is lost. On several, the folder can be a fresh copy. */
 function knowsWithoutRecord(isSpread: boolean, last: NamedLog | undefined, isNew: boolean | null): boolean | null {
   return isSpread && last === undefined ? isNew : false;
 }
@@ -131,7 +125,7 @@ function removing(logs: readonly string[], { logs: named }: ReplicaRecord): read
   return logs.filter((name) => !named.some((log) => log.name === name)).map((name) => ({ kind: "remove-log", name }));
 }
 
-/** The names of logs contain their cluster and a number, because a cluster's log can be lost and begun again. */
+/** A name contains the cluster and a number, because a cluster's log can be lost and begun again. */
 const LOG_NAME = /^log-([^-]+)-(\d+)$/;
 
 export function isLogName(name: string): boolean {
@@ -160,24 +154,23 @@ function logsWithoutRecord({ cluster, logs }: Found): readonly NamedLog[] {
 }
 
 /**
- * Returns the record of a replica that has no place in `cluster`, and so needs no logs. The record still names the cluster, because somebody could
- * copy the replica's first files to this machine again. The replica must not then vote in an earlier cluster as if it were new.
+ * The record of a replica without a place in `cluster`. It still names the cluster, because somebody could copy the replica's
+ * first files to this machine again. The replica must not then vote in an earlier cluster as if it were new.
  */
 export function withoutPlace({ key, logs }: ReplicaRecord, cluster: string, read: Found["read"]): ReplicaRecord {
   return { key, logs: [{ cluster, name: "", lost: !knowsVotesFrom(logs.at(-1), cluster, read) }], heard: [] };
 }
 
-/** Clears `lost` in the record. Call this once the newest log itself says that votes are lost, or the replica has joined again. */
+/** Call this once the newest log itself says that votes are lost, or the replica has joined again. */
 export function withLossInLog(record: ReplicaRecord): ReplicaRecord {
   return { ...record, logs: record.logs.map((log) => ({ ...log, lost: false })) };
 }
 
-/** Once a state is saved in the newest log, the earlier ones can go. */
 export function withoutEarlierLogs(record: ReplicaRecord): ReplicaRecord {
   return { ...record, logs: record.logs.slice(-1) };
 }
 
-/** Adds `member` to `heard`. Call this before the member's first message has an effect. Returns null if the record needs no change. */
+/** Call this before the member's first message has an effect. Returns null if the record needs no change. */
 export function withHeard(record: ReplicaRecord, member: string, members: readonly string[]): ReplicaRecord | null {
   if (record.heard === null || record.heard.includes(member)) return null;
   return { ...record, heard: [...record.heard.filter((key) => members.includes(key)), member] };

@@ -1,7 +1,7 @@
 /**
- * Returns the midpoint of the replicas' `times`, or null if there are fewer than 2f+1. The f lowest and the f highest can be lies, so they don't
- * count (Welch, Lynch '88). Each replica repeatedly sets its own time to the result. So the times of all correct replicas converge and stay
- * together, even if their clocks are hours apart, and a replica that has restarted follows the other replicas.
+ * Returns the midpoint of the replicas' `times`, or null if there are fewer than 2f+1. The f lowest and the f highest can be
+ * lies, so they don't count (Welch, Lynch '88). Each replica repeatedly adopts the result, so the times of correct replicas
+ * converge.
  */
 export function agreedTime(times: readonly number[], faults: number): number | null {
   const [lowest, ...higher] = [...times].sort((a, b) => a - b).slice(faults, Math.max(faults, times.length - faults));

@@ -9,17 +9,6 @@ import { checkCommand, claimed, clientCodec, command, WIRE_LIMITS } from "./mess
 import type { CarriedBatch } from "./protocol.js";
 import { namesOf } from "./request-pool.js";
 
-/** The commands in one Paxos instance or one entry of Raft's log. A no-op has none. */
-export interface Value {
-  readonly digest: Digest;
-  /** The encoding on the network and on disk. The digest covers exactly these bytes. */
-  readonly bytes: Uint8Array;
-  readonly commands: readonly Command[];
-  readonly summary: Summary;
-  /** Keeps only the encoded bytes and the summary, because the decoded commands take up several times as much memory. */
-  pack(): void;
-}
-
 /** What `bft status` shows of a batch. */
 type Summary = Pick<SlotStatus, "requests" | "operations" | "contains">;
 
@@ -27,43 +16,45 @@ function summaryOf(commands: readonly Command[]): Summary {
   return { requests: commands.length, operations: operationsIn({ commands }), contains: namesOf(commands) };
 }
 
-class PlainValue implements Value {
+/** The commands in one Paxos instance or one entry of Raft's log. A no-op has none. */
+export class Value<C extends Command = Command> {
   readonly digest: Digest;
+  /** The encoding on the network and on disk. The digest covers exactly these bytes. */
   readonly bytes: Uint8Array;
-  #commands: readonly Command[] | null;
+  #commands: readonly C[] | null;
   #summary: Summary | null = null;
 
-  constructor(commands: readonly Command[], bytes: Uint8Array, digest: Digest) {
-    this.#commands = commands;
-    this.bytes = bytes;
+  constructor(commands: readonly C[], bytes: Uint8Array, digest: Digest) {
     this.digest = digest;
+    this.bytes = bytes;
+    this.#commands = commands;
   }
 
-  get commands(): readonly Command[] {
-    return this.#commands ?? readList(commandList, this.bytes) ?? [];
+  get commands(): readonly C[] {
+    return this.#commands ?? (this.unpack() as readonly C[]);
   }
 
   get summary(): Summary {
     return this.#summary ?? summaryOf(this.commands);
   }
 
+  /** Keeps only the bytes and the summary, because the decoded commands take several times as much memory. */
   pack(): void {
     this.#summary = this.summary;
     this.#commands = null;
   }
+
+  protected unpack(): readonly Command[] {
+    return readList(commandList, this.bytes) ?? [];
+  }
 }
 
-/** A value whose bytes also contain the clients' signatures. PBFT and users' own protocols use such values. */
-export class Batch implements Value {
-  readonly digest: Digest;
-  readonly bytes: Uint8Array;
+/** A value whose bytes also contain the clients' signatures. PBFT and users' own protocols use it. */
+export class Batch extends Value<Request> {
   #requests: readonly Claimed<Request>[] | null;
-  #commands: readonly Request[] | null = null;
-  #summary: Summary | null = null;
 
   constructor(requests: readonly Claimed<Request>[], bytes: Uint8Array, digest: Digest) {
-    this.digest = digest;
-    this.bytes = bytes;
+    super(requests.map(messageOf), bytes, digest);
     this.#requests = requests;
   }
 
@@ -71,22 +62,17 @@ export class Batch implements Value {
     return this.#requests ?? readList(requestList, this.bytes) ?? [];
   }
 
-  get commands(): readonly Request[] {
-    if (this.#requests === null) return this.requests.map(({ message }) => message);
-    this.#commands ??= this.requests.map(({ message }) => message);
-    return this.#commands;
-  }
-
-  get summary(): Summary {
-    return this.#summary ?? summaryOf(this.commands);
-  }
-
-  pack(): void {
-    this.#summary = this.summary;
+  override pack(): void {
+    super.pack();
     this.#requests = null;
-    this.#commands = null;
+  }
+
+  protected override unpack(): readonly Request[] {
+    return this.requests.map(messageOf);
   }
 }
+
+const messageOf = ({ message }: Claimed<Request>) => message;
 
 const REQUESTS_MAX = WIRE_LIMITS.batchOperationsMax;
 const requestList = list(
@@ -102,7 +88,7 @@ function readList<T>(field: Field<readonly T[]>, bytes: Uint8Array): readonly T[
   return decoded.ok ? decoded.message : null;
 }
 
-/** The digest of a batch without requests: the SHA-256 of an empty list in CBOR. */
+/** The SHA-256 of an empty list in CBOR. */
 export const EMPTY_DIGEST = "76be8b528d0075f7aae98d6fa57a6d3c83ae480a8469e668d7b0af968995ac71";
 
 export function makeBatch(requests: readonly Claimed<Request>[], { hash }: Pick<Ports, "hash">): Batch {
@@ -119,7 +105,7 @@ export function readBatch(bytes: Uint8Array, digest: Digest): Batch | null {
 
 export function makeValue(commands: readonly Command[], { hash }: Pick<Ports, "hash">): Value {
   const bytes = encodeWire(commandList.write(commands));
-  return new PlainValue(commands, bytes, hash(bytes));
+  return new Value(commands, bytes, hash(bytes));
 }
 
 /** A new leader proposes no-ops: in Multi-Paxos to fill gaps, in Raft to find out what is committed. */
@@ -129,7 +115,7 @@ export function noOp(ports: Pick<Ports, "hash">): Value {
 
 export function readValue(bytes: Uint8Array, { hash }: Pick<Ports, "hash">): Value | null {
   const commands = readList(commandList, bytes);
-  return commands && new PlainValue(commands, copyBytes(bytes), hash(bytes));
+  return commands && new Value(commands, copyBytes(bytes), hash(bytes));
 }
 
 export function carriedBatch(seq: number, value: Value | null): readonly CarriedBatch[] {

@@ -2,7 +2,6 @@ import type { ReplicaId } from "../ids.js";
 import type { Signed } from "../machine.js";
 import type { Reply, Request } from "./messages.js";
 
-/** A request whose answers still matter. */
 export interface Pending {
   readonly inOrder: boolean;
   readonly request: Signed<Request>;
@@ -31,14 +30,14 @@ export function timerOf(pending: Pending): string {
   return `retry ${pending.request.message.timestamp}`;
 }
 
-/** Number of requests that every replica answers while the client learns which replicas are fast. */
+/** For how many requests all replicas reply, while the client measures which replicas are fast. */
 const LEARNING = { min: 4, max: 1024 } as const;
-/** Number of requests that only the fast replicas answer before the next measurement. */
+/** For how many requests only the fast replicas reply, before the next measurement. */
 const PREFERRING = 128;
 
 /**
- * Chooses the fastest replicas, as many as must agree. If the chosen replicas fail, the next measurement lasts twice as long. So a liar that is
- * fast only during measurements causes less and less delay.
+ * Chooses the `count` fastest replicas to reply. If they fail, the next measurement lasts twice as long. So a liar that is fast
+ * only during measurements causes less and less delay.
  */
 export class PreferredRepliers {
   /** How often each replica was among the first to agree in this measurement. */
@@ -46,16 +45,14 @@ export class PreferredRepliers {
   #learning: number = LEARNING.min;
   #left: number = LEARNING.min;
   #preferring = false;
-  /** The replicas that are asked to reply: the primary, if there is one, and the fastest other replicas. */
   #chosen: { readonly primary: ReplicaId | null; readonly replicas: readonly ReplicaId[] } | null = null;
   readonly #count: number;
 
-  /** @param count how many replicas must agree */
   constructor(count: number) {
     this.#count = count;
   }
 
-  /** Returns the replicas that should reply, in order of id, or null for all. They include the primary, because it gets the request anyway. */
+  /** Returns the repliers in order of id, or null for all. They include the primary, because it gets the request anyway. */
   next(primary: ReplicaId | null): readonly ReplicaId[] | null {
     if (this.#left === 0 && this.#preferring) this.#learn(this.#learning / 2);
     else if (this.#left === 0) {

@@ -1,8 +1,8 @@
-import type { ClientId, SeqNum, SessionId, Timestamp } from "../ids.js";
+import { type ClientId, isNatural, type SeqNum, type SessionId, type Timestamp } from "../ids.js";
 import { invariant } from "../invariant.js";
 import type { OperationResult } from "../machine.js";
 import type { Store } from "../store/store.js";
-import { jsonIn } from "../wire/text.js";
+import { arrayIn } from "../wire/text.js";
 import type { LastSession, Request } from "./messages.js";
 
 export type CachedReply = Readonly<{ timestamp: Timestamp; seq: SeqNum; results: readonly OperationResult[] }>;
@@ -52,18 +52,20 @@ export class ClientTable {
   }
 
   /** Returns null if the request was not executed, or if its reply is no longer kept. */
-  cached({ client, session, timestamp }: Place): CachedReply | null {
-    const row = this.#row(client);
-    const found = session === row.session ? find(row, timestamp) : undefined;
-    if (found === undefined) return null;
-    const [seq, results] = JSON.parse(found.text) as [SeqNum, [boolean, string | null][]];
-    return { timestamp, seq, results: results.map(([ok, value]) => ({ ok, value })) };
+  cached(request: Place): CachedReply | null {
+    const text = this.#replyText(request);
+    if (text === undefined) return null;
+    const [seq, results] = JSON.parse(text) as [SeqNum, [boolean, string | null][]];
+    return { timestamp: request.timestamp, seq, results: results.map(([ok, value]) => ({ ok, value })) };
   }
 
-  /** The length of the text that `cached` reads; 0 if there is none. */
-  cachedLength({ client, session, timestamp }: Place): number {
+  cachedLength(request: Place): number {
+    return this.#replyText(request)?.length ?? 0;
+  }
+
+  #replyText({ client, session, timestamp }: Place): string | undefined {
     const row = this.#row(client);
-    return (session === row.session && find(row, timestamp)?.text.length) || 0;
+    return session === row.session ? find(row, timestamp)?.text : undefined;
   }
 
   last(client: ClientId): LastSession {
@@ -85,7 +87,7 @@ export class ClientTable {
     const later = row.replies.findLastIndex((reply) => reply.timestamp < timestamp) + 1;
     row.replies.splice(later, 0, { timestamp, text });
     row.floor = Math.max(row.floor, oldest - 1);
-    // A client may have at most `window` outstanding requests. If it has more, the table drops the oldest reply to that client.
+    // A correct client never has more than `window` outstanding requests. Any other client loses its oldest reply.
     if (row.replies.length > this.#window) row.floor = Math.max(row.floor, row.replies[0]?.timestamp ?? 0);
     while (row.replies[0] !== undefined && row.replies[0].timestamp <= row.floor) row.replies.shift();
     this.#changed.add(client);
@@ -123,17 +125,14 @@ export class ClientTable {
   }
 }
 
-/** True if the table can parse the store entry with this `key` and `text`. */
 export function isReadable(key: string, text: string): boolean {
-  const isWhole = (value: unknown) => Number.isSafeInteger(value) && Number(value) >= 0;
   const isResult = (value: unknown) =>
     Array.isArray(value) && typeof value[0] === "boolean" && (value[1] === null || typeof value[1] === "string");
   const [, client, timestamp] = /^(\d{1,10})(?:\/(\d{16}))?$/.exec(key) ?? [];
-  const value = jsonIn(text);
-  if (client === undefined || !Array.isArray(value)) return false;
-  const [first, second] = value;
-  if (timestamp === undefined) return (first === null || isWhole(first)) && isWhole(second);
-  return isWhole(Number(timestamp)) && isWhole(first) && Array.isArray(second) && second.every(isResult);
+  if (client === undefined) return false;
+  const [first, second] = arrayIn(text);
+  if (timestamp === undefined) return (first === null || isNatural(first)) && isNatural(second);
+  return isNatural(Number(timestamp)) && isNatural(first) && Array.isArray(second) && second.every(isResult);
 }
 
 function isDone(row: ClientRow, timestamp: number): boolean {
@@ -149,15 +148,14 @@ function find({ replies }: ClientRow, timestamp: number): { readonly text: strin
   return replies.findLast((reply) => reply.timestamp === timestamp);
 }
 
-/** The timestamp is padded to the 16 digits of 2^53, because keys must sort by timestamp. */
+/** Pads the timestamp to the 16 digits of 2^53, so that the keys sort by timestamp. */
 function replyKey(client: ClientId, timestamp: number): string {
   return `${client}/${String(timestamp).padStart(16, "0")}`;
 }
 
-/** Each program that uses a client's key has its own session, with later timestamps than the session before. */
 export type Session = Readonly<{ id: SessionId; after: Timestamp | null }>;
 
-/** A session skips up to this many timestamps, because an earlier program might have used them for requests that were never executed. */
+/** A session skips up to this many timestamps, which an earlier program might have used for requests that never executed. */
 const GAP_MAX = 2 ** 20;
 
 export function firstIn({ id, after }: Session): number {
@@ -165,9 +163,8 @@ export function firstIn({ id, after }: Session): number {
 }
 
 /**
- * Counts the replicas that report a later session. `couldFollow` counts only reported sessions that can have begun after the first request
- * of session `id`: they are not in `earlier`, and their timestamp is high enough.
- * @param earlier the sessions that are known to have existed before session `id`
+ * Counts the replicas that report a later session. `couldFollow` counts those whose session might have begun after the first
+ * request of session `id`. The sessions in `earlier` are known to be older than session `id`.
  */
 export function laterSessions(
   { id, after }: Session & { readonly after: Timestamp },

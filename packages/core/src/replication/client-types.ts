@@ -4,13 +4,13 @@ import type { ClientMessage } from "./messages.js";
 import type { Beginning, Successor } from "./succession-messages.js";
 
 export interface ClientRules {
-  /** Number of matching replies that confirm a result: a quorum if reads are fast, else f+1 if f replicas can lie, else 1. */
+  /** How many matching replies confirm a result: a quorum if reads are fast, else `liars` + 1. */
   readonly answers: number;
-  /** Number of replicas that can lie. If more replicas than this say the same thing, at least one of them is correct. */
+  /** How many replicas can lie. */
   readonly liars: number;
   /** At least this many replicas eventually answer. */
   readonly quorum: number;
-  /** Who gets a request first: the primary of the latest known view, the last replica that answered (the leader), or all replicas. */
+  /** Who gets a request first. With `who-answered`, only the leader replies. */
   readonly asks: "primary-of-view" | "who-answered" | "all";
 }
 
@@ -19,9 +19,8 @@ export interface ClientConfig extends ClientRules {
   readonly replicas: number;
   /** How many requests can be outstanding. This must equal the replicas' `clientWindow`. */
   readonly window: number;
-  /** How long to wait for the primary before the request goes to all replicas (§4.1). The wait doubles with each attempt. */
+  /** The wait for the primary, before the request goes to all replicas (§4.1). It doubles with each attempt. */
   readonly retryMs: number;
-  /** A random number that is different for each program that uses this client's key. */
   readonly session: SessionId;
   /** The client's last executed timestamp: 0 in a new cluster, null if the client must ask the replicas. */
   readonly after: Timestamp | null;
@@ -33,36 +32,30 @@ export interface ClientConfig extends ClientRules {
   readonly reads: "ordered" | "fast";
 }
 
-export type ClientInput =
-  /** `readOnly`: the operations change nothing. `replies`: if this is `enough`, not all replicas have to reply. */
-  | {
-      readonly kind: "submit";
-      readonly operations: readonly string[];
-      readonly readOnly?: boolean;
-      readonly replies?: "all" | "enough";
-      readonly inOrder?: boolean;
-    }
-  | { readonly kind: "message"; readonly signed: SignedOf<ClientMessage | Successor> }
-  | { readonly kind: "timer-fired"; readonly timer: string }
-  /** Switches the client to the cluster that has succeeded its old cluster. The client has no links to the new replicas yet. */
-  | { readonly kind: "succeed"; readonly rules: ClientRules; readonly replicas: number; readonly ports: Ports }
+export type ClientInput = Readonly<
+  /** `replies`: if this is `enough`, not all replicas have to reply. */
+  | { kind: "submit"; operations: readonly string[]; readOnly?: boolean; replies?: "all" | "enough"; inOrder?: boolean }
+  | { kind: "message"; signed: SignedOf<ClientMessage | Successor> }
+  | { kind: "timer-fired"; timer: string }
+  /** Switches the client to the next cluster. The client has no links to the new replicas yet. */
+  | { kind: "succeed"; rules: ClientRules; replicas: number; ports: Ports }
   /** `hint` is the view that the replica reports. It helps the client to guess the primary. */
-  | { readonly kind: "link"; readonly replica: ReplicaId; readonly up: boolean; readonly hint: number | null };
+  | { kind: "link"; replica: ReplicaId; up: boolean; hint: number | null }
+>;
 
-export type ClientEffect =
-  | { readonly kind: "send"; readonly to: ReplicaId; readonly signed: SignedOf<ClientMessage> }
-  | { readonly kind: "start-timer"; readonly timer: string; readonly delayMs: number }
-  | { readonly kind: "cancel-timer"; readonly timer: string }
-  | { readonly kind: "submitted"; readonly timestamp: Timestamp }
-  /** Enough replicas gave matching replies, so the result is correct (§4.1). This happens once per request. */
-  | { readonly kind: "accepted"; readonly outcome: Outcome }
+export type ClientEffect = Readonly<
+  | { kind: "send"; to: ReplicaId; signed: SignedOf<ClientMessage> }
+  | { kind: "start-timer"; timer: string; delayMs: number }
+  | { kind: "cancel-timer"; timer: string }
+  | { kind: "submitted"; timestamp: Timestamp }
+  /** Enough replicas gave matching replies (§4.1). This happens once per request. */
+  | { kind: "accepted"; outcome: Outcome }
   /** The request was submitted again, because a read got no quorum, or another program with this key began its session first. */
-  | { readonly kind: "fell-back"; readonly from: Timestamp; readonly to: Timestamp }
-  /** The client's cluster has ended, and another one continues. The host must answer with `succeed`. */
-  | ({ readonly kind: "succeeded"; readonly proof: Signed } & Beginning)
-  /** `complete` is true once all expected replicas have answered. */
-  | { readonly kind: "answered"; readonly timestamp: Timestamp; readonly replica: ReplicaId; readonly complete: boolean }
-  | { readonly kind: "dropped"; readonly from: ReplicaId; readonly reason: ClientDropReason };
+  | { kind: "fell-back"; from: Timestamp; to: Timestamp }
+  /** A new cluster continues the client's cluster. The host must answer with `succeed`. */
+  | ({ kind: "succeeded"; proof: Signed } & Beginning)
+  | { kind: "dropped"; from: ReplicaId; reason: ClientDropReason }
+>;
 
 export interface Outcome {
   readonly timestamp: Timestamp;

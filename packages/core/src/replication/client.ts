@@ -9,7 +9,7 @@ import { provenBeginning, type Successor } from "./succession-messages.js";
 
 const SESSION_TIMER = "session";
 
-/** A client without links to a quorum asks for the last session this many times. Then it believes the replicas that have answered. */
+/** Without links to a quorum, the client asks for its last session this often. Then it believes the replicas that have answered. */
 const SESSION_TRIES = 4;
 
 const RESENT_BYTES_MAX = 1 << 20;
@@ -21,7 +21,7 @@ export class Client {
   #config: ClientConfig;
   #ports: Ports;
   readonly #pending = new Map<Timestamp, Pending>();
-  /** Unanswered requests that must be ordered, oldest first. */
+  /** The unanswered requests, oldest first. Fast reads don't count, because the replicas' client tables omit them. */
   readonly #outstanding = new Set<Timestamp>();
   #all: readonly ReplicaId[];
   readonly #linksUp = new Set<ReplicaId>();
@@ -35,7 +35,7 @@ export class Client {
   readonly #lastSessions = new Map<ReplicaId, LastSession>();
   /** How often the client has asked for the last session since a link last changed. */
   #sessionTries = 0;
-  /** The sessions of other programs that are known to have existed before the current session began. */
+  /** The sessions of other programs that are known to be older than the current session. */
   #earlier: ReadonlySet<SessionId> = new Set();
   #answered: { readonly replica: ReplicaId; readonly view: number } | null = null;
   #nextTimestamp: number;
@@ -55,13 +55,12 @@ export class Client {
     return this.#session.after !== null;
   }
 
-  /** False if the next timestamp is a whole window ahead of the oldest outstanding request, which replicas could then treat as executed. */
+  /** False if the oldest outstanding request is a whole window behind. Replicas could otherwise treat that request as executed. */
   get canSubmit(): boolean {
     if (this.#session.after === null) return false;
     return this.#oldest === null || this.#nextTimestamp < this.#oldest + this.#config.window;
   }
 
-  /** The oldest outstanding request. Fast reads do not count, because the replicas' client tables omit them. */
   get #oldest(): Timestamp | null {
     return this.#outstanding.values().next().value ?? null;
   }
@@ -72,13 +71,14 @@ export class Client {
     else if (input.kind === "message") this.#onMessage(input.signed);
     else if (input.kind === "timer-fired") this.#onTimer(input.timer);
     else if (input.kind === "succeed") this.#succeed(input);
-    else this.#onLink(input.replica, input.up, input.hint);
+    else if (input.up) this.#onLinkUp(input.replica, input.hint);
+    else this.#onLinkDown(input.replica);
     const effects = this.#effects;
     this.#effects = [];
     return effects;
   }
 
-  /** True if the reply only repeats an accepted result. The signature of such a reply does not need to be checked. */
+  /** True if the reply only repeats an accepted result, so its signature needs no check. */
   isKnown(reply: Reply): boolean {
     const pending = this.#pending.get(reply.timestamp);
     if (!pending?.accepted) return false;
@@ -100,7 +100,7 @@ export class Client {
     if (!operations.every(isWireText))
       throw new RangeError("an operation must be well-formed Unicode text that does not begin with a byte order mark");
     const timestamp = this.#nextTimestamp++ as Timestamp;
-    // Reads are ordered until the session has begun, because the replicas could still execute requests of an earlier program until then.
+    // Until the session has begun, requests of an earlier program could still execute. So reads are ordered until then.
     const isFastRead = readOnly && reads === "fast" && this.#hasBegun;
     const previous = inOrder && !isFastRead ? this.#lastInOrder : null;
     const primary = this.#primary();
@@ -125,13 +125,13 @@ export class Client {
     this.#effects.push({ kind: "submitted", timestamp });
     if (!isFastRead && primary !== null && this.#linksUp.has(primary)) this.#send(primary, pending);
     else this.#sendToAll(pending);
-    // In protocols whose clients always ask all replicas, the first attempt still expects replies only from `repliers`.
+    // Even if the first attempt goes to all replicas, only `repliers` answer it.
     if (this.#config.asks === "all") pending.sentToAll = request.message.repliers === null;
     this.#startTimer(pending);
     return timestamp;
   }
 
-  /** Signs the unanswered requests again for the next cluster. They keep their timestamps, so none of them can execute a second time. */
+  /** Signs the unanswered requests again for the next cluster. They keep their timestamps, so none can execute twice. */
   #succeed({ rules, replicas, ports }: Extract<ClientInput, { kind: "succeed" }>): void {
     this.#config = { ...this.#config, ...rules, replicas };
     this.#ports = ports;
@@ -142,7 +142,6 @@ export class Client {
     for (const known of [this.#linksUp, this.#views, this.#lastSessions]) known.clear();
     for (const [timestamp, pending] of this.#pending) {
       if (pending.accepted !== null) {
-        // Forget an answered request. The next cluster would refuse it, because it was signed for the old cluster.
         this.#pending.delete(timestamp);
         continue;
       }
@@ -173,19 +172,16 @@ export class Client {
     if (reply.results.length !== pending.request.message.operations.length) return drop("results-count");
     this.#noteView(from, reply.view);
     if (this.#answered === null || reply.view >= this.#answered.view) this.#answered = { replica: from, view: reply.view };
-    // Only a replica's first reply to a request counts, so the replica gains nothing by changing its answer.
+    // Only the first reply counts, so a replica gains nothing by changing its answer.
     if (pending.replies.has(from)) return drop("duplicate");
     pending.replies.set(from, reply);
     this.#accept(pending, reply);
-    const complete = this.#expected(pending).every((replica) => pending.replies.has(replica));
-    if (complete && pending.accepted === null) {
-      if (isPreferring(pending)) this.#askAll(pending);
-      else this.#fallBack(pending);
-    }
-    this.#effects.push({ kind: "answered", timestamp: reply.timestamp, replica: from, complete });
+    if (pending.accepted !== null || this.#silent(pending).length > 0) return;
+    if (isPreferring(pending)) this.#askAll(pending);
+    else this.#fallBack(pending);
   }
 
-  /** §4.1: once f+1 replicas report a result, it is correct. If fast reads are enabled, every result requires a quorum. */
+  /** §4.1: once f+1 replicas report a result, it is correct (see `ClientRules.answers`). */
   #accept(pending: Pending, reply: Reply): void {
     if (pending.accepted !== null) return;
     let agree = 0;
@@ -220,7 +216,7 @@ export class Client {
   }
 
   #onLastSession(from: ReplicaId, last: LastSession): void {
-    // Keep only the latest report of each replica, because reports can arrive in any order.
+    // Reports can arrive in any order.
     if (last.timestamp >= (this.#lastSessions.get(from)?.timestamp ?? 0)) this.#lastSessions.set(from, last);
     const { after } = this.#session;
     if (after === null) {
@@ -238,10 +234,7 @@ export class Client {
     return (others.map(({ timestamp }) => timestamp).sort((a, b) => b - a)[this.#config.liars] ?? 0) as Timestamp;
   }
 
-  /**
-   * Begins the first session, or replaces one that cannot continue.
-   * @param neverBegan false if requests of the old session might have been executed
-   */
+  /** Begins the first session, or replaces one that cannot continue. `neverBegan`: no request of the old session has executed. */
   #beginSession(neverBegan = true): void {
     const { id: before, after } = this.#session;
     const id = after === null ? before : (((before + 1) % 2 ** 48) as SessionId);
@@ -252,8 +245,7 @@ export class Client {
     this.#outstanding.clear();
     this.#lastInOrder = null;
     for (const pending of unanswered) this.#forget(pending);
-    // If the old session had already begun, two programs have used the same key in turns. The unanswered requests might already have
-    // been executed, so don't submit them again.
+    // If the old session had begun, its unanswered requests might have executed, and must not be repeated.
     if (neverBegan) for (const pending of unanswered) this.#submitAgain(pending);
     this.#hasBegun = false;
   }
@@ -267,7 +259,7 @@ export class Client {
     this.#effects.push({ kind: "start-timer", timer: SESSION_TIMER, delayMs: this.#config.retryMs });
   }
 
-  /** Waits for a quorum of reports as long as possible. If the replicas that answer are all behind, the session might never begin. */
+  /** Waits for a quorum of reports if possible. Fewer replicas might all be behind, and the session would then never begin. */
   #onSessionTimer(): void {
     if (this.#session.after !== null) return;
     this.#sessionTries += 1;
@@ -289,17 +281,7 @@ export class Client {
       if (equalReplies(reply, accepted)) agreed.push(replica);
       else disagreed.push({ replica, results: reply.results, seq: reply.seq });
     }
-    return {
-      timestamp,
-      operations,
-      results,
-      seq,
-      ordered,
-      view: this.#view,
-      agreed,
-      disagreed,
-      silent: this.#expected(pending).filter((replica) => !pending.replies.has(replica)),
-    };
+    return { timestamp, operations, results, seq, ordered, view: this.#view, agreed, disagreed, silent: this.#silent(pending) };
   }
 
   /** §4.1: if no answer arrives in time, the client asks all replicas. They answer again or relay the request to the primary. */
@@ -310,26 +292,22 @@ export class Client {
     if (pending.request.message.readOnly) return this.#fallBack(pending);
     if (this.#isAmongOldest(pending)) {
       this.#askAll(pending);
-      // If only the leader stores waiting requests, a lost request executes only if the client resends it. So the client resends more often.
+      // If only the leader keeps waiting requests, nobody but the client can replace a lost one. So the client resends more often.
       const longest = (this.#onlyLeaderReplies ? 2 : 8) * this.#config.retryMs;
       pending.retryMs = Math.min(2 * pending.retryMs, longest);
     }
     this.#startTimer(pending);
   }
 
-  /** Only the oldest requests are resent, because resending all of a busy client's requests would add to the load that delays them. */
+  /** Only the oldest requests are resent, because resending all would add to the load that delays them. */
   #isAmongOldest(pending: Pending): boolean {
     const unanswered = [...this.#pending.values()].filter(({ accepted }) => accepted === null);
     const older = unanswered.slice(0, unanswered.indexOf(pending));
     return older.reduce((bytes, { request }) => bytes + request.payload.length, 0) <= RESENT_BYTES_MAX;
   }
 
-  #onLink(replica: ReplicaId, up: boolean, hint: number | null): void {
+  #onLinkUp(replica: ReplicaId, hint: number | null): void {
     this.#sessionTries = 0;
-    if (!up) {
-      this.#linksUp.delete(replica);
-      return this.#replace(replica);
-    }
     this.#linksUp.add(replica);
     if (hint !== null) this.#noteView(replica, hint);
     if (this.#session.after === null) this.#askForSession([replica]);
@@ -340,8 +318,10 @@ export class Client {
     }
   }
 
-  /** Sends waiting requests to all replicas when the link to `replica` fails, because a stopped replica neither answers nor relays requests. */
-  #replace(replica: ReplicaId): void {
+  /** A stopped replica neither answers nor relays requests, so the client sends them to all other replicas. */
+  #onLinkDown(replica: ReplicaId): void {
+    this.#sessionTries = 0;
+    this.#linksUp.delete(replica);
     for (const pending of this.#pending.values()) {
       const { accepted, sentToAll, replies } = pending;
       if (accepted === null && !sentToAll && !replies.has(replica) && this.#isAmongOldest(pending)) this.#askAll(pending);
@@ -365,9 +345,11 @@ export class Client {
     return (this.#view % this.#config.replicas) as ReplicaId;
   }
 
-  #expected({ request, sentToAll }: Pending): readonly ReplicaId[] {
+  /** The replicas whose replies the client still expects. */
+  #silent({ request, sentToAll, replies }: Pending): readonly ReplicaId[] {
     if (this.#onlyLeaderReplies) return [];
-    return (sentToAll ? null : request.message.repliers) ?? this.#all;
+    const expected = (sentToAll ? null : request.message.repliers) ?? this.#all;
+    return expected.filter((replica) => !replies.has(replica));
   }
 
   #sign<M extends ClientMessage>(message: M): Signed<M> {

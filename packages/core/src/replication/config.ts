@@ -2,7 +2,7 @@ import type { Digest, ReplicaId, SeqNum } from "../ids.js";
 import { CLIENTS_MAX } from "./epochs.js";
 import { WIRE_LIMITS } from "./messages.js";
 
-/** The settings of a replica, whatever its protocol. Only `self` differs between the replicas of a cluster. */
+/** Only `self` differs between the replicas of a cluster. */
 export interface ReplicaConfig {
   readonly self: ReplicaId;
   readonly replicas: number;
@@ -21,18 +21,15 @@ export interface ReplicaConfig {
   readonly operationBytesMax: number;
   /** How many requests one client can have outstanding, and how many of its results are kept. */
   readonly clientWindow: number;
-  /**
-   * The state with which the cluster began, if it has succeeded another cluster (succession.ts). The sequence numbers continue from `seq`.
-   * By default, a cluster begins at 0.
-   */
+  /** The first state, if this cluster continues another (succession.ts). The sequence numbers continue from `seq`. */
   readonly start?: { readonly seq: SeqNum; readonly stateDigest: Digest };
   /** True if messages that are never shown to a third replica carry MACs instead of signatures (docs/adr/0078). */
   readonly macs?: boolean;
   /** How many digests one step computes for a checkpoint (recovery/). The default of 200 takes one or two milliseconds. */
   readonly digestsPerStep?: number;
-  /** An answer to another replica that reaches this size continues in further messages. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
+  /** An answer of this size continues in further messages. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
   readonly answerBytesMax?: number;
-  /** For how many checkpoint intervals a replica keeps executed batches for replicas that are behind (recovery/). The default is 16. */
+  /** For how many checkpoint intervals executed batches are kept for replicas that are behind. The default is 16. */
   readonly intervalsKept?: number;
   /** PBFT only: above this size, most replicas get a short new-view, and view-changes are resent less often. The default is 64 KiB. */
   readonly wholeNewViewBytes?: number;
@@ -62,7 +59,7 @@ export function startOf({ start }: Pick<ReplicaConfig, "start">): SeqNum {
   return start?.seq ?? (0 as SeqNum);
 }
 
-/** The size limit for a proposal. It leaves room for the encoding, so no correct leader exceeds it. */
+/** Leaves room for the encoding, so no correct leader exceeds it. */
 export function proposalBytesMax({ batchBytesMax, batchOperationsMax }: ReplicaConfig): number {
   return 2 * batchBytesMax + 16 * batchOperationsMax + 1024;
 }

@@ -1,13 +1,5 @@
-import {
-  type ClientId,
-  clientPrincipal,
-  INTEGER_MAX,
-  type Principal,
-  type ReplicaId,
-  replicaPrincipal,
-  type SeqNum,
-  type View,
-} from "../ids.js";
+import type { ClientId, Principal, ReplicaId, SeqNum, View } from "../ids.js";
+import { clientPrincipal, INTEGER_MAX, replicaPrincipal } from "../ids.js";
 
 /**
  * An epoch ends when a replica that lost its disk joins again. Each epoch has its own views, so the replica's new votes cannot contradict the votes
@@ -28,7 +20,7 @@ export function epochOf(view: number): number {
   return Math.floor(view / VIEWS_PER_EPOCH);
 }
 
-/** Names a view for people. After a replica has joined again, the name contains the epoch: `1:5` is view 5 of epoch 1. */
+/** Names a view for people: `5` in epoch 0, and `1:5` for view 5 of epoch 1. */
 export function viewName(view: number): string {
   return view < VIEWS_PER_EPOCH ? `${view}` : `${epochOf(view)}:${viewInEpoch(view)}`;
 }
@@ -44,7 +36,7 @@ export function viewNamed(name: string): View | null {
   return rest === "" || view > INTEGER_MAX || viewName(view) !== name ? null : (view as View);
 }
 
-/** Whether `next` is higher than `view` because `next` belongs to the epoch of `state`, and `view` to an earlier epoch. */
+/** Whether the step from `view` to `next` leads from an earlier epoch into the epoch of `state`. */
 export function beginsEpoch({ state }: { readonly state: { readonly epoch: Epoch } }, view: View, next: View): boolean {
   return epochOf(view) < state.epoch.number && epochOf(next) === state.epoch.number;
 }
@@ -56,7 +48,7 @@ export function firstViewOf(epoch: number, replicas: number): View {
   return (first + ((turn - (first % replicas) + replicas) % replicas)) as View;
 }
 
-/** Converts a view that is counted from the start of `epoch` to an absolute view. The result has the same remainder modulo `replicas`. */
+/** Converts a view that is counted from the start of `epoch` to an absolute view with the same leader. */
 export function viewIn(epoch: number, view: number, replicas: number): View {
   return (Math.ceil((epoch * VIEWS_PER_EPOCH) / replicas) * replicas + view) as View;
 }
@@ -64,9 +56,7 @@ export function viewIn(epoch: number, view: number, replicas: number): View {
 /** Client ids from this number on stand for replicas that ask to join. */
 export const CLIENTS_MAX = 2 ** 32 - 256;
 
-interface Authored {
-  readonly client: ClientId;
-}
+type Authored = Readonly<{ client: ClientId }>;
 
 export function joinerId(replica: ReplicaId): ClientId {
   return (CLIENTS_MAX + replica) as ClientId;

@@ -7,8 +7,8 @@ import type { ReplicatedState } from "./replicated-state.js";
 type Joiner = Pick<ReplicaBase<Request>, "self" | "session" | "state">;
 
 /**
- * The request with which a replica that lost its disk joins again (epochs.ts). Each process has a new random session, so a request from before the
- * loss cannot pass for the new request. `after` comes from the state, so other replicas ignore the request until the replica has caught up.
+ * A replica that lost its disk joins again with this request (epochs.ts). Each process has a random session, so an old request
+ * cannot pass for a new one. `after` comes from the state, so other replicas ignore the request until the replica has caught up.
  */
 export function joinRequest({ self, session, state }: Joiner): Request {
   const client = joinerId(self);
@@ -24,17 +24,16 @@ export function hasJoined({ self, session, state }: Joiner): boolean {
   return last.timestamp > 0 && last.session === session;
 }
 
-/** A replica can join again only after this many status intervals, because each new epoch discards the work in progress, which a liar could exploit. */
+/** Each join discards the work in progress (epochs.ts). So a liar must not be able to join more often than this. */
 const INTERVALS_BETWEEN_JOINS = 32;
 
-/** Limits how often the other replicas can join again. */
 export class JoinLimits {
   /** For each replica, its last request to join, and the number of status intervals until it can join again. */
   readonly #joined = new Map<ReplicaId, { readonly last: Timestamp; readonly intervals: number }>();
 
   /**
-   * Returns true if the next batch can execute this request to join. The replicated state determines the only valid request. Otherwise, a liar
-   * could send different requests to the leader and the backups, and the backups would wait in vain and replace the leader.
+   * Whether the next batch can execute this request to join. The state allows only one request. Otherwise, a liar could send
+   * different requests to the leader and the backups, and the backups would wait in vain and replace the leader.
    */
   allow({ clients }: ReplicatedState, joiner: ReplicaId, { client, after, timestamp }: Request): boolean {
     const last = clients.last(client).timestamp;
@@ -42,7 +41,6 @@ export class JoinLimits {
     return after === last && timestamp === last + 1 && joined?.last === last && joined.intervals === 0;
   }
 
-  /** Call this in each status interval. */
   onInterval({ clients }: ReplicatedState, replicas: number): void {
     for (let id = 0 as ReplicaId; id < replicas; id++) {
       const last = clients.last(joinerId(id)).timestamp;

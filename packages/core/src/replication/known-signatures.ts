@@ -1,8 +1,8 @@
 import { bytesEqual } from "../bytes.js";
-import type { Principal } from "../ids.js";
+import { isSamePrincipal, type Principal } from "../ids.js";
 import type { Ports } from "../machine.js";
 
-/** Longer messages are not remembered, so that a liar can't fill the memory with them. Votes are much shorter. */
+/** So that a liar can't fill the memory. Votes are much shorter. */
 const PAYLOAD_BYTES_MAX = 1024;
 
 type Known = Readonly<{ signer: Principal; payload: Uint8Array; signature: Uint8Array }>;
@@ -29,7 +29,7 @@ export class KnownSignatures {
   before(verify: Ports["verify"]): Ports["verify"] {
     return (signer, payload, signature) => {
       const known = this.#known.get(keyOf(signature));
-      const isSameSigner = known?.signer.role === signer.role && known.signer.id === signer.id;
+      const isSameSigner = known !== undefined && isSamePrincipal(known.signer, signer);
       if (isSameSigner && bytesEqual(known.signature, signature) && bytesEqual(known.payload, payload)) return true;
       const isValid = verify(signer, payload, signature);
       if (isValid) this.add(signer, payload, signature);

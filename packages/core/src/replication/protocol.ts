@@ -15,7 +15,7 @@ export function isOwnModule(name: string): boolean {
   return /[\\/]|\.[cm]?[jt]s$/.test(name);
 }
 
-/** Returns a function that tells which encoded messages carry MACs in a cluster that uses them. */
+/** Tells which encoded messages carry MACs, in a cluster that uses MACs. */
 export function macRule({ codec, macs = [] }: Pick<Protocol, "codec" | "macs">): (payload: Uint8Array) => boolean {
   const kinds: ReadonlySet<string | null> = new Set(["reply", ...macs]);
   return (payload) => kinds.has(codec.kindOf(payload));
@@ -31,7 +31,7 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   /** Whether the protocol supports unordered reads (TOCS '02 §5.1.3). */
   readonly hasFastReads: boolean;
   readonly codec: MessageCodec<M>;
-  /** The messages that no replica shows to other replicas. In a cluster with MACs, these messages and all replies carry MACs instead of signatures. */
+  /** The messages that are never shown to a third replica. Like replies, they can carry MACs instead of signatures. */
   readonly macs?: readonly M["kind"][];
   /** The smallest cluster that tolerates `faults` faulty replicas: 3f+1 or 2f+1. */
   replicasFor(faults: number): number;
@@ -51,9 +51,9 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly telling: Telling<M>;
   /** True if `own/host` runs the protocol's rules, and does everything else itself. */
   readonly isHosted?: boolean;
-  /** True for users' programs: nobody knows which view their replicas are in. */
+  /** True for users' programs, which don't report their views. */
   readonly hasSecretViews?: boolean;
-  /** Lets users' own lies work on messages in the form that the protocol's module uses. `write` returns the message to send instead of `truth`. */
+  /** Gives users' own lies the messages in the form that the protocol's module uses. `write` returns what replaces `truth`. */
   readonly plain?: {
     read(message: M): MessageBase;
     write(lie: MessageBase, truth: M): M;

@@ -1,12 +1,5 @@
-import {
-  type ClientId,
-  type Digest,
-  type Principal,
-  type ReplicaId,
-  replicaPrincipal,
-  type SeqNum,
-  type SessionId,
-} from "../ids.js";
+import type { ClientId, Digest, Principal, ReplicaId, SeqNum, SessionId } from "../ids.js";
+import { replicaPrincipal } from "../ids.js";
 import type { Codec, Effect, MessageBase, Ports, Signed, SignedOf } from "../machine.js";
 import type { QuorumSystem } from "../quorum.js";
 import type { Service } from "../service.js";
@@ -17,22 +10,22 @@ import { type ReplicaConfig, startOf, windowOf } from "./config.js";
 import { ReplicatedState } from "./replicated-state.js";
 import { RequestPool, requestKey } from "./request-pool.js";
 
-/** Thrown if a replica's log cannot be read. The replica must then stop. */
+/** A replica's log cannot be read. */
 export class RecoveryError extends Error {
   override readonly name = "RecoveryError";
 }
 
-/** This message is thrown as a RangeError, not a RecoveryError, because the host reacts to a RecoveryError by starting with an empty log. */
+/** For a RangeError. After a RecoveryError, the host would start with an empty log. */
 export const INTERVAL_TOO_SMALL = "checkpointInterval is too small for the log of this replica; choose a larger value";
 
 export interface SavedState {
-  /** The state at the last checkpoint or, before the first one, the state with which the cluster began. Null stands for an empty state. */
+  /** The state at the last checkpoint, or else the cluster's first state. Null stands for an empty state. */
   readonly state: { readonly seq: SeqNum; readonly root: Snapshot } | null;
   /** The records since the last checkpoint, in order. PBFT iterates over them twice. */
   readonly records: Iterable<Uint8Array>;
   /** True if any records are lost. The replica might already have voted, so it must not vote as if it were new. */
   readonly lost: boolean;
-  /** True if the power might have failed since the replica last ran. Records that were not synchronised can then be missing. */
+  /** True if the power might have failed since the replica last ran, so records that were not synced can be missing. */
   readonly powerFailed?: boolean;
   /** A random number that no earlier process of this replica has used. A replica that lost its disk needs it (joining.ts). */
   readonly session?: SessionId;
@@ -47,7 +40,7 @@ export const recordBytes = bytes(Number.MAX_SAFE_INTEGER);
 /** Some leaves of a fetched state. An `installed` record follows once all leaves are written. */
 export const leaves = list(recordBytes, 4096);
 
-/** What all protocols' replicas have in common. `M` is the type of the messages. `R` is the type of the records on disk. */
+/** What all protocols' replicas have in common. `M` are the messages, and `R` the records on disk. */
 export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageBase, Reason extends string = string> {
   readonly config: ReplicaConfig;
   readonly system: QuorumSystem;
@@ -69,7 +62,6 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   #read: Omit<StateAt, "stateDigest"> | null = null;
   #effects: Effect<M>[] = [];
 
-  /** @throws RangeError on a bad configuration */
   constructor(config: ReplicaConfig, system: QuorumSystem, ports: Ports, service: Service, codec: Codec<M>, records: Codec<R>) {
     this.config = config;
     this.system = system;
@@ -89,9 +81,9 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   }
 
   /**
-   * Returns the saved state, or null if it is not proven. A new member copies its first state from a single old member, which can lie. So a
-   * cluster's first state must have the digest that was proven at the end of the previous cluster.
-   * @param digestOf returns the digest that a quorum has signed for a later state. By default, the replica trusts the later states that it has saved.
+   * Returns the saved state, or null if it is not proven. A new member copies its first state from one old member, which can lie.
+   * So that state must have the digest with which the previous cluster ended.
+   * @param digestOf the digest that a quorum has signed for a later state. By default, later states are trusted.
    */
   provenState(
     { state }: SavedState,
@@ -157,7 +149,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
       const decoded = this.#records.decode(bytes);
       if (!decoded.ok) throw new RecoveryError(`record ${count} of the log cannot be read`);
       yield decoded.message;
-      // Discard the effects of replaying the record, because the host already carried them out before the restart.
+      // The host already carried out these effects before the restart.
       this.takeEffects();
       count += 1;
     }
@@ -166,7 +158,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
 
   /** Adds leaves from the log to the fetched state at `seq`. @throws RecoveryError if they cannot be read */
   readLeaves(seq: SeqNum, leaves: readonly Uint8Array[]): void {
-    // Leaves with another `seq` begin a new state, and the leaves that were read before are discarded.
+    // Leaves with another `seq` begin a new state.
     const grown = withLeaves(this.#read?.seq === seq ? this.#read.root : null, leaves);
     if (grown === null) throw new RecoveryError("a fetched state in the log cannot be read");
     this.#read = { seq, root: grown.root };
@@ -178,7 +170,6 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     return rootDigest(root, this.ports.hash) === stateDigest ? { seq, stateDigest, root } : null;
   }
 
-  /** Removes waiting requests that now count as executed (see client-table.ts). */
   forgetExecuted(): void {
     for (const { message } of this.pool.requests()) if (this.state.clients.isPast(message)) this.pool.remove(requestKey(message));
   }

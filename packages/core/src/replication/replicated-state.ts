@@ -1,25 +1,25 @@
-import type { Digest, SeqNum } from "../ids.js";
+import { type Digest, isNatural, type SeqNum } from "../ids.js";
 import type { Machine, MessageBase } from "../machine.js";
 import { isRemembered } from "../service-calls.js";
 import { forgetCode } from "../service-code.js";
 import type { Hash } from "../store/merkle.js";
 import { MerkleStore, PrefixStore } from "../store/store.js";
 import { type Snapshot, trieGet, trieScan } from "../store/trie.js";
-import { jsonIn } from "../wire/text.js";
+import { arrayIn } from "../wire/text.js";
 import { ClientTable, isReadable } from "./client-table.js";
 import { EPOCHS_MAX, type Epoch, FIRST_EPOCH } from "./epochs.js";
 import { readSuccession } from "./succession.js";
 
-/** The key of the epoch. The entry exists only after the first epoch, so states from before epochs were introduced keep their digests. */
+/** Missing in the first epoch, so that the states of earlier releases keep their digests. */
 const EPOCH = "e/epoch";
-/** The order that ended the cluster, and its sequence number. Missing while the cluster continues. */
+/** The operator's order that ended the cluster (succession.ts), and its sequence number. */
 const END = "e/end";
-/** The key of the number of batches that earlier clusters executed on this state. */
+/** How many batches were executed on this state before it moved to this cluster (`continuedAfter`). */
 const EARLIER = "e/earlier";
 
 /** The service's data, the client table and the epoch, in one tree with one digest. */
 export class ReplicatedState {
-  /** The whole state. Changes to the client table reach the tree only when `digest` or `snapshot` is called. */
+  /** Changes to the client table reach the tree only when `digest` or `snapshot` is called. */
   readonly tree = new MerkleStore();
   readonly serviceStore = new ServiceStore(this.tree, "s/");
   readonly clients: ClientTable;
@@ -42,7 +42,7 @@ export class ReplicatedState {
     this.tree.put(EPOCH, JSON.stringify([this.#epoch.number, seq]));
   }
 
-  /** The last request that this cluster executes (succession.ts). Null while the cluster continues. */
+  /** Null while the cluster continues. */
   get end(): LastOrder | null {
     return this.#end;
   }
@@ -81,19 +81,15 @@ export class ReplicatedState {
 
 export type LastOrder = Readonly<{ seq: SeqNum; order: string }>;
 
-/** Returns how the cluster with this state has ended, or null. */
 export function endOf(state: Snapshot): LastOrder | null {
   return endIn(trieGet(state, END));
 }
 
-/**
- * Returns the state with which the next cluster begins. That cluster continues the sequence numbers in a new epoch, so no pair of view
- * and sequence number occurs twice.
- */
+/** Returns the next cluster's first state. It begins a new epoch, so no pair of view and sequence number occurs twice. */
 export function successorState(ended: Snapshot): Snapshot {
   const tree = new MerkleStore(ended);
   const { number, start } = epochIn(tree.get(EPOCH)) ?? FIRST_EPOCH;
-  const { leader = 0, replicas = 1 } = readSuccession(endIn(tree.get(END))?.order ?? "") ?? {};
+  const { leader = 0, replicas = 1 } = readSuccession(endOf(ended)?.order ?? "") ?? {};
   tree.delete(END);
   // Choose the epoch whose first leader is `leader` (`firstViewOf`).
   const next = number + 1 + ((((leader - number - 1) % replicas) + replicas) % replicas);
@@ -102,9 +98,8 @@ export function successorState(ended: Snapshot): Snapshot {
 }
 
 /**
- * What a replica takes along from a cluster that has ended. `state` is the state with which the next cluster begins, or an earlier state if the
- * replica is behind. In that case, it later fetches what has changed. `hasLostDisk` is true if the replica still abstains because it lost its
- * disk. Such a replica cannot know whether it has already voted in the next cluster.
+ * What a replica takes along from a cluster that has ended. `state` is the next cluster's first state, or an earlier state if the
+ * replica is behind. With `hasLostDisk`, the replica cannot know whether it has already voted in the next cluster.
  */
 export function heritageOf(machine: Machine<MessageBase>) {
   const { lastExecuted, abstaining } = machine.inspect();
@@ -126,10 +121,7 @@ export function continuedAfter(seq: number, state: Snapshot): Snapshot {
   return tree.snapshot();
 }
 
-/**
- * A lying leader or a damaged backup can contain any state. This function returns false for states that would crash the
- * replica.
- */
+/** False for a state that would crash the replica. A lying leader can send any state, and a backup can be damaged. */
 export function isUsable(state: Snapshot): boolean {
   const entries = (from: string, to: string) => trieScan(state, from, to, Number.POSITIVE_INFINITY);
   const epoch = trieGet(state, EPOCH);
@@ -144,21 +136,17 @@ export function isUsable(state: Snapshot): boolean {
 }
 
 function epochIn(text: string | undefined): Epoch | null {
-  const value = text === undefined ? null : jsonIn(text);
-  if (!Array.isArray(value)) return null;
-  const [number, start] = value as readonly unknown[];
-  const isWhole = (each: unknown): each is number => Number.isSafeInteger(each) && (each as number) > 0;
-  return isWhole(number) && number <= EPOCHS_MAX && isWhole(start) ? { number, start: start as SeqNum } : null;
+  const [number, start] = arrayIn(text);
+  const isValid = isNatural(number) && number > 0 && number <= EPOCHS_MAX && isNatural(start) && start > 0;
+  return isValid ? { number, start: start as SeqNum } : null;
 }
 
 function endIn(text: string | undefined): LastOrder | null {
-  const value = text === undefined ? null : jsonIn(text);
-  if (!Array.isArray(value)) return null;
-  const [seq, order] = value as readonly unknown[];
+  const [seq, order] = arrayIn(text);
   return Number.isSafeInteger(seq) && typeof order === "string" ? { seq: seq as SeqNum, order } : null;
 }
 
-/** Changes are tracked per hash bucket, so a change to a key counts for every key in its bucket. All replicas hash alike, so their replies match. */
+/** A change to a key counts for every key in its hash bucket. All replicas hash alike, so their replies match. */
 const BUCKETS = 4096;
 
 /** The service's data. Records when entries last changed, because equal values can come from different writes: 0, then 1, then 0. */
@@ -182,7 +170,7 @@ class ServiceStore extends PrefixStore {
     this.#latest = this.now;
   }
 
-  /** Returns the latest sequence number at which `key` might have changed. If `key` is null, any key counts. */
+  /** The latest sequence number at which `key` might have changed. Null stands for any key. */
   changedAt(key: string | null): number {
     return key === null ? this.#latest : (this.#changes[bucketOf(key)] ?? 0);
   }

@@ -1,19 +1,17 @@
-import type { ClientId, ReplicaId, Timestamp } from "../ids.js";
+import { groupBy } from "../group-by.js";
+import type { ClientId, ReplicaId } from "../ids.js";
 import { NAMES_SHOWN, type RequestName, type Signed } from "../machine.js";
 import type { ReplicaConfig } from "./config.js";
 import type { Request } from "./messages.js";
 
 interface Waiting {
   readonly request: Signed<Request>;
-  /** The replica that relayed the request, or null if it came from the client. */
+  /** Null if the request came from the client. */
   readonly relayedBy: ReplicaId | null;
-  /**
-   * True if the client sent the request directly to this replica, unless the protocol's clients always ask all replicas. The client then expects a
-   * reply from this replica, even if `repliers` does not name it.
-   */
+  /** True if the client chose to ask this replica. The client then expects its reply, even if `repliers` does not name it. */
   fromClient: boolean;
   proposed: boolean;
-  /** True if a batch contained the request too early, while the request that must execute before it was still waiting. */
+  /** True if a batch contained the request while its `previous` request was still waiting. */
   isPostponed: boolean;
   /** The interval in which the request could first be executed in the current view. */
   since: number;
@@ -24,7 +22,7 @@ const LATE_INTERVALS = 2;
 
 export type RequestKey = string;
 
-export function requestKey(request: { readonly client: ClientId; readonly timestamp: Timestamp }): RequestKey {
+export function requestKey(request: RequestName): RequestKey {
   return `${request.client}/${request.timestamp}`;
 }
 
@@ -48,7 +46,7 @@ export class RequestPool {
   readonly #lastRemoved = new Map<ClientId, number>();
   #intervals = 0;
   #idleIntervals = 0;
-  /** The number of an interval. A request is late if it has waited since this interval or an earlier one. */
+  /** A request is late if it has waited since this interval or an earlier one. */
   #lateSince = -1;
 
   constructor(config: ReplicaConfig) {
@@ -69,14 +67,9 @@ export class RequestPool {
   }
 
   add(request: Signed<Request>, relayedBy: ReplicaId | null, isChosen = true): void {
-    this.#waiting.set(requestKey(request.message), {
-      request,
-      relayedBy,
-      fromClient: relayedBy === null && isChosen,
-      proposed: false,
-      isPostponed: false,
-      since: this.#intervals,
-    });
+    const fromClient = relayedBy === null && isChosen;
+    const waiting = { request, relayedBy, fromClient, proposed: false, isPostponed: false, since: this.#intervals };
+    this.#waiting.set(requestKey(request.message), waiting);
     this.#quotas.count(request, relayedBy, 1);
     this.#unproposed += 1;
   }
@@ -94,8 +87,8 @@ export class RequestPool {
   }
 
   /**
-   * Keeps a request that was ordered before its `previous` request. Otherwise, a lying primary could make the replicas forget how long the request has
-   * waited. Returns false if `previous` is not in the pool. It might never arrive, so the client has to resend the later request.
+   * Keeps a request that was ordered before its `previous` request, so that a lying primary cannot reset its waiting time.
+   * Returns false if `previous` is not in the pool and so might never arrive. The client must then resend the request.
    */
   postpone(key: RequestKey): boolean {
     const waiting = this.#waiting.get(key);
@@ -153,7 +146,7 @@ export class RequestPool {
     return longest && { key: longest.key, intervals: Math.max(0, this.#intervals - longest.since - 1) };
   }
 
-  /** Implements the pool's part of `Machine.memory`. */
+  /** The pool's part of `Machine.memory`. */
   memory(): readonly unknown[] {
     return [...this.#waiting].map(([key, { proposed, isPostponed }]) => ({ key, proposed, isPostponed }));
   }
@@ -184,13 +177,7 @@ export class RequestPool {
 
   /** Returns the first request of each client, then the second of each, and so on. The most recently served client comes last. */
   #inTurns(): readonly Waiting[] {
-    const byClient = new Map<ClientId, Waiting[]>();
-    for (const waiting of this.#notProposed()) {
-      const { client } = waiting.request.message;
-      const queue = byClient.get(client) ?? [];
-      queue.push(waiting);
-      byClient.set(client, queue);
-    }
+    const byClient = groupBy(this.#notProposed(), ({ request }) => request.message.client);
     const servedAt = (client: ClientId) => this.#lastRemoved.get(client) ?? 0;
     const queues = [...byClient].sort(([a], [b]) => servedAt(a) - servedAt(b)).map(([, queue]) => queue);
     const longest = Math.max(0, ...queues.map(({ length }) => length));
@@ -204,7 +191,7 @@ export class RequestPool {
     this.#unproposed -= 1;
   }
 
-  /** Marks the requests in `keys` as proposed, and all other requests as not proposed, unless they are postponed. */
+  /** Marks exactly the requests in `keys` as proposed, and the postponed ones. */
   setProposed(keys: ReadonlySet<RequestKey>): void {
     this.#unproposed = 0;
     for (const [key, waiting] of this.#waiting) {
@@ -240,7 +227,7 @@ export class RequestPool {
   }
 }
 
-/** Fills a batch with the first waiting requests. Takes at least one request, even if it is too large. */
+/** Takes at least one request, even if it is too large. */
 function fillBatch(waiting: Iterable<Waiting>, { batchOperationsMax, batchBytesMax }: ReplicaConfig): readonly Waiting[] {
   const taken: Waiting[] = [];
   let operations = 0;
@@ -255,18 +242,13 @@ function fillBatch(waiting: Iterable<Waiting>, { batchOperationsMax, batchBytesM
   return taken;
 }
 
-/** The requests that wait in one replica take up at most about this much memory, unless batches are very large. */
+/** The memory for all waiting requests, unless batches are very large. */
 const BYTES_MAX = 64 << 20;
-
-interface Use {
-  requests: number;
-  bytes: number;
-}
 
 /** The memory used by the waiting requests that came in the same way: directly, or through one replica. */
 interface Share {
   bytes: number;
-  readonly clients: Map<ClientId, Use>;
+  readonly clients: Map<ClientId, { requests: number; bytes: number }>;
 }
 
 /**
@@ -296,10 +278,9 @@ class Quotas {
     return requests < this.#clientWindow && bytes + sizeOf(request) <= free;
   }
 
-  /** Adds a request if `change` is 1, and removes it if `change` is -1. */
   count(request: Signed<Request>, relayedBy: ReplicaId | null, change: 1 | -1): void {
     const { client } = request.message;
-    const share = this.#shares.get(relayedBy) ?? { bytes: 0, clients: new Map<ClientId, Use>() };
+    const share: Share = this.#shares.get(relayedBy) ?? { bytes: 0, clients: new Map() };
     const use = share.clients.get(client) ?? { requests: 0, bytes: 0 };
     share.bytes += change * sizeOf(request);
     use.bytes += change * sizeOf(request);
@@ -314,7 +295,7 @@ class Quotas {
   }
 }
 
-/** Estimates a request's memory: the payload, as much again for the decoded operations, and about a kilobyte for everything else. */
+/** Estimates the memory: the payload, as much again for the decoded operations, and a kilobyte for the rest. */
 function sizeOf({ payload }: Signed<Request>): number {
   return 2 * payload.length + 1024;
 }

@@ -1,4 +1,4 @@
-import { type ClientId, type Principal, type ReplicaId, replicaPrincipal } from "../ids.js";
+import { type ClientId, isSamePrincipal, type Principal, type ReplicaId, replicaPrincipal } from "../ids.js";
 import type { Effect, Encoded, Input, Machine, MessageBase, Ports, Signed } from "../machine.js";
 import type { QuorumSystem } from "../quorum.js";
 import { rootDigest } from "../store/merkle.js";
@@ -10,27 +10,14 @@ import { type ClientMessage, clientCodec } from "./messages.js";
 import type { Protocol } from "./protocol.js";
 import { endOf, successorState } from "./replicated-state.js";
 import { readSuccession } from "./succession.js";
-import {
-  type Beginning,
-  digestOfOrder,
-  type End,
-  type FindSuccessor,
-  isEnough,
-  provenBeginning,
-  type SuccessionMessage,
-  type Successor,
-  successionCodec,
-  successorOf,
-} from "./succession-messages.js";
+import type { Beginning, End, SuccessionMessage, Successor } from "./succession-messages.js";
+import { digestOfOrder, isEnough, isSameEnd, provenBeginning, successionCodec, successorOf } from "./succession-messages.js";
 
 const TIMER = "succession";
 const LATE_TIMER = "find-successor";
-/** Once it has the proof, a replica that stays in the next cluster helps other replicas to reach the end for this many status intervals. */
+/** With the proof, a replica that stays in the next cluster helps others to reach the end for this many status intervals. */
 const HELPING_INTERVALS = 2;
-/**
- * A replica that leaves helps for this many intervals. A replica that is behind tries for as long to reach the end, and then fetches the state
- * from the next cluster.
- */
+/** A replica that leaves helps this long. A replica that is behind tries this long, and then fetches the next cluster's state. */
 const TRYING_INTERVALS = 8;
 
 const REASONS = {
@@ -39,25 +26,22 @@ const REASONS = {
 };
 type Reason = keyof typeof REASONS;
 
-/** Adds the succession messages to a protocol's codec. */
 function withSuccession(codec: MessageCodec<MessageBase>): MessageCodec<MessageBase> {
-  const isOurs = (payload: Uint8Array) => successionCodec.kindOf(payload) !== null;
   return {
     kinds: [...codec.kinds, ...successionCodec.kinds],
     encode: (message) => (isSuccessionMessage(message) ? successionCodec : codec).encode(message as never),
-    decode: (payload) => (isOurs(payload) ? successionCodec.decode(payload) : codec.decode(payload)),
+    decode: (payload) => (successionCodec.kindOf(payload) === null ? codec : successionCodec).decode(payload),
     kindOf: (payload) => successionCodec.kindOf(payload) ?? codec.kindOf(payload),
   };
 }
 
-/** The codec for the messages that clients send and receive. */
 export const clientCodecWithSuccession = withSuccession(clientCodec) as MessageCodec<ClientMessage | Successor>;
 
 function isSuccessionMessage(message: MessageBase): message is SuccessionMessage {
   return message.kind === "end" || message.kind === "successor" || message.kind === "find-successor";
 }
 
-/** Lets a protocol's cluster end, so that another cluster continues with its state (succession.ts). The protocol's own code needs no change. */
+/** Lets a cluster of any protocol end, so that another cluster continues with its state (succession.ts). */
 export function succeeding(protocol: Protocol): Protocol {
   const { telling, explanations, codec } = protocol;
   return {
@@ -69,23 +53,23 @@ export function succeeding(protocol: Protocol): Protocol {
     explanations: { ...explanations, reasons: { ...explanations.reasons, ...REASONS } },
     replica(config, ports, service, saved) {
       const system = protocol.quorums(config.replicas, config.faults);
-      return new EndingReplica(protocol.replica(config, ports, service, saved), { config, system, ports });
+      return new EndingReplica(protocol.replica(config, ports, service, saved), config, system, ports);
     },
   };
 }
 
-type Context = Readonly<{ config: ReplicaConfig; system: QuorumSystem; ports: Ports }>;
-
 /** Runs a replica until its cluster has ended and the next cluster can begin. */
 class EndingReplica implements Machine<MessageBase> {
   readonly #inner: Machine<MessageBase>;
-  readonly #context: Context;
+  readonly #config: ReplicaConfig;
+  readonly #system: QuorumSystem;
+  readonly #ports: Ports;
   /** The first END of each replica. A correct replica never signs a second. */
   readonly #ends = new Map<ReplicaId, Signed<End>>();
-  /** The replicas that are known to have ended (`#done`), and those that are also known to have the proof (`#proven`). */
+  /** The replicas that are known to have ended (`#done`), and to have the proof (`#proven`). */
   readonly #done = new Set<ReplicaId>();
   readonly #proven = new Set<ReplicaId>();
-  /** The operator's command that ended the cluster, once this replica has executed it. */
+  /** The operator's order, once this replica has executed it. */
   #order: string | null = null;
   #proof: Signed<Successor> | null = null;
   #beginning: Beginning | null = null;
@@ -94,9 +78,11 @@ class EndingReplica implements Machine<MessageBase> {
   readonly #liars = new Set<ReplicaId>();
   #effects: Effect<MessageBase>[] = [];
 
-  constructor(inner: Machine<MessageBase>, context: Context) {
+  constructor(inner: Machine<MessageBase>, config: ReplicaConfig, system: QuorumSystem, ports: Ports) {
     this.#inner = inner;
-    this.#context = context;
+    this.#config = config;
+    this.#system = system;
+    this.#ports = ports;
   }
 
   reasonToLeaveUnread(via: Principal, encoded: Encoded) {
@@ -105,8 +91,8 @@ class EndingReplica implements Machine<MessageBase> {
 
   reasonToDrop(from: Principal, message: MessageBase): string | null {
     if (!isSuccessionMessage(message)) return this.#inner.reasonToDrop(from, message);
-    if (from.role !== "replica" || from.id >= this.#context.config.replicas) return "not-from-a-replica";
-    if (from.id === this.#context.config.self) return "own-message";
+    if (from.role !== "replica" || from.id >= this.#config.replicas) return "not-from-a-replica";
+    if (from.id === this.#config.self) return "own-message";
     if (message.kind === "find-successor") return null;
     const isKnown = message.kind === "end" ? this.#ends.has(from.id) : this.#proof !== null && this.#proven.has(from.id);
     if (isKnown) return "ended-already" satisfies Reason;
@@ -121,8 +107,8 @@ class EndingReplica implements Machine<MessageBase> {
       const effects = this.#inner.step(input);
       if (this.#order === null && (input.kind === "start" || effects.some(canEnd))) this.#noteEnd();
       if (input.kind === "start") this.#findSuccessor();
-      // Send the proof to a client that still talks to this cluster, because the client might not have been connected when the cluster ended.
-      if (this.#proof !== null && input.kind === "message" && input.via.role === "client") this.#tellClient(input.via.id);
+      // The client might not have been connected when the cluster ended.
+      if (input.kind === "message" && input.via.role === "client") this.#tellClient(input.via.id);
       if (this.#effects.length === 0) return effects;
       this.#effects = [...effects, ...this.#effects];
     }
@@ -143,37 +129,37 @@ class EndingReplica implements Machine<MessageBase> {
     return this.#inner.memory?.();
   }
 
-  /** Broadcasts END once the cluster has ended. The record of the last request is on disk before the END is sent, so the state can't get lost. */
+  /** Broadcasts END once the cluster has ended. The host writes the last request to disk first, so the state can't get lost. */
   #noteEnd(): void {
     const state = this.#inner.state();
     const end = endOf(state);
-    const { ports, config } = this.#context;
     // An order at or before the start of this cluster ended an earlier cluster.
-    if (end === null || end.seq <= startOf(config)) return;
-    const stateDigest = rootDigest(successorState(state), ports.hash);
-    const signed = this.#sign<End>({ kind: "end", seq: end.seq, stateDigest, order: digestOfOrder(end.order, ports) });
+    if (end === null || end.seq <= startOf(this.#config)) return;
+    const stateDigest = rootDigest(successorState(state), this.#ports.hash);
+    const signed = this.#sign<End>({ kind: "end", seq: end.seq, stateDigest, order: digestOfOrder(end.order, this.#ports) });
     this.#order = end.order;
-    this.#ends.set(config.self, signed);
-    this.#done.add(config.self);
+    this.#ends.set(this.#config.self, signed);
+    this.#done.add(this.#config.self);
     this.#effects.push({ kind: "ended", seq: end.seq }, { kind: "broadcast", signed });
     this.#startTimer();
     this.#prove();
   }
 
-  #onMessage({ signer, message, ...signed }: Signed, via: Principal): void {
+  #onMessage(signed: Signed, via: Principal): void {
+    const { signer, message } = signed;
     const drop = (reason: string) => this.#effects.push({ kind: "dropped", from: signer, message: message.kind, reason });
     const reason = this.reasonToDrop(signer, message);
     if (reason !== null) return void drop(reason);
-    if (via.role !== signer.role || via.id !== signer.id) return void drop("relayed");
+    if (!isSamePrincipal(via, signer)) return void drop("relayed");
     const from = signer.id as ReplicaId;
     if (message.kind === "find-successor") {
       if (this.#proof !== null) this.#effects.push({ kind: "send", to: from, signed: this.#proof });
       return;
     }
-    if (message.kind === "end") this.#ends.set(from, { signer, message, ...signed } as Signed<End>);
+    if (message.kind === "end") this.#ends.set(from, signed as Signed<End>);
     else if (this.#proof === null) {
       const successor = message as Successor;
-      const beginning = provenBeginning(this.#context, successor);
+      const beginning = provenBeginning({ ports: this.#ports, system: this.#system }, successor);
       if (beginning === null) {
         this.#liars.add(from);
         return void drop("successor-not-proven" satisfies Reason);
@@ -185,29 +171,19 @@ class EndingReplica implements Machine<MessageBase> {
     this.#prove();
   }
 
-  /** The ENDs that match this replica's own END. */
-  #agreeing(): readonly Signed<End>[] {
-    const own = this.#ends.get(this.#context.config.self)?.message;
-    return [...this.#ends.values()].filter(
-      ({ message }) =>
-        own !== undefined && message.seq === own.seq && message.stateDigest === own.stateDigest && message.order === own.order,
-    );
-  }
-
   get #isStaying(): boolean {
-    const { self } = this.#context.config;
-    return this.#order !== null && readSuccession(this.#order)?.stay.includes(self) === true;
+    return this.#order !== null && readSuccession(this.#order)?.stay.includes(this.#config.self) === true;
   }
 
   #prove(): void {
-    const succession = this.#order === null ? null : readSuccession(this.#order);
-    if (this.#order === null || succession === null) return;
-    const ends = this.#agreeing();
+    const order = this.#order;
+    const own = this.#ends.get(this.#config.self)?.message;
+    const succession = order === null ? null : readSuccession(order);
+    if (order === null || own === undefined || succession === null) return;
+    const ends = [...this.#ends.values()].filter(({ message }) => isSameEnd(message, own));
     const signers = ends.map(({ signer }) => signer.id);
-    if (this.#proof === null && isEnough(signers, this.#context.system, succession)) {
-      const { seq, stateDigest } = (ends[0] as Signed<End>).message;
-      this.#adopt(successorOf(this.#order, ends), { seq, stateDigest, order: this.#order });
-    }
+    if (this.#proof === null && isEnough(signers, this.#system, succession))
+      this.#adopt(successorOf(order, ends), { seq: own.seq, stateDigest: own.stateDigest, order });
     // A replica that stays can still hand out the proof later. A replica that leaves must wait until all replicas that stay have the proof.
     const ready = this.#isStaying ? this.#done : this.#proven;
     if (succession.stay.every((id) => ready.has(id as ReplicaId))) this.#leave();
@@ -218,14 +194,14 @@ class EndingReplica implements Machine<MessageBase> {
     this.#beginning = beginning;
     this.#intervals = 0;
     if (this.#order !== null) this.#effects.push({ kind: "broadcast", signed: this.#proof });
-    for (let id = 0; id < this.#context.config.clients; id++) this.#tellClient(id as ClientId);
+    for (let id = 0; id < this.#config.clients; id++) this.#tellClient(id as ClientId);
     this.#startTimer();
   }
 
   /** Repeats END and the proof, because messages can be lost. Replicas that were down ask again when they are back. */
   #onTimer(): void {
     this.#intervals += 1;
-    const own = this.#ends.get(this.#context.config.self);
+    const own = this.#ends.get(this.#config.self);
     if (own !== undefined) this.#effects.push({ kind: "broadcast", signed: own });
     if (own !== undefined && this.#proof !== null) this.#effects.push({ kind: "broadcast", signed: this.#proof });
     this.#startTimer();
@@ -238,14 +214,11 @@ class EndingReplica implements Machine<MessageBase> {
     this.#effects.push({ kind: "succeeded", ...this.#beginning, proof: this.#proof });
   }
 
-  /**
-   * Asks whether the cluster has ended, if this replica lacks the state with which its cluster began. In some protocols, such a replica only
-   * listens, so it would wait forever in a cluster that has ended.
-   */
+  /** In some protocols, a replica without its cluster's first state only listens. It would wait forever in a cluster that has ended. */
   #findSuccessor(): void {
-    const { start, statusIntervalMs } = this.#context.config;
+    const { start, statusIntervalMs } = this.#config;
     if (start === undefined || this.#proof !== null || this.#inner.inspect().lastExecuted >= start.seq) return;
-    this.#effects.push({ kind: "broadcast", signed: this.#sign<FindSuccessor>({ kind: "find-successor" }) });
+    this.#effects.push({ kind: "broadcast", signed: this.#sign({ kind: "find-successor" }) });
     this.#effects.push({ kind: "start-timer", timer: LATE_TIMER, delayMs: statusIntervalMs });
   }
 
@@ -254,18 +227,17 @@ class EndingReplica implements Machine<MessageBase> {
   }
 
   #startTimer(): void {
-    this.#effects.push({ kind: "start-timer", timer: TIMER, delayMs: this.#context.config.statusIntervalMs });
+    this.#effects.push({ kind: "start-timer", timer: TIMER, delayMs: this.#config.statusIntervalMs });
   }
 
   #sign<M extends SuccessionMessage>(message: M): Signed<M> {
     const payload = successionCodec.encode(message);
-    const { ports, config } = this.#context;
-    const signature = ports.sign(payload);
-    return { kind: message.kind, signer: replicaPrincipal(config.self), message, payload, signature, attachment: null };
+    const signature = this.#ports.sign(payload);
+    return { kind: message.kind, signer: replicaPrincipal(this.#config.self), message, payload, signature, attachment: null };
   }
 }
 
-/** Whether the cluster might have ended with this effect. A cluster ends together with an epoch, and a fetched state can be the last state. */
+/** A cluster ends together with an epoch (epochs.ts), and a fetched state can be the last state. */
 function canEnd({ kind }: Effect<MessageBase>): boolean {
   return kind === "epoch-began" || kind === "state-installed";
 }

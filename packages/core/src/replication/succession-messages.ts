@@ -7,7 +7,7 @@ import { type Claimed, claimed, claimOf, seq, WIRE_LIMITS } from "./messages.js"
 import { readSuccession, type Succession } from "./succession.js";
 
 const end = { seq, stateDigest: digest, order: digest };
-/** <END, n, d, o, i>: replica i has executed order o as the last request, at n, and d is the state with which the next cluster begins. */
+/** <END, n, d, o, i>: replica i has executed the operator's order o as its last request, at n. The next cluster begins with state d. */
 export type End = Message<"end", typeof end>;
 
 const ends: Field<readonly Claimed<End>[]> = list(
@@ -19,24 +19,15 @@ const SHAPES = {
   end: shape(96, end),
   /** Proves which cluster comes next: the order, and the ENDs of a quorum. */
   successor: shape(97, { order: text(WIRE_LIMITS.operationLengthMax), ends }),
-  /** Asks whether the cluster has already ended. */
   "find-successor": shape(98, {}),
 };
-export type FindSuccessor = Message<"find-successor", (typeof SHAPES)["find-successor"]["fields"]>;
 export type Successor = Message<"successor", (typeof SHAPES)["successor"]["fields"]>;
-export type SuccessionMessage = End | Successor | FindSuccessor;
+export type SuccessionMessage = End | Successor | { readonly kind: "find-successor" };
 
-export const successionCodec: MessageCodec<SuccessionMessage> = codecOf<SuccessionMessage>(SHAPES, {
-  depthMax: 4,
-  itemsMax: 2_000,
-});
+export const successionCodec: MessageCodec<SuccessionMessage> = codecOf(SHAPES, { depthMax: 4, itemsMax: 2_000 });
 
 /** The state with which the next cluster begins, and the order that ended the old cluster. */
-export interface Beginning {
-  readonly seq: SeqNum;
-  readonly stateDigest: Digest;
-  readonly order: string;
-}
+export type Beginning = Readonly<{ seq: SeqNum; stateDigest: Digest; order: string }>;
 
 type Verifier = Readonly<{ ports: Pick<Ports, "hash" | "verify">; system: Pick<QuorumSystem, "replicas" | "quorum"> }>;
 
@@ -56,18 +47,20 @@ export function isEnough(
   return signers.length >= quorum && signers.filter((id) => stay.includes(id)).length > faults;
 }
 
-/** Returns null if this message does not prove which cluster comes next. */
 export function provenBeginning({ ports, system }: Verifier, { order, ends }: Successor): Beginning | null {
   const succession = readSuccession(order);
   const first = ends[0]?.message;
   if (succession === null || first === undefined || first.order !== digestOfOrder(order, ports)) return null;
   const signers = ends.map(({ signerId }) => signerId);
   if (new Set(signers).size < signers.length || !isEnough(signers, system, succession)) return null;
-  const isSame = ({ message }: Claimed<End>) =>
-    message.seq === first.seq && message.stateDigest === first.stateDigest && message.order === first.order;
   const isSigned = ({ signerId, payload, signature }: Claimed<End>) =>
     signerId < system.replicas && ports.verify(replicaPrincipal(signerId as ReplicaId), payload, signature);
-  return ends.every((each) => isSame(each) && isSigned(each)) ? { seq: first.seq, stateDigest: first.stateDigest, order } : null;
+  const isProven = ends.every((each) => isSameEnd(each.message, first) && isSigned(each));
+  return isProven ? { seq: first.seq, stateDigest: first.stateDigest, order } : null;
+}
+
+export function isSameEnd(a: End, b: End): boolean {
+  return a.seq === b.seq && a.stateDigest === b.stateDigest && a.order === b.order;
 }
 
 export function successorOf(order: string, ends: readonly Signed<End>[]): Successor {

@@ -1,7 +1,8 @@
+import { isNatural } from "../ids.js";
 import type { OperationResult } from "../machine.js";
 import type { QuorumSystem } from "../quorum.js";
 import { refused, type Service, succeeded } from "../service.js";
-import { jsonIn } from "../wire/text.js";
+import { jsonIn, splitOnce } from "../wire/text.js";
 import { joinerIn } from "./epochs.js";
 import type { Command } from "./messages.js";
 
@@ -38,48 +39,35 @@ type Executor = Readonly<{ service: Service; system: QuorumSystem; canEnd: boole
 
 /** An epoch ends with a batch that contains a request to join, or a valid order that ends the cluster. */
 export function endsEpoch(r: Executor, { commands }: { readonly commands: readonly Pick<Command, "client" | "operations">[] }) {
-  const isOrder = ([order = "", ...others]: readonly string[]) =>
-    isSuccession([order, ...others]) && orderedSuccession(r, order).ok;
+  const isOrder = (operations: readonly string[]) => isSuccession(operations) && orderedSuccession(r, operations[0] as string).ok;
   return commands.some((command) => joinerIn(command) !== null || isOrder(command.operations));
 }
 
-/** Returns null if `text` is not a valid `Succession` in JSON. */
 export function readSuccession(text: string): Succession | null {
-  const value = jsonIn(text) as Partial<Succession> | null;
-  const isNatural = (each: unknown) => Number.isSafeInteger(each) && (each as number) >= 0;
-  const isRight =
-    value !== null &&
-    isNatural(value?.replicas) &&
-    isNatural(value.faults) &&
-    typeof value.about === "string" &&
-    Array.isArray(value.stay) &&
-    value.stay.includes(value.leader as number) &&
-    value.stay.every((id, i, stay) => isNatural(id) && (i === 0 || id > (stay[i - 1] as number)));
-  return isRight ? (value as Succession) : null;
+  const value = (jsonIn(text) ?? {}) as Partial<Succession>;
+  const { replicas, faults, stay, leader, about } = value;
+  if (!isNatural(replicas) || !isNatural(faults) || typeof about !== "string" || !Array.isArray(stay)) return null;
+  const isAscending = stay.every((id, i) => isNatural(id) && (i === 0 || id > stay[i - 1]));
+  return isAscending && stay.includes(leader) ? (value as Succession) : null;
 }
 
-/**
- * Returns why the cluster cannot end in this way, or null. Up to f old and f' new members can be faulty. So at least f + f' + 1 must stay,
- * because only the old members have the state.
- */
+/** Only old members have the state, and up to f old and f' new members can be faulty. So at least f + f' + 1 must stay. */
 export function whyNoSuccession(system: QuorumSystem, { replicas, faults, stay }: Succession): string | null {
   const liars = system.weakQuorum - 1;
   const fewest = (liars > 0 ? 3 : 2) * faults + 1;
   if (replicas < fewest) return `a cluster that tolerates ${faults} faulty replicas needs at least ${fewest}`;
   if (stay.some((id) => id >= Math.min(replicas, system.replicas))) return "a replica that does not exist cannot stay";
   const needed = faults + liars + 1;
-  return stay.length >= needed
-    ? null
-    : `at least ${needed} replicas must stay, not ${stay.length}; make the change in several steps`;
+  if (stay.length >= needed) return null;
+  return `at least ${needed} replicas must stay, not ${stay.length}; make the change in several steps`;
 }
 
-/** Executes the order. The cluster ends only if the result is `ok`. */
+/** The cluster ends only if the result is `ok`. */
 export function orderedSuccession(
   { service, system, canEnd }: Executor,
   operation: string,
 ): OperationResult & { readonly text: string } {
-  const [signature = ""] = operation.slice(MARK.length).split(" ", 1);
-  const text = operation.slice(MARK.length + signature.length + 1);
+  const [signature, text = ""] = splitOnce(operation.slice(MARK.length));
   const refuse = (why: string) => ({ ...refused(why), text });
   if (service.builder?.isOrderForNow(text, signature) !== true) return refuse("only the operator can change the cluster");
   if (!canEnd) return refuse("this protocol declares no certificates, so its cluster cannot change");

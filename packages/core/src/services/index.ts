@@ -9,7 +9,6 @@ import { kv } from "./kv/kv.js";
  */
 export const EXECUTION_VERSION = 3;
 
-/** The built-in services, by name. */
 export const SERVICES: ReadonlyMap<string, Service> = new Map(
   [kv, bank, counter].map((service) => [service.name, metered(service)]),
 );

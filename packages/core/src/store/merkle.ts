@@ -3,17 +3,8 @@ import type { Digest } from "../ids.js";
 import type { Decoded } from "../machine.js";
 import { encodeWire, encodeWireBriefly } from "../wire/cbor.js";
 import { BadShape, bytes, decodeBytes, integer, list, struct, text } from "../wire/schema.js";
-import {
-  type Branch,
-  LEAF_ENTRIES_MAX,
-  type Leaf,
-  leaf,
-  SLOTS,
-  type Snapshot,
-  type TrieNode,
-  trieAppend,
-  triePut,
-} from "./trie.js";
+import type { Branch, Leaf, Snapshot, TrieNode } from "./trie.js";
+import { LEAF_ENTRIES_MAX, leaf, SLOTS, trieAppend, triePut } from "./trie.js";
 
 /**
  * An entry's digest covers its CBOR, which begins with 0x82. A leaf's digest covers 0x00 and the digests of its entries. A
@@ -101,7 +92,7 @@ export function encodeNode(node: Snapshot, hash: Hash): Uint8Array {
   return encodeWire([BRANCH_MARK, node.depth, prefixBytes(node.sample, node.depth), taken, digests.subarray(0, end)]);
 }
 
-/** Write the result to a file or a message, but don't keep it in memory (see `encodeWireBriefly`). */
+/** Don't keep the result in memory (see `encodeWireBriefly`). */
 export function encodeLeaf(leaf: Leaf): Uint8Array {
   if (leaf.encoded) return leaf.encoded;
   const entries: string[] = [];
@@ -109,10 +100,7 @@ export function encodeLeaf(leaf: Leaf): Uint8Array {
   return encodeWireBriefly([LEAF_MARK, entries]);
 }
 
-const leafFields = struct({
-  mark: integer(LEAF_MARK),
-  entries: list(text(Number.MAX_SAFE_INTEGER), 2 * LEAF_ENTRIES_MAX),
-});
+const leafFields = struct({ mark: integer(LEAF_MARK), entries: list(text(Number.MAX_SAFE_INTEGER), 2 * LEAF_ENTRIES_MAX) });
 const branchFields = struct({
   mark: integer(BRANCH_MARK),
   depth: integer(DEPTH_MAX),
@@ -130,10 +118,9 @@ export function decodeNode(bytes: Uint8Array): Decoded<NodeContent> {
 function readLeaf(node: unknown): NodeContent {
   const { entries } = leafFields.read(node, "leaf");
   if (entries.length % 2 !== 0) throw new BadShape("entries: expected a value for each key");
-  return leaf(
-    entries.filter((_, i) => i % 2 === 0),
-    entries.filter((_, i) => i % 2 === 1),
-  );
+  const keys = entries.filter((_, i) => i % 2 === 0);
+  const values = entries.filter((_, i) => i % 2 === 1);
+  return leaf(keys, values);
 }
 
 function readBranch(node: unknown): NodeContent {
@@ -174,10 +161,9 @@ function prefixText(bytes: Uint8Array): string {
 }
 
 const GROUP_LEAVES_MAX = 1024;
-const GROUP_BYTES = 1 << 20;
 
 /** Encodes a state's leaves from left to right, in groups of about `bytesMax` bytes. */
-export function* leafGroups(root: Snapshot, bytesMax = GROUP_BYTES): IterableIterator<readonly Uint8Array[]> {
+export function* leafGroups(root: Snapshot, bytesMax: number): IterableIterator<readonly Uint8Array[]> {
   let group: Uint8Array[] = [];
   let bytes = 0;
   for (const each of leavesOf(root)) {
@@ -192,7 +178,7 @@ export function* leafGroups(root: Snapshot, bytesMax = GROUP_BYTES): IterableIte
   if (group.length > 0) yield group;
 }
 
-/** Yields the leaves from left to right, so their keys are in ascending order. */
+/** From left to right, so the keys are in ascending order. */
 export function* leavesOf(node: Snapshot): IterableIterator<Leaf> {
   if (node === null) return;
   if (node.kind === "leaf") yield node;
@@ -207,7 +193,7 @@ export function withLeaves(root: Snapshot, leaves: Iterable<Uint8Array>): { read
     const { keys, values } = node.message;
     if (keys.some((key) => key.length > KEY_LENGTH_MAX)) return null;
     const longer = keys.length === 0 ? result : trieAppend(result, keys, values);
-    // Keys that can't be appended are put one by one, because after a crash, a log can contain the first leaves twice.
+    // After a crash, a log can contain the first leaves twice. Their keys can't be appended.
     if (longer === null) for (const [i, key] of keys.entries()) result = triePut(result, key, values[i] as string);
     else result = longer;
   }

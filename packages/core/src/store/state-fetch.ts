@@ -11,11 +11,11 @@ type Nodes = Map<Digest, TrieNode | NodeContent>;
 
 /** Collects the nodes of a state whose digest is known. Each node must match the digest in its parent (TOCS '02 §5.3.2). */
 export class StateFetch {
-  /** The missing nodes, by path. `local` is the node at the same path in this replica's own state, which often has some of the same children. */
+  /** The missing nodes, by path. `local` is this replica's own node at that path, which often has some of the same children. */
   readonly wanted = new Map<string, { readonly digest: Digest; readonly local: TrieNode | null }>();
   /** How many nodes other replicas have sent, including the nodes for earlier targets. */
   fetched: number;
-  /** The known nodes, by digest: those that other replicas have sent, and those already in this replica's state. */
+  /** The nodes that other replicas have sent, and those that this replica's state already had. */
   readonly #nodes: Nodes = new Map();
   /** The known nodes of the last fetch, which had another target. */
   readonly #earlier: Nodes;
@@ -34,15 +34,13 @@ export class StateFetch {
   /** Adds the missing nodes at and below `path` to `wanted`. */
   #want(path: string, digest: Digest, local: TrieNode | null): void {
     const known = this.#nodes.get(digest) ?? this.#earlier.get(digest);
-    if (known !== undefined) this.#nodes.set(digest, known);
-    if (known === undefined) {
-      if (local !== null && rootDigest(local, this.#hash) === digest) this.#nodes.set(digest, local);
-      else this.wanted.set(path, { digest, local });
-    } else if ("children" in known) {
-      const localChildren = local?.kind === "branch" && local.depth === known.depth ? local.slots : [];
-      for (const [slot, child] of known.children.entries())
-        if (child !== null) this.#want(path + String.fromCharCode(FIRST_STEP + slot), child, localChildren[slot] ?? null);
-    }
+    const node = known ?? (local !== null && rootDigest(local, this.#hash) === digest ? local : null);
+    if (node === null) return void this.wanted.set(path, { digest, local });
+    this.#nodes.set(digest, node);
+    if (!("children" in node)) return;
+    const localChildren = local?.kind === "branch" && local.depth === node.depth ? local.slots : [];
+    for (const [slot, child] of node.children.entries())
+      if (child !== null) this.#want(path + String.fromCharCode(FIRST_STEP + slot), child, localChildren[slot] ?? null);
   }
 
   /** Returns the reason to refuse the node, or null. */
@@ -64,22 +62,18 @@ export class StateFetch {
     invariant(node !== undefined, "every wanted node was fetched");
     if (node.kind === "leaf") return node.keys.length === 0 ? null : node;
     if ("slots" in node) return node;
-    return branch(
-      node.depth,
-      node.sample,
-      node.children.map((child) => (child === null ? null : this.root(child))),
-    );
+    const slots = node.children.map((child) => (child === null ? null : this.root(child)));
+    return branch(node.depth, node.sample, slots);
   }
 }
 
-/** Returns the node, or the reason to refuse it: it is malformed, or does not have the `digest` that its parent names. */
 function readNode(bytes: Uint8Array, digest: Digest, hash: Hash): NodeContent | FalseNode {
   const decoded = decodeNode(bytes);
   if (!decoded.ok) return "node-malformed";
   return contentDigest(decoded.message, hash) === digest ? decoded.message : "node-digest-mismatch";
 }
 
-/** Returns as many of the encoded nodes at `paths` as fit into `bytesMax`. The first node is always included. */
+/** Returns as many of the nodes at `paths` as fit into `bytesMax`, but at least one. */
 export function nodesAt(root: Snapshot, paths: readonly string[], bytesMax: number, hash: Hash) {
   const nodes: { path: string; bytes: Uint8Array }[] = [];
   let bytes = 0;

@@ -6,14 +6,14 @@ import { type Entry, type Snapshot, sizeOf, trieDelete, trieGet, triePut, trieSc
 /** The replicated state, as services see it. Keys are ordered by UTF-16 code units, as with JavaScript's `<`. */
 export interface Store {
   get(key: string): string | undefined;
-  /** @throws StoreError if the key or value is too long or not valid text (`isWireText`); the operation then fails everywhere */
+  /** @throws StoreError if the key or value is too long, or is not valid text (`isWireText`) */
   put(key: string, value: string): void;
   delete(key: string): boolean;
-  /** Returns at most `limit` entries with `from <= key < to`, sorted by key. If `to` is null, there is no upper bound. */
+  /** Returns at most `limit` entries with `from <= key < to`, sorted by key. Null means no upper bound. */
   scan(from: string, to: string | null, limit: number): readonly Entry[];
 }
 
-/** Thrown if a service misuses the store. The message is the same on every replica, so it can be a result. */
+/** A service has misused the store. The message is the same on every replica, so it can be a result. */
 export class StoreError extends Error {
   override readonly name = "StoreError";
 }
@@ -22,7 +22,7 @@ export class StoreError extends Error {
 export const KEY_LENGTH_MAX = 250;
 export const VALUE_LENGTH_MAX = 65_536;
 
-/** A store for unordered reads. It rejects all writes. `onRead` is called with each key, or with null for a scan. */
+/** A store for unordered reads. `onRead` is called with each key, or with null for a scan. */
 export class ReadOnlyStore implements Store {
   readonly #inner: Store;
   readonly #onRead: (key: string | null) => void;
@@ -51,7 +51,7 @@ export class ReadOnlyStore implements Store {
   }
 }
 
-/** The entries whose keys start with `prefix`. The service and the client table share a tree, but each sees only its own part. */
+/** The entries whose keys start with `prefix`. */
 export class PrefixStore implements Store {
   readonly #inner: Store;
   readonly #prefix: string;
@@ -80,13 +80,10 @@ export class PrefixStore implements Store {
   }
 
   scan(from: string, to: string | null, limit: number): readonly Entry[] {
-    const end = to === null ? this.#prefixEnd() : this.#prefix + to;
-    return this.#inner.scan(this.#prefix + from, end, limit).map(([key, value]) => [key.slice(this.#prefix.length), value]);
-  }
-
-  #prefixEnd(): string {
-    const last = this.#prefix.charCodeAt(this.#prefix.length - 1);
-    return this.#prefix.slice(0, -1) + String.fromCharCode(last + 1);
+    const prefix = this.#prefix;
+    const afterPrefix = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+    const entries = this.#inner.scan(prefix + from, to === null ? afterPrefix : prefix + to, limit);
+    return entries.map(([key, value]) => [key.slice(prefix.length), value]);
   }
 }
 
@@ -95,7 +92,7 @@ export class MerkleStore implements Store {
   #root: Snapshot;
   /** Marks the nodes that no snapshot contains, which can be changed in place (trie.ts). */
   #owner = {};
-  /** The old values of the entries whose changes `attempt` might undo. Null outside of `attempt`. */
+  /** The old values that `attempt` might restore. Null outside of `attempt`. */
   #before: { readonly key: string; readonly value: string | undefined }[] | null = null;
 
   constructor(root: Snapshot = null) {
@@ -125,15 +122,17 @@ export class MerkleStore implements Store {
     return true;
   }
 
-  /** Runs `change`, and undoes its changes if it throws or returns false. Calls to `attempt` can be nested. */
-  attempt(change: () => boolean): void {
+  /** Undoes the changes of `work` if it throws, or if `keeps` refuses its result. Attempts can be nested. */
+  attempt<Result>(work: () => Result, keeps: (result: Result) => boolean = Boolean): Result {
     const outer = this.#before;
     const changes = outer ?? [];
     const first = changes.length;
     this.#before = changes;
     let isKept = false;
     try {
-      isKept = change();
+      const result = work();
+      isKept = keeps(result);
+      return result;
     } finally {
       this.#before = null;
       if (!isKept)

@@ -3,17 +3,14 @@ import { invariant } from "../invariant.js";
 import { decodeNode } from "./merkle.js";
 import type { Leaf } from "./trie.js";
 
-/**
- * A leaf from a file, whose entries are decoded only when they are needed. So a replica with a large state starts much sooner, and
- * unused entries stay outside of the JavaScript heap.
- */
+/** A leaf from a file, decoded on first use. So a large state loads much sooner, and unused entries stay outside of the heap. */
 export class StoredLeaf implements Leaf {
   readonly kind = "leaf";
   readonly owner = null;
   readonly size: number;
   readonly sample: string;
   digest: Digest | null;
-  #encoded: Uint8Array | null;
+  encoded: Uint8Array | null;
   #decoded: Leaf | null = null;
 
   /** @param encoded what `encodeLeaf` returned; the caller has checked that the file is intact */
@@ -21,11 +18,7 @@ export class StoredLeaf implements Leaf {
     this.size = size;
     this.sample = sample;
     this.digest = digest;
-    this.#encoded = encoded;
-  }
-
-  get encoded(): Uint8Array | null {
-    return this.#encoded;
+    this.encoded = encoded;
   }
 
   get keys(): readonly string[] {
@@ -42,9 +35,9 @@ export class StoredLeaf implements Leaf {
 
   #entries(): Leaf {
     if (this.#decoded !== null) return this.#decoded;
-    const node = this.#encoded === null ? null : decodeNode(this.#encoded);
+    const node = this.encoded === null ? null : decodeNode(this.encoded);
     invariant(node?.ok === true && node.message.kind === "leaf", "the file contains what this replica wrote");
-    this.#encoded = null;
+    this.encoded = null;
     this.#decoded = node.message;
     return node.message;
   }

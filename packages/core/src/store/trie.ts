@@ -11,7 +11,7 @@ import type { Digest } from "../ids.js";
  */
 export type TrieNode = Leaf | Branch;
 
-/** The root of a tree at one moment; null if the tree is empty. It costs memory only for what has changed since then. */
+/** The root of a tree at one moment; null if the tree is empty. */
 export type Snapshot = TrieNode | null;
 
 export interface Leaf {
@@ -24,7 +24,7 @@ export interface Leaf {
   readonly values: readonly string[];
   /** Null if not computed yet. Later versions of the leaf reuse the digests of unchanged entries. */
   readonly entryDigests: (Digest | null)[];
-  /** Null until the digest is needed. A change in place resets it to null. */
+  /** Null until it is needed, and after a change in place. */
   digest: Digest | null;
   readonly owner: Owner;
   /** The encoded entries, if nobody has needed them yet (stored-leaf.ts). */
@@ -174,15 +174,13 @@ export function trieScan(node: Snapshot, from: string, to: string | null, limit:
 export function treeOf(entries: readonly Entry[]): Snapshot {
   if (entries.length === 0) return null;
   const sorted = [...entries].sort(([a], [b]) => (a < b ? -1 : 1));
-  return fromSorted(
-    sorted.map(([key]) => key),
-    sorted.map(([, value]) => value),
-  );
+  const keys = sorted.map(([key]) => key);
+  const values = sorted.map(([, value]) => value);
+  return fromSorted(keys, values);
 }
 
 /**
- * Appends entries to the tree, which is much faster than adding each entry by itself. Returns null if the keys are not in ascending
- * order, or not all greater than those in the tree.
+ * Much faster than `triePut` for each of the keys. Returns null unless the keys ascend, and are greater than those in the tree.
  * @param keys at least one key
  */
 export function trieAppend(root: Snapshot, keys: readonly string[], values: readonly string[]): TrieNode | null {
@@ -200,15 +198,15 @@ function lastKey(root: Snapshot): string | null {
   return at?.keys.at(-1) ?? null;
 }
 
-/** Returns a tree with the entries of `a` and `b`. All keys of `a` must be smaller than those of `b`. */
+/** All keys of `a` must be smaller than those of `b`. */
 function joined(a: Snapshot, b: TrieNode): TrieNode {
   if (a === null) return b;
   const size = sizeOf(a) + sizeOf(b);
   if (size <= LEAF_ENTRIES_MAX) return oneLeaf([a, b]);
   // All keys lie between the first key of `a` and the last key of `b`, so every key has the prefix that those two keys share.
-  const firstMost = a.kind === "leaf" ? Number.POSITIVE_INFINITY : a.depth;
-  const [last, lastMost] = b.kind === "leaf" ? [b.keys.at(-1) as string, Number.POSITIVE_INFINITY] : [b.sample, b.depth];
-  const depth = commonNibbles(a.sample, last, Math.min(firstMost, lastMost, 4 * Math.min(a.sample.length, last.length)));
+  const last = b.kind === "leaf" ? (b.keys.at(-1) as string) : b.sample;
+  const depthMax = (node: TrieNode) => (node.kind === "leaf" ? Number.POSITIVE_INFINITY : node.depth);
+  const depth = Math.min(commonNibbles(a.sample, last), depthMax(a), depthMax(b));
   const after = slotsAt(b, depth);
   const slots = slotsAt(a, depth).map((child, slot) => {
     const next = after[slot] ?? null;
@@ -217,27 +215,21 @@ function joined(a: Snapshot, b: TrieNode): TrieNode {
   return branch(depth, a.sample, slots, size);
 }
 
-/** Returns the tree with these leaves. Does not check that `leaves` are all the leaves of one tree, from left to right. */
+/** Does not check that `leaves` are all the leaves of one tree, from left to right. */
 export function treeOfLeaves(leaves: readonly Leaf[]): Snapshot {
   const first = leaves[0];
   if (first === undefined || leaves.length === 1) return first ?? null;
   const last = leaves.at(-1) as Leaf;
   // Any key of a leaf can stand for it, because all keys of two different leaves first differ in the same nibble.
-  const depth = commonNibbles(first.sample, last.sample, 4 * Math.min(first.sample.length, last.sample.length));
-  const slots: Snapshot[] = new Array(SLOTS).fill(null);
-  for (let start = 0; start < leaves.length; ) {
-    const slot = slotOf((leaves[start] as Leaf).sample, depth);
-    let end = start + 1;
-    while (end < leaves.length && slotOf((leaves[end] as Leaf).sample, depth) === slot) end += 1;
-    slots[slot] = treeOfLeaves(leaves.slice(start, end));
-    start = end;
-  }
+  const depth = commonNibbles(first.sample, last.sample);
+  const samples = leaves.map(({ sample }) => sample);
+  const slots = slotsFor(samples, depth, (start, end) => treeOfLeaves(leaves.slice(start, end)));
   return branch(depth, first.sample, slots);
 }
 
 /** Returns the slots that `node` would have as a branch at `depth`. All of its keys must share the first `depth` nibbles. */
 function slotsAt(node: TrieNode, depth: number): readonly Snapshot[] {
-  if (node.kind === "leaf") return inSlots(node.keys, node.values, node.entryDigests, depth);
+  if (node.kind === "leaf") return inSlots(node, depth);
   if (node.depth === depth) return node.slots;
   return new Array<Snapshot>(SLOTS).fill(null).with(slotOf(node.sample, depth), node);
 }
@@ -252,24 +244,28 @@ function fromSorted(
   if (keys.length <= LEAF_ENTRIES_MAX) return leaf(keys, values, entryDigests, owner);
   // The keys are sorted, so every key has the prefix that the first and last keys share.
   const first = keys[0] as string;
-  const last = keys.at(-1) as string;
-  const depth = commonNibbles(first, last, 4 * Math.min(first.length, last.length));
-  return branch(depth, first, inSlots(keys, values, entryDigests, depth));
+  const depth = commonNibbles(first, keys.at(-1) as string);
+  return branch(depth, first, inSlots({ keys, values, entryDigests }, depth));
 }
 
 function inSlots(
-  keys: readonly string[],
-  values: readonly string[],
-  entryDigests: readonly (Digest | null)[],
+  { keys, values, entryDigests }: Pick<Leaf, "keys" | "values" | "entryDigests">,
   depth: number,
 ): readonly Snapshot[] {
+  return slotsFor(keys, depth, (start, end) =>
+    fromSorted(keys.slice(start, end), values.slice(start, end), entryDigests.slice(start, end)),
+  );
+}
+
+/** Divides sorted keys among the slots of a branch at `depth`. `nodeOf` builds the child for one range of the keys. */
+function slotsFor(keys: readonly string[], depth: number, nodeOf: (start: number, end: number) => Snapshot): Snapshot[] {
   const slots: Snapshot[] = new Array(SLOTS).fill(null);
   let start = 0;
   while (start < keys.length) {
     const slot = slotOf(keys[start] as string, depth);
     let end = start + 1;
     while (end < keys.length && slotOf(keys[end] as string, depth) === slot) end += 1;
-    slots[slot] = fromSorted(keys.slice(start, end), values.slice(start, end), entryDigests.slice(start, end));
+    slots[slot] = nodeOf(start, end);
     start = end;
   }
   return slots;
@@ -303,7 +299,7 @@ function slotOf(key: string, depth: number): number {
 }
 
 /** Returns how many leading nibbles two keys share, at most `max`. The caller knows that the first `known` are equal. */
-function commonNibbles(a: string, b: string, max: number, known = 0): number {
+function commonNibbles(a: string, b: string, max = 4 * a.length, known = 0): number {
   const units = Math.min(a.length, b.length, (max + 3) >> 2);
   for (let i = known >> 2; i < units; i++) {
     const difference = a.charCodeAt(i) ^ b.charCodeAt(i);
@@ -312,7 +308,7 @@ function commonNibbles(a: string, b: string, max: number, known = 0): number {
   return Math.min(max, 4 * units);
 }
 
-/** Equal contents have the same shape, so the trees are compared node by node. Skips the nodes that both trees share. */
+/** Equal contents have the same shape, so the trees can be compared node by node. */
 export function sameEntries(a: Snapshot, b: Snapshot): boolean {
   if (a === b) return true;
   if (a?.kind === "leaf" && b?.kind === "leaf")

@@ -1,23 +1,8 @@
 import type { ClientId, Digest, ReplicaId, SeqNum, Timestamp, View } from "../ids.js";
 import { viewName } from "../replication/epochs.js";
 import { quoted } from "../wire/text.js";
-import {
-  boolean,
-  type Field,
-  isObject,
-  type Kind,
-  type Kinds,
-  kind,
-  list,
-  Malformed,
-  natural,
-  orNull,
-  type Struct,
-  struct,
-  text,
-  time,
-  type UnionOf,
-} from "./schema.js";
+import type { Field, Kind, Kinds, Struct, UnionOf } from "./schema.js";
+import { boolean, isObject, kind, list, Malformed, natural, orNull, struct, text, time } from "./schema.js";
 import { shortDigest, statement } from "./statements.js";
 
 const seq = natural as Field<SeqNum>;
@@ -43,12 +28,11 @@ const REPORTS = {
     ({ seq, view, digest, requests }) =>
       `executes ${seq} in view ${viewName(view)}: ${shortDigest(digest)} ${requestsText(requests)}`,
   ),
-  /** The replica lost its records. `until` is always null, except in traces of earlier versions. */
+  /** The replica lost its records. Only earlier releases give `until` a value. */
   abstaining: kind({ until: orNull(seq) }, () => "does not vote until it has joined again"),
   "votes-again": kind({ seq }, ({ seq }) => `has joined again, and votes on numbers above ${seq}`),
   /** A replica has joined again. Only votes of the new epoch decide numbers above `seq` (docs/adr/0024). */
   "epoch-began": kind({ epoch: natural, seq }, ({ epoch, seq }) => `begins epoch ${epoch} after ${seq}`),
-  /** The replica has executed the last request of its cluster. */
   ended: kind({ seq }, ({ seq }) => `has executed ${seq}, after which another cluster continues`),
   "state-installed": kind(
     { seq, stateDigest: digest },
@@ -83,33 +67,28 @@ const REPLICA_EVENTS = {
     ({ view, lastExecuted, lowWaterMark, abstaining }) =>
       `starts: view ${viewName(view)}, executed ${lastExecuted}, stable ${lowWaterMark}${abstaining ? ", abstains" : ""}`,
   ),
-  /**
-   * The replica is a member of a cluster that continues an earlier cluster (replication/succession.ts). `isNew`: the replica was not a member
-   * before, or a replica with another key had its id.
-   */
+  /** A new cluster continues the old one (replication/succession.ts). `isNew`: the old cluster had no member with this key. */
   "cluster-entered": kind(
     { seq: natural, stateDigest: text, replicas: natural, faults: natural, isNew: boolean },
     ({ seq, stateDigest, replicas, faults, isNew }) =>
       `${isNew ? "joins" : "continues in"} the cluster after ${seq}: state ${shortDigest(stateDigest)}, ${replicas} replicas, f = ${faults}`,
   ),
-  /** The replica has stopped, because it is not a member of the next cluster. */
   "cluster-left": kind({}, () => "stops, because it is no member of the next cluster"),
-  /** The replica stopped without warning. Everything that it wrote before it sent its most recent message is still on disk. */
+  /** Everything that the replica wrote before its last message is still on disk. */
   crashed: kind({}, () => "crashes"),
-  /** The replica's machine lost power, so records that hadn't been synced to disk might be lost. */
+  /** Records that were not synced might be lost. */
   "power-lost": kind({}, () => "loses power"),
   "disk-lost": kind({}, () => "loses its disk"),
-  /** The replica lost its disk, but votes at once, because the other replicas have never heard of it (disk/first-start.ts). */
+  /** The replica lost its disk, but no other replica has ever received a message from it (disk/first-start.ts). */
   "never-heard-of": kind({}, () => "is new for the others, so it votes at once"),
-  /** The replica begins to lie as `behaviour` says. Null means that it is honest again. Checkers ignore replicas that have ever lied. */
+  /** Checkers ignore replicas that have ever lied. */
   behaves: kind({ behaviour: orNull(text) }, behaviourText),
   broke: kind({ error: text }, ({ error }) => `stops because of a bug: ${error}`),
-  /** The replica signed a message and sent it to the replicas in `to`. `id` comes from `messageIdOf`. */
+  /** The replica itself signed the message. `id` comes from `messageIdOf`. */
   sent: kind(
     { id: text, to: list(natural), statement },
     ({ to, statement: said }) => `to ${idsText(to)}: ${statement.say(said)}`,
   ),
-  /** The replica forwarded a message that another replica or a client had signed. */
   relayed: kind(
     { id: text, to: list(natural), signer: text, message: text },
     ({ to, message, signer }) => `forwards to ${idsText(to)}: ${message} from ${signer}`,
@@ -121,9 +100,9 @@ const REPLICA_EVENTS = {
       /** The peer that delivered the message: its signer, or a replica that relayed it. */
       via: text,
       signer: text,
-      /** The kind of the message's statement, or the kind of the message itself if the statement's kind is `other`. */
+      /** The kind of the statement. If that is `other`, the kind of the message. */
       message: text,
-      /** What the message is about. If it proposes several values, `seq` is the sequence number of the first. */
+      /** If the message proposes several values, `seq` belongs to the first. */
       view: orNull(natural),
       seq: orNull(natural),
       /** Null unless the message is a request. */
@@ -168,7 +147,6 @@ const REPLICA_EVENTS = {
   ),
   /** A peer sent an invalid message or exceeded a limit. `peer` is null if the peer hasn't proven its identity. */
   refused: kind({ peer: orNull(text), reason: text }, ({ peer, reason }) => `refuses ${peer ?? "an unknown peer"}: ${reason}`),
-  /** The links to the replicas in `towards` now have `fault`, which is described in words. Null means that the fault is over. */
   "link-fault": kind(
     { towards: list(natural), fault: orNull(text) },
     ({ towards, fault }) => `links to ${idsText(towards)}: ${fault ?? "no faults"}`,
@@ -177,7 +155,7 @@ const REPLICA_EVENTS = {
     { accused: natural, first: statement, second: statement },
     ({ accused, first, second }) => `has evidence against replica ${accused}: ${statement.say(first)} / ${statement.say(second)}`,
   ),
-  /** What the replica keeps in memory. A checker compares these numbers with the limits. */
+  /** What the replica keeps in memory. A checker compares the numbers with the limits. */
   retained: kind({ retained: struct(retained) }, ({ retained }) => {
     const counts = Object.entries(retained).map((entry) => entry.join(" "));
     return `keeps ${counts.join(", ")}`;
@@ -186,27 +164,24 @@ const REPLICA_EVENTS = {
 
 /** All of these events also have the field `client`. */
 const CLIENT_EVENTS = {
-  /** `timestamp` identifies the client's request. The request can take effect at any time after this event. */
+  /** The request can take effect at any time after this event. */
   invoked: kind(
     { timestamp: natural, operations: list(text), readOnly: boolean },
     ({ timestamp, readOnly, operations }) =>
       `submits ${readOnly ? "the read " : ""}#${timestamp} ${operations.map(quoted).join(", ")}`,
   ),
-  /**
-   * The client submitted the operations again, because a read got no quorum (TOCS '02 §5.1.3) or the client's session was
-   * replaced.
-   */
+  /** A read got no quorum (TOCS '02 §5.1.3), or the client's session was replaced. */
   "fell-back": kind({ from: natural, timestamp: natural }, ({ from, timestamp }) => `submits #${from} again as #${timestamp}`),
   answered: kind(
     { timestamp: natural, seq: natural, results },
     ({ timestamp, results, seq }) => `gets the answer to #${timestamp}: ${resultsText(results)} at ${seq}`,
   ),
-  /** The client has restarted with the same key. It no longer waits for the answers to its earlier requests. */
+  /** The client keeps its key, but no longer waits for the answers to its earlier requests. */
   "client-restarted": kind({}, () => "restarts"),
   "client-behaves": kind({ behaviour: text }, behaviourText),
 };
 
-/** What the simulator does, and what happens to each message. A live cluster's trace has no such events. */
+/** Only simulated runs have these events. */
 const WORLD_EVENTS = {
   fault: kind({ what: text }, ({ what }) => what),
   /** The replicas in `core` are now connected and correct, so every request must finish within `withinMs`. */
@@ -234,12 +209,11 @@ export type ReportEffect = UnionOf<typeof REPORTS>;
 export type Report = PlainUnion<typeof REPORTS>;
 export type ReplicaHappening = { readonly replica: number } & PlainUnion<typeof REPLICA_EVENTS>;
 export type ClientHappening = { readonly client: number } & PlainUnion<typeof CLIENT_EVENTS>;
-export type WorldHappening = PlainUnion<typeof WORLD_EVENTS>;
-export type Happening = ReplicaHappening | ClientHappening | WorldHappening;
+export type Happening = ReplicaHappening | ClientHappening | PlainUnion<typeof WORLD_EVENTS>;
 
 /**
- * An event in a run, as plain JSON data. `at` is in milliseconds: virtual time in a simulated run, and otherwise the machine's
- * monotonic clock. Replicas and clients report their own events, so a trace is only as trustworthy as they are.
+ * `at` is in milliseconds of virtual time, or of the machine's monotonic clock. Replicas and clients report their own events, so
+ * a trace is only as trustworthy as they are.
  */
 export type TraceEvent = { readonly at: number } & Happening;
 
@@ -250,9 +224,6 @@ const FIELDS = new Map(
     return [name, Object.entries({ ...author, ...fields })] as const;
   }),
 );
-const CHECKS = new Map(
-  [...FIELDS].map(([name, fields]) => [name, fields.map(([field, { accepts }]) => [field, accepts] as const)]),
-);
 
 export function isReport(happening: { readonly kind: string }): happening is ReportEffect {
   return Object.hasOwn(REPORTS, happening.kind);
@@ -261,9 +232,9 @@ export function isReport(happening: { readonly kind: string }): happening is Rep
 /** Checks the type of each field, but not what lists and statements contain. */
 export function isTraceEvent(value: unknown): value is TraceEvent {
   if (!isObject(value)) return false;
-  const checks = CHECKS.get(value["kind"] as string);
-  if (checks === undefined || !time.accepts(value["at"])) return false;
-  for (const [field, accepts] of checks) if (!accepts(value[field])) return false;
+  const fields = FIELDS.get(value["kind"] as string);
+  if (fields === undefined || !time.accepts(value["at"])) return false;
+  for (const [name, field] of fields) if (!field.accepts(value[name])) return false;
   return true;
 }
 
@@ -283,17 +254,16 @@ export function readTraceEvent(event: TraceEvent): TraceEvent | null {
 // biome-ignore lint/suspicious/noControlCharactersInRegex: this has to find control characters
 const unsafe = /[\u0000-\u001f\u007f-\u009f\u2028-\u202e]/g;
 
-/** Describes an event in one line without control characters. The line has no grammatical subject: that is the event's author. */
+/** One line without control characters. The line leaves out its subject, which is the event's author. */
 export function happeningText(happening: Happening | Report): string {
   const text = (EVENTS[happening.kind] as Kind).say(happening as never);
   return text.replace(unsafe, (sign) => quoted(sign).slice(1, -1)).trimEnd();
 }
 
 function requestsText(requests: readonly ExecutedRequest[]): string {
-  const texts = requests.map(({ client, timestamp, operations, results }) => {
-    return `client ${client} #${timestamp} ${operations.map(quoted).join(", ")} = ${resultsText(results)}`;
-  });
-  return texts.join("; ") || "nothing";
+  const textOf = ({ client, timestamp, operations, results }: ExecutedRequest) =>
+    `client ${client} #${timestamp} ${operations.map(quoted).join(", ")} = ${resultsText(results)}`;
+  return requests.map(textOf).join("; ") || "nothing";
 }
 
 function resultsText(results: readonly OperationResult[]): string {

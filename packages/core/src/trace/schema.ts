@@ -1,6 +1,8 @@
+import { isNatural } from "../ids.js";
+
 /** Describes a value in a trace. Traces are JSON lines from files that anybody can write. */
 export interface Field<T> {
-  /** Checks only the outermost type, not the items of a list or the fields of an object, because a trace has many lines. */
+  /** Checks only the outermost type, to be fast. */
   accepts(value: unknown): boolean;
   /** Checks the whole value, and cuts off long texts and lists. @throws Malformed */
   read(value: unknown): T;
@@ -9,7 +11,6 @@ export interface Field<T> {
 export type Fields = Readonly<Record<string, Field<unknown>>>;
 export type Struct<F extends Fields> = { readonly [K in keyof F]: F[K] extends Field<infer T> ? T : never };
 
-/** Thrown by `read`. The functions that read traces catch it. */
 export class Malformed extends Error {}
 
 const TEXT_MAX = 200;
@@ -31,7 +32,7 @@ const itself = <T>(value: T): T => value;
 export const time = field<number>(Number.isFinite, itself);
 
 export const natural = field<number>(Number.isFinite, (value) => {
-  if (!Number.isSafeInteger(value) || value < 0) throw new Malformed();
+  if (!isNatural(value)) throw new Malformed();
   return value;
 });
 
@@ -80,11 +81,7 @@ export type UnionOf<K extends Kinds> = {
   [Name in keyof K & string]: { readonly kind: Name } & Struct<K[Name]["fields"]>;
 }[keyof K & string];
 
-export interface Union<K extends Kinds> extends Field<UnionOf<K>> {
-  say(one: UnionOf<K>): string;
-}
-
-export function union<K extends Kinds>(kinds: K): Union<K> {
+export function union<K extends Kinds>(kinds: K): Field<UnionOf<K>> & { say(one: UnionOf<K>): string } {
   const one = field<UnionOf<K>>(isObject, (value) => {
     if (!Object.hasOwn(kinds, value.kind)) throw new Malformed();
     return { kind: value.kind, ...readFields((kinds[value.kind] as Kind).fields, value) } as UnionOf<K>;

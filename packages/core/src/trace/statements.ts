@@ -16,7 +16,7 @@ export interface ViewChangeClaim extends Struct<typeof claim> {}
 const voteKind = (name: string) =>
   kind(vote, ({ seq, view, digest }) => `${name} ${seq} in view ${viewName(view)}: ${shortDigest(digest)}`);
 
-/** What a message between replicas says, without the signature. Each kind has its fields and its sentence. */
+/** What a message between replicas says, without the signature. */
 const STATEMENTS = {
   "pre-prepare": voteKind("pre-prepare"),
   prepare: voteKind("prepare"),
@@ -47,7 +47,7 @@ const STATEMENTS = {
   /** A replica has accepted or appended the value at `seq`. In Raft, its log also matches the leader's up to `seq`. */
   accepted: kind(vote, ({ seq, view, digest }) => `accepted ${seq} in ${viewName(view)}: ${shortDigest(digest)}`),
   candidate: kind({ view: natural }, ({ view }) => `candidate in ${viewName(view)}`),
-  /** A replica supports the candidate. `accepted` lists the values that the replica has already accepted; in Raft, the list is empty. */
+  /** A replica supports the candidate, and lists the values that it has accepted. In Raft, the list is empty. */
   promise: kind({ view: natural, candidate: natural, accepted: proposed }, ({ candidate, view, accepted }) => {
     const values = accepted.map((each) => `${each.seq} in ${viewName(each.view)}: ${shortDigest(each.digest)}`).join(", ");
     return `promise to ${candidate} in ${viewName(view)}, accepted ${values || "nothing"}`;
@@ -69,7 +69,6 @@ function valuesText(values: readonly Struct<typeof slot>[]): string {
   return values.map(({ seq, digest }) => `${seq}: ${shortDigest(digest)}`).join(", ");
 }
 
-/** The first digits are enough to tell the digests of one run apart. */
 export function shortDigest(digest: string): string {
   return digest.slice(0, 8);
 }

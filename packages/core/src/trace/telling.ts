@@ -1,5 +1,5 @@
 import { toHex } from "../bytes.js";
-import { principalName, type ReplicaId } from "../ids.js";
+import { isSamePrincipal, principalName, type ReplicaId } from "../ids.js";
 import type { Effect, Input, MessageBase, Signed } from "../machine.js";
 import type { Reply, Request } from "../replication/messages.js";
 import { isReport, type ReplicaHappening } from "./events.js";
@@ -7,10 +7,10 @@ import type { Statement } from "./statements.js";
 
 /** Converts the inputs and effects of replica `self` to trace events, or to null if traces leave them out. */
 export interface Telling<M extends MessageBase> {
-  /** `input` is the input that caused the effect. It provides the id of a dropped message. */
+  /** `input` caused the effect, and provides the id of a dropped message. */
   ofEffect(effect: Effect<M>, self: ReplicaId, replicas: number, input?: Input<M> | null): ReplicaHappening | null;
   ofInput(input: Input<M>, self: ReplicaId, replicas: number): ReplicaHappening | null;
-  /** `to` is one of the replicas that get the message. A Raft vote goes only to its candidate, so `to` identifies the candidate. */
+  /** `to` is one of the receivers. It identifies the candidate of a Raft vote. */
   statementOf(message: M, context: { readonly to: number; readonly replicas: number }): Statement;
 }
 
@@ -45,7 +45,7 @@ export function tellingOf<M extends MessageBase>(statementOf: Telling<M>["statem
           const { message, reason } = effect;
           const from = principalName(effect.from);
           const signed = input?.kind === "message" ? input.signed : null;
-          const isIt = signed?.kind === message && principalName(signed.signer) === from;
+          const isIt = signed?.kind === message && isSamePrincipal(signed.signer, effect.from);
           return { kind: "dropped", replica, id: isIt ? messageIdOf(signed) : null, from, message, reason };
         }
         case "evidence": {

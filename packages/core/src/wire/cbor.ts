@@ -3,7 +3,7 @@ import { copyBytes } from "../bytes.js";
 import type { Decoded, DecodeError } from "../machine.js";
 import { decodeUtf8 } from "./text.js";
 
-/** The values that a payload can contain. There are no maps: arrays are half as large and can't have duplicate keys. */
+/** There are no maps, because arrays are half as large and can't have duplicate keys. */
 export type WireValue = number | bigint | string | boolean | null | Uint8Array | readonly WireValue[];
 
 const cbor = new Encoder({ useRecords: false, mapsAsObjects: true, tagUint8Array: false, variableMapSize: true });
@@ -12,17 +12,17 @@ export function encodeWire(value: WireValue): Uint8Array {
   return copyBytes(cbor.encode(value));
 }
 
-/** Like `encodeWire`, but faster, because it doesn't copy the result. The result keeps a much larger buffer in memory, so don't hold it for long. */
+/** Faster than `encodeWire`, but don't hold the result for long: it keeps a much larger buffer in memory. */
 export function encodeWireBriefly(value: WireValue): Uint8Array {
   return cbor.encode(value);
 }
 
-/** Prepares an integer from 0 to 2^53-1 for `encodeWire`. cbor-x would write a number of more than 32 bits as a float. */
+/** cbor-x would write a `number` of more than 32 bits as a float. */
 export function wireInteger(value: number): number | bigint {
   return value > 0xffff_ffff ? BigInt(value) : value;
 }
 
-/** Decodes untrusted bytes into plain values, or returns an error. Never throws, because `scan` checks the bytes first. */
+/** Safe for untrusted bytes. Never throws. */
 export function decodeWire(bytes: Uint8Array, limits: ScanLimits): Decoded<unknown> {
   const error = scan(bytes, limits);
   return error === null ? { ok: true, message: cbor.decode(bytes) } : { ok: false, error };
@@ -61,7 +61,6 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
     if (position + width > bytes.length) return refuse("payload-truncated", `expected a number at byte ${position}`);
     const value = width === 0 ? info : readNumber(bytes, position, width);
     if (value > Number.MAX_SAFE_INTEGER) return refuse("payload-integer-too-large", `at byte ${position}`);
-    // Refuse a number that would fit into fewer bytes.
     if (width > 0 && value < (width === 1 ? 24 : 256 ** (width / 2)))
       return refuse("payload-not-canonical", `number longer than needed at byte ${position}`);
     position += width;
@@ -75,8 +74,7 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
     }
     if (value > bytes.length - position) return refuse("payload-truncated", `${value} bytes announced at byte ${position}`);
     if (major === 3 && !isUtf8(bytes, position, position + value)) return refuse("payload-bad-utf8", `text at byte ${position}`);
-    // Without its native add-on, cbor-x strips a leading byte order mark from long strings. All replicas must decode the same
-    // text.
+    // Only cbor-x without its native add-on strips a byte order mark, so replicas would decode different texts.
     if (major === 3 && value >= 3 && readNumber(bytes, position, 3) === 0xefbbbf)
       return refuse("payload-bad-utf8", `byte order mark at byte ${position}`);
     position += value;
@@ -94,7 +92,7 @@ function refuse(code: DecodeError["code"], detail: string): DecodeError {
   return { code, detail };
 }
 
-/** ASCII bytes are always valid UTF-8. To save time, decoding starts at the first non-ASCII byte. */
+/** To save time, decoding starts at the first byte that is not ASCII. */
 function isUtf8(bytes: Uint8Array, from: number, to: number): boolean {
   let at = from;
   while (at < to && (bytes[at] as number) < 0x80) at += 1;

@@ -1,15 +1,15 @@
 import { copyBytes, fromHex, toHex } from "../bytes.js";
-import type { Digest } from "../ids.js";
+import { type Digest, isNatural } from "../ids.js";
 import type { Codec, Decoded, MessageBase } from "../machine.js";
 import { decodeWire, encodeWire, type ScanLimits, type WireValue, wireInteger } from "./cbor.js";
 
-/** Thrown if a message has an invalid value. This file catches it, so callers of a codec never see it. */
+/** A message has an invalid value. This file catches the error, so callers of a codec never see it. */
 export class BadShape extends Error {}
 
-/** Converts values of one type to `WireValue`s. Checks untrusted values before it converts them back. */
+/** Converts values of one type to `WireValue`s, and untrusted values back. */
 export interface Field<T> {
   write(value: T): WireValue;
-  /** @throws BadShape if the value is invalid. The error message contains `name`. */
+  /** @throws BadShape */
   read(value: unknown, name: string): T;
 }
 
@@ -44,8 +44,7 @@ export function integer<T extends number = number>(max = Number.MAX_SAFE_INTEGER
     write: wireInteger,
     read(value, name) {
       const number = typeof value === "bigint" ? Number(value) : value;
-      const isValid = typeof number === "number" && Number.isSafeInteger(number) && number >= 0 && number <= max;
-      return isValid ? (number as T) : expected(name, `an integer from 0 to ${max}`);
+      return isNatural(number) && number <= max ? (number as T) : expected(name, `an integer from 0 to ${max}`);
     },
   };
 }
@@ -123,7 +122,7 @@ function readFields<T>(fields: Fields, values: unknown, at: number, found: Recor
   return found as T;
 }
 
-/** Decodes untrusted bytes. @param read can throw BadShape */
+/** Decodes untrusted bytes. `read` can throw BadShape. */
 export function decodeBytes<T>(payload: Uint8Array, limits: ScanLimits, read: (value: unknown) => T): Decoded<T> {
   const decoded = decodeWire(payload, limits);
   return decoded.ok ? attempt("", () => read(decoded.message)) : decoded;
@@ -140,11 +139,12 @@ function attempt<T>(about: string, read: () => T): Decoded<T> {
 
 export interface MessageCodec<M extends MessageBase> extends Codec<M> {
   readonly kinds: readonly M["kind"][];
-  /** Returns the kind that a payload claims to have, without decoding it. Null means that the kind is unknown. */
+  /** The kind that a payload claims to have, without decoding it. Null for an unknown kind. */
   kindOf(payload: Uint8Array): M["kind"] | null;
 }
 
 const head = struct({ kind: integer(255) });
+const codeOfKind = (values: unknown) => head.read(Array.isArray(values) ? values.slice(0, 1) : values, "").kind;
 
 /** Encodes each message as a CBOR array: the code of its kind, then its fields (docs/adr/0020). */
 export function codecOf<M extends MessageBase>(
@@ -160,10 +160,7 @@ export function codecOf<M extends MessageBase>(
       return encodeWire([code, ...writeFields(fields, message)]);
     },
     decode(payload) {
-      const read = decodeBytes(payload, limits, (values) => {
-        const { kind: code } = head.read(Array.isArray(values) ? values.slice(0, 1) : values, "");
-        return { values, code };
-      });
+      const read = decodeBytes(payload, limits, (values) => ({ values, code: codeOfKind(values) }));
       if (!read.ok) return read;
       const { values, code } = read.message;
       const kind = kinds.get(code);

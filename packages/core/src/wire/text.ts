@@ -1,9 +1,9 @@
-/** Whether `text` survives encoding. Lone surrogates have no UTF-8 form, and the CBOR decoder might strip a leading byte order mark (cbor.ts). */
+/** Whether `text` survives encoding. Lone surrogates have no UTF-8 form, and cbor-x might strip a leading byte order mark. */
 export function isWireText(text: string): boolean {
   return text.isWellFormed() && text.charCodeAt(0) !== 0xfeff;
 }
 
-// This package is compiled without the type definitions of Node.js and browsers, but both environments have this class.
+// Node.js and browsers both have this class, but the core is compiled without their types.
 declare const TextDecoder: new (
   label: string,
   options: { readonly fatal: boolean; readonly ignoreBOM: boolean },
@@ -32,7 +32,7 @@ export function utf8Length(text: string): number {
 /** Characters that JSON does not escape, but that are invisible, control a terminal, or change the direction of the text. */
 const unprintable = /[\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb]/g;
 
-/** Returns `text` as a JSON string that is safe to print on one line. `JSON.parse` restores the text. */
+/** Returns `text` as a JSON string that is safe to print on one line. */
 export function quoted(text: string): string {
   return JSON.stringify(text).replace(unprintable, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`);
 }
@@ -47,7 +47,7 @@ export function quotedLength(text: string): number {
   let bytes = 2 + utf8Length(text);
   for (let i = 0; i < text.length; i++) {
     const unit = text.charCodeAt(i);
-    // JSON writes some control characters as two characters, such as \n. The others take six, such as \u0000.
+    // A control character takes two characters, such as \n, or six, such as \u0000.
     if (unit < 0x20) bytes += "\b\t\n\f\r".includes(text.charAt(i)) ? 1 : 5;
     else if (unit === 0x22 || unit === 0x5c) bytes += 1;
   }
@@ -61,4 +61,16 @@ export function jsonIn(text: string): unknown {
   } catch {
     return undefined;
   }
+}
+
+/** Returns no items if the text is missing, or is not a JSON array. */
+export function arrayIn(text: string | undefined): readonly unknown[] {
+  const value = text && jsonIn(text);
+  return Array.isArray(value) ? value : [];
+}
+
+/** Splits the text at its first space. */
+export function splitOnce(text: string): readonly [string, string?] {
+  const at = text.indexOf(" ");
+  return at < 0 ? [text] : [text.slice(0, at), text.slice(at + 1)];
 }

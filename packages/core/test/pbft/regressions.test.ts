@@ -48,7 +48,7 @@ describe("regressions: the protocol", () => {
       recordCodec.encode({
         kind: "leaves",
         seq: saved?.seq ?? (0 as SeqNum),
-        leaves: [...leafGroups(saved?.state ?? null)].flat(),
+        leaves: [...leafGroups(saved?.state ?? null, 1 << 20)].flat(),
       });
     const stable = recordCodec.decode(second?.records[0] ?? new Uint8Array(0));
     if (!stable.ok || stable.message.kind !== "stable") return expect.fail("the first record proves the checkpoint");

@@ -1,10 +1,11 @@
 import { succeeded } from "../../service.js";
 import type { Store } from "../../store/store.js";
+import { splitOnce } from "../../wire/text.js";
 import { setDeadline, visibleFrom } from "./deadlines.js";
-import { type Operation, splitOnce, wrongUse } from "./operation.js";
+import { type Operation, wrongUse } from "./operation.js";
 
 const PAGE = 16;
-/** If fewer steps than this are left after a page, `keys` and `clear` stop. The remaining steps are for the request's other operations. */
+/** `keys` and `clear` stop if fewer steps are left, so that the request's other operations can still run. */
 const STEPS_LEFT = 500_000;
 /** Approximate limits: the total length of the names that `keys` returns, and the number of keys that `clear` deletes. */
 const NAMES_LENGTH_MAX = 30_000;

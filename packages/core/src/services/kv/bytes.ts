@@ -11,7 +11,7 @@ const encoder = new TextEncoder();
 
 /** A key is one word of an operation, so it has no spaces and isn't empty. */
 const isPlainKey = (text: string) => text !== "" && !text.includes(" ");
-/** Control characters are not plain, because JSON writes most of them as six characters. The store also refuses a leading byte order mark. */
+/** JSON writes most control characters as six characters, and the store refuses a leading byte order mark. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: finding control characters is what it is for
 const isPlainValue = (text: string) => !/^\ufeff|[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/.test(text);
 
@@ -31,7 +31,7 @@ function bytesOf(text: string, isPlain: IsPlain): Uint8Array {
   return encodedBytes(text, isPlain) ?? encoder.encode(text);
 }
 
-/** Returns null if `text` is plain. A text that begins with `base64:` counts as encoded only if `textOf` gives that same text for its bytes. */
+/** Returns null if `text` is plain. It counts as encoded only if `textOf` gives the same text for its bytes. */
 function encodedBytes(text: string, isPlain: IsPlain): Uint8Array | null {
   if (!text.startsWith(MARK)) return null;
   const bytes = fromBase64(text.slice(MARK.length));

@@ -16,7 +16,7 @@ const DIGITS = 11;
 /** `KEY_LENGTH_MAX`, minus the 13 characters that `listed` puts before the key. */
 export const EXPIRING_KEY_LENGTH_MAX = 237;
 const PURGED_MAX = 500;
-/** `sweep` removes another `PURGED_MAX` keys only if more steps than this are left. Removing them costs less than half as many steps. */
+/** `sweep` continues only if more steps are left. Removing `PURGED_MAX` keys costs less than half as many. */
 const SWEEP_STEPS_LEFT = 500_000;
 
 /**

@@ -1,12 +1,13 @@
 import type { OperationResult } from "../../machine.js";
 import { type OperationContext, refused, type Service, succeeded } from "../../service.js";
 import { type Store, StoreError } from "../../store/store.js";
+import { splitOnce } from "../../wire/text.js";
 import { KEYS } from "./all-keys.js";
 import { DEADLINES, setDeadline, visibleFrom } from "./deadlines.js";
-import { type Operation, operation, splitOnce, wrongUse } from "./operation.js";
+import { type Operation, operation, wrongUse } from "./operation.js";
 import { STRINGS } from "./strings.js";
 
-/** The basic operations. All other operations are there only because `bft gateway` needs them. */
+/** All other operations exist only for `bft gateway`. */
 const BASIC: readonly Operation[] = [
   operation("get <key>", (store, [key = ""]) => succeeded(store.get(key) ?? null)),
   operation("set <key> <value>", (store, [key = "", value = ""]) => {
@@ -40,7 +41,7 @@ const usageOf = (operations: readonly Operation[]) => operations.map(({ usage })
 /** A key-value store. A value is the rest of the line, so it can contain spaces. Keys and the arguments of `cas` can't. */
 export const kv: Service = { name: "kv", usage: usageOf(ALL), execute };
 
-/** The errors must keep their wording. Otherwise, the linearizability checker would reject older histories. */
+/** The errors must keep their wording, or the linearizability checker would reject older histories. */
 function execute(store: Store, text: string, context: OperationContext): OperationResult {
   const [name, rest = ""] = splitOnce(text);
   const found = BY_NAME.get(name);
@@ -48,7 +49,7 @@ function execute(store: Store, text: string, context: OperationContext): Operati
   return found.run(store, rest, context, BASIC.includes(found) ? text : rest);
 }
 
-/** Each operation costs this many extra steps, because one `multi` can contain thousands of tiny operations. */
+/** The extra cost of each operation, because one `multi` can contain thousands of tiny operations. */
 const OPERATION_STEPS = 10;
 
 /** The operations take effect together, but only if every key in `if` has the given value (null: no such key). */

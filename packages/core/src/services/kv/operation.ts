@@ -28,11 +28,6 @@ function words(text: string, count: number, endsWithValue: boolean): readonly st
   return before.includes("") ? null : [...before, text.slice(before.join(" ").length + 1)];
 }
 
-export function splitOnce(text: string): readonly [string, string?] {
-  const at = text.indexOf(" ");
-  return at < 0 ? [text] : [text.slice(0, at), text.slice(at + 1)];
-}
-
 export function wrongUse(expected: string, given: string): OperationResult {
   return refused(`expected "${expected}", got "${given.slice(0, 80)}"`);
 }

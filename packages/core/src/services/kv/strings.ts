@@ -12,40 +12,37 @@ const DECIMALS = 17;
 /** The largest value that `overwrite` and `append` can produce, in bytes. Its base64 form still fits into the store. */
 const BYTES_MAX = 49_000;
 
+const NO_INTEGER = refused("value is not an integer or out of range");
+const NO_FLOAT = refused("value is not a valid float");
+
 export const STRINGS: readonly Operation[] = [
   operation("incr <key> <by>", (store, [key = "", by = ""]) => {
     const text = store.get(key) ?? "0";
-    if (!isInteger(text) || !isInteger(by)) return refused("value is not an integer or out of range");
+    if (!isInteger(text) || !isInteger(by)) return NO_INTEGER;
     const sum = BigInt(text) + BigInt(by);
     if (sum < INTEGER_MIN || sum > INTEGER_MAX) return refused("increment or decrement would overflow");
-    store.put(key, String(sum));
-    return succeeded(String(sum));
+    return stored(store, key, String(sum));
   }),
   operation("add <key> <value>", (store, [key = "", by = ""]) => {
     const [before, amount] = [decimalOf(store.get(key) ?? "0"), decimalOf(by)];
-    if (before === "no number" || amount === "no number") return refused("value is not a valid float");
+    if (before === "no number" || amount === "no number") return NO_FLOAT;
     if (before === "too fine" || amount === "too fine") return refused(`value has more than ${DECIMALS} decimals`);
-    const sum = decimalText(before + amount);
-    store.put(key, sum);
-    return succeeded(sum);
+    return stored(store, key, decimalText(before + amount));
   }),
   // Like `add`, but accepts every number that a double can hold, and rounds to 17 decimals as Redis does.
   operation("sum <key> <value>", (store, [key = "", by = ""]) => {
     const [before, amount] = [roundedOf(store.get(key) ?? "0"), roundedOf(by)];
-    if (before === "no number" || amount === "no number") return refused("value is not a valid float");
+    if (before === "no number" || amount === "no number") return NO_FLOAT;
     if (before === "infinite" || amount === "infinite") return refused("increment would produce NaN or Infinity");
-    const sum = decimalText(before + amount);
-    store.put(key, sum);
-    return succeeded(sum);
+    return stored(store, key, decimalText(before + amount));
   }),
   operation("append <key> <value>", (store, [key = "", value = ""]) => write(store, key, "end", valueBytes(value))),
   operation("length <key>", (store, [key = ""]) => {
     const text = store.get(key);
-    if (text === undefined) return succeeded(null);
-    return succeeded(String(valueBytes(text).length));
+    return succeeded(text === undefined ? null : String(valueBytes(text).length));
   }),
   operation("range <key> <start> <end>", (store, [key = "", start = "", end = ""]) => {
-    if (!isInteger(start) || !isInteger(end)) return refused("value is not an integer or out of range");
+    if (!isInteger(start) || !isInteger(end)) return NO_INTEGER;
     const bytes = valueBytes(store.get(key) ?? "");
     // A negative position counts from the end. The range includes the byte at `end`.
     const place = (at: number) => (at < 0 ? Math.max(0, bytes.length + at) : at);
@@ -54,7 +51,7 @@ export const STRINGS: readonly Operation[] = [
     return succeeded(isEmpty ? "" : valueText(bytes.subarray(place(from), place(to) + 1)));
   }),
   operation("overwrite <key> <offset> <value>", (store, [key = "", offset = "", value = ""]) => {
-    if (!isInteger(offset)) return refused("value is not an integer or out of range");
+    if (!isInteger(offset)) return NO_INTEGER;
     if (offset.startsWith("-")) return refused("offset is out of range");
     const bytes = valueBytes(value);
     // Writing an empty value neither creates nor changes the key.
@@ -62,6 +59,11 @@ export const STRINGS: readonly Operation[] = [
     return write(store, key, Number(offset), bytes);
   }),
 ];
+
+function stored(store: Store, key: string, value: string): OperationResult {
+  store.put(key, value);
+  return succeeded(value);
+}
 
 /** Converts a number such as `-1.5` or `2e3` to units of 10^-17, so that sums are exact. */
 function decimalOf(text: string): bigint | "no number" | "too fine" {
