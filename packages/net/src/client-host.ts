@@ -1,21 +1,10 @@
-import {
-  type ClientEffect,
-  type ClientInput,
-  type ClientMessage,
-  type Codec,
-  type Decoded,
-  type MessageBase,
-  type Principal,
-  type ReplicaId,
-  replicaPrincipal,
-  type Successor,
-} from "@bft/core";
+import type { ClientEffect, ClientInput, ClientMessage, Codec, Decoded, MessageBase, ReplicaId, Successor } from "@bft/core";
+import { isSamePrincipal, type Principal, replicaPrincipal } from "@bft/core";
 import { Endpoint, type EndpointOptions } from "./endpoint.js";
 import { encodeEnvelopeFrame } from "./envelope.js";
 import type { CloseReason } from "./framed-socket.js";
-import { Link, type PeerAddress, type TimeAhead } from "./link.js";
+import { Link, type PeerAddress } from "./link.js";
 
-/** What a client gets from replicas. */
 type ClientHostMessage = ClientMessage | Successor;
 
 export interface ClientHostOptions extends EndpointOptions<ClientHostMessage> {
@@ -24,19 +13,18 @@ export interface ClientHostOptions extends EndpointOptions<ClientHostMessage> {
   readonly onResult: (effect: ClientEffect) => void;
   /** Called if a connection could not be opened, or ended. */
   readonly onClosed?: (replica: ReplicaId, reason: CloseReason) => void;
-  /** Returns a reason to drop the reply without checking its signature, or null to check it. By default, returns null. */
+  /** Returns a reason to drop the reply without checking its signature. */
   readonly reasonToDrop?: (from: Principal, message: ClientHostMessage) => string | null;
 }
 
-/** Runs one client's state machine. Dials every replica, and gets the replies on the same connections. */
+/** Runs one client's machine. Dials every replica, and gets the replies on the same connections. */
 export class ClientHost extends Endpoint<ClientHostMessage> {
   readonly #options: ClientHostOptions;
 
   constructor(options: ClientHostOptions) {
     const { codec, replicas, reasonToDrop = () => null } = options;
     // A client accepts a message only from the replica that signed it, not from one that relays it.
-    const mayCarry = (peer: Principal, sender: Principal) => peer.role === sender.role && peer.id === sender.id;
-    super({ ...options, codec: withDecodeCache(codec) }, { mayCarry, machine: { reasonToDrop } }, {});
+    super({ ...options, codec: withDecodeCache(codec) }, { mayCarry: isSamePrincipal, machine: { reasonToDrop } });
     this.#options = options;
     for (const peer of replicas) {
       const link = new Link(this.context, peer, {
@@ -50,10 +38,6 @@ export class ClientHost extends Endpoint<ClientHostMessage> {
 
   start(): void {
     for (const link of this.links.values()) link.dial();
-  }
-
-  timesAhead(withinMs: number): Promise<readonly TimeAhead[]> {
-    return Promise.all([...this.links.values()].map((link) => link.timeAhead(withinMs)));
   }
 
   input(input: ClientInput): void {
@@ -78,10 +62,7 @@ export class ClientHost extends Endpoint<ClientHostMessage> {
   }
 }
 
-/**
- * Caches the most recently decoded payload, because several replicas send the same reply. Don't modify payloads or decoded
- * messages, because the cache shares them.
- */
+/** Caches the last payload, because several replicas send the same reply. Don't modify payloads or decoded messages. */
 export function withDecodeCache<M extends MessageBase>(codec: Codec<M>): Codec<M> {
   let last: { readonly payload: Uint8Array; readonly decoded: Decoded<M> } | null = null;
   return {

@@ -3,15 +3,15 @@ import { uptime } from "node:os";
 export interface Clock {
   /** Milliseconds since a fixed moment. Never goes backwards. */
   now(): number;
-  /** Calls `fn` once after `ms` milliseconds (0 or more). Returns a function that cancels the timer. */
+  /** Returns a function that cancels the timer. */
   setTimer(fn: () => void, ms: number): () => void;
 }
 
 const uptimeMs = () => uptime() * 1000;
-/** When this computer started. The first value comes from the wall clock. After that, only `correctTime` changes it. */
+/** When this computer started: first by the wall clock, then as `correctTime` changes it. */
 let startedAt = Date.now() - uptimeMs();
 
-/** Milliseconds since 1970, as far as the replicas agree on them. A change of the cluster's members doesn't reset this time. */
+/** Milliseconds since 1970, as far as the replicas agree on them. */
 export function timeMs(): number {
   return startedAt + uptimeMs();
 }
@@ -20,7 +20,7 @@ export function correctTime(byMs: number): void {
   startedAt += byMs;
 }
 
-/** The longest delay that setTimeout accepts. A longer one would fire immediately. */
+/** With a longer delay, setTimeout would fire immediately. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
 export const systemClock: Clock = {
@@ -31,15 +31,13 @@ export const systemClock: Clock = {
   },
 };
 
-/** A timer that was set for t ms is overdue if it is late by more than this value and by more than t / 2. */
+/** A timer is overdue if it is late by more than this, and by more than half of its delay. */
 const LATE_MS = 100;
-/** An overdue timer waits this much longer, so that the sockets can be read first. */
 const GRACE_MS = 100;
 
 /**
- * When a suspended process resumes, its timers are overdue, but it hasn't read its sockets yet. If an overdue timer fired
- * immediately, the replica would blame others for its own pause. So the timer waits a little longer, and messages that have
- * already arrived can still cancel it.
+ * When a suspended process resumes, its timers are overdue, but it hasn't read its sockets yet. The replica must not blame others
+ * for its own pause. So an overdue timer waits for `GRACE_MS`, and messages that have already arrived can still cancel it.
  */
 export class NamedTimers {
   readonly #clock: Clock;

@@ -8,7 +8,7 @@ import type { SecureContext, TLSSocket } from "node:tls";
  */
 export type Encryption = "tls" | "none";
 
-/** Loads `node:tls` on first use, because that takes 12 ms, and most clusters run on one machine, without encryption. */
+/** Loaded on first use, because that takes 12 ms, and most clusters run on one machine without encryption. */
 const tls = () => process.getBuiltinModule("node:tls");
 
 const BINDING_BYTES = 32;
@@ -17,20 +17,20 @@ const TLS = { minVersion: "TLSv1.3" } as const;
 
 export interface Dialled {
   readonly socket: Socket;
-  /** The name of the event after which the socket can be used. */
+  /** The event after which the socket can be used. */
   readonly ready: string;
-  /** True if the system must first find the address of the host. The socket then emits `lookup` when the search ends. */
+  /** True if the host is a name. The socket then emits `lookup` once the search for its address ends. */
   readonly looksUp: boolean;
 }
 
 export function dial(encryption: Encryption, host: string, port: number): Dialled {
   const looksUp = isIP(host) === 0;
-  // Shorten the timeout. By default, the GNU C library waits 5 s for a dead name server before it asks the next one, in every lookup.
+  // By default, the GNU C library waits 5 s for a dead name server in every lookup, before it asks the next one.
   if (looksUp) process.env["RES_OPTIONS"] ??= "timeout:1 attempts:5";
   const options = { host, port, noDelay: true, keepAlive: true };
   if (encryption === "none") return { socket: connect(options), ready: "connect", looksUp };
   const socket = tls().connect({ ...options, ...TLS, rejectUnauthorized: false });
-  // For TLS, Node.js 20 and 22 ignore `noDelay` (nodejs/node#62003). Without this call, a small message could wait for up to 40 ms.
+  // For TLS, Node.js 20 and 22 ignore `noDelay` (nodejs/node#62003), so a small message could wait for 40 ms.
   socket.once("connect", () => socket.setNoDelay(true));
   return { socket, ready: "secureConnect", looksUp };
 }
@@ -46,9 +46,7 @@ export function bindingOf(socket: Socket): Uint8Array {
   return (socket as TLSSocket).exportKeyingMaterial(BINDING_BYTES, BINDING_LABEL, Buffer.alloc(0));
 }
 
-/** Makes a key and a certificate that only this process uses. */
 export async function newSecureContext(): Promise<SecureContext> {
-  // Load this code on first use, because most clusters run on one machine and need no certificate.
   const { newCertificate } = await import("./certificate.js");
   return tls().createSecureContext({ ...TLS, ...(await newCertificate()) });
 }

@@ -1,25 +1,17 @@
 import { randomBytes } from "node:crypto";
-import {
-  type Codec,
-  type Input,
-  type MessageBase,
-  type Principal,
-  principalName,
-  type ReplicaId,
-  replicaPrincipal,
-} from "@bft/core";
+import type { Codec, Input, MessageBase, Principal, ReplicaId } from "@bft/core";
+import { principalName, replicaPrincipal } from "@bft/core";
 import { NamedTimers, systemClock } from "./clock.js";
 import type { Keyring } from "./crypto/keyring.js";
 import type { Encryption } from "./encryption.js";
-import type { FramedSocket, NetContext, Traffic } from "./framed-socket.js";
+import { type FramedSocket, type NetContext, NO_TRAFFIC } from "./framed-socket.js";
 import { SESSION_BYTES, type Self } from "./handshake.js";
 import { DEFAULT_LIMITS, type NetLimits } from "./limits.js";
-import type { Link, LinkStatus } from "./link.js";
-import { type Received, type ReceiveRules, receive } from "./receive.js";
+import type { Link, LinkStatus, TimeAhead } from "./link.js";
+import { type ReceiveRules, receive } from "./receive.js";
 
 export interface ConnectionOptions extends Partial<Pick<NetContext, "clock" | "random"> & Omit<Self, "session">> {
   readonly keyring: Keyring;
-  /** By default, connections are not encrypted. */
   readonly encryption?: Encryption;
   readonly limits?: Partial<NetLimits>;
 }
@@ -28,34 +20,32 @@ export function contextOf(options: ConnectionOptions, refused: NetContext["refus
   const { keyring, clock = systemClock, random = Math.random, encryption = "none" } = options;
   const { execution = 0, engine = "", asks = false } = options;
   const self = { session: randomBytes(SESSION_BYTES), execution, engine, asks };
-  const traffic = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
-  return { keyring, self, encryption, limits: { ...DEFAULT_LIMITS, ...options.limits }, clock, random, traffic, refused };
+  const limits = { ...DEFAULT_LIMITS, ...options.limits };
+  return { keyring, self, encryption, limits, clock, random, traffic: { ...NO_TRAFFIC }, refused };
 }
 
 export interface EndpointOptions<M extends MessageBase> extends ConnectionOptions {
   readonly codec: Codec<M>;
-  /** Called at most once, after a bug or a disk failure has stopped the host. All connections are already closed. */
+  readonly observer?: EndpointObserver<M>;
+  /** Called at most once, after a bug or a disk failure has stopped the host and closed its connections. */
   readonly onFatal: (error: unknown) => void;
 }
 
 export interface EndpointObserver<M extends MessageBase> {
-  /** Called for a message whose signature was not checked, or is not valid. So `from` is unproven. `signature` identifies the message. */
+  /** `from` is unproven, because `signature` was not checked or is not valid. */
   readonly onDropped?: (from: Principal, message: M["kind"], reason: string, signature: Uint8Array) => void;
-  /** `peer` is null if the peer hasn't authenticated. `count` is the number of refusals so far for this peer and this reason. */
+  /** `peer` is null before it has authenticated. `count` counts the refusals for this peer and this reason. */
   readonly onRefused?: (peer: Principal | null, reason: string, count: number) => void;
 }
 
-/** Plain JSON data. All counters start at 0 when the host is created. */
-export interface EndpointStats extends Readonly<Traffic> {
+/** Plain JSON data. */
+export interface EndpointStats extends Readonly<typeof NO_TRAFFIC> {
   readonly links: readonly LinkStatus[];
-  /** Number of refusals for each reason. A refusal means that a peer misbehaved or a limit took effect. */
+  /** By reason. A refusal means that a peer misbehaved or a limit took effect. */
   readonly refused: Readonly<Record<string, number>>;
-  /**
-   * Number of dropped messages for each reason. A drop is often normal, for example if a vote arrives late or a client has
-   * disconnected.
-   */
+  /** By reason. A drop is often normal, for example if a vote arrives late. */
   readonly dropped: Readonly<Record<string, number>>;
-  /** Refused and dropped messages by the peer that delivered them ("replica 2", "client 0", "unauthenticated"), then by reason. */
+  /** Refused and dropped messages by the peer that delivered them, such as "replica 2", then by reason. */
   readonly againstPeers: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
@@ -68,17 +58,15 @@ export abstract class Endpoint<M extends MessageBase> {
   /** Each key consists of the peer's name, a tab and the reason. */
   readonly #againstPeers = new Map<string, number>();
   readonly #rules: ReceiveRules<M>;
-  readonly #observer: EndpointObserver<M>;
-  readonly #onFatal: (error: unknown) => void;
+  readonly #options: EndpointOptions<M>;
   #closing: Promise<void> | null = null;
 
-  constructor(options: EndpointOptions<M>, rules: Omit<ReceiveRules<M>, "codec" | "keyring">, observer: EndpointObserver<M>) {
-    const { codec, keyring, onFatal } = options;
+  constructor(options: EndpointOptions<M>, rules: Omit<ReceiveRules<M>, "codec" | "keyring">) {
+    const { codec, keyring } = options;
     this.context = contextOf(options, (peer, reason) => this.refuse(peer, reason));
     this.timers = new NamedTimers(this.context.clock, (timer) => this.guarded(() => this.step({ kind: "timer-fired", timer })));
     this.#rules = { ...rules, codec, keyring };
-    this.#observer = observer;
-    this.#onFatal = onFatal;
+    this.#options = options;
   }
 
   protected abstract step(input: Exclude<Input<M>, { kind: "start" }>): void;
@@ -104,6 +92,10 @@ export abstract class Endpoint<M extends MessageBase> {
     };
   }
 
+  timesAhead(withinMs: number): Promise<readonly TimeAhead[]> {
+    return Promise.all([...this.links.values()].map((link) => link.timeAhead(withinMs)));
+  }
+
   protected get isClosed(): boolean {
     return this.#closing !== null;
   }
@@ -122,29 +114,21 @@ export abstract class Endpoint<M extends MessageBase> {
   protected fail(error: unknown): void {
     if (this.isClosed) return;
     void this.close();
-    this.#onFatal(error);
+    this.#options.onFatal(error);
   }
 
   protected onFrame(via: Principal, body: Uint8Array, connection: FramedSocket): void {
     this.guarded(() => {
       const received = receive(body, via, this.#rules, connection.macs);
-      switch (received.kind) {
-        case "message":
-          return this.step({ kind: "message", signed: received.signed, via });
-        case "dropped":
-          this.drop(via, received.reason);
-          return this.#tellUnproven(received);
-        case "refused":
-          this.refuse(via, received.reason);
-          this.#tellUnproven(received);
-          connection.badMessages++;
-          if (connection.badMessages >= this.context.limits.badMessagesMax) connection.close("too-many-bad-messages");
-      }
+      if (received.kind === "message") return this.step({ kind: "message", signed: received.signed, via });
+      const { kind, reason, unproven } = received;
+      if (kind === "dropped") this.drop(via, reason);
+      else this.refuse(via, reason);
+      if (unproven) this.#options.observer?.onDropped?.(unproven.from, unproven.message, reason, unproven.signature);
+      if (kind === "dropped") return;
+      connection.badMessages++;
+      if (connection.badMessages >= this.context.limits.badMessagesMax) connection.close("too-many-bad-messages");
     });
-  }
-
-  #tellUnproven({ reason, unproven }: Exclude<Received<M>, { kind: "message" }>): void {
-    if (unproven !== undefined) this.#observer.onDropped?.(unproven.from, unproven.message, reason, unproven.signature);
   }
 
   protected sendTo(replica: ReplicaId, frame: Uint8Array): void {
@@ -156,7 +140,7 @@ export abstract class Endpoint<M extends MessageBase> {
   protected refuse(peer: Principal | null, reason: string): void {
     addOne(this.#refused, reason);
     const count = addOne(this.#againstPeers, `${peer === null ? "unauthenticated" : principalName(peer)}\t${reason}`);
-    this.#observer.onRefused?.(peer, reason, count);
+    this.#options.observer?.onRefused?.(peer, reason, count);
   }
 
   protected drop(peer: Principal, reason: string): void {

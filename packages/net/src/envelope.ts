@@ -35,7 +35,7 @@ export function memberOf(roleCode: number, id: number): Member | null {
   return roleCode === ROLE_CODES.operator && id === OPERATOR.id ? OPERATOR : principalOf(roleCode, id);
 }
 
-/** Returns a whole frame. @throws TypeError unless the signature has 64 bytes, RangeError if the sender's id exceeds 2^32-1. */
+/** @throws TypeError unless the signature has 64 bytes, RangeError if the sender's id exceeds 2^32-1 */
 export function encodeEnvelopeFrame({ signer, signature, payload, attachment }: Envelope): Uint8Array {
   if (signature.length !== SIGNATURE_BYTES)
     throw new TypeError(`a signature has ${SIGNATURE_BYTES} bytes, got ${signature.length}`);
@@ -57,7 +57,7 @@ export function encodeEnvelopeFrame({ signer, signature, payload, attachment }: 
   return frame;
 }
 
-/** Adds the MAC for one receiver to an encoded frame. If the message is signed, the frame stays as it is. */
+/** Adds the MAC for one receiver to a copy of the frame. A signed message needs none. */
 export function sealFrame(frame: Uint8Array, macs: Macs, carriesMac: (payload: Uint8Array) => boolean): Uint8Array {
   const body = frame.subarray(FRAME_HEADER_BYTES);
   const length = new DataView(body.buffer, body.byteOffset).getUint32(LENGTH_AT);
@@ -68,10 +68,7 @@ export function sealFrame(frame: Uint8Array, macs: Macs, carriesMac: (payload: U
   return sealed;
 }
 
-/**
- * Never throws. The attachment is a view of `body`. The other fields are copied, so storing them doesn't keep the whole `body` in
- * memory.
- */
+/** Never throws. The attachment is a view of `body`. The other fields are copies, so they don't keep `body` in memory. */
 export function decodeEnvelope(body: Uint8Array): Envelope | EnvelopeRefusalCode {
   if (body.length < ENVELOPE_OVERHEAD_BYTES) return "envelope-truncated";
   const view = new DataView(body.buffer, body.byteOffset, body.byteLength);

@@ -37,8 +37,8 @@ export class FrameParser {
   }
 
   /**
-   * Returns the next frame's body, or null if it hasn't arrived yet. The body can be a view of a pushed chunk, so copy what you
-   * keep. If the frame is too large, close the connection, because the frame after it can't be found.
+   * Returns the next body, or null if it hasn't arrived yet. The body can be a view of a pushed chunk, so copy what you keep.
+   * After `frame-too-large`, close the connection, because the following frame can't be found.
    */
   next(): Uint8Array | "frame-too-large" | null {
     const arrived = this.#end - this.#start;
@@ -63,7 +63,7 @@ export function encodeFrame(body: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** Sent frames are removed in groups of at least this size, because each removal moves all remaining frames. */
+/** Sent frames are removed in groups, because each removal moves all remaining frames. */
 const REMOVED_TOGETHER = 1024;
 
 export class FrameQueue {
@@ -76,21 +76,15 @@ export class FrameQueue {
     this.bytes += frame.length;
   }
 
-  /** Drops the oldest frames until at most `bytesMax` bytes remain. Returns how many it dropped. */
+  /** Returns how many frames it dropped. */
   dropOldest(bytesMax: number): number {
     let dropped = 0;
     while (this.bytes > bytesMax && this.#shift() !== null) dropped++;
     return dropped;
   }
 
-  /**
-   * Joins as many of the oldest frames as fit into `bytesMax`, but at least one. Returns null if the queue is empty.
-   * @param finish completes each frame without changing its length
-   */
-  take(
-    bytesMax: number,
-    finish: (frame: Uint8Array) => Uint8Array = (frame) => frame,
-  ): { readonly bytes: Uint8Array; readonly frames: number } | null {
+  /** Joins as many of the oldest frames as fit into `bytesMax`, but at least one. `finish` must keep a frame's length. */
+  take(bytesMax: number, finish = (frame: Uint8Array) => frame): Readonly<{ bytes: Uint8Array; frames: number }> | null {
     const first = this.#shift();
     if (first === null) return null;
     const run = [finish(first)];

@@ -3,19 +3,11 @@ import type { Principal } from "@bft/core";
 import { type Clock, timeMs } from "./clock.js";
 import type { Keyring } from "./crypto/keyring.js";
 import type { Macs } from "./crypto/macs.js";
-import type { Encryption } from "./encryption.js";
+import { bindingOf, type Encryption } from "./encryption.js";
 import { sealFrame } from "./envelope.js";
 import { encodeFrame, FrameParser, type FrameQueue } from "./frame.js";
-import {
-  type Agreed,
-  HANDSHAKE_FRAME_BYTES_MAX,
-  type Handshake,
-  type HandshakeRefusalCode,
-  refusalFrame,
-  type Self,
-  type ToldByPeer,
-  VERSION_WITH_TIME,
-} from "./handshake.js";
+import type { Agreed, Handshake, HandshakeRefusalCode, Self, ToldByPeer } from "./handshake.js";
+import { HANDSHAKE_FRAME_BYTES_MAX, refusalFrame, VERSION_WITH_TIME } from "./handshake.js";
 import type { NetLimits } from "./limits.js";
 
 export type CloseReason =
@@ -28,7 +20,6 @@ export type CloseReason =
   | "pending-connections-full"
   /** A replica sent a frame on a connection that only we should write to. */
   | "link-unexpected-frame"
-  /** The peer no longer answered. */
   | "peer-silent"
   | "closed-by-peer"
   | "socket-error"
@@ -39,13 +30,7 @@ export function isRefusal(reason: CloseReason): boolean {
   return !["peer-silent", "closed-by-peer", "socket-error", "closed"].includes(reason);
 }
 
-export interface Traffic {
-  messagesIn: number;
-  messagesOut: number;
-  bytesIn: number;
-  bytesOut: number;
-  writes: number;
-}
+export const NO_TRAFFIC = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
 
 export interface NetContext {
   readonly keyring: Keyring;
@@ -54,19 +39,19 @@ export interface NetContext {
   readonly limits: NetLimits;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly traffic: Traffic;
+  readonly traffic: typeof NO_TRAFFIC;
   readonly refused: (peer: Principal | null, reason: string) => void;
 }
 
 /**
- * A ping asks whether the other side is still there, and a pong answers. Both have one byte. Since `VERSION_WITH_TIME`, a pong has eight
- * more bytes, with the time in milliseconds since 1970. All other frames are longer.
+ * A ping and its answer, the pong, have one byte. Since `VERSION_WITH_TIME`, a pong also has the time in milliseconds since 1970.
+ * All other frames are longer.
  */
 const PING = 0xfe;
 const PONG = 0xff;
 const PONG_WITH_TIME_BYTES = 9;
 
-/** Frames are joined into writes of at most this size. A larger frame is written alone. */
+/** A larger frame is written alone. */
 const WRITE_BYTES_MAX = 256 << 10;
 
 /**
@@ -74,17 +59,15 @@ const WRITE_BYTES_MAX = 256 << 10;
  * the socket, so TCP slows down a peer that floods us.
  */
 export class FramedSocket {
-  /** Number of messages from this connection that the endpoint has refused. */
   badMessages = 0;
   /** The system's code for the error that ended the connection, such as ECONNREFUSED. */
   systemError: string | null = null;
-  /** Returns 0 if the frame can be handled now. Otherwise, returns how many milliseconds to wait before the next call. */
+  /** Returns how many milliseconds the frame must wait before the next call, or 0. */
   admit: (body: Uint8Array) => number = () => 0;
 
   /** Known after the handshake, if the cluster uses MACs. */
   macs: Macs | null = null;
-  /** The version of the messages, after the handshake. */
-  #version = 0;
+  tellsTime = false;
   #onTime: (timeMs: number) => void = () => undefined;
 
   readonly #context: NetContext;
@@ -92,14 +75,14 @@ export class FramedSocket {
   readonly #queue: FrameQueue;
   readonly #onClosed: (reason: CloseReason) => void;
   readonly #parser = new FrameParser(HANDSHAKE_FRAME_BYTES_MAX);
-  /** Called with each frame's body. The body can be a view of a larger buffer, so copy what you keep. */
+  /** The body can be a view of a larger buffer, so copy what you keep. */
   #onFrame: (body: Uint8Array) => void = () => undefined;
   #cancelTimeout: () => void = () => undefined;
   isClosed = false;
   #held = false;
   #waiting: Uint8Array | null = null;
   #wakeUp: (() => void) | null = null;
-  /** False during the handshake. Queued frames wait until the handshake ends. */
+  /** Queued frames wait until the handshake ends. */
   #open = false;
   #flushing = false;
   #heardAt: number;
@@ -134,7 +117,11 @@ export class FramedSocket {
     return this.#queue.bytes + this.socketBytes;
   }
 
-  /** Adds the MAC only when a frame is written, because a queued frame might leave over a later connection, which has other keys. */
+  binding(): Uint8Array {
+    return bindingOf(this.#socket);
+  }
+
+  /** The MAC is added late, because a queued frame might leave over a later connection, which has other keys. */
   readonly #seal = (frame: Uint8Array): Uint8Array => {
     const { carriesMac } = this.#context.keyring;
     return this.macs === null || carriesMac === null ? frame : sealFrame(frame, this.macs, carriesMac);
@@ -154,7 +141,7 @@ export class FramedSocket {
       this.#onFrame = () => this.close("handshake-malformed");
       if (typeof value === "string") return this.refuse(value);
       this.macs = value.macs;
-      this.#version = value.version;
+      this.tellsTime = value.version >= VERSION_WITH_TIME;
       onProven(value);
     };
   }
@@ -163,14 +150,14 @@ export class FramedSocket {
     if (this.isClosed) return;
     const { clock, limits } = this.#context;
     this.#cancelTimeout = clock.setTimer(() => {
-      // If nothing answers at the address, report a socket error, because a handshake timeout would count against the peer.
+      // Nothing answers at the address. A handshake timeout would count against the peer.
       if (!this.#socket.connecting) return this.close("handshake-timeout");
       this.systemError = "ETIMEDOUT";
       this.close("socket-error");
     }, limits.handshakeTimeoutMs);
   }
 
-  /** Closes the connection. If the peer can do something about the reason, first sends `code` to the peer. */
+  /** Closes the connection. First tells the peer the reason, if the peer can do something about it. */
   refuse(code: CloseReason): void {
     const frame = refusalFrame(code);
     if (frame !== null) this.writeNow(frame);
@@ -186,14 +173,13 @@ export class FramedSocket {
     return this.#socket.resume();
   }
 
-  /** Resolves with whether the peer still exists. While reading is on hold, assumes that the peer exists. */
+  /** While reading is on hold, assumes that the peer exists. */
   async isAlive(withinMs: number): Promise<boolean> {
-    const { clock } = this.#context;
     if (this.isClosed) return false;
-    return this.#held || clock.now() - this.#heardAt < withinMs || this.answers(withinMs);
+    return this.#held || this.#context.clock.now() - this.#heardAt < withinMs || this.answers(withinMs);
   }
 
-  /** Pings the peer, and resolves with whether it answers. While reading is on hold, resolves with false, because we couldn't see an answer. */
+  /** Pings the peer. False while reading is on hold, because we couldn't see an answer. */
   answers(withinMs: number): Promise<boolean> {
     const { clock } = this.#context;
     if (this.isClosed || this.#held) return Promise.resolve(false);
@@ -210,11 +196,7 @@ export class FramedSocket {
     });
   }
 
-  get tellsTime(): boolean {
-    return this.#version >= VERSION_WITH_TIME;
-  }
-
-  /** Resolves with how far the peer's time is ahead of our `Clock`, or with null if it doesn't answer. */
+  /** How far the peer's time is ahead of our `Clock`. Null if the peer doesn't answer. */
   timeAhead(withinMs: number): Promise<number | null> {
     const { clock } = this.#context;
     const askedAt = clock.now();
@@ -325,10 +307,10 @@ export class FramedSocket {
   }
 
   #onPing(body: Uint8Array): void {
-    const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
     if (body[0] === PING) {
+      const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
       if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeMs()))), 1);
-      // A peer that pings but never reads must not fill our memory. If it reads, the waiting bytes show that we are there.
+      // A peer that pings but never reads must not fill our memory. For a peer that reads, the waiting bytes are answer enough.
       if (!this.#socket.writableNeedDrain) this.writeNow(pong);
     } else if (body.length === PONG_WITH_TIME_BYTES) {
       this.#onTime(Number(Buffer.from(body).readBigUInt64BE(1)));

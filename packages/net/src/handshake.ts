@@ -10,15 +10,14 @@ const KIND = { hello: 1, challenge: 2, proof: 3, welcome: 4, refusal: 5 } as con
 
 export const HANDSHAKE_FRAME_BYTES_MAX = 128;
 
-/** The layout of a hello. A hello of format 2 had no range of versions, so releases with format 2 cannot connect to later releases. */
+/** Format 2 had no range of versions, so releases with that format cannot connect to later releases. */
 const HELLO_FORMAT = 3;
 
 /**
- * The versions of messages after the handshake that this release speaks. Both sides use the highest common one. If you change a
- * message, increase `highest`, and send the old form over connections with a lower version.
+ * Both sides use the highest common version for their messages. If you change a message, increase `highest`, and send the old
+ * form over connections with a lower version.
  */
 const WIRE_VERSIONS = { lowest: 3, highest: 4 } as const;
-/** Since this version, the answer to a ping contains the time. */
 export const VERSION_WITH_TIME = 4;
 
 const CLUSTER_AT = 4;
@@ -33,7 +32,7 @@ const HELLO_BYTES = NONCE_AT + NONCE_BYTES;
 const ENGINE_AT = HELLO_BYTES + 1;
 const HINT_BYTES = 8;
 
-/** The first of the signed bytes says which side signs. This prevents reflection attacks. */
+/** Says which side signs, to prevent reflection attacks. */
 const BY_DIALLER = Uint8Array.of(0);
 const BY_ACCEPTOR = Uint8Array.of(1);
 
@@ -44,13 +43,13 @@ const TOLD = [
   "handshake-unknown-sender",
   "handshake-execution",
   "client-in-use",
-  /** Another process has the key of the same replica, for example because somebody has copied the folder to another machine. */
+  /** Another process has this replica's key, for example in a copy of its folder. */
   "replica-in-use",
   "handshake-wrong-acceptor",
   "handshake-own-name",
   "handshake-engine",
 ] as const;
-export type ToldRefusal = (typeof TOLD)[number];
+type ToldRefusal = (typeof TOLD)[number];
 
 export type HandshakeRefusalCode = ToldRefusal | "handshake-malformed" | "handshake-signature" | "handshake-timeout";
 
@@ -58,12 +57,12 @@ export type HandshakeRefusalCode = ToldRefusal | "handshake-malformed" | "handsh
 export interface Self {
   /** Random, and the same for all connections of a process. */
   readonly session: Uint8Array;
-  /** Replicas talk to each other only if this number is equal, because otherwise they could execute operations differently. */
+  /** Replicas with different numbers refuse each other, because they could execute operations differently. */
   readonly execution: number;
-  /** Identifies what runs the user's code, such as `Unicode 15.1`, and must be equal too. Empty without such code, and in earlier releases. */
-  readonly engine?: string;
+  /** What runs the user's code, such as `Unicode 15.1`. It must be equal too, unless it is empty, as in earlier releases. */
+  readonly engine: string;
   /** True if the dialling replica connects only to ask whether it is new (core/src/disk/first-start.ts). */
-  readonly asks?: boolean;
+  readonly asks: boolean;
 }
 
 /** Each `yield` waits for the peer's next frame. */
@@ -72,7 +71,6 @@ export type Handshake<Proven> = Generator<void, Proven | HandshakeRefusalCode | 
 /** The acceptor has refused us. The reason is unproven, because the acceptor has not authenticated itself yet. */
 export type ToldByPeer = `told-${ToldRefusal}`;
 
-/** What both sides know after the handshake. */
 export interface Agreed {
   /** Null if the cluster signs all messages. */
   readonly macs: Macs | null;
@@ -87,27 +85,21 @@ export interface ProvenDialler extends Agreed {
   /** The keys of the cluster that the dialler named. */
   readonly keyring: Keyring;
   readonly session: Uint8Array;
-  /** See `Self`. */
   readonly asks: boolean;
-  /**
-   * Ends the handshake. For a client, `hint` is our view, from which the client guesses the primary. For a replica, `hint` says whether
-   * that replica can be new (core/src/disk/first-start.ts).
-   */
+  /** Ends the handshake. `hint` tells a client our view, and tells a replica whether it can be new (core/src/disk/first-start.ts). */
   readonly welcome: (hint: number) => void;
 }
 
-type Send = (body: Uint8Array) => void;
+/** What a handshake needs from its connection. */
+interface Channel {
+  writeNow(body: Uint8Array): void;
+  /** Identifies an encrypted connection. Empty for other connections. */
+  binding(): Uint8Array;
+}
 
-/** @param binding returns bytes that identify the encrypted connection, or no bytes if the connection isn't encrypted */
-export function* dialling(
-  keyring: Keyring,
-  self: Self,
-  to: ReplicaId,
-  binding: () => Uint8Array,
-  send: Send,
-): Handshake<ProvenAcceptor> {
+export function* dialling(keyring: Keyring, self: Self, to: ReplicaId, channel: Channel): Handshake<ProvenAcceptor> {
   const acceptor = replicaPrincipal(to);
-  const { asks = false, engine = "" } = self;
+  const { asks, engine } = self;
   const more = asks || engine !== "" ? [Uint8Array.of(asks ? 1 : 0), Buffer.from(engine, "latin1")] : [];
   const hello = Buffer.concat([Buffer.alloc(HELLO_BYTES), ...more]);
   hello.set([KIND.hello, HELLO_FORMAT, WIRE_VERSIONS.lowest, WIRE_VERSIONS.highest]);
@@ -119,15 +111,16 @@ export function* dialling(
   hello.set(self.session, SESSION_AT);
   const agreement = keyring.carriesMac && newKeyAgreement();
   hello.set(agreement?.publicKey ?? randomBytes(NONCE_BYTES), NONCE_AT);
-  send(hello);
+  channel.writeNow(hello);
 
   const challenge = new Uint8Array(yield);
   if (challenge[0] === KIND.refusal) return toldBy(challenge);
   if (challenge[0] !== KIND.challenge || challenge.length !== 2 + NONCE_BYTES) return "handshake-malformed";
   const version = challenge[1] ?? 0;
   if (version < WIRE_VERSIONS.lowest || version > WIRE_VERSIONS.highest) return "handshake-version";
-  const said = Buffer.concat([hello, challenge, binding()]);
-  send(Buffer.concat([Uint8Array.of(KIND.proof), keyring.sign("bft handshake", Buffer.concat([BY_DIALLER, said]))]));
+  const said = Buffer.concat([hello, challenge, channel.binding()]);
+  const proof = keyring.sign("bft handshake", Buffer.concat([BY_DIALLER, said]));
+  channel.writeNow(Buffer.concat([Uint8Array.of(KIND.proof), proof]));
 
   const welcome = yield;
   if (welcome[0] === KIND.refusal) return toldBy(welcome);
@@ -140,16 +133,8 @@ export function* dialling(
   return isMalformed ? "handshake-malformed" : { version, hint: Number(hint), macs };
 }
 
-/**
- * The listening side, always a replica. The caller must call `welcome` on the result, or refuse the peer.
- * @param keyrings one for each cluster that the dialler can name
- */
-export function* accepting(
-  keyrings: readonly Keyring[],
-  self: Self,
-  binding: () => Uint8Array,
-  send: Send,
-): Handshake<ProvenDialler> {
+/** The caller must call `welcome` on the result, or refuse the peer. `keyrings` has each cluster that the dialler can name. */
+export function* accepting(keyrings: readonly Keyring[], self: Self, channel: Channel): Handshake<ProvenDialler> {
   const hello = Buffer.from(yield);
   if (hello.length < 2 || hello[0] !== KIND.hello) return "handshake-malformed";
   // Check the format before the length, because earlier formats have other lengths.
@@ -164,18 +149,17 @@ export function* accepting(
   if (!keyring.knows(dialler)) return "handshake-unknown-sender";
   if (dialler.role === "replica" && dialler.id === keyring.self.id) return "handshake-own-name";
   if (hello.readUInt32BE(ACCEPTOR_AT) !== keyring.self.id) return "handshake-wrong-acceptor";
-  const isOther = hello.readUInt32BE(EXECUTION_AT) !== self.execution;
-  if (dialler.role === "replica" && isOther) return "handshake-execution";
-  const engines = [self.engine ?? "", hello.toString("latin1", ENGINE_AT)];
+  if (dialler.role === "replica" && hello.readUInt32BE(EXECUTION_AT) !== self.execution) return "handshake-execution";
+  const engines = [self.engine, hello.toString("latin1", ENGINE_AT)];
   if (dialler.role === "replica" && !engines.includes("") && engines[0] !== engines[1]) return "handshake-engine";
   const agreement = keyring.carriesMac && newKeyAgreement();
   const nonce = agreement?.publicKey ?? randomBytes(NONCE_BYTES);
   const challenge = Buffer.concat([Uint8Array.of(KIND.challenge, version), nonce]);
-  send(challenge);
+  channel.writeNow(challenge);
 
   const proof = yield;
   if (proof[0] !== KIND.proof || proof.length !== 1 + SIGNATURE_BYTES) return "handshake-malformed";
-  const said = Buffer.concat([hello, challenge, binding()]);
+  const said = Buffer.concat([hello, challenge, channel.binding()]);
   if (!keyring.verify("bft handshake", dialler, Buffer.concat([BY_DIALLER, said]), proof.subarray(1)))
     return "handshake-signature";
   const macs = agreement?.macs(hello.subarray(NONCE_AT, HELLO_BYTES), said, false) ?? null;
@@ -191,12 +175,12 @@ export function* accepting(
       const hintBytes = Buffer.alloc(HINT_BYTES);
       hintBytes.writeBigUInt64BE(BigInt(hint));
       const signature = keyring.sign("bft handshake", Buffer.concat([BY_ACCEPTOR, said, hintBytes]));
-      send(Buffer.concat([Uint8Array.of(KIND.welcome), hintBytes, signature]));
+      channel.writeNow(Buffer.concat([Uint8Array.of(KIND.welcome), hintBytes, signature]));
     },
   };
 }
 
-/** Returns the frame that tells the dialler why it is refused, or null if `code` is not in `TOLD`. */
+/** Null unless `code` is in `TOLD`. */
 export function refusalFrame(code: string): Uint8Array | null {
   const index = TOLD.findIndex((told) => told === code);
   return index < 0 ? null : Uint8Array.of(KIND.refusal, index);

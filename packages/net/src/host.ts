@@ -1,20 +1,8 @@
 import type { Socket } from "node:net";
-import {
-  agreedTime,
-  type Codec,
-  clientPrincipal,
-  type Effect,
-  HAND_OVER_TIMER,
-  type Input,
-  type Machine,
-  type MessageBase,
-  type Principal,
-  type ReplicaId,
-  replicaPrincipal,
-  type SignedOf,
-} from "@bft/core";
+import type { Effect, Input, Machine, MessageBase, Principal, ReplicaId, SignedOf } from "@bft/core";
+import { agreedTime, clientPrincipal, HAND_OVER_TIMER, isSamePrincipal, replicaPrincipal } from "@bft/core";
 import { correctTime, timeMs } from "./clock.js";
-import { memberName } from "./crypto/keyring.js";
+import { type Member, memberName } from "./crypto/keyring.js";
 import { Endpoint, type EndpointObserver, type EndpointOptions, type EndpointStats } from "./endpoint.js";
 import { decodeEnvelope, encodeEnvelopeFrame } from "./envelope.js";
 import { FRAME_HEADER_BYTES } from "./frame.js";
@@ -23,18 +11,20 @@ import { Link, type PeerAddress } from "./link.js";
 import { type DurableLog, Outbox } from "./outbox.js";
 import { type EndedCluster, Server } from "./server.js";
 
-/** Makes a replica lie. Gets each input with the honest machine's effects, and returns the effects to carry out instead. */
+/** Makes a replica lie. Returns the effects to carry out instead of the `honest` ones. */
 export type Behaviour<M extends MessageBase> = (input: Input<M>, honest: readonly Effect<M>[]) => readonly Effect<M>[];
 
 /** Injects link faults. It can call `deliver` now, later, several times or never. */
 export type OutgoingFilter = (to: Principal, frame: Uint8Array, deliver: () => void) => void;
 
-/** These callbacks are synchronous. They must be quick and must not throw. */
+const noFaults: OutgoingFilter = (_to, _frame, deliver) => deliver();
+
+/** The callbacks must be quick and must not throw. */
 export interface HostObserver<M extends MessageBase> extends EndpointObserver<M> {
   readonly onInput?: (input: Input<M>) => void;
-  /** Gets the honest machine's effects, before a behaviour changes them. If the machine threw an error, there are none. */
+  /** Gets the honest machine's effects. If the machine threw an error, there are none. */
   readonly onStep?: (input: Input<M>, honest: readonly Effect<M>[]) => void;
-  /** Called for each effect that the host carries out. If the replica lies, these effects can differ from those in `onStep`. */
+  /** Gets each effect that the host carries out, including lies. */
   readonly onEffect?: (effect: Effect<M>) => void;
   readonly onLink?: (replica: ReplicaId, up: boolean) => void;
 }
@@ -51,15 +41,14 @@ export interface HostOptions<M extends MessageBase> extends EndpointOptions<M> {
   readonly machine: Machine<M>;
   readonly log: DurableLog;
   readonly observer?: HostObserver<M>;
-  /** By default, delivers all frames. */
   readonly filter?: OutgoingFilter;
   /** The earlier clusters that this cluster continues (docs/adr/0077). */
   readonly ended?: readonly EndedCluster[];
-  /** On several machines, lets other replicas find out that they have lost their disks. By default, the host answers 0 to all of them. */
+  /** On several machines, lets other replicas find out that they have lost their disks. */
   readonly acquaintances?: Acquaintances;
   /** If set, the replicas agree on a time, and tolerate this many wrong clocks (core/src/replication/agreed-time.ts). */
   readonly faults?: number;
-  /** Gets the connection of an operator after the handshake. By default, operators are refused. */
+  /** Gets an operator's connection after the handshake. By default, operators are refused. */
   readonly onOperator?: (socket: Socket) => void;
 }
 
@@ -69,22 +58,16 @@ export interface HostStats extends EndpointStats {
   readonly timers: readonly { readonly timer: string; readonly dueInMs: number }[];
 }
 
-/** How often a replica compares its time with the times of the other replicas. */
 const AGREE_EVERY_MS = 500;
 
-/** A signed message. It waits until all earlier records are durable. */
 type Out<M extends MessageBase> = Readonly<{ to: Principal | "other-replicas"; signed: SignedOf<M> }>;
 
 /** Drives one replica's machine over TCP. Call `listen`, then `start`, then `close`. */
 export class Host<M extends MessageBase> extends Endpoint<M> {
   readonly #self: Principal;
-  readonly #machine: Machine<M>;
-  readonly #observer: HostObserver<M>;
+  readonly #options: HostOptions<M>;
   readonly #server: Server;
   readonly #outbox: Outbox<Out<M>>;
-  readonly #filter: OutgoingFilter;
-  readonly #codec: Codec<M>;
-  readonly #acquaintances: Acquaintances | undefined;
   /** The replicas whose messages this process has handled. */
   readonly #heard = new Set<ReplicaId>();
   /** Connections on which the other replica has already sent a `successor` message. */
@@ -92,37 +75,25 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   #behaviour: Behaviour<M> | null = null;
   #liesTold = 0;
   #turnEnd: NodeJS.Immediate | null = null;
-  readonly #faults: number | null;
   #agreeing: NodeJS.Timeout | undefined;
 
-  /** @throws TypeError if the keyring belongs to a client. */
   constructor(options: HostOptions<M>) {
-    const { machine, keyring, log, observer = {}, filter = (_to, _frame, deliver) => deliver() } = options;
+    const { machine, keyring, log, acquaintances } = options;
     const { self } = keyring;
     if (self.role !== "replica") throw new TypeError(`a host needs the keyring of a replica, got that of ${memberName(self)}`);
     // A replica can relay messages that others signed. A client can send only its own.
-    const mayCarry = (peer: Principal, sender: Principal) =>
-      peer.role === "replica" || (sender.role === "client" && sender.id === peer.id);
-    super(options, { mayCarry, machine }, observer);
+    const mayCarry = (peer: Principal, sender: Principal) => peer.role === "replica" || isSamePrincipal(peer, sender);
+    super(options, { mayCarry, machine });
     this.#self = self;
-    this.#machine = machine;
-    this.#observer = observer;
-    this.#filter = filter;
-    this.#codec = options.codec;
-    this.#acquaintances = options.acquaintances;
-    this.#faults = options.faults ?? null;
-    this.#outbox = new Outbox(
-      log,
-      (outs) => this.guarded(() => this.#release(outs)),
-      (error) => this.fail(error),
-    );
+    this.#options = options;
+    const release = (outs: readonly Out<M>[]) => this.guarded(() => this.#release(outs));
+    this.#outbox = new Outbox(log, release, (error) => this.fail(error));
+    const hintFor = (peer: Member, asks: boolean) =>
+      peer.role === "replica" ? acquaintances?.answerTo(peer.id, asks) : machine.inspect().view;
     this.#server = new Server(this.context, {
-      hint: (peer, asks) =>
-        this.guarded(() =>
-          peer.role === "replica" ? (this.#acquaintances?.answerTo(peer.id, asks) ?? 0) : this.#machine.inspect().view,
-        ) ?? 0,
+      hint: (peer, asks) => this.guarded(() => hintFor(peer, asks)) ?? 0,
       onFrame: (peer, body, connection) => this.onFrame(peer, body, connection),
-      // If a replica dials us, it is running, so dial it now instead of waiting for the back-off.
+      // A replica that dials us is running, so don't wait for the back-off.
       onPeer: (peer) => peer.role === "replica" && this.links.get(peer.id)?.dial(),
       onOperator: options.onOperator,
       ended: options.ended ?? [],
@@ -130,20 +101,15 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
     this.#server.hold();
   }
 
-  /**
-   * Accepts connections, but reads no messages before `start`. Port 0 picks a free port.
-   * @param host null for all addresses of the machine
-   * @throws ListenError
-   */
+  /** Reads no messages before `start`. Host null means all addresses, and port 0 any free port. @throws ListenError */
   listen(host: string | null, port: number): Promise<number> {
     return this.#server.listen(host, port);
   }
 
-  /** Starts the machine, dials the other replicas and begins to handle messages. Call it only once. */
   start(peers: readonly PeerAddress[]): void {
-    const others = peers.filter(({ id }) => id !== this.context.keyring.self.id).sort((a, b) => a.id - b.id);
+    const others = peers.filter(({ id }) => id !== this.#self.id).sort((a, b) => a.id - b.id);
     for (const peer of others) {
-      const onChange = (up: boolean) => this.#observer.onLink?.(peer.id, up);
+      const onChange = (up: boolean) => this.#options.observer?.onLink?.(peer.id, up);
       const onFrame = (body: Uint8Array, connection: FramedSocket) => this.#onAnswer(peer.id, body, connection);
       this.links.set(peer.id, new Link(this.context, peer, { onChange, onFrame }));
     }
@@ -151,28 +117,28 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
     if (this.isClosed) return;
     for (const link of this.links.values()) link.dial();
     this.#server.release();
-    const faults = this.#faults;
-    if (faults !== null) this.#agreeing = setInterval(() => void this.#agreeOnTime(faults), AGREE_EVERY_MS).unref();
+    const { faults } = this.#options;
+    if (faults !== undefined) this.#agreeing = setInterval(() => void this.#agreeOnTime(faults), AGREE_EVERY_MS).unref();
   }
 
   async #agreeOnTime(faults: number): Promise<void> {
-    const { clock } = this.context;
-    const told = await Promise.all([...this.links.values()].map((link) => link.timeAhead(AGREE_EVERY_MS)));
-    const own = timeMs() - clock.now();
+    const told = await this.timesAhead(AGREE_EVERY_MS);
+    const own = timeMs() - this.context.clock.now();
     const agreed = agreedTime([own, ...told.filter((each) => typeof each === "number")], faults);
     if (agreed !== null) correctTime(agreed - own);
   }
 
-  /** On a connection that we have dialled, the other replica may send only one message: `successor`, which says how the cluster continues. */
+  /** On a connection that we have dialled, the other replica may send only one message: the proof that the cluster has ended. */
   #onAnswer(from: ReplicaId, body: Uint8Array, connection: FramedSocket): void {
     const envelope = decodeEnvelope(body);
-    const decoded = typeof envelope === "string" || this.#told.has(connection) ? null : this.#codec.decode(envelope.payload);
+    const decoded =
+      typeof envelope === "string" || this.#told.has(connection) ? null : this.#options.codec.decode(envelope.payload);
     if (!decoded?.ok || decoded.message.kind !== "successor") return connection.close("link-unexpected-frame");
     this.#told.add(connection);
     this.onFrame(replicaPrincipal(from), body, connection);
   }
 
-  /** Call this before a planned stop. If this replica leads, its machine then lets another replica take over. */
+  /** Call this before a planned stop, so that a leader can let another replica take over. */
   handOver(): void {
     this.guarded(() => this.step({ kind: "timer-fired", timer: HAND_OVER_TIMER }));
   }
@@ -197,18 +163,19 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   }
 
   protected step(input: Input<M>): void {
+    const { machine, observer } = this.#options;
     if (input.kind === "message" && input.via.role === "replica") this.#note(input.via.id);
-    this.#observer.onInput?.(input);
+    observer?.onInput?.(input);
     let honest: readonly Effect<M>[] = [];
     try {
-      honest = this.#machine.step(input);
+      honest = machine.step(input);
     } finally {
-      this.#observer.onStep?.(input, honest);
+      observer?.onStep?.(input, honest);
     }
     const effects = this.#behaviour === null ? honest : this.#behaviour(input, honest);
     if (effects.length !== honest.length || effects.some((effect, i) => effect !== honest[i])) this.#liesTold++;
     for (const effect of effects) {
-      this.#observer.onEffect?.(effect);
+      observer?.onEffect?.(effect);
       this.#carryOut(effect, input);
     }
     this.#turnEnd ??= setImmediate(() => this.guarded(() => this.#endTurn()));
@@ -216,7 +183,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
 
   #note(replica: ReplicaId): void {
     if (this.#heard.has(replica)) return;
-    this.#acquaintances?.note(replica);
+    this.#options.acquaintances?.note(replica);
     this.#heard.add(replica);
   }
 
@@ -259,7 +226,8 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   }
 
   #send(to: Principal, frame: Uint8Array): void {
-    this.#filter(to, frame, () => {
+    const { filter = noFaults } = this.#options;
+    filter(to, frame, () => {
       if (this.isClosed) return;
       if (to.role === "replica") this.sendTo(to.id, frame);
       else if (!this.#server.send(to, frame)) this.drop(to, "client-not-connected");

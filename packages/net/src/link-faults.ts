@@ -5,13 +5,12 @@ import type { OutgoingFilter } from "./host.js";
 
 export const LINK_DELAY_MS_MAX = 60_000;
 
-/** What a faulty link does to its frames. `drop`, `duplicate` and `reorder` are fractions from 0 (none) to 1 (all). */
+/** `drop`, `duplicate` and `reorder` are fractions of the frames, from 0 to 1. */
 export interface LinkImpairment {
   readonly delayMs: number;
   readonly jitterMs: number;
   readonly drop: number;
   readonly duplicate: number;
-  /** The share of frames that later frames can overtake. */
   readonly reorder: number;
 }
 
@@ -19,18 +18,8 @@ export type LinkFault = LinkImpairment & Readonly<{ cut: boolean }>;
 
 export const SOUND_LINK: LinkFault = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 
-const NO_COUNTS = {
-  cut: 0,
-  dropped: 0,
-  delayed: 0,
-  duplicated: 0,
-  /** Delivered after a frame that was sent later. */
-  reordered: 0,
-  overflowed: 0,
-};
-
-/** The number of frames that each kind of fault has affected on one link. */
-export type LinkFaultCounts = Readonly<typeof NO_COUNTS>;
+/** How many frames each kind of fault has affected on one link. `reordered`: delivered after a frame that was sent later. */
+const NO_COUNTS = { cut: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0, overflowed: 0 };
 
 export function sameFault(a: LinkFault | null, b: LinkFault | null): boolean {
   return isDeepStrictEqual(a ?? SOUND_LINK, b ?? SOUND_LINK);
@@ -47,7 +36,6 @@ export interface LinkFaultsOptions {
 
 /** Injects faults into one host's outgoing links to replicas. The connections stay up. */
 export class LinkFaults {
-  readonly filter: OutgoingFilter;
   readonly #options: Required<LinkFaultsOptions>;
   readonly #links = new Map<ReplicaId, FaultyLink>();
   #closed = false;
@@ -55,17 +43,15 @@ export class LinkFaults {
   constructor(options: LinkFaultsOptions = {}) {
     const limits = { framesMax: 16_384, bytesMax: 16 << 20 };
     this.#options = { clock: systemClock, random: Math.random, limits, ...options };
-    this.filter = (to, frame, deliver) => {
-      const link = to.role === "replica" ? this.#links.get(to.id) : undefined;
-      if (link === undefined) deliver();
-      else if (!this.#closed) link.send(frame.length, deliver);
-    };
   }
 
-  /**
-   * If `fault` is null, repairs the link and delivers all held frames. If `fault` cuts the link, discards all held frames.
-   * @throws RangeError if a field is out of range
-   */
+  readonly filter: OutgoingFilter = (to, frame, deliver) => {
+    const link = to.role === "replica" ? this.#links.get(to.id) : undefined;
+    if (link === undefined) deliver();
+    else if (!this.#closed) link.send(frame.length, deliver);
+  };
+
+  /** Repairing a link delivers its held frames, and cutting it discards them. @throws RangeError if a field is out of range */
   set(to: ReplicaId, fault: LinkFault | null): void {
     const { cut, ...impairment } = fault ?? SOUND_LINK;
     for (const [name, value] of Object.entries(impairment)) {
@@ -85,7 +71,7 @@ export class LinkFaults {
     return sameFault(fault, null) ? null : fault;
   }
 
-  countsOf(to: ReplicaId): LinkFaultCounts {
+  countsOf(to: ReplicaId): Readonly<typeof NO_COUNTS> {
     return { ...(this.#links.get(to)?.counts ?? NO_COUNTS) };
   }
 
@@ -111,7 +97,7 @@ class FaultyLink {
   readonly #held: Held[] = [];
   #heldBytes = 0;
   #cancelTimer: () => void = () => undefined;
-  /** Due time of the most recent frame that wasn't reordered. Frames sent after it are never due before this time. */
+  /** When the latest frame that wasn't reordered is due. No later frame is due earlier. */
   #lastDueAtMs = 0;
   #numbers = 0;
   #lastDelivered = 0;
@@ -154,7 +140,7 @@ class FaultyLink {
     this.#numbers++;
     const passing: Held = { number: this.#numbers, dueAtMs, delayed: lateMs > 0, bytes, deliver };
     const place = this.#held.findLastIndex((held) => held.dueAtMs <= dueAtMs) + 1;
-    // Deliver at once only if no held frame comes first. A frame can be due, but still wait for the timer.
+    // A held frame can be due, but still wait for the timer. That frame must come first.
     if (dueAtMs <= now && place === 0) return this.#deliver(passing);
     if (this.#held.length >= limits.framesMax || this.#heldBytes + bytes > limits.bytesMax) {
       this.counts.overflowed++;

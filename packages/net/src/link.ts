@@ -1,32 +1,31 @@
 import { type ReplicaId, replicaPrincipal } from "@bft/core";
-import { bindingOf, dial } from "./encryption.js";
+import { dial } from "./encryption.js";
 import { FrameQueue } from "./frame.js";
 import { type CloseReason, FramedSocket, isRefusal, type NetContext } from "./framed-socket.js";
 import { dialling } from "./handshake.js";
 
 export type PeerAddress = Readonly<{ id: ReplicaId; host: string; port: number }>;
 
-/** Milliseconds. Null if the replica doesn't answer, and `earlier-release` if its release can't tell its time. */
+/** How many milliseconds a replica's time is ahead of our `Clock`. Null if the replica doesn't answer. */
 export type TimeAhead = number | "earlier-release" | null;
 
 export interface LinkStatus {
   readonly replica: number;
   readonly connected: boolean;
   readonly queuedBytes: number;
-  /** Why the last connection ended or could not be opened: a code of the system, such as ECONNREFUSED, or our own reason. */
+  /** Why the last connection ended or failed: a `CloseReason`, or a code of the system such as ECONNREFUSED. */
   readonly problem: string | null;
 }
 
 export interface LinkEvents {
-  /** `hint` comes from the handshake (`ProvenDialler.welcome`); for a client, it is the replica's view. Null when the link goes down. */
+  /** For `hint`, see `ProvenDialler.welcome`. It is null when the link goes down. */
   readonly onChange: (up: boolean, hint: number | null) => void;
-  /** Called for each frame from the replica. */
   readonly onFrame: (body: Uint8Array, connection: FramedSocket) => void;
   /** Called if the connection could not be opened, or ended. */
   readonly onClosed?: (reason: CloseReason) => void;
 }
 
-/** Our connection to one replica. A full queue drops its oldest frames. The protocols recover from lost messages. */
+/** Our connection to one replica. A full queue drops its oldest frames, because the protocols recover from lost messages. */
 export class Link {
   readonly #context: NetContext;
   readonly #peer: PeerAddress;
@@ -54,16 +53,9 @@ export class Link {
   dial(): void {
     if (this.#closed || this.#connection !== null) return;
     this.#cancelRedial();
-    this.#connection = connect(
-      this.#context,
-      this.#peer,
-      this.#queue,
-      (connection, hint) => this.#onUp(connection, hint),
-      (reason) => this.#onClosed(reason),
-    );
+    this.#connection = connect(this.#context, this.#peer, this.#queue, this.#onUp, this.#onClosed);
   }
 
-  /** Resolves with how far the replica's time is ahead of our `Clock`. */
   async timeAhead(withinMs: number): Promise<TimeAhead> {
     const connection = this.#upSince === null ? null : this.#connection;
     if (connection === null) return null;
@@ -84,7 +76,7 @@ export class Link {
     this.#queue.dropOldest(0);
   }
 
-  #onUp(connection: FramedSocket, hint: number): void {
+  readonly #onUp = (connection: FramedSocket, hint: number): void => {
     const { clock, limits } = this.#context;
     this.#upSince = clock.now();
     this.#problem = null;
@@ -92,7 +84,7 @@ export class Link {
     connection.open(limits.clientFrameBytesMax, (body) => onFrame(body, connection));
     if (this.#context.encryption === "tls") this.#checkLater(connection);
     onChange(true, hint);
-  }
+  };
 
   #checkLater(connection: FramedSocket): void {
     const { clock, limits } = this.#context;
@@ -102,14 +94,14 @@ export class Link {
     }, limits.linkCheckMs);
   }
 
-  #onClosed(reason: CloseReason): void {
+  readonly #onClosed = (reason: CloseReason): void => {
     this.#cancelCheck();
     const { clock, limits } = this.#context;
     const upSince = this.#upSince;
     this.#problem = this.#connection?.systemError ?? reason;
     this.#connection = null;
     this.#upSince = null;
-    // If the replica keeps disconnecting us, the back-off must still grow. Reset it only after a long-lived connection.
+    // The back-off must grow even if the replica accepts us and then disconnects at once.
     if (upSince !== null && clock.now() - upSince >= limits.reconnectMaxMs) this.#failures = 0;
     if (isRefusal(reason)) this.#refuse(reason);
     if (this.#closed) return;
@@ -117,7 +109,7 @@ export class Link {
     this.#keepBound();
     this.#redialLater();
     if (upSince !== null) this.#events.onChange(false, null);
-  }
+  };
 
   #redialLater(): void {
     const { limits, clock, random } = this.#context;
@@ -149,8 +141,7 @@ export function connect(
 ): FramedSocket {
   const { socket, ready, looksUp } = dial(context.encryption, host, port);
   const connection = new FramedSocket(context, socket, queue, onClosed);
-  const binding = () => bindingOf(socket);
-  const handshake = dialling(context.keyring, context.self, id, binding, (body) => connection.writeNow(body));
+  const handshake = dialling(context.keyring, context.self, id, connection);
   connection.authenticate(handshake, ({ hint }) => onUp(connection, hint), looksUp);
   socket.once(ready, () => handshake.next());
   return connection;

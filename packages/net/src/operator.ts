@@ -9,16 +9,16 @@ interface DialOptions extends ConnectionOptions {
   readonly timeoutMs: number;
 }
 
-/** Why a replica does not answer: a `CloseReason`, or the code of a system error. It is ETIMEDOUT if nothing answers at the address. */
+/** A `CloseReason`, or the code of a system error: ETIMEDOUT if nothing answers at the address. */
 type Problem = string;
 
-/** Connects to a replica's port as the operator. After the handshake, the caller owns the socket. */
+/** The caller owns the returned socket. */
 export async function dialAsOperator(options: DialOptions): Promise<Socket | Problem> {
   const answer = await shakeHands(options);
   return typeof answer === "string" ? answer : answer.connection.detach();
 }
 
-/** Asks `options.replica` whether the calling replica is new (core/src/disk/first-start.ts), and returns the answer. */
+/** Asks `options.replica` whether the calling replica is new (core/src/disk/first-start.ts). */
 export async function askWhetherNew(options: DialOptions): Promise<number | Problem> {
   const answer = await shakeHands({ ...options, asks: true });
   if (typeof answer === "string") return answer;
@@ -26,11 +26,8 @@ export async function askWhetherNew(options: DialOptions): Promise<number | Prob
   return answer.hint;
 }
 
-function shakeHands({
-  replica,
-  timeoutMs,
-  ...options
-}: DialOptions): Promise<{ connection: FramedSocket; hint: number } | Problem> {
+function shakeHands(options: DialOptions): Promise<{ connection: FramedSocket; hint: number } | Problem> {
+  const { replica, timeoutMs } = options;
   const context = contextOf({ ...options, limits: { handshakeTimeoutMs: timeoutMs } }, () => undefined);
   return new Promise((resolve) => {
     const up = (connection: FramedSocket, hint: number) => resolve({ connection, hint });

@@ -1,6 +1,6 @@
 import type { LogEntry } from "@bft/core";
 
-/** A promise if the work takes a while, and undefined if it is already done. A promise for every append would slow down a fast disk. */
+/** Undefined if the work is already done, because a promise for every append would slow down a fast disk. */
 export type Work = Promise<void> | undefined;
 
 export function afterwards(work: Work, next: () => void): Work {
@@ -49,7 +49,7 @@ export class Outbox<Out> {
     (this.#entries.length === 0 ? this.#early : this.#late).push(out);
   }
 
-  /** Call this at the end of each turn of the event loop, so that most records from the same turn share one append. */
+  /** Call this at the end of each turn of the event loop, so that the turn's records share one append. */
   flush(): void {
     if (this.#appending !== undefined || this.#closed) return;
     const [ready, entries] = [this.#early, this.#entries];
@@ -61,14 +61,14 @@ export class Outbox<Out> {
   }
 
   /**
-   * Writes the waiting records, but sends no more messages. The records matter if another cluster continues: the replica takes its executed
-   * state along, and must compute the same state from this log after a restart.
+   * Writes the waiting records, but sends nothing more. The replica might take its state into a new cluster, and must be able to
+   * compute that state from this log after a restart.
    */
   async close(): Promise<void> {
     this.#closed = true;
     await this.#appending;
     const entries = this.#entries.splice(0);
-    // Write nothing after a failed append, because the log would then have a gap.
+    // After a failed append, the log would have a gap.
     if (entries.length > 0 && !this.#hasFailed) this.#append(entries);
     await this.#appending;
   }

@@ -1,12 +1,5 @@
-import {
-  type Codec,
-  copyBytes,
-  type DecodeError,
-  type Machine,
-  type MessageBase,
-  type Principal,
-  type SignedOf,
-} from "@bft/core";
+import type { Codec, DecodeError, Machine, MessageBase, Principal, SignedOf } from "@bft/core";
+import { copyBytes, isSamePrincipal } from "@bft/core";
 import type { Keyring } from "./crypto/keyring.js";
 import type { Macs } from "./crypto/macs.js";
 import { decodeEnvelope, type EnvelopeRefusalCode } from "./envelope.js";
@@ -21,7 +14,7 @@ export type ReceiveRefusal =
   | "signature-invalid"
   | "mac-invalid";
 
-/** A message whose signature was not checked, or is not valid. So `from` is unproven. */
+/** The signature was not checked, or is not valid. */
 type Unproven<M extends MessageBase> = Readonly<{ from: Principal; message: M["kind"]; signature: Uint8Array }>;
 
 export type Received<M extends MessageBase> = Readonly<
@@ -60,10 +53,8 @@ export function receive<M extends MessageBase>(
   const reason = machine.reasonToDrop(signer, message);
   if (reason !== null) return { kind: "dropped", reason, unproven };
   // Only a message's own sender can deliver it with a MAC, because only the two ends of a connection know the keys.
-  const hasMac = peer.role === signer.role && peer.id === signer.id && keyring.carriesMac?.(payload) === true;
-  const isGenuine = hasMac
-    ? macs?.isGenuine(payload, signature) === true
-    : keyring.verify("bft message", signer, payload, signature);
+  const hasMac = isSamePrincipal(peer, signer) && keyring.carriesMac?.(payload) === true;
+  const isGenuine = hasMac ? macs?.isGenuine(payload, signature) === true : keyring.verifyMessage(signer, payload, signature);
   if (!isGenuine) return { kind: "refused", reason: hasMac ? "mac-invalid" : "signature-invalid", unproven };
   const kept = attachment === null ? null : copyBytes(attachment);
   const signed = { kind: message.kind, signer, message, payload, signature, attachment: kept };

@@ -3,33 +3,25 @@ import { type AddressInfo, createServer, type Server as NetServer, type Socket }
 import type { SecureContext } from "node:tls";
 import { bytesEqual, type Principal, principalName } from "@bft/core";
 import type { Keyring, Member } from "./crypto/keyring.js";
-import { accepted, bindingOf, newSecureContext } from "./encryption.js";
+import { accepted, newSecureContext } from "./encryption.js";
 import { FrameQueue } from "./frame.js";
 import { type CloseReason, FramedSocket, isRefusal, type NetContext } from "./framed-socket.js";
 import { accepting, type ProvenDialler } from "./handshake.js";
 import { tokenBucket } from "./limits.js";
 
-/** A cluster that has ended. A peer that still connects to that cluster gets the frame `answer`, which says how the cluster continues. */
-export interface EndedCluster {
-  readonly keyring: Keyring;
-  readonly answer: Uint8Array;
-}
+/** A peer that still connects to a cluster that has ended gets the frame `answer`, which says how the cluster continues. */
+export type EndedCluster = Readonly<{ keyring: Keyring; answer: Uint8Array }>;
 
 export interface ServerEvents {
   readonly ended: readonly EndedCluster[];
-
   /** See `ProvenDialler.welcome`. */
   readonly hint: (peer: Member, asks: boolean) => number;
   readonly onFrame: (peer: Principal, body: Uint8Array, connection: FramedSocket) => void;
   readonly onPeer: (peer: Principal) => void;
-  /** Gets the connection of an operator. By default, operators are refused. */
   readonly onOperator?: ((socket: Socket) => void) | undefined;
 }
 
-interface Peer {
-  readonly connection: FramedSocket;
-  readonly session: Uint8Array;
-}
+type Peer = Readonly<{ connection: FramedSocket; session: Uint8Array }>;
 
 export class ListenError extends Error {
   override readonly name = "ListenError";
@@ -64,7 +56,7 @@ export class Server {
     } catch (error) {
       throw listenError(host, port, error as NodeJS.ErrnoException);
     }
-    // Ignore errors such as too many open files, because such an error affects only new connections.
+    // Errors such as too many open files affect only new connections.
     this.#server.on("error", () => undefined);
     return (this.#server.address() as AddressInfo).port;
   }
@@ -98,17 +90,15 @@ export class Server {
 
   #accept(raw: Socket): void {
     const { keyring, self, limits } = this.#context;
-    const socket = accepted(raw, this.#secure);
     let peer: Principal | null = null;
-    const connection = new FramedSocket(this.#context, socket, new FrameQueue(), (reason) =>
-      this.#onClosed(peer, connection, reason),
-    );
-    const binding = () => bindingOf(socket);
-    const keyrings = [keyring, ...this.#events.ended.map((each) => each.keyring)];
-    const handshake = accepting(keyrings, self, binding, (body) => connection.writeNow(body));
+    const onClosed = (reason: CloseReason) => this.#onClosed(peer, connection, reason);
+    const connection: FramedSocket = new FramedSocket(this.#context, accepted(raw, this.#secure), new FrameQueue(), onClosed);
+    const { ended } = this.#events;
+    const handshake = accepting([keyring, ...ended.map((each) => each.keyring)], self, connection);
     connection.authenticate(handshake, async (proven) => {
       const { peer: dialler, session } = proven;
-      if (proven.keyring !== keyring) return this.#tellSuccessor(proven, connection);
+      const earlier = ended.find((each) => each.keyring === proven.keyring);
+      if (earlier !== undefined) return this.#tellSuccessor(earlier, proven, connection);
       if (dialler.role === "operator") return this.#onOperator(proven, connection);
       peer = dialler;
       if (await this.#isTaken(dialler, session)) connection.refuse(`${dialler.role}-in-use`);
@@ -118,8 +108,7 @@ export class Server {
     });
     handshake.next();
     this.#pending.add(connection);
-    // If too many connections are pending, close the oldest. An honest handshake takes only milliseconds, so an honest connection is rarely the
-    // oldest.
+    // An honest handshake takes only milliseconds, so an honest connection is rarely the oldest.
     const [oldest] = this.#pending;
     if (this.#pending.size > limits.pendingConnectionsMax) oldest?.close("pending-connections-full");
   }
@@ -129,20 +118,18 @@ export class Server {
     const { aliveWithinMs } = this.#context.limits;
     const old = this.#peers.get(principalName(peer));
     if (old === undefined || bytesEqual(old.session, session)) return false;
-    // A restarted replica must get in quickly. So its old connection counts only if it answers a ping, even if it was active a moment ago.
+    // A restarted replica must get in quickly. So its old connection must answer a ping, even if it was active a moment ago.
     return peer.role === "client" ? old.connection.isAlive(aliveWithinMs) : old.connection.answers(aliveWithinMs);
   }
 
-  /** Tells a peer of an ended cluster how that cluster continues. The connection counts as pending until it closes. */
-  #tellSuccessor({ keyring, peer, welcome }: ProvenDialler, connection: FramedSocket): void {
-    const ended = this.#events.ended.find((each) => each.keyring === keyring);
-    if (ended === undefined) return;
+  /** The connection counts as pending until it closes. */
+  #tellSuccessor({ answer }: EndedCluster, { peer, welcome }: ProvenDialler, connection: FramedSocket): void {
     // The operator expects lines of JSON after the handshake, and would not understand the frame.
     if (peer.role === "operator") return connection.refuse("handshake-cluster");
     // The hint 1 tells a replica without records that it is not new, because the cluster has executed at least the change that ended it.
     welcome(peer.role === "replica" ? 1 : 0);
     connection.open(this.#context.limits.frameBytesMax, () => undefined);
-    connection.send(ended.answer);
+    connection.send(answer);
   }
 
   #onOperator({ welcome, peer }: ProvenDialler, connection: FramedSocket): void {
@@ -172,9 +159,8 @@ export class Server {
       if (waitMs > 0) this.#context.refused(peer, isClient ? "client-rate" : "replica-rate");
       return waitMs;
     };
-    connection.open(isClient ? limits.clientFrameBytesMax : limits.frameBytesMax, (body) =>
-      this.#events.onFrame(peer, body, connection),
-    );
+    const frameBytesMax = isClient ? limits.clientFrameBytesMax : limits.frameBytesMax;
+    connection.open(frameBytesMax, (body) => this.#events.onFrame(peer, body, connection));
     if (this.#held) connection.hold();
     this.#events.onPeer(peer);
   }

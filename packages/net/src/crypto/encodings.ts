@@ -41,10 +41,7 @@ export interface KeyRefusal {
   readonly detail: string;
 }
 
-/**
- * Returns null if `bytes` are a valid public key, which is the canonical encoding of a point of prime order. Otherwise, returns
- * what is wrong with them.
- */
+/** Returns null for a valid public key, which is the canonical encoding of a point of prime order. */
 export function vetPublicKey(bytes: Uint8Array, sodium: Sodium | null = loadSodium()): KeyRefusal | null {
   if (bytes.length !== PUBLIC_KEY_BYTES)
     return { code: "key-length", detail: `expected ${PUBLIC_KEY_BYTES} bytes, got ${bytes.length}` };

@@ -6,7 +6,6 @@ import { cachedByKey, nameFor, type SignatureScheme } from "./scheme.js";
 /** Controls replicas over the network, but takes no part in the protocol. */
 export const OPERATOR = { role: "operator", id: 0 } as const;
 
-/** Whoever can authenticate with a key that the cluster lists. */
 export type Member = Principal | typeof OPERATOR;
 
 export function memberName(member: Member): string {
@@ -16,32 +15,16 @@ export function memberName(member: Member): string {
 /** The version of envelopes and signed bytes, as one byte. Evidence and logs contain signatures, so it must never change. */
 export const PROTOCOL_VERSION = 2;
 
-/** Cluster ids are random, so two clusters never share one. */
 export const CLUSTER_ID_BYTES = 16;
 
 /** A tag in front of all signed bytes. It makes a signature valid for only one purpose. No tag is a prefix of another. */
 type SigningDomain = "bft message" | "bft handshake" | "bft operator";
 
-/** All keyrings of a process share this cache, so each key is checked only once. */
+/** Shared by all keyrings, so that each key is checked only once. */
 const vet = cachedByKey((key) => vetPublicKey(key));
 
-/** All keyrings of a process share this buffer. A program can have a thousand clients, each with its own keyring. */
+/** Shared by all keyrings, because a program can have a thousand clients. */
 const scratch = Buffer.alloc(1 << 16);
-
-/**
- * Returns a function that puts `domain` and `clusterId` in front of a payload. Use the returned bytes at once, because all these functions
- * write to the same buffer.
- */
-function prefixer(domain: SigningDomain, clusterId: Uint8Array): (payload: Uint8Array) => Uint8Array {
-  const prefix = Buffer.concat([Buffer.from(domain), Uint8Array.of(PROTOCOL_VERSION), clusterId]);
-  return (payload) => {
-    const length = prefix.length + payload.length;
-    if (length > scratch.length) return Buffer.concat([prefix, payload]);
-    scratch.set(prefix);
-    scratch.set(payload, prefix.length);
-    return scratch.subarray(0, length);
-  };
-}
 
 export interface PublicKeysOptions {
   readonly scheme: SignatureScheme;
@@ -62,9 +45,9 @@ export class PublicKeys {
     client: new Map(),
     operator: new Map(),
   };
-  protected readonly toSign: Readonly<Record<SigningDomain, (payload: Uint8Array) => Uint8Array>>;
+  readonly #prefixes: Partial<Record<SigningDomain, Uint8Array>> = {};
 
-  /** Verifies the signature of a message. Never accepts a MAC, because a MAC proves nothing to a third party. */
+  /** Never accepts a MAC, because a MAC proves nothing to a third party. */
   readonly verifyMessage: Ports["verify"] = (signer, payload, signature) =>
     this.verify("bft message", signer, payload, signature);
 
@@ -75,18 +58,13 @@ export class PublicKeys {
     this.scheme = scheme;
     this.carriesMac = carriesMac ?? null;
     this.clusterId = clusterId.slice();
-    this.toSign = {
-      "bft message": prefixer("bft message", clusterId),
-      "bft handshake": prefixer("bft handshake", clusterId),
-      "bft operator": prefixer("bft operator", clusterId),
-    };
     const listed = new Set<string>();
     for (const { principal, publicKey } of keys) {
       const name = memberName(principal);
       const refusal = vet(publicKey);
       if (refusal !== null) throw new TypeError(`the public key of ${name} is invalid (${refusal.code}): ${refusal.detail}`);
       if (this.knows(principal)) throw new TypeError(`${name} is listed twice in the cluster's keys`);
-      // Two principals must not share a key. Otherwise, the owner of that key would have two votes.
+      // The owner of a shared key would have two votes.
       const hex = toHex(publicKey);
       if (listed.has(hex)) throw new TypeError(`two principals have the public key ${hex}`);
       listed.add(hex);
@@ -106,7 +84,18 @@ export class PublicKeys {
   verify(domain: SigningDomain, signer: Member, payload: Uint8Array, signature: Uint8Array): boolean {
     const publicKey = this.publicKey(signer);
     this.signatures.checked += 1;
-    return publicKey !== null && this.scheme.verify(publicKey, this.toSign[domain](payload), signature);
+    return publicKey !== null && this.scheme.verify(publicKey, this.toSign(domain, payload), signature);
+  }
+
+  /** Puts the domain and the cluster id in front of `payload`. Use the result at once, because the next call overwrites it. */
+  protected toSign(domain: SigningDomain, payload: Uint8Array): Uint8Array {
+    this.#prefixes[domain] ??= Buffer.concat([Buffer.from(domain), Uint8Array.of(PROTOCOL_VERSION), this.clusterId]);
+    const prefix = this.#prefixes[domain];
+    const length = prefix.length + payload.length;
+    if (length > scratch.length) return Buffer.concat([prefix, payload]);
+    scratch.set(prefix);
+    scratch.set(payload, prefix.length);
+    return scratch.subarray(0, length);
   }
 }
 
@@ -127,7 +116,7 @@ export class Keyring extends PublicKeys {
       throw new TypeError(`the secret key of ${memberName(self)} does not match its public key in the cluster's list`);
   }
 
-  /** Signs a message. If the message carries a MAC, returns a placeholder instead. Each connection fills in its own MAC (macs.ts). */
+  /** For a message that carries a MAC, returns a placeholder, which each connection completes (macs.ts). */
   signMessage(payload: Uint8Array): Uint8Array {
     if (this.carriesMac?.(payload) !== true) return this.sign("bft message", payload);
     return nameFor(this.publicKey(this.self) as Uint8Array, payload);
@@ -135,7 +124,7 @@ export class Keyring extends PublicKeys {
 
   sign(domain: SigningDomain, payload: Uint8Array): Uint8Array {
     this.signatures.made += 1;
-    return this.scheme.sign(this.#seed, this.toSign[domain](payload));
+    return this.scheme.sign(this.#seed, this.toSign(domain, payload));
   }
 }
 
@@ -144,9 +133,5 @@ export function sha256(bytes: Uint8Array): Digest {
 }
 
 export function portsOf(keyring: Keyring): Ports {
-  return {
-    hash: sha256,
-    sign: (payload) => keyring.signMessage(payload),
-    verify: keyring.verifyMessage,
-  };
+  return { hash: sha256, sign: (payload) => keyring.signMessage(payload), verify: keyring.verifyMessage };
 }

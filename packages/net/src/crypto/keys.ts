@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { closeSync, fstatSync, openSync, readFileSync, writeFileSync } from "node:fs";
-import { fromHex, toHex } from "@bft/core";
+import { fromHex, isNatural, jsonIn, toHex } from "@bft/core";
 import type { Member } from "./keyring.js";
 import { SEED_BYTES, type SignatureScheme } from "./scheme.js";
 
@@ -40,7 +40,7 @@ function readOwnersFile(path: string): string {
   }
   try {
     const mode = fstatSync(file).mode & 0o777;
-    // Windows has no such permission bits. Node reports every file there as readable by all users.
+    // On Windows, Node reports every file as readable by all users.
     if (process.platform !== "win32" && (mode & 0o077) !== 0)
       throw new KeyFileError(
         `other users can access key file ${path} (mode ${mode.toString(8).padStart(4, "0")}); run: chmod 600 ${path}`,
@@ -54,17 +54,13 @@ function readOwnersFile(path: string): string {
 /** @param path only for messages @throws KeyFileError */
 export function parseKeyFile(path: string, text: string): PrincipalKey {
   const bad = (what: string): KeyFileError => new KeyFileError(`key file ${path} is damaged (${what}); restore a copy of it`);
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch {
-    throw bad("it is not JSON");
-  }
+  const parsed = jsonIn(text);
+  if (parsed === undefined) throw bad("it is not JSON");
   if (typeof parsed !== "object" || parsed === null) throw bad("it is not a JSON object");
   const { version, algorithm, role, id, publicKey, seed } = parsed as Record<string, unknown>;
   if (version !== 1 || algorithm !== "ed25519") throw bad("expected version 1 and algorithm ed25519");
   if (role !== "replica" && role !== "client" && role !== "operator") throw bad('role must be "replica", "client" or "operator"');
-  if (typeof id !== "number" || !Number.isSafeInteger(id) || id < 0) throw bad("id must be an integer >= 0");
+  if (!isNatural(id)) throw bad("id must be an integer >= 0");
   if (!isKeyHex(publicKey) || !isKeyHex(seed)) throw bad("publicKey and seed must be 64 hexadecimal digits");
   return { principal: { role, id } as Member, publicKey: fromHex(publicKey), seed: fromHex(seed) };
 }

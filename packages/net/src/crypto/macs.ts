@@ -12,10 +12,7 @@ export function newKeyAgreement() {
   const own = generateKeyPairSync("x25519");
   return {
     publicKey: Buffer.from(own.publicKey.export({ format: "jwk" }).x ?? "", "base64url"),
-    /**
-     * Both sides sign the transcript, which contains both public keys. So a man in the middle can't learn the keys of the MACs.
-     * @returns null if the other side's key is unusable
-     */
+    /** Null if `other` is unusable. Both sides sign the transcript with both public keys, so a man in the middle learns nothing. */
     macs(other: Uint8Array, transcript: Uint8Array, isDialler: boolean): Macs | null {
       try {
         const x = Buffer.from(other).toString("base64url");
@@ -34,7 +31,6 @@ export function newKeyAgreement() {
 
 export type Macs = ReturnType<typeof macsWith>;
 
-/** Makes and checks the MACs of one connection. */
 function macsWith(own: Uint8Array, other: Uint8Array) {
   return {
     /** Writes this connection's MAC into `placeholder`, unless a lying replica has already written a wrong MAC there. */

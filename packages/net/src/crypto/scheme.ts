@@ -15,18 +15,15 @@ export type SchemeName = "sodium" | "node" | "noble" | "none";
  */
 export interface SignatureScheme {
   readonly name: SchemeName;
-  /** Returns 32 bytes. @throws TypeError unless `seed` has 32 bytes. */
+  /** @throws TypeError unless `seed` has 32 bytes */
   publicKey(seed: Uint8Array): Uint8Array;
-  /** Returns the deterministic signature of RFC 8032 §5.1.6, 64 bytes. @throws TypeError unless `seed` has 32 bytes. */
+  /** Deterministic (RFC 8032 §5.1.6). @throws TypeError unless `seed` has 32 bytes */
   sign(seed: Uint8Array, bytes: Uint8Array): Uint8Array;
-  /** Any argument can be hostile. Returns false if a length is wrong, and never throws. */
+  /** Never throws, even for hostile arguments. */
   verify(publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean;
 }
 
-/**
- * Returns an id for a message that has no signature. The id depends on `bytes` and on the sender's `publicKey`. It is as long as a
- * signature, because traces identify messages by their signatures.
- */
+/** Stands in for the signature of an unsigned message, because traces identify messages by their signatures. */
 export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
   const name = new Uint8Array(SIGNATURE_BYTES);
   name.set(hash("sha256", bytes, "buffer"));
@@ -49,7 +46,7 @@ export function withLengthChecks({ name, publicKey, sign, verify }: SignatureSch
   };
 }
 
-/** The cache is cleared when it has this many keys, so peers can't exhaust our memory. */
+/** So that peers can't exhaust our memory. */
 const CACHED_MAX = 1024;
 
 /** Remembers what `make` derives from each key. `make` gets its own copy of the key. */

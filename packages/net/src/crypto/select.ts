@@ -27,10 +27,7 @@ function passing(scheme: SignatureScheme): SignatureScheme {
   return scheme;
 }
 
-/**
- * NOTHING IS AUTHENTICATED: ANYONE CAN SPEAK FOR ANYONE. Use this only to measure what signatures cost. `keys` generates the key
- * pairs, which are real.
- */
+/** NOTHING IS AUTHENTICATED: ANYONE CAN SPEAK FOR ANYONE. Use this only to measure what signatures cost. */
 function noneScheme(keys: SignatureScheme): SignatureScheme {
   return withLengthChecks({
     name: "none",

@@ -4,20 +4,25 @@ import { dirname, join } from "node:path";
 import { newBytes } from "@bft/core";
 import { cachedByKey, PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignatureScheme, withLengthChecks } from "./scheme.js";
 
-export type Sodium = typeof import("sodium-native");
+/** The part of sodium-native 5.1 that we use. The package has no types. */
+export interface Sodium {
+  crypto_sign_seed_keypair(publicKey: Uint8Array, secretKey: Uint8Array, seed: Uint8Array): void;
+  crypto_sign_detached(signature: Uint8Array, message: Uint8Array, secretKey: Uint8Array): void;
+  crypto_sign_verify_detached(signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array): boolean;
+  crypto_core_ed25519_is_valid_point(point: Uint8Array): boolean;
+}
 
 let loaded: Sodium | null | undefined;
 
-/** Returns null if the native library can't be loaded, for example on a platform without a prebuilt binary. Tries only once. */
+/** Returns null if the library can't be loaded, for example on a platform without a prebuilt binary. */
 export function loadSodium(): Sodium | null {
-  if (loaded === undefined) {
-    try {
-      const require = createRequire(import.meta.url);
-      loadBinary(require);
-      loaded = require("sodium-native") as Sodium;
-    } catch {
-      loaded = null;
-    }
+  if (loaded !== undefined) return loaded;
+  try {
+    const require = createRequire(import.meta.url);
+    loadBinary(require);
+    loaded = require("sodium-native") as Sodium;
+  } catch {
+    loaded = null;
   }
   return loaded;
 }
