@@ -79,7 +79,7 @@ function hiddenCertificate(a: Statement, b: Statement): Contradiction | null {
   return isHidden ? { rule: "hidden-certificate", view: newView, seq } : null;
 }
 
-/** For each signer. Under full load, a subject is forgotten after a few seconds or minutes. */
+/** The limit for each signer. Under full load, a subject is forgotten after a few seconds or minutes. */
 const SUBJECTS_MAX = 20_000;
 /** The oldest subjects are deleted until this fraction of the limit is left. */
 const KEPT_PART = 0.9;
@@ -89,9 +89,8 @@ class Signer<Tag> {
   /** The first message about each subject. A forged message is replaced once a genuine one contradicts it. */
   readonly messages = new Map<string, Deposition<Tag>>();
   readonly viewChanges: Deposition<Tag>[] = [];
-  /** The highest view that this signer has asked for. */
   highestWanted = 0;
-  /** Subjects on which the signer has already contradicted itself. */
+  /** Subjects with a contradiction. */
   readonly found = new Set<string>();
 }
 
@@ -141,7 +140,7 @@ export class EvidenceBook<Tag> {
     const { statement } = deposition;
     const { kind } = statement;
     if (kind !== "commit" && kind !== "view-change") return null;
-    // A view-change says nothing about commits in the new view or later views. So almost all commits need no check.
+    // A view-change says nothing about commits in its new view or later, so almost all commits need no check.
     if (kind === "commit" && statement.view >= signer.highestWanted) return null;
     if (kind === "view-change") signer.highestWanted = Math.max(signer.highestWanted, statement.newView);
     for (const before of kind === "commit" ? viewChanges : messages.values()) {
@@ -165,7 +164,6 @@ function findingOf<Tag>(found: Contradiction, first: Deposition<Tag>, second: De
 /** Finds the signed messages inside a message, such as the votes in certificates. Checks no signatures. */
 export function* claimsIn(value: unknown): Generator<Claimed<MessageBase>> {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return;
-  // Only signed messages have both of these fields.
   if ("signature" in value && "message" in value) yield value as Claimed<MessageBase>;
   for (const each of Object.values(value)) yield* claimsIn(each);
 }
@@ -184,7 +182,7 @@ export interface ProofContext {
   readonly verify: Ports["verify"];
 }
 
-/** Checks that the accused signed both messages, and that they contradict each other. Never throws, even for hostile data. */
+/** Never throws, even for hostile data. */
 export function verifyProof({ accused, first, second }: Proof, { protocol, replicas, verify }: ProofContext): ProofVerdict {
   const refused = (reason: ProofRefusal): ProofVerdict => ({ ok: false, reason });
   if (!isNatural(accused) || accused >= replicas) return refused("unknown-replica");
@@ -207,7 +205,7 @@ export function bindingOf(
   { telling, toleratesLies }: Pick<Protocol, "telling" | "toleratesLies">,
   replicas: number,
 ): Pick<Deposition<unknown>, "statement" | "reply"> {
-  // If a protocol trusts its leader, different replies prove no lie, because a lying leader can make a correct replica give them.
+  // If the protocol trusts its leader, a lying leader can make a correct replica give two different replies.
   const reply = toleratesLies && message.kind === "reply" ? (message as Reply) : null;
   return { statement: telling.statementOf(message, { to: signer, replicas }), reply };
 }

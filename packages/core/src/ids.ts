@@ -7,7 +7,6 @@ export type ReplicaId = Brand<number, "ReplicaId">;
 /** An index into the cluster's list of client keys. */
 export type ClientId = Brand<number, "ClientId">;
 
-/** The primary of view v is replica `v mod n` (§4). */
 export type View = Brand<number, "View">;
 
 /** The initial state has number 0, and the first batch gets number 1 (§4.2). */
@@ -22,7 +21,7 @@ export type SessionId = Brand<number, "SessionId">;
 /** A SHA-256 hash as 64 lower-case hexadecimal digits. */
 export type Digest = Brand<string, "Digest">;
 
-/** The signer of a message. A replica and a client can have the same id. */
+/** The signer of a message. */
 export type Principal = { readonly role: "replica"; readonly id: ReplicaId } | { readonly role: "client"; readonly id: ClientId };
 
 export const replicaPrincipal = (id: ReplicaId): Principal => ({ role: "replica", id });
@@ -41,7 +40,6 @@ export function requestText({ client, timestamp }: { readonly client: number; re
   return `${client}:${timestamp}`;
 }
 
-/** The largest integer in any message. Larger numbers would lose precision. */
 export const INTEGER_MAX = Number.MAX_SAFE_INTEGER;
 
 export function isNatural(value: unknown): value is number {

@@ -56,18 +56,19 @@ export interface Ports {
 }
 
 /** The first input is always `start`, which occurs only once. */
-export type Input<M extends MessageBase> =
-  | { readonly kind: "start" }
+export type Input<M extends MessageBase> = Readonly<
+  | { kind: "start" }
   /** `via` is the authenticated peer that delivered the message: the signer, or a replica that relayed it. */
-  | { readonly kind: "message"; readonly signed: SignedOf<M>; readonly via: Principal }
-  | { readonly kind: "timer-fired"; readonly timer: string };
+  | { kind: "message"; signed: SignedOf<M>; via: Principal }
+  | { kind: "timer-fired"; timer: string }
+>;
 
 /** The host fires this timer before a planned stop, so that a leader can let another replica take over. */
 export const HAND_OVER_TIMER = "hand-over";
 
 /** The host carries out the effects in order. Some only inform people, traces and checkers. */
 export type Effect<M extends MessageBase> = Readonly<
-  /** The record is written before any later message is sent. Without `sync`, a power failure may erase it: a quorum has the data. */
+  /** Written before any later message is sent. `sync` is false if a quorum has the data, so a power failure may erase the record. */
   | { kind: "persist"; record: Uint8Array; sync: boolean }
   | { kind: "send"; to: ReplicaId; signed: SignedOf<M> }
   | { kind: "broadcast"; signed: SignedOf<M> }
@@ -90,7 +91,7 @@ export interface SavedCheckpoint {
   readonly stateDigest: Digest;
   readonly state: Snapshot;
   readonly records: readonly Uint8Array[];
-  /** True if the state can't be computed from the earlier records. Then the state must be durable before any later message is sent. */
+  /** True if the earlier records don't lead to the state. It must then be durable before any later message is sent. */
   readonly isFetched?: boolean;
 }
 
@@ -121,7 +122,7 @@ export interface MachineStatus {
   readonly view: number;
   readonly primary: number | null;
   readonly isPrimary: boolean;
-  /** During a view change or election: the view to enter, and the replicas that have voted for it. */
+  /** During a view change or election: the view to enter, and its voters. */
   readonly viewChange: { readonly view: number; readonly votes: readonly number[] } | null;
   readonly lastExecuted: number;
   /** h and H of §4.2. */
@@ -132,12 +133,12 @@ export interface MachineStatus {
   readonly waiting: readonly RequestName[];
   /** The new view named in each replica's latest view-change message (§4.4). */
   readonly wants: readonly { readonly replica: number; readonly view: number }[];
-  /** For up to `CHECKPOINTS_SHOWN` of the latest unstable checkpoints, in ascending order. */
+  /** The votes for up to `CHECKPOINTS_SHOWN` of the latest unstable checkpoints, in ascending order. */
   readonly checkpointVotes: readonly { readonly seq: number; readonly replicas: readonly number[] }[];
   readonly checkpoint: { readonly seq: number; readonly stateDigest: string };
-  /** Set from the loss of the disk until the replica has joined again. Only earlier releases give `until` a value. */
+  /** Not null while the replica has lost its disk and not joined again. Only earlier releases give `until` a value. */
   readonly abstaining: { readonly until: number | null } | null;
-  /** The current state transfer. `missing` is null if the replica cannot know how much is left. */
+  /** `missing` is null if the replica cannot know how much of the state is left. */
   readonly transfer: { readonly seq: number; readonly fetched: number; readonly missing: number | null } | null;
   /** Up to `SLOTS_SHOWN` of the latest slots, in ascending order. */
   readonly slots: readonly SlotStatus[];

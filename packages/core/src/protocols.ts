@@ -35,7 +35,7 @@ export function addProtocol(path: string, protocol: OwnProtocol): void {
   protocols.set(path, succeeding(ownProtocol(path, protocol) as unknown as Protocol));
 }
 
-/** Adds a protocol that is not a JavaScript module, such as a program in another language. */
+/** For a protocol that is not a JavaScript module, such as a program in another language. */
 export function registerProtocol(protocol: Protocol): void {
   protocols.set(protocol.name, protocol);
 }
@@ -44,7 +44,6 @@ export function isProtocol(name: string): boolean {
   return protocols.has(name);
 }
 
-/** @throws RangeError if there is no such protocol */
 export function protocolNamed(name: string): Protocol {
   if (isOwnModule(name) && !protocols.has(name) && read !== null) addProtocol(name, read(name));
   const protocol = protocols.get(name);

@@ -1,11 +1,9 @@
 import { isNatural, type ReplicaId, replicaId, type View } from "./ids.js";
 import { invariant } from "./invariant.js";
 
-/** The size of a cluster, and how many replicas its decisions require (§3, §4). */
+/** How many replicas the decisions of a cluster require (§3, §4). `replicas` is n, and `faults` is f. */
 export interface QuorumSystem {
-  /** n, the number of replicas. */
   readonly replicas: number;
-  /** f, the number of faulty replicas that the cluster tolerates. */
   readonly faults: number;
   /** Any two quorums share a replica that does not lie. In PBFT, this is 2f+1 if n = 3f+1. */
   readonly quorum: number;
@@ -13,10 +11,10 @@ export interface QuorumSystem {
   readonly weakQuorum: number;
 }
 
-/** Quorums for n replicas, of which f can lie. @throws RangeError unless f >= 0 and n >= 3f+1. */
+/** For replicas that can lie. @throws RangeError unless f >= 0 and n >= 3f+1 */
 export const byzantineQuorums = quorumsOf(3);
 
-/** Majorities of n replicas, of which f can crash (Lamport, §2.2). @throws RangeError unless f >= 0 and n >= 2f+1. */
+/** For replicas that can only crash (Lamport, §2.2). @throws RangeError unless f >= 0 and n >= 2f+1 */
 export const majorityQuorums = quorumsOf(2);
 
 function quorumsOf(perFault: 2 | 3): (replicas: number, faults: number) => QuorumSystem {

@@ -29,7 +29,7 @@ export function lacksRoom({ ok, value }: OperationResult): boolean {
   return !ok && value !== null && LACKS_ROOM.test(value);
 }
 
-/** Executes one request. `store` is the part of the host's store that belongs to the service. */
+/** `store` is the service's part of the host's store. */
 type Call = (
   host: ServiceHost,
   store: Store,
@@ -78,12 +78,12 @@ function checked(result: OperationResult, bytesMax: number): OperationResult {
 /** Marks the first operation of a request that has an idempotency key. The state stores the results for the latest keys. */
 const MARK = "\0once ";
 
-/** Ordered like any operation, but then refused, because it has no valid key. The service never sees it. */
+/** This operation is ordered, but then refused for its missing key. The service never sees it. */
 export const NO_OPERATION = MARK;
 
 /** After this many keys, each new key replaces the oldest one. */
 const KEYS_MAX = 10_000;
-/** For the JSON text that stores the results of one key. */
+/** Limits the JSON text with the results of one key. */
 const RESULTS_LENGTH_MAX = 4096;
 const TOO_LONG = `the results are too long to be remembered; with an idempotency key they have at most ${RESULTS_LENGTH_MAX} characters`;
 
@@ -98,7 +98,7 @@ export function isIdempotencyOperation(operation: string): boolean {
   return operation.startsWith(MARK);
 }
 
-/** If a request repeats a remembered idempotency key, returns the stored results instead of executing the request again. */
+/** Answers a repeated idempotency key with the stored results, instead of executing the request again. */
 export const callOrdered: Call = (host, store, { client, seq, steps = new StepBudget() }, operations) => {
   const context = { client, seq, steps };
   const [first = "", ...rest] = operations;

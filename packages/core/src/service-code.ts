@@ -1,15 +1,7 @@
 import { InvariantError } from "./invariant.js";
 import type { OperationResult } from "./machine.js";
-import {
-  OperationError,
-  reasonOf,
-  refused,
-  type Service,
-  type ServiceBuilder,
-  STORE_CALL_STEPS,
-  type StepBudget,
-  succeeded,
-} from "./service.js";
+import type { Service, ServiceBuilder, StepBudget } from "./service.js";
+import { OperationError, reasonOf, refused, STORE_CALL_STEPS, succeeded } from "./service.js";
 import { type MerkleStore, PrefixStore, type Store } from "./store/store.js";
 import { jsonIn, splitOnce } from "./wire/text.js";
 
@@ -76,7 +68,7 @@ export function codeOperations(
   });
 }
 
-/** Returns the code that this state uses, or null if it has never changed. */
+/** Null if the code has never changed. */
 export function codeIn(tree: MerkleStore): string | null {
   const store = codeStore(tree);
   const now = store.get(NOW);
@@ -128,7 +120,6 @@ function provenCode(builder: ServiceBuilder, tree: MerkleStore, name: string): s
   return codeNamed(builder, tree, name);
 }
 
-/** @throws OperationError if the pieces don't have the digest in `name` */
 function codeNamed({ digestOf }: ServiceBuilder, tree: MerkleStore, name: string): string {
   const code = assembled(codeStore(tree), name);
   // Some pieces can come from another attempt to change the code.
@@ -172,7 +163,7 @@ function orderedCode(host: ServiceHost, data: Store, steps: StepBudget, operatio
   const [, , pieces, digest] = command;
   const name = `${version} ${pieces} ${digest} ${signature}`;
   const result = orUndone(host.store, () => {
-    // Check the pieces even if the builder has cached this version. Otherwise, replicas with different caches could disagree.
+    // Check even a cached version, or replicas with different caches could disagree.
     const code = provenCode(builder, host.store, name);
     const next = builder.serviceOf(name, () => code);
     // If the operator starts the same code again, the data already has the new form.
@@ -181,13 +172,12 @@ function orderedCode(host: ServiceHost, data: Store, steps: StepBudget, operatio
     return succeeded(`version ${version - refusals}`);
   });
   if (!result.ok && store.get(`${version}/${FINAL}`) === undefined) return result;
-  // Old versions can go: a replica that replays its log starts from a saved state, which contains the code of that time.
+  // No replica needs the other versions, because each saved state contains its own code.
   forgetCode(host.store, result.ok ? version : current);
   if (!result.ok || refusals > 0) store.put(REFUSED, `${version} ${refusals + (result.ok ? 0 : 1)}`);
   return result;
 }
 
-/** If `work` throws, the operation fails and changes nothing. */
 function orUndone(store: MerkleStore, work: () => OperationResult): OperationResult {
   try {
     return store.attempt(work, () => true);

@@ -7,7 +7,7 @@ import { isWireText } from "./wire/text.js";
 export type RequestContext = Readonly<{ client: ClientId; seq: SeqNum }>;
 
 export interface OperationContext extends RequestContext {
-  /** For the whole request. A service must charge its long computations to this budget. */
+  /** The request's remaining steps. A service must charge its long computations to them. */
   readonly steps: StepBudget;
 }
 
@@ -28,18 +28,18 @@ export class OperationError extends Error {
   override readonly name = "OperationError";
 }
 
-/** Errors from the JavaScript engine. Their messages vary between versions, so only their names can become results. */
+/** The messages of these errors depend on the JavaScript engine, so only their names can become results. */
 export const ENGINE_ERROR = /^(?:Type|Range|Reference|Syntax|URI|Eval)Error$/;
 
 export const succeeded = (value: string | null): OperationResult => ({ ok: true, value });
 export const refused = (reason: string): OperationResult => ({ ok: false, value: reason });
 
-/** About 2 to 50 ms of work. A limit on time would stop each replica at a different point. */
+/** About 2 to 50 ms of work. The limit counts steps, because a time limit would stop each replica at a different point. */
 export const REQUEST_STEPS_MAX = 1_000_000;
 /** The cost of each call to the store, and the extra cost of each entry that a scan returns. */
 export const STORE_CALL_STEPS = 100;
 export const STORE_ENTRY_STEPS = 10;
-/** Applies to the text of operations, and to what the built-in services read and write. */
+/** For operations, and for what the built-in services read and write. */
 export const CHARACTERS_PER_STEP = 4;
 
 /** Returns text such as `1,000,000`. `toLocaleString` would depend on the machine and slow down startup. */
@@ -66,7 +66,6 @@ export class StepBudget {
     this.left = Math.max(0, this.left - steps);
   }
 
-  /** @throws OutOfStepsError if no steps are left */
   spend(steps: number): void {
     this.use(steps);
     if (this.left === 0) throw new OutOfStepsError();

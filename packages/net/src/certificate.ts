@@ -4,14 +4,14 @@ import { X509CertificateGenerator } from "@peculiar/x509";
 
 const VALID_MS = 20 * 365 * 86_400_000;
 
-/** Returns a new key and its certificate, both in PEM. */
+/** Both results are in PEM. */
 export async function newCertificate(): Promise<{ readonly key: string; readonly cert: string }> {
   const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
   const keys = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
   const now = Date.now();
   const certificate = await X509CertificateGenerator.createSelfSigned({
     name: "CN=bft",
-    // The certificate is also valid in the past, because the clocks of machines can differ.
+    // The clocks of machines can differ.
     notBefore: new Date(now - VALID_MS),
     notAfter: new Date(now + VALID_MS),
     signingAlgorithm: algorithm,

@@ -8,7 +8,7 @@ export interface Clock {
 }
 
 const uptimeMs = () => uptime() * 1000;
-/** When this computer started: first by the wall clock, then as `correctTime` changes it. */
+/** The time at which this computer started. Only `correctTime` changes it, not the wall clock. */
 let startedAt = Date.now() - uptimeMs();
 
 /** Milliseconds since 1970, as far as the replicas agree on them. */

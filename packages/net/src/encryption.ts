@@ -8,7 +8,7 @@ import type { SecureContext, TLSSocket } from "node:tls";
  */
 export type Encryption = "tls" | "none";
 
-/** Loaded on first use, because that takes 12 ms, and most clusters run on one machine without encryption. */
+/** Loading takes 12 ms, and most clusters run on one machine without encryption. */
 const tls = () => process.getBuiltinModule("node:tls");
 
 const BINDING_BYTES = 32;

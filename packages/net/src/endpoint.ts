@@ -34,11 +34,10 @@ export interface EndpointOptions<M extends MessageBase> extends ConnectionOption
 export interface EndpointObserver<M extends MessageBase> {
   /** `from` is unproven, because `signature` was not checked or is not valid. */
   readonly onDropped?: (from: Principal, message: M["kind"], reason: string, signature: Uint8Array) => void;
-  /** `peer` is null before it has authenticated. `count` counts the refusals for this peer and this reason. */
+  /** `peer` is null until it has authenticated. `count` is the total for this peer and this reason. */
   readonly onRefused?: (peer: Principal | null, reason: string, count: number) => void;
 }
 
-/** Plain JSON data. */
 export interface EndpointStats extends Readonly<typeof NO_TRAFFIC> {
   readonly links: readonly LinkStatus[];
   /** By reason. A refusal means that a peer misbehaved or a limit took effect. */

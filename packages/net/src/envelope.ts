@@ -57,7 +57,7 @@ export function encodeEnvelopeFrame({ signer, signature, payload, attachment }: 
   return frame;
 }
 
-/** Adds the MAC for one receiver to a copy of the frame. A signed message needs none. */
+/** Returns a copy of the frame with the MAC for one receiver, unless the message is signed. */
 export function sealFrame(frame: Uint8Array, macs: Macs, carriesMac: (payload: Uint8Array) => boolean): Uint8Array {
   const body = frame.subarray(FRAME_HEADER_BYTES);
   const length = new DataView(body.buffer, body.byteOffset).getUint32(LENGTH_AT);

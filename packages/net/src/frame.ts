@@ -100,7 +100,7 @@ export class FrameQueue {
   #shift(): Uint8Array | null {
     const frame = this.#frames[this.#first];
     if (frame === undefined) return null;
-    // The queue must not keep the frame in memory.
+    // Free the frame's memory.
     this.#frames[this.#first++] = EMPTY;
     this.bytes -= frame.length;
     if (this.#first >= REMOVED_TOGETHER && 2 * this.#first >= this.#frames.length) {

@@ -62,10 +62,9 @@ export class FramedSocket {
   badMessages = 0;
   /** The system's code for the error that ended the connection, such as ECONNREFUSED. */
   systemError: string | null = null;
-  /** Returns how many milliseconds the frame must wait before the next call, or 0. */
+  /** Returns 0 if the frame can be handled now, or else the milliseconds to wait. */
   admit: (body: Uint8Array) => number = () => 0;
 
-  /** Known after the handshake, if the cluster uses MACs. */
   macs: Macs | null = null;
   tellsTime = false;
   #onTime: (timeMs: number) => void = () => undefined;
@@ -90,7 +89,7 @@ export class FramedSocket {
   /** True after a write has filled the socket, until its `drain` event. */
   #full = false;
 
-  /** @param queue frames to write; the queue can outlive the socket */
+  /** `queue` has the frames to write, and can outlive the socket. */
   constructor(context: NetContext, socket: Socket, queue: FrameQueue, onClosed: (reason: CloseReason) => void) {
     this.#context = context;
     this.#socket = socket;
@@ -128,8 +127,8 @@ export class FramedSocket {
   };
 
   /**
-   * Closes the connection if the handshake fails or takes too long. `onProven` must call `open`, `detach` or `refuse`.
-   * @param looksUp if true, the timeout starts only after the host's address is found, because slow name servers aren't the peer's fault
+   * `onProven` must call `open`, `detach` or `refuse`. With `looksUp`, the timeout starts only once the host's address is found,
+   * because slow name servers aren't the peer's fault.
    */
   authenticate<Proven extends Agreed>(handshake: Handshake<Proven>, onProven: (proven: Proven) => void, looksUp = false): void {
     if (looksUp) this.#socket.once("lookup", () => this.#startTimeout());
@@ -157,7 +156,7 @@ export class FramedSocket {
     }, limits.handshakeTimeoutMs);
   }
 
-  /** Closes the connection. First tells the peer the reason, if the peer can do something about it. */
+  /** Before closing, tells the peer any reason that the peer can do something about. */
   refuse(code: CloseReason): void {
     const frame = refusalFrame(code);
     if (frame !== null) this.writeNow(frame);
@@ -250,7 +249,7 @@ export class FramedSocket {
     this.#handleSoon();
   }
 
-  /** @param flushes whether to send the bytes that are already in the socket's buffer before closing */
+  /** With `flushes`, first sends the bytes that are in the socket's buffer. */
   close(reason: CloseReason, flushes = false): void {
     if (this.isClosed) return;
     this.isClosed = true;
@@ -310,7 +309,7 @@ export class FramedSocket {
     if (body[0] === PING) {
       const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
       if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeMs()))), 1);
-      // A peer that pings but never reads must not fill our memory. For a peer that reads, the waiting bytes are answer enough.
+      // A peer that never reads must not fill our memory with pongs. Any waiting bytes also show that we are there.
       if (!this.#socket.writableNeedDrain) this.writeNow(pong);
     } else if (body.length === PONG_WITH_TIME_BYTES) {
       this.#onTime(Number(Buffer.from(body).readBigUInt64BE(1)));

@@ -32,7 +32,7 @@ const HELLO_BYTES = NONCE_AT + NONCE_BYTES;
 const ENGINE_AT = HELLO_BYTES + 1;
 const HINT_BYTES = 8;
 
-/** Says which side signs, to prevent reflection attacks. */
+/** The signed bytes say which side signs, to prevent reflection attacks. */
 const BY_DIALLER = Uint8Array.of(0);
 const BY_ACCEPTOR = Uint8Array.of(1);
 
@@ -53,13 +53,12 @@ type ToldRefusal = (typeof TOLD)[number];
 
 export type HandshakeRefusalCode = ToldRefusal | "handshake-malformed" | "handshake-signature" | "handshake-timeout";
 
-/** What one end of a connection says about itself, apart from its keys. */
 export interface Self {
   /** Random, and the same for all connections of a process. */
   readonly session: Uint8Array;
   /** Replicas with different numbers refuse each other, because they could execute operations differently. */
   readonly execution: number;
-  /** What runs the user's code, such as `Unicode 15.1`. It must be equal too, unless it is empty, as in earlier releases. */
+  /** Identifies what runs the user's code, such as `Unicode 15.1`. Replicas that name different engines refuse each other. */
   readonly engine: string;
   /** True if the dialling replica connects only to ask whether it is new (core/src/disk/first-start.ts). */
   readonly asks: boolean;
@@ -90,7 +89,6 @@ export interface ProvenDialler extends Agreed {
   readonly welcome: (hint: number) => void;
 }
 
-/** What a handshake needs from its connection. */
 interface Channel {
   writeNow(body: Uint8Array): void;
   /** Identifies an encrypted connection. Empty for other connections. */
@@ -182,7 +180,7 @@ export function* accepting(keyrings: readonly Keyring[], self: Self, channel: Ch
 
 /** Null unless `code` is in `TOLD`. */
 export function refusalFrame(code: string): Uint8Array | null {
-  const index = TOLD.findIndex((told) => told === code);
+  const index = TOLD.indexOf(code as ToldRefusal);
   return index < 0 ? null : Uint8Array.of(KIND.refusal, index);
 }
 

@@ -68,7 +68,6 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   readonly #options: HostOptions<M>;
   readonly #server: Server;
   readonly #outbox: Outbox<Out<M>>;
-  /** The replicas whose messages this process has handled. */
   readonly #heard = new Set<ReplicaId>();
   /** Connections on which the other replica has already sent a `successor` message. */
   readonly #told = new WeakSet<FramedSocket>();
@@ -131,8 +130,8 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   /** On a connection that we have dialled, the other replica may send only one message: the proof that the cluster has ended. */
   #onAnswer(from: ReplicaId, body: Uint8Array, connection: FramedSocket): void {
     const envelope = decodeEnvelope(body);
-    const decoded =
-      typeof envelope === "string" || this.#told.has(connection) ? null : this.#options.codec.decode(envelope.payload);
+    const { codec } = this.#options;
+    const decoded = typeof envelope === "string" || this.#told.has(connection) ? null : codec.decode(envelope.payload);
     if (!decoded?.ok || decoded.message.kind !== "successor") return connection.close("link-unexpected-frame");
     this.#told.add(connection);
     this.onFrame(replicaPrincipal(from), body, connection);

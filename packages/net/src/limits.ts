@@ -4,12 +4,12 @@ import type { Clock } from "./clock.js";
 export const DEFAULT_LIMITS = {
   /** For the bodies of frames that we send, or that a replica accepts from another. */
   frameBytesMax: WIRE_LIMITS.messageBytesMax,
-  /** Between a client and a replica. It is low, because a client keeps many replies, and a faulty replica can send large ones. */
+  /** For frames between a client and a replica. The limit is low, because a client keeps many replies in memory. */
   clientFrameBytesMax: 1 << 20,
   /** For each connected replica. A full queue drops its oldest frames. */
   queueBytesMax: 4 * WIRE_LIMITS.messageBytesMax,
   queueBytesWhileDownMax: 1 << 20,
-  /** A client is disconnected if its queue exceeds this size. */
+  /** A client with a longer queue is disconnected. */
   clientQueueBytesMax: 8 << 20,
   /** In each turn of the event loop, a connection stops at the first of these two limits. */
   framesPerTurn: 32,
@@ -46,7 +46,7 @@ export function tokenBucket(clock: Clock, perSecond: number, burst: number): (co
     const now = clock.now();
     tokens = Math.min(burst, tokens + ((now - filledAt) * perSecond) / 1000);
     filledAt = now;
-    // A full bucket accepts any `count`, or a `count` above `burst` would wait forever.
+    // A full bucket accepts any `count`. Otherwise, a `count` above `burst` would wait forever.
     const missing = Math.min(count, burst) - tokens;
     if (missing > 0) return (missing * 1000) / perSecond;
     tokens -= count;

@@ -97,7 +97,7 @@ class FaultyLink {
   readonly #held: Held[] = [];
   #heldBytes = 0;
   #cancelTimer: () => void = () => undefined;
-  /** When the latest frame that wasn't reordered is due. No later frame is due earlier. */
+  /** The due time of the latest frame that wasn't reordered. No later frame is due earlier. */
   #lastDueAtMs = 0;
   #numbers = 0;
   #lastDelivered = 0;

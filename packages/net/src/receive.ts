@@ -52,7 +52,7 @@ export function receive<M extends MessageBase>(
   const unproven = { from: signer, message: message.kind, signature };
   const reason = machine.reasonToDrop(signer, message);
   if (reason !== null) return { kind: "dropped", reason, unproven };
-  // Only a message's own sender can deliver it with a MAC, because only the two ends of a connection know the keys.
+  // Only a message's own sender can deliver it with a MAC, because only the ends of a connection know the keys.
   const hasMac = isSamePrincipal(peer, signer) && keyring.carriesMac?.(payload) === true;
   const isGenuine = hasMac ? macs?.isGenuine(payload, signature) === true : keyring.verifyMessage(signer, payload, signature);
   if (!isGenuine) return { kind: "refused", reason: hasMac ? "mac-invalid" : "signature-invalid", unproven };

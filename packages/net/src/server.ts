@@ -35,7 +35,6 @@ export class Server {
   readonly #pending = new Set<FramedSocket>();
   readonly #peers = new Map<string, Peer>();
   readonly #operators = new Set<Socket>();
-  /** Null if connections are not encrypted. */
   #secure: SecureContext | null = null;
   #held = false;
 
@@ -126,7 +125,7 @@ export class Server {
   #tellSuccessor({ answer }: EndedCluster, { peer, welcome }: ProvenDialler, connection: FramedSocket): void {
     // The operator expects lines of JSON after the handshake, and would not understand the frame.
     if (peer.role === "operator") return connection.refuse("handshake-cluster");
-    // The hint 1 tells a replica without records that it is not new, because the cluster has executed at least the change that ended it.
+    // The hint 1 tells a replica that it is not new, because the cluster has executed at least the order that ended it.
     welcome(peer.role === "replica" ? 1 : 0);
     connection.open(this.#context.limits.frameBytesMax, () => undefined);
     connection.send(answer);

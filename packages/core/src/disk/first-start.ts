@@ -3,17 +3,16 @@ import type { QuorumSystem } from "../quorum.js";
 import type { ReplicaRecord } from "./record.js";
 
 /**
- * On several machines, a replica without a record first asks the other replicas whether it is new (docs/adr/0024). Each answers with a number.
+ * On several machines, a replica without a record asks the other replicas whether it is new (docs/adr/0024). Each answers:
  *
- * - 0: the answering replica has executed nothing, and has never heard of the asker. Its record lists the replicas that it has heard of.
- * - `ASKS_TOO`: the answering replica has no record either, and has not received enough answers yet.
- * - anything else: the answering replica has executed something, or has heard of the asker.
+ * - 0: "I have executed nothing, and have never received a message from you."
+ * - `ASKS_TOO`: "I have no record either, and have not received enough answers yet."
+ * - any other number: "I have executed something, or have received a message from you."
  */
 export const ASKS_TOO = INTEGER_MAX;
 
-/** The answer to the replica with the public `key`, from a replica that has executed `executed` batches of this cluster. */
+/** `key` is the asker's public key. `executed` is how much the answering replica has executed since the cluster began. */
 export function answerTo(key: string, record: ReplicaRecord | null, executed: number): number {
-  // A replica that has lost its `heard` list might have heard of the asker, so it must not answer 0.
   const mightHaveHeard = record === null || record.heard === null || record.heard.includes(key);
   return Math.max(mightHaveHeard ? 1 : 0, executed);
 }
@@ -21,7 +20,7 @@ export function answerTo(key: string, record: ReplicaRecord | null, executed: nu
 /** `isNew` is null until the answers suffice. */
 export interface Verdict {
   readonly isNew: boolean | null;
-  /** The answer that this replica now gives when other replicas ask. */
+  /** What this replica now answers when other replicas ask. */
   readonly answer: 0 | typeof ASKS_TOO;
 }
 

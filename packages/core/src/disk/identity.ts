@@ -11,17 +11,17 @@ export class DamageError extends Error {
 
 /** The files of one replica, in its folder or in the simulator. */
 export interface Disk {
-  /** Returns null if the record is missing or damaged. */
+  /** Null if the record is missing or damaged. */
   readRecord(): ReplicaRecord | null;
-  /** The names of the log folders, and the public keys whose secret keys are on this disk. */
   logs(): readonly string[];
+  /** The public keys whose secret keys are on this disk. */
   keys(): readonly string[];
   carryOut(change: Change): void;
   /** Replays the log of an earlier cluster, from `beginning` if the log has no saved state. @throws DamageError or RecoveryError */
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase>;
   /** The state with which the first cluster began. */
   initialState(): SavedState["state"];
-  /** A recent state that was copied for a new replica. Any replica can have written it. */
+  /** A recent state that was copied from any other replica, for a new replica. */
   copiedState(): SavedState["state"];
   removeCopy(): void;
 }
@@ -37,7 +37,7 @@ export class Identity {
   #cluster: ClusterHere = { id: "", earlier: [], key: null };
   #record: ReplicaRecord | null = null;
   #hadRecord = true;
-  /** The outcome of replaying each log, because replaying takes time. */
+  /** Cached by the name of the log, because replaying takes time. */
   readonly #read = new Map<string, Heritage | Error>();
 
   constructor(disk: Disk, isSpread: boolean) {
@@ -49,7 +49,7 @@ export class Identity {
     return this.#record;
   }
 
-  /** Call this again after `note`. For `isNew`, see `decide`. */
+  /** Call this at each start, and again after `note`. For `isNew`, see `decide`. */
   enter(cluster: ClusterHere, isNew: boolean | null = null): Decision {
     this.#cluster = cluster;
     const disk = this.#disk;
@@ -87,8 +87,8 @@ export class Identity {
   }
 
   /**
-   * Call this if the replica has left, its key is gone, and nobody on this machine takes its place in `cluster`. That cluster can
-   * be later than the one that was passed to `enter`.
+   * Call this if the replica has left, its key is gone, and nobody on this machine takes its place in `cluster`.
+   * `cluster` can be newer than the cluster that `enter` got.
    */
   vacate(cluster: ClusterHere): void {
     this.#cluster = cluster;
@@ -98,7 +98,7 @@ export class Identity {
     for (const name of this.#disk.logs()) this.#disk.carryOut({ kind: "remove-log", name });
   }
 
-  /** Notes that a log can't be read, or what the caller knows that a replay would give. */
+  /** Notes the outcome of replaying a log, if the caller already knows it. */
   note({ name }: NamedLog, what: Heritage | Error): void {
     this.#read.set(name, what);
   }
@@ -109,10 +109,7 @@ export class Identity {
     return errors.at(-1)?.message ?? (this.#hadRecord ? null : "its record.json is missing or damaged");
   }
 
-  /**
-   * Returns the state with which `log` began, or an earlier state. The replica then fetches what has changed since.
-   * @throws DamageError if the state must be computed from an earlier log that can't be read
-   */
+  /** The state with which `log` began, or an earlier state. @throws DamageError if that needs an earlier log that can't be read */
   beginningOf(log: NamedLog): SavedState["state"] {
     const { id, earlier } = this.#cluster;
     if (log.cluster === [...earlier, id][0]) return this.#disk.initialState();
@@ -125,7 +122,7 @@ export class Identity {
       return heritage.state;
     }
     const copy = this.#disk.copiedState();
-    // The copied state is not trusted. It only shortens the first state transfer (ReplicaBase.provenState).
+    // The copy is not trusted. It only shortens the first state transfer (ReplicaBase.provenState).
     return copy !== null && isUsable(copy.root) && endOf(copy.root) === null ? copy : null;
   }
 

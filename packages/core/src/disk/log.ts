@@ -2,7 +2,7 @@ import type { SeqNum } from "../ids.js";
 import type { Effect, MessageBase, SavedCheckpoint } from "../machine.js";
 import type { Snapshot } from "../store/trie.js";
 
-/** A record or a checkpoint. Entries must stay in order, because a checkpoint replaces all earlier entries. */
+/** Entries must stay in order, because a checkpoint replaces all earlier entries. */
 export type LogEntry = Extract<Effect<MessageBase>, { kind: "persist" | "checkpoint-stable" }>;
 
 /**
@@ -19,10 +19,7 @@ export type LogChange = Readonly<
   | { kind: "remove-segments"; before: SeqNum }
 >;
 
-/**
- * Returns the changes that make `entries` durable. A fetched state can't be computed from the earlier records, so it is saved
- * before its segment begins.
- */
+/** Makes `entries` durable. A fetched state can't be computed from earlier records, so it is saved before its segment begins. */
 export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
   const at = entries.findLastIndex(({ kind }) => kind === "checkpoint-stable");
   const checkpoint = entries[at];

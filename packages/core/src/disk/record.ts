@@ -4,16 +4,15 @@
  * replica has never voted in that cluster. A log that is named but missing is lost. A log that is not named is ignored.
  */
 export interface ReplicaRecord {
-  /** The public key with which this replica has voted, or null if it never has. */
+  /** The public key with which this replica has voted, if any. */
   readonly key: string | null;
-  /** The last log gets all new records. Earlier logs are kept only to compute its first state, until a state is saved in the last log. */
+  /** The last log gets all new records. Until it has a saved state, the earlier logs are kept to compute its first state. */
   readonly logs: readonly NamedLog[];
   /** On several machines: the public keys of the members that have ever sent this replica a message. Null if the list was lost. */
   readonly heard: readonly string[] | null;
 }
 
 export interface NamedLog {
-  /** The id of the cluster. */
   readonly cluster: string;
   /** The name of the log's folder. Empty if the replica has no place in this cluster, and so no log. */
   readonly name: string;
@@ -25,9 +24,9 @@ export const NEVER_VOTED: ReplicaRecord = { key: null, logs: [], heard: [] };
 
 /** What a replica finds when it starts, or when a new cluster continues its old one. */
 export interface Found {
-  /** True if the replicas run on several machines. Then a new replica has no record yet, so it must ask whether it is new. */
+  /** True if the replicas run on several machines. */
   readonly isSpread: boolean;
-  /** From `cluster.json`. `key` is the public key of the member with this replica's id, or null if there is none. */
+  /** From `cluster.json`. `key` is the public key of the member with this replica's id, if any. */
   readonly cluster: { readonly id: string; readonly earlier: readonly string[]; readonly key: string | null };
   /** The public keys whose secret keys are on this disk. */
   readonly keys: readonly string[];
@@ -99,20 +98,20 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   const aside: readonly Change[] = isOwn && found.logs.includes(last.name) ? [{ kind: "set-aside", name: last.name }] : [];
   // Without a record, the new log can get the name of the old log, so set the old log aside first.
   if (record === null) changes.push(...aside);
-  // Write a record before creating the log. Otherwise, a crash could leave a log without a record, which looks like lost votes.
+  // A crash must not leave a log without a record, because that looks like lost votes.
   if (record === null && knowsVotes) changes.push(...writing(NEVER_VOTED));
   changes.push({ kind: "create-log", name: log.name }, { kind: "sync" }, ...writing(next));
   if (record !== null) changes.push(...aside);
   return { role: "member", record: next, changes };
 }
 
-/** A replica that has lost its votes in an earlier cluster might also have voted in `cluster` before it lost its disk. */
+/** A replica that lost its disk in an earlier cluster might already have voted in `cluster` before the loss. */
 function knowsVotesFrom(last: NamedLog | undefined, cluster: string, read: Found["read"]): boolean {
   if (last === undefined || last.name === "") return last?.lost !== true;
   return last.cluster !== cluster && !last.lost && read(last) === "knows-votes";
 }
 
-/** On one machine, every new member gets a record, so a missing record is lost. On several, the folder can be a fresh copy. */
+/** On one machine, every new member gets a record, so a missing record was lost. On several machines, the folder can be new. */
 function knowsWithoutRecord(isSpread: boolean, last: NamedLog | undefined, isNew: boolean | null): boolean | null {
   return isSpread && last === undefined ? isNew : false;
 }

@@ -9,7 +9,6 @@ import { checkCommand, claimed, clientCodec, command, WIRE_LIMITS } from "./mess
 import type { CarriedBatch } from "./protocol.js";
 import { namesOf } from "./request-pool.js";
 
-/** What `bft status` shows of a batch. */
 type Summary = Pick<SlotStatus, "requests" | "operations" | "contains">;
 
 function summaryOf(commands: readonly Command[]): Summary {
@@ -19,7 +18,7 @@ function summaryOf(commands: readonly Command[]): Summary {
 /** The commands in one Paxos instance or one entry of Raft's log. A no-op has none. */
 export class Value<C extends Command = Command> {
   readonly digest: Digest;
-  /** The encoding on the network and on disk. The digest covers exactly these bytes. */
+  /** The encoding on the network and on disk, which the digest covers. */
   readonly bytes: Uint8Array;
   #commands: readonly C[] | null;
   #summary: Summary | null = null;

@@ -30,9 +30,9 @@ export function timerOf(pending: Pending): string {
   return `retry ${pending.request.message.timestamp}`;
 }
 
-/** For how many requests all replicas reply, while the client measures which replicas are fast. */
+/** The length of a measurement, in requests. All replicas reply, so that the client learns which are fast. */
 const LEARNING = { min: 4, max: 1024 } as const;
-/** For how many requests only the fast replicas reply, before the next measurement. */
+/** The number of requests between two measurements. Only the fast replicas reply. */
 const PREFERRING = 128;
 
 /**

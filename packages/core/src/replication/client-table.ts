@@ -44,14 +44,14 @@ export class ClientTable {
     return isDone(row, timestamp);
   }
 
-  /** Returns true if another request must execute first. */
+  /** True if another request must execute first. */
   isAhead({ client, session, after, previous }: Place): boolean {
     const row = this.#row(client);
     if (session !== row.session) return after > lastOf(row) || previous !== null;
     return previous !== null && !isDone(row, previous);
   }
 
-  /** Returns null if the request was not executed, or if its reply is no longer kept. */
+  /** Null if the request was not executed, or if its reply is no longer kept. */
   cached(request: Place): CachedReply | null {
     const text = this.#replyText(request);
     if (text === undefined) return null;
@@ -87,7 +87,7 @@ export class ClientTable {
     const later = row.replies.findLastIndex((reply) => reply.timestamp < timestamp) + 1;
     row.replies.splice(later, 0, { timestamp, text });
     row.floor = Math.max(row.floor, oldest - 1);
-    // A correct client never has more than `window` outstanding requests. Any other client loses its oldest reply.
+    // A faulty client can have more than `window` outstanding requests. It then loses its oldest reply.
     if (row.replies.length > this.#window) row.floor = Math.max(row.floor, row.replies[0]?.timestamp ?? 0);
     while (row.replies[0] !== undefined && row.replies[0].timestamp <= row.floor) row.replies.shift();
     this.#changed.add(client);
@@ -148,7 +148,7 @@ function find({ replies }: ClientRow, timestamp: number): { readonly text: strin
   return replies.findLast((reply) => reply.timestamp === timestamp);
 }
 
-/** Pads the timestamp to the 16 digits of 2^53, so that the keys sort by timestamp. */
+/** Pads to the 16 digits of 2^53, so that the keys sort by timestamp. */
 function replyKey(client: ClientId, timestamp: number): string {
   return `${client}/${String(timestamp).padStart(16, "0")}`;
 }

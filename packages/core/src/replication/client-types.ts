@@ -17,7 +17,7 @@ export interface ClientRules {
 export interface ClientConfig extends ClientRules {
   readonly self: ClientId;
   readonly replicas: number;
-  /** How many requests can be outstanding. This must equal the replicas' `clientWindow`. */
+  /** Must equal the replicas' `clientWindow`. */
   readonly window: number;
   /** The wait for the primary, before the request goes to all replicas (§4.1). It doubles with each attempt. */
   readonly retryMs: number;
@@ -33,13 +33,13 @@ export interface ClientConfig extends ClientRules {
 }
 
 export type ClientInput = Readonly<
-  /** `replies`: if this is `enough`, not all replicas have to reply. */
+  /** With `enough`, not all replicas have to reply. */
   | { kind: "submit"; operations: readonly string[]; readOnly?: boolean; replies?: "all" | "enough"; inOrder?: boolean }
   | { kind: "message"; signed: SignedOf<ClientMessage | Successor> }
   | { kind: "timer-fired"; timer: string }
   /** Switches the client to the next cluster. The client has no links to the new replicas yet. */
   | { kind: "succeed"; rules: ClientRules; replicas: number; ports: Ports }
-  /** `hint` is the view that the replica reports. It helps the client to guess the primary. */
+  /** `hint` is the replica's view, from which the client guesses the primary. */
   | { kind: "link"; replica: ReplicaId; up: boolean; hint: number | null }
 >;
 

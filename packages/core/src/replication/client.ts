@@ -9,14 +9,14 @@ import { provenBeginning, type Successor } from "./succession-messages.js";
 
 const SESSION_TIMER = "session";
 
-/** Without links to a quorum, the client asks for its last session this often. Then it believes the replicas that have answered. */
+/** After this many tries, a client that can't reach a quorum believes the replicas that have reported its last session. */
 const SESSION_TRIES = 4;
 
 const RESENT_BYTES_MAX = 1 << 20;
 
 type Submission = Omit<Extract<ClientInput, { readonly kind: "submit" }>, "kind">;
 
-/** A client (§4.1) as a pure state machine. It works with every protocol. */
+/** A client (§4.1) of any protocol, as a pure machine. */
 export class Client {
   #config: ClientConfig;
   #ports: Ports;
@@ -33,7 +33,7 @@ export class Client {
   /** True once a request of this session has been executed. */
   #hasBegun = false;
   readonly #lastSessions = new Map<ReplicaId, LastSession>();
-  /** How often the client has asked for the last session since a link last changed. */
+  /** Counts since a link last changed. */
   #sessionTries = 0;
   /** The sessions of other programs that are known to be older than the current session. */
   #earlier: ReadonlySet<SessionId> = new Set();
@@ -55,7 +55,7 @@ export class Client {
     return this.#session.after !== null;
   }
 
-  /** False if the oldest outstanding request is a whole window behind. Replicas could otherwise treat that request as executed. */
+  /** False if the oldest outstanding request is a whole window behind, because replicas could then treat it as executed. */
   get canSubmit(): boolean {
     if (this.#session.after === null) return false;
     return this.#oldest === null || this.#nextTimestamp < this.#oldest + this.#config.window;
@@ -100,7 +100,7 @@ export class Client {
     if (!operations.every(isWireText))
       throw new RangeError("an operation must be well-formed Unicode text that does not begin with a byte order mark");
     const timestamp = this.#nextTimestamp++ as Timestamp;
-    // Until the session has begun, requests of an earlier program could still execute. So reads are ordered until then.
+    // Reads are ordered until the session has begun, because requests of an earlier program could still execute.
     const isFastRead = readOnly && reads === "fast" && this.#hasBegun;
     const previous = inOrder && !isFastRead ? this.#lastInOrder : null;
     const primary = this.#primary();
@@ -292,7 +292,7 @@ export class Client {
     if (pending.request.message.readOnly) return this.#fallBack(pending);
     if (this.#isAmongOldest(pending)) {
       this.#askAll(pending);
-      // If only the leader keeps waiting requests, nobody but the client can replace a lost one. So the client resends more often.
+      // If only the leader keeps requests, no backup can relay a lost request again. So the client resends more often.
       const longest = (this.#onlyLeaderReplies ? 2 : 8) * this.#config.retryMs;
       pending.retryMs = Math.min(2 * pending.retryMs, longest);
     }
@@ -318,7 +318,7 @@ export class Client {
     }
   }
 
-  /** A stopped replica neither answers nor relays requests, so the client sends them to all other replicas. */
+  /** A stopped replica neither answers nor relays, so the waiting requests go to all other replicas. */
   #onLinkDown(replica: ReplicaId): void {
     this.#sessionTries = 0;
     this.#linksUp.delete(replica);
@@ -345,7 +345,6 @@ export class Client {
     return (this.#view % this.#config.replicas) as ReplicaId;
   }
 
-  /** The replicas whose replies the client still expects. */
   #silent({ request, sentToAll, replies }: Pending): readonly ReplicaId[] {
     if (this.#onlyLeaderReplies) return [];
     const expected = (sentToAll ? null : request.message.repliers) ?? this.#all;

@@ -1,4 +1,4 @@
-import type { Digest, ReplicaId, SeqNum } from "../ids.js";
+import { type Digest, isNatural, type ReplicaId, type SeqNum } from "../ids.js";
 import { CLIENTS_MAX } from "./epochs.js";
 import { WIRE_LIMITS } from "./messages.js";
 
@@ -10,9 +10,9 @@ export interface ReplicaConfig {
   readonly clients: number;
   /** K: the number of batches between two checkpoints or snapshots. The window, which is k in §4.3, is 2K. */
   readonly checkpointInterval: number;
-  /** How long a replica waits for a leader before it asks for another (§4.4). This time doubles with each failed attempt. */
+  /** How long a replica waits for a leader before it asks for another (§4.4). It doubles with each failed attempt. */
   readonly viewChangeTimeoutMs: number;
-  /** How often replicas report their progress and ask for missing messages, and how often leaders send heartbeats. */
+  /** How often replicas report their progress, and leaders send heartbeats. */
   readonly statusIntervalMs: number;
   /** How many sequence numbers can be in flight at once. Further requests wait and form a larger batch. */
   readonly pipelineDepth: number;
@@ -27,9 +27,9 @@ export interface ReplicaConfig {
   readonly macs?: boolean;
   /** How many digests one step computes for a checkpoint (recovery/). The default of 200 takes one or two milliseconds. */
   readonly digestsPerStep?: number;
-  /** An answer of this size continues in further messages. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
+  /** A longer answer to another replica is split. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
   readonly answerBytesMax?: number;
-  /** For how many checkpoint intervals executed batches are kept for replicas that are behind. The default is 16. */
+  /** Executed batches are kept this many checkpoint intervals, for replicas that are behind. The default is 16. */
   readonly intervalsKept?: number;
   /** PBFT only: above this size, most replicas get a short new-view, and view-changes are resent less often. The default is 64 KiB. */
   readonly wholeNewViewBytes?: number;
@@ -37,21 +37,25 @@ export interface ReplicaConfig {
 
 /** Returns the window, 2K. @throws RangeError if a setting is not an integer in its allowed range */
 export function windowOf(config: ReplicaConfig): number {
-  between(config.replicas, 1, WIRE_LIMITS.replicasMax, "replicas");
-  between(config.self, 0, config.replicas - 1, "self");
-  between(config.clients, 0, CLIENTS_MAX, "clients");
-  between(config.checkpointInterval, 1, WIRE_LIMITS.slotsMax / 2, "checkpointInterval");
-  between(config.viewChangeTimeoutMs, 1, 3_600_000, "viewChangeTimeoutMs");
-  between(config.statusIntervalMs, 1, 3_600_000, "statusIntervalMs");
-  between(config.pipelineDepth, 1, 2 * config.checkpointInterval, "pipelineDepth");
-  between(config.batchOperationsMax, 1, WIRE_LIMITS.batchOperationsMax, "batchOperationsMax");
-  between(config.batchBytesMax, 1024, 4 << 20, "batchBytesMax");
-  between(config.operationBytesMax, 1, WIRE_LIMITS.operationLengthMax, "operationBytesMax");
-  between(config.clientWindow, 1, 1024, "clientWindow");
-  between(config.digestsPerStep ?? 1, 1, 1_000_000, "digestsPerStep");
-  between(answerBytesMax(config), 1, 4 << 20, "answerBytesMax");
-  between(config.intervalsKept ?? 0, 0, 1024, "intervalsKept");
-  between(wholeNewViewBytes(config), 0, 1 << 30, "wholeNewViewBytes");
+  const between = (setting: keyof ReplicaConfig, min: number, max: number, value = config[setting]) => {
+    if (!isNatural(value) || value < min || value > max)
+      throw new RangeError(`${setting} must be an integer from ${min} to ${max}, got ${value}`);
+  };
+  between("replicas", 1, WIRE_LIMITS.replicasMax);
+  between("self", 0, config.replicas - 1);
+  between("clients", 0, CLIENTS_MAX);
+  between("checkpointInterval", 1, WIRE_LIMITS.slotsMax / 2);
+  between("viewChangeTimeoutMs", 1, 3_600_000);
+  between("statusIntervalMs", 1, 3_600_000);
+  between("pipelineDepth", 1, 2 * config.checkpointInterval);
+  between("batchOperationsMax", 1, WIRE_LIMITS.batchOperationsMax);
+  between("batchBytesMax", 1024, 4 << 20);
+  between("operationBytesMax", 1, WIRE_LIMITS.operationLengthMax);
+  between("clientWindow", 1, 1024);
+  between("digestsPerStep", 1, 1_000_000, config.digestsPerStep ?? 1);
+  between("answerBytesMax", 1, 4 << 20, answerBytesMax(config));
+  between("intervalsKept", 0, 1024, config.intervalsKept ?? 0);
+  between("wholeNewViewBytes", 0, 1 << 30, wholeNewViewBytes(config));
   return 2 * config.checkpointInterval;
 }
 
@@ -59,7 +63,7 @@ export function startOf({ start }: Pick<ReplicaConfig, "start">): SeqNum {
   return start?.seq ?? (0 as SeqNum);
 }
 
-/** Leaves room for the encoding, so no correct leader exceeds it. */
+/** The limit leaves room for the encoding, so no correct leader exceeds it. */
 export function proposalBytesMax({ batchBytesMax, batchOperationsMax }: ReplicaConfig): number {
   return 2 * batchBytesMax + 16 * batchOperationsMax + 1024;
 }
@@ -70,9 +74,4 @@ export function answerBytesMax({ answerBytesMax = 1 << 20 }: Pick<ReplicaConfig,
 
 export function wholeNewViewBytes({ wholeNewViewBytes = 1 << 16 }: Pick<ReplicaConfig, "wholeNewViewBytes">): number {
   return wholeNewViewBytes;
-}
-
-function between(value: number, min: number, max: number, field: string): void {
-  if (!Number.isSafeInteger(value) || value < min || value > max)
-    throw new RangeError(`${field} must be an integer from ${min} to ${max}, got ${value}`);
 }

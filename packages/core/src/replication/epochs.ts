@@ -29,7 +29,7 @@ export function viewInEpoch(view: number): number {
   return view % VIEWS_PER_EPOCH;
 }
 
-/** The inverse of `viewName`. Returns null if no view has this name. */
+/** Null if no view has this name. */
 export function viewNamed(name: string): View | null {
   const [, epoch = "0", rest = ""] = /^(?:(\d{1,9}):)?(\d{1,15})$/.exec(name) ?? [];
   const view = Number(epoch) * VIEWS_PER_EPOCH + Number(rest);
@@ -62,7 +62,7 @@ export function joinerId(replica: ReplicaId): ClientId {
   return (CLIENTS_MAX + replica) as ClientId;
 }
 
-/** Returns the replica that asks to join with this request, or null if a client wrote it. */
+/** The replica that asks to join with this request. Null for a client's request. */
 export function joinerIn({ client }: Authored): ReplicaId | null {
   return client < CLIENTS_MAX ? null : ((client - CLIENTS_MAX) as ReplicaId);
 }

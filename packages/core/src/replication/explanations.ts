@@ -6,7 +6,6 @@ type PhaseWords = Readonly<{ name: string; shows: "prePrepared" | "prepares" | "
 /** A protocol's own names for things that every protocol has. They are singular and in lower case. */
 export type ProtocolWords = Readonly<typeof PLAIN_WORDS>;
 
-/** For a protocol without words of its own. */
 export const PLAIN_WORDS = {
   view: "view",
   primary: "leader",
@@ -25,7 +24,6 @@ export const PLAIN_WORDS = {
   messages: { accept: "propose", accepted: "acknowledge", chosen: "decided" } as { readonly [K in Statement["kind"]]?: string },
 };
 
-/** A phrase about replicas, in the singular and the plural. */
 export type Said = Readonly<{ one: string; many: string }>;
 
 /** The section of the paper that covers each topic; empty if there is none. */
@@ -106,5 +104,5 @@ export const timing = row("timing");
 export const bound = row("bound");
 export const fault = row("fault");
 
-/** Begins the reason for dropping a message on which a user's own protocol has thrown an error. */
+/** If a user's own protocol throws an error on a message, the drop reason begins with these words. */
 export const FAILED = "the protocol's code failed: ";

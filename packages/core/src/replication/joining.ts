@@ -18,17 +18,16 @@ export function joinRequest({ self, session, state }: Joiner): Request {
   return { kind: "request", ...place, operations: ["join"], readOnly: false, oldest: timestamp, repliers: null };
 }
 
-/** Whether the cluster has executed this process's request to join. */
 export function hasJoined({ self, session, state }: Joiner): boolean {
   const last = state.clients.last(joinerId(self));
   return last.timestamp > 0 && last.session === session;
 }
 
-/** Each join discards the work in progress (epochs.ts). So a liar must not be able to join more often than this. */
+/** Each join discards the work in progress (epochs.ts), so a liar must not be able to join often. */
 const INTERVALS_BETWEEN_JOINS = 32;
 
 export class JoinLimits {
-  /** For each replica, its last request to join, and the number of status intervals until it can join again. */
+  /** Each replica's last request to join, and the status intervals until it can join again. */
   readonly #joined = new Map<ReplicaId, { readonly last: Timestamp; readonly intervals: number }>();
 
   /**

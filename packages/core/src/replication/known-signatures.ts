@@ -2,7 +2,7 @@ import { bytesEqual } from "../bytes.js";
 import { isSamePrincipal, type Principal } from "../ids.js";
 import type { Ports } from "../machine.js";
 
-/** So that a liar can't fill the memory. Votes are much shorter. */
+/** A liar must not fill the memory with long messages. Votes are much shorter. */
 const PAYLOAD_BYTES_MAX = 1024;
 
 type Known = Readonly<{ signer: Principal; payload: Uint8Array; signature: Uint8Array }>;
@@ -25,7 +25,6 @@ export class KnownSignatures {
     this.#known.set(keyOf(signature), { signer, payload, signature });
   }
 
-  /** Wraps `verify`, so that it is called only for unknown signatures. */
   before(verify: Ports["verify"]): Ports["verify"] {
     return (signer, payload, signature) => {
       const known = this.#known.get(keyOf(signature));

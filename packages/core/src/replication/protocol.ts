@@ -28,20 +28,19 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly title: string;
   readonly words: ProtocolWords;
   readonly toleratesLies: boolean;
-  /** Whether the protocol supports unordered reads (TOCS '02 §5.1.3). */
+  /** Unordered reads (TOCS '02 §5.1.3). */
   readonly hasFastReads: boolean;
   readonly codec: MessageCodec<M>;
   /** The messages that are never shown to a third replica. Like replies, they can carry MACs instead of signatures. */
   readonly macs?: readonly M["kind"][];
-  /** The smallest cluster that tolerates `faults` faulty replicas: 3f+1 or 2f+1. */
+  /** 3f+1 or 2f+1. */
   replicasFor(faults: number): number;
-  /** Returns null if the view number does not determine the leader. */
+  /** Null if the view does not determine the leader. */
   leaderOf(view: number, replicas: number): number | null;
-  /** @throws RangeError if there are too few replicas to tolerate `faults` */
   quorums(replicas: number, faults: number): QuorumSystem;
   /** The largest checkpoint interval that keeps every message within its size limit. */
   checkpointIntervalMax(system: QuorumSystem): number;
-  /** @throws RangeError if `reads` is `fast` but the protocol does not support fast reads */
+  /** @throws RangeError if `reads` is `fast` without `hasFastReads` */
   clientRules(system: QuorumSystem, reads: "ordered" | "fast"): ClientRules;
   /** @throws RangeError on a bad configuration, RecoveryError if the saved data cannot be read */
   replica(config: ReplicaConfig, ports: Ports, service: Service, saved: SavedState): Machine<M>;

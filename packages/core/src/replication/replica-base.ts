@@ -15,7 +15,7 @@ export class RecoveryError extends Error {
   override readonly name = "RecoveryError";
 }
 
-/** For a RangeError. After a RecoveryError, the host would start with an empty log. */
+/** Throw this message as a RangeError. After a RecoveryError, the host would start with an empty log. */
 export const INTERVAL_TOO_SMALL = "checkpointInterval is too small for the log of this replica; choose a larger value";
 
 export interface SavedState {
@@ -27,7 +27,7 @@ export interface SavedState {
   readonly lost: boolean;
   /** True if the power might have failed since the replica last ran, so records that were not synced can be missing. */
   readonly powerFailed?: boolean;
-  /** A random number that no earlier process of this replica has used. A replica that lost its disk needs it (joining.ts). */
+  /** A new random number for each process. A replica that lost its disk needs it (joining.ts). */
   readonly session?: SessionId;
 }
 
@@ -136,13 +136,12 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     const encoded = records.map(this.#records.encode);
     const saved = { kind: "checkpoint-stable", seq, stateDigest, state: root, records: encoded } as const;
     if (!isFetched) return this.emit(saved);
-    // Save the state before any message leaves. Otherwise, a crash could lose a state on which a message depends.
+    // The state goes before all messages. Otherwise, a crash could lose a state on which a message depends.
     const isRecord = ({ kind }: Effect<M>) => kind === "persist";
     const [before, after] = [this.#effects.filter(isRecord), this.#effects.filter((effect) => !isRecord(effect))];
     this.#effects = [...before, { ...saved, isFetched }, ...after];
   }
 
-  /** @throws RecoveryError if a record cannot be read */
   *savedRecords({ records }: SavedState): Iterable<R> {
     let count = 0;
     for (const bytes of records) {
@@ -156,15 +155,14 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     this.#read = null;
   }
 
-  /** Adds leaves from the log to the fetched state at `seq`. @throws RecoveryError if they cannot be read */
+  /** Adds leaves from the log to the fetched state at `seq`. Another `seq` begins a new state. */
   readLeaves(seq: SeqNum, leaves: readonly Uint8Array[]): void {
-    // Leaves with another `seq` begin a new state.
     const grown = withLeaves(this.#read?.seq === seq ? this.#read.root : null, leaves);
     if (grown === null) throw new RecoveryError("a fetched state in the log cannot be read");
     this.#read = { seq, root: grown.root };
   }
 
-  /** Returns the state that `readLeaves` has built for `seq`, or null if its digest isn't `stateDigest`. */
+  /** The state that `readLeaves` has built, or null if it has another digest. */
   readState(seq: SeqNum, stateDigest: Digest): StateAt | null {
     const root = this.#read?.seq === seq ? this.#read.root : null;
     return rootDigest(root, this.ports.hash) === stateDigest ? { seq, stateDigest, root } : null;

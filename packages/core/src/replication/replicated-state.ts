@@ -17,7 +17,7 @@ const END = "e/end";
 /** How many batches were executed on this state before it moved to this cluster (`continuedAfter`). */
 const EARLIER = "e/earlier";
 
-/** The service's data, the client table and the epoch, in one tree with one digest. */
+/** The service's data, the client table and the epoch (epochs.ts), in one tree with one digest. */
 export class ReplicatedState {
   /** Changes to the client table reach the tree only when `digest` or `snapshot` is called. */
   readonly tree = new MerkleStore();
@@ -42,7 +42,6 @@ export class ReplicatedState {
     this.tree.put(EPOCH, JSON.stringify([this.#epoch.number, seq]));
   }
 
-  /** Null while the cluster continues. */
   get end(): LastOrder | null {
     return this.#end;
   }
@@ -85,7 +84,7 @@ export function endOf(state: Snapshot): LastOrder | null {
   return endIn(trieGet(state, END));
 }
 
-/** Returns the next cluster's first state. It begins a new epoch, so no pair of view and sequence number occurs twice. */
+/** The next cluster's first state. It begins a new epoch, so no pair of view and sequence number occurs twice. */
 export function successorState(ended: Snapshot): Snapshot {
   const tree = new MerkleStore(ended);
   const { number, start } = epochIn(tree.get(EPOCH)) ?? FIRST_EPOCH;
@@ -109,11 +108,10 @@ export function heritageOf(machine: Machine<MessageBase>) {
   return { state, isLastState: end !== null, hasLostDisk: abstaining !== null };
 }
 
-/** Returns the state with which a new cluster can continue, after the old cluster has executed `seq`. */
+/** The first state for an unrelated cluster with new keys, after the old cluster has executed `seq`. */
 export function continuedAfter(seq: number, state: Snapshot): Snapshot {
   const tree = new MerkleStore(state);
   tree.put(EARLIER, String(Number(tree.get(EARLIER) ?? 0) + seq));
-  // The new replicas have new keys, so they begin with the first epoch.
   tree.delete(EPOCH);
   tree.delete(END);
   // The new cluster begins with the code that its folder contains.

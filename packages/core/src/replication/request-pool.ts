@@ -103,7 +103,6 @@ export class RequestPool {
     return true;
   }
 
-  /** Lets the requests that waited for `earlier` be proposed again. */
   #release(earlier: RequestKey, since: number): void {
     const later = this.#postponed.get(earlier) ?? [];
     this.#postponed.delete(earlier);
@@ -116,7 +115,6 @@ export class RequestPool {
     }
   }
 
-  /** The oldest request that can be executed. */
   oldest(): RequestKey | null {
     for (const [key, { isPostponed }] of this.#waiting) if (!isPostponed) return key;
     return null;
@@ -126,7 +124,7 @@ export class RequestPool {
     for (const { request } of this.#waiting.values()) yield request;
   }
 
-  /** Ends an interval. `idle` is true if the primary was not busy, so it could have proposed all waiting requests. */
+  /** Ends a status interval. `idle` is true if the primary could have proposed all waiting requests. */
   age(idle: boolean): void {
     this.#intervals += 1;
     this.#idleIntervals = idle ? this.#idleIntervals + 1 : 0;
@@ -138,7 +136,7 @@ export class RequestPool {
     return waiting !== undefined && !waiting.isPostponed && waiting.since <= this.#lateSince;
   }
 
-  /** The executable request that has waited longest, and the number of whole intervals for which it has waited. */
+  /** `intervals` counts only whole intervals. */
   longestWaiting(): { readonly key: RequestKey; readonly intervals: number } | null {
     let longest: { readonly key: RequestKey; readonly since: number } | null = null;
     for (const [key, { isPostponed, since }] of this.#waiting)
@@ -146,7 +144,6 @@ export class RequestPool {
     return longest && { key: longest.key, intervals: Math.max(0, this.#intervals - longest.since - 1) };
   }
 
-  /** The pool's part of `Machine.memory`. */
   memory(): readonly unknown[] {
     return [...this.#waiting].map(([key, { proposed, isPostponed }]) => ({ key, proposed, isPostponed }));
   }
@@ -191,7 +188,7 @@ export class RequestPool {
     this.#unproposed -= 1;
   }
 
-  /** Marks exactly the requests in `keys` as proposed, and the postponed ones. */
+  /** Afterwards, only the requests in `keys` and the postponed requests count as proposed. */
   setProposed(keys: ReadonlySet<RequestKey>): void {
     this.#unproposed = 0;
     for (const [key, waiting] of this.#waiting) {
@@ -242,10 +239,10 @@ function fillBatch(waiting: Iterable<Waiting>, { batchOperationsMax, batchBytesM
   return taken;
 }
 
-/** The memory for all waiting requests, unless batches are very large. */
+/** About this much memory holds all waiting requests, unless batches are very large. */
 const BYTES_MAX = 64 << 20;
 
-/** The memory used by the waiting requests that came in the same way: directly, or through one replica. */
+/** The waiting requests that came directly, or through one replica. */
 interface Share {
   bytes: number;
   readonly clients: Map<ClientId, { requests: number; bytes: number }>;

@@ -15,7 +15,7 @@ import { digestOfOrder, isEnough, isSameEnd, provenBeginning, successionCodec, s
 
 const TIMER = "succession";
 const LATE_TIMER = "find-successor";
-/** With the proof, a replica that stays in the next cluster helps others to reach the end for this many status intervals. */
+/** After the end is proven, a replica that stays in the next cluster helps others for this many status intervals. */
 const HELPING_INTERVALS = 2;
 /** A replica that leaves helps this long. A replica that is behind tries this long, and then fetches the next cluster's state. */
 const TRYING_INTERVALS = 8;
@@ -58,7 +58,6 @@ export function succeeding(protocol: Protocol): Protocol {
   };
 }
 
-/** Runs a replica until its cluster has ended and the next cluster can begin. */
 class EndingReplica implements Machine<MessageBase> {
   readonly #inner: Machine<MessageBase>;
   readonly #config: ReplicaConfig;
@@ -66,7 +65,7 @@ class EndingReplica implements Machine<MessageBase> {
   readonly #ports: Ports;
   /** The first END of each replica. A correct replica never signs a second. */
   readonly #ends = new Map<ReplicaId, Signed<End>>();
-  /** The replicas that are known to have ended (`#done`), and to have the proof (`#proven`). */
+  /** The replicas that are known to have ended (`#done`), and to have the proof of the end (`#proven`). */
   readonly #done = new Set<ReplicaId>();
   readonly #proven = new Set<ReplicaId>();
   /** The operator's order, once this replica has executed it. */
@@ -184,7 +183,7 @@ class EndingReplica implements Machine<MessageBase> {
     const signers = ends.map(({ signer }) => signer.id);
     if (this.#proof === null && isEnough(signers, this.#system, succession))
       this.#adopt(successorOf(order, ends), { seq: own.seq, stateDigest: own.stateDigest, order });
-    // A replica that stays can still hand out the proof later. A replica that leaves must wait until all replicas that stay have the proof.
+    // A replica that stays can hand out the proof later. One that leaves must wait until all that stay have the proof.
     const ready = this.#isStaying ? this.#done : this.#proven;
     if (succession.stay.every((id) => ready.has(id as ReplicaId))) this.#leave();
   }
@@ -198,7 +197,7 @@ class EndingReplica implements Machine<MessageBase> {
     this.#startTimer();
   }
 
-  /** Repeats END and the proof, because messages can be lost. Replicas that were down ask again when they are back. */
+  /** Repeats END and the proof, because messages can be lost. */
   #onTimer(): void {
     this.#intervals += 1;
     const own = this.#ends.get(this.#config.self);

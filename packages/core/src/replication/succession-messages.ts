@@ -36,8 +36,8 @@ export function digestOfOrder(order: string, { hash }: Pick<Ports, "hash">): Dig
 }
 
 /**
- * A quorum must have ended with the same state, so that this cluster cannot decide anything more. More than the next cluster's f of the signers
- * must stay, so that a correct replica of the next cluster has the state. Each signer had the state on disk before it signed.
+ * A quorum must have ended with the same state, so that this cluster cannot decide anything more. Each signer has that state on
+ * disk. More signers must stay than the next cluster has faults, so that a correct replica there has the state.
  */
 export function isEnough(
   signers: readonly number[],

@@ -12,12 +12,11 @@ import type { Command } from "./messages.js";
  * point, in every protocol (docs/adr/0077).
  */
 export interface Succession {
-  /** n and f of the next cluster. */
   readonly replicas: number;
   readonly faults: number;
   /** The replicas that keep their ids and their keys, in ascending order. */
   readonly stay: readonly number[];
-  /** The first leader of the next cluster. It must be in `stay`. */
+  /** The first leader. It must be in `stay`. */
   readonly leader: number;
   /** What else the hosts need to know about the next cluster. */
   readonly about: string;
@@ -37,7 +36,7 @@ export function isSuccession([first, ...others]: readonly string[]): boolean {
 
 type Executor = Readonly<{ service: Service; system: QuorumSystem; canEnd: boolean }>;
 
-/** An epoch ends with a batch that contains a request to join, or a valid order that ends the cluster. */
+/** Whether the batch ends an epoch (epochs.ts). */
 export function endsEpoch(r: Executor, { commands }: { readonly commands: readonly Pick<Command, "client" | "operations">[] }) {
   const isOrder = (operations: readonly string[]) => isSuccession(operations) && orderedSuccession(r, operations[0] as string).ok;
   return commands.some((command) => joinerIn(command) !== null || isOrder(command.operations));

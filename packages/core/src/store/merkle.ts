@@ -23,7 +23,7 @@ export function rootDigest(node: Snapshot, hash: Hash): Digest {
   return node === null ? hash(Uint8Array.of(LEAF_MARK)) : nodeDigest(node, hash);
 }
 
-/** Computes missing digests until the budget is used up. Returns true if no digest is missing any more. */
+/** Returns true if the budget was enough for all missing digests. */
 export function digestSome(node: Snapshot, hash: Hash, budget: { left: number }): boolean {
   if (node === null || node.digest !== null) return true;
   if (budget.left <= 0) return false;
@@ -60,7 +60,7 @@ function branchDigest({ depth, sample }: Pick<Branch, "depth" | "sample">, child
   return hash(scratch.subarray(0, end));
 }
 
-/** Writes the digests that aren't null. Bit i of `taken` is set if digest i was written. */
+/** Bit i of `taken` is set if digest i is not null. */
 function writeDigests(target: Uint8Array, from: number, digests: readonly (Digest | null)[]): { taken: number; end: number } {
   let taken = 0;
   let end = from;
@@ -77,7 +77,6 @@ function writeDigests(target: Uint8Array, from: number, digests: readonly (Diges
 /** A node sent by another replica. Trust it only if `contentDigest` matches the digest in its parent. */
 export type NodeContent = Leaf | (Pick<Branch, "kind" | "depth" | "sample"> & { readonly children: Children });
 
-/** For each slot of a branch, the digest of the child. */
 type Children = readonly (Digest | null)[];
 
 export function contentDigest(content: NodeContent, hash: Hash): Digest {
@@ -162,7 +161,6 @@ function prefixText(bytes: Uint8Array): string {
 
 const GROUP_LEAVES_MAX = 1024;
 
-/** Encodes a state's leaves from left to right, in groups of about `bytesMax` bytes. */
 export function* leafGroups(root: Snapshot, bytesMax: number): IterableIterator<readonly Uint8Array[]> {
   let group: Uint8Array[] = [];
   let bytes = 0;

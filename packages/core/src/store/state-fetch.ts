@@ -17,12 +17,11 @@ export class StateFetch {
   fetched: number;
   /** The nodes that other replicas have sent, and those that this replica's state already had. */
   readonly #nodes: Nodes = new Map();
-  /** The known nodes of the last fetch, which had another target. */
+  /** The nodes of an abandoned fetch, which can mostly be reused. */
   readonly #earlier: Nodes;
   readonly #digest: Digest;
   readonly #hash: Hash;
 
-  /** @param last an abandoned fetch, whose nodes can mostly be reused */
   constructor(digest: Digest, local: Snapshot, hash: Hash, last: StateFetch | null) {
     this.#digest = digest;
     this.#hash = hash;
@@ -31,7 +30,6 @@ export class StateFetch {
     this.#want("", digest, local);
   }
 
-  /** Adds the missing nodes at and below `path` to `wanted`. */
   #want(path: string, digest: Digest, local: TrieNode | null): void {
     const known = this.#nodes.get(digest) ?? this.#earlier.get(digest);
     const node = known ?? (local !== null && rootDigest(local, this.#hash) === digest ? local : null);
@@ -43,7 +41,6 @@ export class StateFetch {
       if (child !== null) this.#want(path + String.fromCharCode(FIRST_STEP + slot), child, localChildren[slot] ?? null);
   }
 
-  /** Returns the reason to refuse the node, or null. */
   add(path: string, bytes: Uint8Array): FalseNode | null {
     const wanted = this.wanted.get(path);
     if (wanted === undefined) return null;

@@ -51,7 +51,6 @@ export class ReadOnlyStore implements Store {
   }
 }
 
-/** The entries whose keys start with `prefix`. */
 export class PrefixStore implements Store {
   readonly #inner: Store;
   readonly #prefix: string;
@@ -122,7 +121,7 @@ export class MerkleStore implements Store {
     return true;
   }
 
-  /** Undoes the changes of `work` if it throws, or if `keeps` refuses its result. Attempts can be nested. */
+  /** Undoes the changes of `work` if it throws, or if `keeps` is false for its result. Attempts can be nested. */
   attempt<Result>(work: () => Result, keeps: (result: Result) => boolean = Boolean): Result {
     const outer = this.#before;
     const changes = outer ?? [];

@@ -20,11 +20,11 @@ export interface Leaf {
   /** The first key; empty if there is none. */
   readonly sample: string;
   readonly keys: readonly string[];
-  /** `values[i]` belongs to `keys[i]`. One object for each entry would give the garbage collector too much work. */
+  /** A separate list, because an object for each entry would give the garbage collector too much work. */
   readonly values: readonly string[];
-  /** Null if not computed yet. Later versions of the leaf reuse the digests of unchanged entries. */
+  /** Null if not computed yet. */
   readonly entryDigests: (Digest | null)[];
-  /** Null until it is needed, and after a change in place. */
+  /** Null if not computed yet, or after a change in place. */
   digest: Digest | null;
   readonly owner: Owner;
   /** The encoded entries, if nobody has needed them yet (stored-leaf.ts). */
@@ -280,7 +280,7 @@ function oneLeaf(nodes: readonly Snapshot[]): Leaf {
   );
 }
 
-/** Index of the first key that is not less than `key`. */
+/** The index of the first key >= `key`. */
 function position(keys: readonly string[], key: string): number {
   let low = 0;
   let high = keys.length;
@@ -308,7 +308,7 @@ function commonNibbles(a: string, b: string, max = 4 * a.length, known = 0): num
   return Math.min(max, 4 * units);
 }
 
-/** Equal contents have the same shape, so the trees can be compared node by node. */
+/** Equal contents have the same shape. */
 export function sameEntries(a: Snapshot, b: Snapshot): boolean {
   if (a === b) return true;
   if (a?.kind === "leaf" && b?.kind === "leaf")

@@ -93,11 +93,10 @@ const REPLICA_EVENTS = {
     { id: text, to: list(natural), signer: text, message: text },
     ({ to, message, signer }) => `forwards to ${idsText(to)}: ${message} from ${signer}`,
   ),
-  /** The replica's protocol code received a message with a valid signature. */
+  /** The machine received a message with a valid signature. `via` is the signer, or a replica that relayed the message. */
   took: kind(
     {
       id: text,
-      /** The peer that delivered the message: its signer, or a replica that relayed it. */
       via: text,
       signer: text,
       /** The kind of the statement. If that is `other`, the kind of the message. */
@@ -145,7 +144,7 @@ const REPLICA_EVENTS = {
     { id: orNull(text), from: text, message: text, reason: text },
     ({ message, from, reason }) => `drops ${message} from ${from}: ${reason}`,
   ),
-  /** A peer sent an invalid message or exceeded a limit. `peer` is null if the peer hasn't proven its identity. */
+  /** `peer` is null if the peer hasn't proven its identity. */
   refused: kind({ peer: orNull(text), reason: text }, ({ peer, reason }) => `refuses ${peer ?? "an unknown peer"}: ${reason}`),
   "link-fault": kind(
     { towards: list(natural), fault: orNull(text) },
@@ -155,7 +154,6 @@ const REPLICA_EVENTS = {
     { accused: natural, first: statement, second: statement },
     ({ accused, first, second }) => `has evidence against replica ${accused}: ${statement.say(first)} / ${statement.say(second)}`,
   ),
-  /** What the replica keeps in memory. A checker compares the numbers with the limits. */
   retained: kind({ retained: struct(retained) }, ({ retained }) => {
     const counts = Object.entries(retained).map((entry) => entry.join(" "));
     return `keeps ${counts.join(", ")}`;
@@ -229,7 +227,7 @@ export function isReport(happening: { readonly kind: string }): happening is Rep
   return Object.hasOwn(REPORTS, happening.kind);
 }
 
-/** Checks the type of each field, but not what lists and statements contain. */
+/** Does not look into lists and statements. */
 export function isTraceEvent(value: unknown): value is TraceEvent {
   if (!isObject(value)) return false;
   const fields = FIELDS.get(value["kind"] as string);
@@ -238,7 +236,7 @@ export function isTraceEvent(value: unknown): value is TraceEvent {
   return true;
 }
 
-/** Checks the whole event, and cuts off long texts and lists. Returns null if any part is malformed. */
+/** Cuts off long texts and lists. Returns null if any part is malformed. */
 export function readTraceEvent(event: TraceEvent): TraceEvent | null {
   try {
     const valid: Record<string, unknown> = { at: time.read(event.at), kind: event.kind };

@@ -39,20 +39,19 @@ const STATEMENTS = {
       return `new-view ${viewName(view)}: proposes ${valuesText(prePrepares) || "nothing"}; view-changes of ${proofs || "nobody"}`;
     },
   ),
-  /** A leader asks a replica to accept these values in this ballot (Multi-Paxos), or to append them in this term (Raft). */
+  /** `view` is the ballot in Multi-Paxos, or the term in Raft. */
   accept: kind(
     { view: natural, values: list(struct(slot)) },
     ({ view, values }) => `accept in ${viewName(view)}: ${valuesText(values) || "nothing new"}`,
   ),
-  /** A replica has accepted or appended the value at `seq`. In Raft, its log also matches the leader's up to `seq`. */
+  /** In Raft, the replica's log also matches the leader's up to `seq`. */
   accepted: kind(vote, ({ seq, view, digest }) => `accepted ${seq} in ${viewName(view)}: ${shortDigest(digest)}`),
   candidate: kind({ view: natural }, ({ view }) => `candidate in ${viewName(view)}`),
-  /** A replica supports the candidate, and lists the values that it has accepted. In Raft, the list is empty. */
+  /** `accepted` lists the values that the replica has already accepted. In Raft, the list is empty. */
   promise: kind({ view: natural, candidate: natural, accepted: proposed }, ({ candidate, view, accepted }) => {
     const values = accepted.map((each) => `${each.seq} in ${viewName(each.view)}: ${shortDigest(each.digest)}`).join(", ");
     return `promise to ${candidate} in ${viewName(view)}, accepted ${values || "nothing"}`;
   }),
-  /** According to the leader, everything up to `upTo` is chosen or committed. */
   chosen: kind({ view: natural, upTo: natural }, ({ upTo, view }) => `chosen up to ${upTo}, in ${viewName(view)}`),
   other: kind({ message: text }, ({ message }) => message),
 };

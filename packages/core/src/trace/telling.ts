@@ -5,7 +5,7 @@ import type { Reply, Request } from "../replication/messages.js";
 import { isReport, type ReplicaHappening } from "./events.js";
 import type { Statement } from "./statements.js";
 
-/** Converts the inputs and effects of replica `self` to trace events, or to null if traces leave them out. */
+/** Converts inputs and effects to trace events. Null means that traces leave them out. */
 export interface Telling<M extends MessageBase> {
   /** `input` caused the effect, and provides the id of a dropped message. */
   ofEffect(effect: Effect<M>, self: ReplicaId, replicas: number, input?: Input<M> | null): ReplicaHappening | null;

@@ -67,14 +67,14 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
     if (major === 0) continue;
     if (major === 4) {
       if (open.length > limits.depthMax) return refuse("payload-too-deep", `arrays nest deeper than ${limits.depthMax}`);
-      // Each item takes at least one byte, so there can't be more items than remaining bytes.
+      // Each item takes at least one byte.
       if (value > bytes.length - position) return refuse("payload-truncated", `${value} items announced at byte ${position}`);
       open.push(value);
       continue;
     }
     if (value > bytes.length - position) return refuse("payload-truncated", `${value} bytes announced at byte ${position}`);
     if (major === 3 && !isUtf8(bytes, position, position + value)) return refuse("payload-bad-utf8", `text at byte ${position}`);
-    // Only cbor-x without its native add-on strips a byte order mark, so replicas would decode different texts.
+    // cbor-x strips a byte order mark only if its native add-on is missing, so replicas could decode different texts.
     if (major === 3 && value >= 3 && readNumber(bytes, position, 3) === 0xefbbbf)
       return refuse("payload-bad-utf8", `byte order mark at byte ${position}`);
     position += value;

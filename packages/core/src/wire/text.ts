@@ -42,7 +42,7 @@ export function listed(items: readonly (string | number)[]): string {
   return items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
 }
 
-/** Returns the size of `JSON.stringify(text)` in UTF-8 bytes, without creating that string. */
+/** The size of `JSON.stringify(text)` in UTF-8, without creating that string. */
 export function quotedLength(text: string): number {
   let bytes = 2 + utf8Length(text);
   for (let i = 0; i < text.length; i++) {
@@ -69,7 +69,6 @@ export function arrayIn(text: string | undefined): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-/** Splits the text at its first space. */
 export function splitOnce(text: string): readonly [string, string?] {
   const at = text.indexOf(" ");
   return at < 0 ? [text] : [text.slice(0, at), text.slice(at + 1)];

@@ -17,7 +17,7 @@ export const PROTOCOL_VERSION = 2;
 
 export const CLUSTER_ID_BYTES = 16;
 
-/** A tag in front of all signed bytes. It makes a signature valid for only one purpose. No tag is a prefix of another. */
+/** A tag before all signed bytes makes a signature valid for only one purpose. No tag is a prefix of another. */
 type SigningDomain = "bft message" | "bft handshake" | "bft operator";
 
 /** Shared by all keyrings, so that each key is checked only once. */
@@ -51,7 +51,7 @@ export class PublicKeys {
   readonly verifyMessage: Ports["verify"] = (signer, payload, signature) =>
     this.verify("bft message", signer, payload, signature);
 
-  /** @throws TypeError if the cluster id has the wrong length, a public key is invalid, or a key or principal is listed twice. */
+  /** @throws TypeError if the cluster id or a key is invalid, or if a key or principal is listed twice */
   constructor({ scheme, clusterId, keys, carriesMac }: PublicKeysOptions) {
     if (clusterId.length !== CLUSTER_ID_BYTES)
       throw new TypeError(`a cluster id has ${CLUSTER_ID_BYTES} bytes, got ${clusterId.length}`);
@@ -105,7 +105,6 @@ export class Keyring extends PublicKeys {
   readonly self: Member;
   readonly #seed: Uint8Array;
 
-  /** @throws TypeError for the same reasons as PublicKeys, or if `self` isn't listed with the public key of `seed`. */
   constructor({ self, seed, ...options }: KeyringOptions) {
     super(options);
     this.self = self;

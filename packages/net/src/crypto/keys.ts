@@ -6,6 +6,7 @@ import { SEED_BYTES, type SignatureScheme } from "./scheme.js";
 
 export type PrincipalKey = Readonly<{ principal: Member; seed: Uint8Array; publicKey: Uint8Array }>;
 
+/** A key file cannot be written, is missing or damaged, or other users can access it. */
 export class KeyFileError extends Error {
   override readonly name = "KeyFileError";
 }
@@ -15,7 +16,6 @@ export function generateKeyPair(scheme: SignatureScheme): Omit<PrincipalKey, "pr
   return { seed, publicKey: scheme.publicKey(seed) };
 }
 
-/** @throws KeyFileError if the file already exists or cannot be written. */
 export function writeKeyFile(path: string, key: PrincipalKey): void {
   const { role, id } = key.principal;
   const fields = { version: 1, algorithm: "ed25519", role, id, publicKey: toHex(key.publicKey), seed: toHex(key.seed) };
@@ -26,7 +26,6 @@ export function writeKeyFile(path: string, key: PrincipalKey): void {
   }
 }
 
-/** @throws KeyFileError if the file is missing or damaged, or if other users can access it. */
 export function readKeyFile(path: string): PrincipalKey {
   return parseKeyFile(path, readOwnersFile(path));
 }
@@ -51,7 +50,7 @@ function readOwnersFile(path: string): string {
   }
 }
 
-/** @param path only for messages @throws KeyFileError */
+/** `path` is only for error messages. */
 export function parseKeyFile(path: string, text: string): PrincipalKey {
   const bad = (what: string): KeyFileError => new KeyFileError(`key file ${path} is damaged (${what}); restore a copy of it`);
   const parsed = jsonIn(text);

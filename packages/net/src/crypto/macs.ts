@@ -12,7 +12,7 @@ export function newKeyAgreement() {
   const own = generateKeyPairSync("x25519");
   return {
     publicKey: Buffer.from(own.publicKey.export({ format: "jwk" }).x ?? "", "base64url"),
-    /** Null if `other` is unusable. Both sides sign the transcript with both public keys, so a man in the middle learns nothing. */
+    /** Null if `other` is unusable. Both sides sign the transcript, so a man in the middle can't replace the public keys in it. */
     macs(other: Uint8Array, transcript: Uint8Array, isDialler: boolean): Macs | null {
       try {
         const x = Buffer.from(other).toString("base64url");

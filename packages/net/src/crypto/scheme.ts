@@ -31,7 +31,7 @@ export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
   return name;
 }
 
-/** Checks all lengths, because some libraries don't. For example, sodium-native accepts a signature of 65 bytes. */
+/** Some libraries don't check lengths. For example, sodium-native accepts a signature of 65 bytes. */
 export function withLengthChecks({ name, publicKey, sign, verify }: SignatureScheme): SignatureScheme {
   const checked = (seed: Uint8Array): Uint8Array => {
     if (seed.length !== SEED_BYTES) throw new TypeError(`an Ed25519 seed has ${SEED_BYTES} bytes, got ${seed.length}`);
@@ -46,7 +46,7 @@ export function withLengthChecks({ name, publicKey, sign, verify }: SignatureSch
   };
 }
 
-/** So that peers can't exhaust our memory. */
+/** Peers must not be able to exhaust our memory. */
 const CACHED_MAX = 1024;
 
 /** Remembers what `make` derives from each key. `make` gets its own copy of the key. */

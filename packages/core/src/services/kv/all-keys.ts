@@ -11,7 +11,7 @@ const STEPS_LEFT = 500_000;
 const NAMES_LENGTH_MAX = 30_000;
 const CLEARED_MAX = 500;
 
-/** The result of `keys`. The next page begins after the key `next`. Null means that there are no more keys. */
+/** The next page begins after the key `next`. Null means that there are no more keys. */
 export type KeysPage = Readonly<{ keys: readonly string[]; next: string | null }>;
 
 export const KEYS: readonly Operation[] = [

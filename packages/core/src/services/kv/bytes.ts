@@ -3,7 +3,7 @@ import { decodeUtf8 } from "../../wire/text.js";
 /** Bytes that aren't plain text are stored as `base64:` and their base64 form. Each value has exactly one text form. */
 const MARK = "base64:";
 
-// All JavaScript runtimes have these globals, not just Node.
+// Node.js and browsers both have these globals.
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 declare const btoa: (binary: string) => string;
 declare const atob: (base64: string) => string;
@@ -31,7 +31,7 @@ function bytesOf(text: string, isPlain: IsPlain): Uint8Array {
   return encodedBytes(text, isPlain) ?? encoder.encode(text);
 }
 
-/** Returns null if `text` is plain. It counts as encoded only if `textOf` gives the same text for its bytes. */
+/** Null for plain text. `text` counts as encoded only if `textOf` turns its bytes into `text` again. */
 function encodedBytes(text: string, isPlain: IsPlain): Uint8Array | null {
   if (!text.startsWith(MARK)) return null;
   const bytes = fromBase64(text.slice(MARK.length));
@@ -44,7 +44,7 @@ function toBase64(bytes: Uint8Array): string {
   return btoa(binary);
 }
 
-/** Returns null if the text isn't base64. `atob` would also accept spaces and missing padding. */
+/** `atob` alone would also accept spaces and missing padding. */
 function fromBase64(text: string): Uint8Array | null {
   if (text.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(text)) return null;
   const binary = atob(text);

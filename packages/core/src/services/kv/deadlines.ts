@@ -16,7 +16,7 @@ const DIGITS = 11;
 /** `KEY_LENGTH_MAX`, minus the 13 characters that `listed` puts before the key. */
 export const EXPIRING_KEY_LENGTH_MAX = 237;
 const PURGED_MAX = 500;
-/** `sweep` continues only if more steps are left. Removing `PURGED_MAX` keys costs less than half as many. */
+/** `sweep` continues only while more steps are left. Removing `PURGED_MAX` keys costs less than half of this. */
 const SWEEP_STEPS_LEFT = 500_000;
 
 /**
@@ -54,7 +54,6 @@ export const DEADLINES: readonly Operation[] = [
   operation("deadline <key>", (store, [key = ""]) =>
     succeeded(store.get(key) === undefined ? null : String(deadlineOf(store, key) ?? "never")),
   ),
-  // Moves the key's deadline, which must exist, by the given number of milliseconds.
   operation("prolong <key> <milliseconds>", (store, [key = "", by = ""]) => {
     if (!/^-?\d{1,15}$/.test(by)) return wrongUse("a whole number of milliseconds", by);
     const before = deadlineOf(store, key);
@@ -137,7 +136,7 @@ function listed(deadline: number, key: string): string {
   return LIST + deadline.toString(36).padStart(DIGITS, "0") + key;
 }
 
-/** Scans the keys from `from` on, but skips the entries that hold deadlines. */
+/** Skips the entries that hold deadlines. */
 export function visibleFrom(store: Store, from: string, limit: number): readonly Entry[] {
   if (from > MARK) return store.scan(from, null, limit);
   const before = store.scan(from, MARK, limit);

@@ -55,14 +55,13 @@ const OPERATION_STEPS = 10;
 /** The operations take effect together, but only if every key in `if` has the given value (null: no such key). */
 export type Multi = Readonly<{ if?: Readonly<Record<string, string | null>>; do: readonly string[] }>;
 
-/** The result of `multi`: one result for each operation, or null if a key had an unexpected value. */
+/** One result for each operation, or null if a key had an unexpected value. */
 export type MultiResults = readonly (string | null | { readonly refused: string | null })[] | null;
 
 export function multiText(operations: Multi): string {
   return `multi ${JSON.stringify(operations)}`;
 }
 
-/** Returns null if the text is a different operation or a malformed `multi`. */
 export function readMulti(operation: string): Multi | null {
   return operation.startsWith("multi ") ? parse(operation.slice("multi ".length)) : null;
 }

@@ -20,7 +20,7 @@ export function operation(usage: string, run: (store: Store, args: readonly stri
   };
 }
 
-/** Splits `text` into `count` words, or returns null. With `endsWithValue`, the last word can be any text. */
+/** With `endsWithValue`, the last word can be any text. */
 function words(text: string, count: number, endsWithValue: boolean): readonly string[] | null {
   const parts = text.split(" ", count + 1);
   if (!endsWithValue || parts.length < count) return parts.length === count && !parts.includes("") ? parts : null;

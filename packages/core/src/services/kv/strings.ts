@@ -9,7 +9,7 @@ const [INTEGER_MIN, INTEGER_MAX] = [-(2n ** 63n), 2n ** 63n - 1n];
 const DECIMAL = /^([+-]?)(\d*)\.?(\d*)(?:[eE]([+-]?\d{1,2}))?$/;
 const DECIMAL_LENGTH_MAX = 60;
 const DECIMALS = 17;
-/** The largest value that `overwrite` and `append` can produce, in bytes. Its base64 form still fits into the store. */
+/** The limit for `overwrite` and `append`. The base64 form of such a value still fits into the store. */
 const BYTES_MAX = 49_000;
 
 const NO_INTEGER = refused("value is not an integer or out of range");
@@ -54,7 +54,6 @@ export const STRINGS: readonly Operation[] = [
     if (!isInteger(offset)) return NO_INTEGER;
     if (offset.startsWith("-")) return refused("offset is out of range");
     const bytes = valueBytes(value);
-    // Writing an empty value neither creates nor changes the key.
     if (bytes.length === 0) return succeeded(String(valueBytes(store.get(key) ?? "").length));
     return write(store, key, Number(offset), bytes);
   }),
