@@ -4,6 +4,7 @@ import { firstViewOf } from "../replication/epochs.js";
 import { hasJoined, joinRequest } from "../replication/joining.js";
 import type { ClientMessage, FetchSession, Request } from "../replication/messages.js";
 import { type Leadership, onFetchSession, onRequest, reasonToDropRequest } from "../replication/requests.js";
+import { plainStatus } from "../replication/status.js";
 import type { CrashState } from "./state.js";
 
 export type ProtocolStatus = Pick<MachineStatus, "viewChange" | "transfer" | "slots" | "retained">;
@@ -83,27 +84,7 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
     },
     inspect() {
       const { view, leader } = rules.leadership();
-      const { seq, stateDigest } = r.snapshot;
-      const { viewChange, transfer, slots, retained } = rules.inspect();
-      return {
-        view,
-        primary: leader,
-        isPrimary: leader === r.self,
-        viewChange,
-        lastExecuted: r.lastExecuted,
-        lowWaterMark: seq,
-        highWaterMark: r.high,
-        queued: r.pool.size,
-        waiting: r.pool.oldestNames(),
-        wants: [],
-        checkpointVotes: [],
-        checkpoint: { seq, stateDigest },
-        abstaining: r.lostDisk ? { until: null } : null,
-        transfer,
-        slots,
-        quorum: r.system.quorum,
-        retained,
-      };
+      return { ...plainStatus(r, view, leader, r.snapshot, r.high), ...rules.inspect() };
     },
     state: () => r.state.snapshot(),
   };

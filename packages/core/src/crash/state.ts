@@ -80,14 +80,12 @@ export class Patience {
 }
 
 /** Old entries are kept for replicas that are behind, up to this many checkpoint intervals and bytes. */
-export const INTERVALS_KEPT = 16;
-const KEPT = { intervals: INTERVALS_KEPT, bytes: 32 << 20 };
+export const KEPT = { intervals: 16, bytes: 32 << 20 };
 /**
  * The higher limit for a replica that fetches the state. That replica needs the entries after the state. If they were discarded during the
  * transfer, it would have to fetch a newer state again and again, as long as clients are busy.
  */
-const FETCH_INTERVALS_KEPT = 512;
-const KEPT_AFTER_FETCH = { intervals: FETCH_INTERVALS_KEPT, bytes: 256 << 20 };
+const KEPT_AFTER_FETCH = { intervals: 512, bytes: 256 << 20 };
 /** A replica that has not answered or asked for this many heartbeats no longer counts as fetching. */
 export const FETCHING_TICKS = 64;
 
@@ -95,6 +93,7 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   /** The newest snapshot that this replica has taken or received; at first, the initial state. */
   snapshot = this.stateNow();
   readonly patience = new Patience();
+  readonly others = Array.from({ length: this.config.replicas }, (_, id) => id as ReplicaId).filter((id) => id !== this.self);
   /** The number of heartbeat intervals in a row in which this leader has had no majority. */
   #alone = 0;
   /** Entries up to this sequence number are kept only for replicas that fetch the state. */
@@ -133,7 +132,7 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
    * @param wanted the last sequence numbers of replicas that are behind, and need the entries after them
    * @param fetched the same for replicas that fetch a state, and need the entries after it
    */
-  lastDiscardable(wanted: readonly number[], bytesAt: (seq: number) => number, fetched: readonly number[] = []): number {
+  lastDiscardable(wanted: readonly number[], bytesAt: (seq: number) => number, fetched: readonly number[]): number {
     const latest = this.snapshot.seq;
     const lowest = (needed: readonly number[], most: typeof KEPT) => {
       const low = Math.max(Math.min(latest, ...needed), latest - most.intervals * this.config.checkpointInterval, 0);

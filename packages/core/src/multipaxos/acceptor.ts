@@ -13,11 +13,7 @@ import { acceptedRecord, follow, noteLeader, type PaxosState } from "./state.js"
 const PROMISE_PROPOSALS_MAX = 1024;
 
 /** Phase 1b (§2.2): promises the ballot, and reports what this acceptor has accepted in all instances >= `from` (§3). */
-export function onPrepare(
-  r: PaxosState,
-  sender: ReplicaId,
-  { message }: Pick<Signed<Prepare>, "message">,
-): PaxosDropReason | null {
+export function onPrepare(r: PaxosState, sender: ReplicaId, { message }: { message: Prepare }): PaxosDropReason | null {
   const { ballot, from } = message;
   // A replica without a state (succession.ts) still promises, because it has accepted nothing. Otherwise, no leader might arise to send it the state.
   if (r.lostDisk) return "abstaining";

@@ -4,12 +4,11 @@ import { SLOTS_SHOWN } from "../machine.js";
 import { slotOf } from "../replication/batch.js";
 import { tellingOf } from "../trace/telling.js";
 import type { PaxosMessage } from "./messages.js";
-import { ownerOf, type PaxosState } from "./state.js";
+import { type Instance, ownerOf, type PaxosState } from "./state.js";
 
 export function inspect(r: PaxosState): ProtocolStatus {
   const instances = r.instances.from((Math.max(r.low, r.keptForFetching) + 1) as SeqNum);
-  const sum = (count: (instance: (typeof instances)[number]) => number) =>
-    instances.reduce((total, instance) => total + count(instance), 0);
+  const sum = (count: (instance: Instance) => number) => instances.reduce((total, each) => total + count(each), 0);
   return {
     viewChange: r.entered === null ? { view: r.promised, votes: promisesFor(r) } : null,
     transfer: r.transfer && { seq: r.transfer.seq, fetched: r.transfer.state.next, missing: null },

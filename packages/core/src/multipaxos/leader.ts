@@ -4,7 +4,7 @@ import { invariant } from "../invariant.js";
 import type { Signed } from "../machine.js";
 import { noOp, type Value } from "../replication/batch.js";
 import type { PaxosDropReason } from "./drop-reasons.js";
-import type { Accept, Accepted, Alive, Heartbeat, Refused } from "./messages.js";
+import type { Accept, Accepted, Alive, Refused } from "./messages.js";
 import { abandonBallot } from "./proposer.js";
 import { acceptedRecord, type Instance, type Leading, noteExecuted, type PaxosState, type Proposal } from "./state.js";
 
@@ -57,7 +57,7 @@ export function isUnanswered({ leading, system, tick, heartbeatMs }: PaxosState)
 
 /** Unlike in the paper, acceptors answer heartbeats. Otherwise, a leader that nobody can reach would keep its place forever. */
 export function onAlive(r: PaxosState, from: ReplicaId, { message }: Signed<Alive>): PaxosDropReason | null {
-  if (r.leading === null || r.leading.ballot !== message.ballot) return "not-leading";
+  if (r.leading?.ballot !== message.ballot) return "not-leading";
   r.leading.heardAt.set(from, r.tick);
   noteExecuted(r, from, message.executed);
   return null;
@@ -69,20 +69,20 @@ export function acceptAgain(r: PaxosState): void {
   for (const { seq, accepted, chosen, acceptors, proposedAt } of r.instances.from(r.nextToExecute)) {
     if (accepted?.ballot !== leading.ballot || chosen !== null || !due(r.tick - proposedAt)) continue;
     const signed = acceptRequest(r, seq, accepted);
-    for (let id = 0; id < r.system.replicas; id++) if (!acceptors.has(id as ReplicaId)) r.send(id as ReplicaId, signed);
+    for (const id of r.others) if (!acceptors.has(id)) r.send(id, signed);
   }
 }
 
 export function heartbeat(r: PaxosState): void {
   if (r.leading === null) return;
   r.patience.heartbeat();
-  r.broadcast(r.sign<Heartbeat>({ kind: "heartbeat", ballot: r.leading.ballot, chosen: r.lastExecuted }));
+  r.broadcast(r.sign({ kind: "heartbeat", ballot: r.leading.ballot, chosen: r.lastExecuted }));
 }
 
 /** Phase 2b: acceptors answer the leader, which is the distinguished learner (§2.3). */
 export function onAccepted(r: PaxosState, from: ReplicaId, { message }: Signed<Accepted>): PaxosDropReason | null {
   const { ballot, seq, digest } = message;
-  if (r.leading === null || r.leading.ballot !== ballot) return "not-leading";
+  if (r.leading?.ballot !== ballot) return "not-leading";
   r.leading.heardAt.set(from, r.tick);
   if (seq <= r.low) return "below-window";
   const instance = r.instances.get(seq);
@@ -96,8 +96,7 @@ export function onAccepted(r: PaxosState, from: ReplicaId, { message }: Signed<A
 
 /** §2.2: "The value is chosen when a large enough set of acceptors have accepted it." Any majority is large enough. */
 function chooseAtMajority(r: PaxosState, instance: Instance): void {
-  if (instance.chosen !== null || instance.acceptors.size < r.system.quorum) return;
-  instance.chosen = instance.accepted;
+  if (instance.acceptors.size >= r.system.quorum) instance.chosen ??= instance.accepted;
 }
 
 /** §2.2: if the refusal names a higher ballot, the proposer abandons its own. */

@@ -4,7 +4,7 @@ import type { Signed } from "../machine.js";
 import { beginsEpoch, epochOf } from "../replication/epochs.js";
 import { acceptableValue, onPrepare } from "./acceptor.js";
 import type { PaxosDropReason } from "./drop-reasons.js";
-import type { Ballot, Prepare, Promised } from "./messages.js";
+import type { Ballot, Promised } from "./messages.js";
 import { enter, follow, lead, nextBallot, noteExecuted, ownerOf, type PaxosState, type Proposal } from "./state.js";
 
 export const SILENCE_TIMER = "silence";
@@ -26,11 +26,8 @@ export function onSilence(r: PaxosState): void {
   r.silenceTimed = false;
   if (r.leading !== null || r.candidacy !== null || r.abstaining) return;
   const { entered, promised } = r;
-  startPhase1(
-    r,
-    promised,
-    entered === null ? `ballot ${promised} has no leader` : `no message from the leader of ballot ${promised}`,
-  );
+  const because = entered === null ? `ballot ${promised} has no leader` : `no message from the leader of ballot ${promised}`;
+  startPhase1(r, promised, because);
 }
 
 /**
@@ -51,7 +48,7 @@ function startPhase1(r: PaxosState, above: Ballot, because: string): void {
   follow(r, ballot);
   const from = r.nextToExecute;
   r.candidacy = { ballot, from, startedAt: r.tick, promises: new Map() };
-  r.broadcast(r.sign<Prepare>({ kind: "prepare", ballot, from }));
+  r.broadcast(r.sign({ kind: "prepare", ballot, from }));
   r.emit({ kind: "view-change-started", view: ballot, because });
 }
 
@@ -62,11 +59,10 @@ function startPhase1(r: PaxosState, above: Ballot, because: string): void {
 export function prepareAgain(r: PaxosState): void {
   const { candidacy } = r;
   if (candidacy === null || !due(r.tick - candidacy.startedAt)) return;
-  for (let id = 0; id < r.system.replicas; id++) {
-    const acceptor = id as ReplicaId;
+  for (const acceptor of r.others) {
     const promise = candidacy.promises.get(acceptor);
     const next = promise === undefined ? candidacy.from : promise.next;
-    if (acceptor !== r.self && next !== null) r.send(acceptor, r.sign({ kind: "prepare", ballot: candidacy.ballot, from: next }));
+    if (next !== null) r.send(acceptor, r.sign({ kind: "prepare", ballot: candidacy.ballot, from: next }));
   }
 }
 
@@ -90,7 +86,7 @@ export function onPromise(r: PaxosState, from: ReplicaId, { message }: Signed<Pr
   if (message.ballot > r.promised && ownerOf(message.ballot, r.system.replicas) === r.self && !r.abstaining)
     startPhase1(r, (message.ballot - 1) as Ballot, `leader ${from} hands over`);
   const { candidacy } = r;
-  if (candidacy === null || candidacy.ballot !== message.ballot) return "not-a-candidate";
+  if (candidacy?.ballot !== message.ballot) return "not-a-candidate";
   const before = candidacy.promises.get(from);
   if (message.from !== (before === undefined ? candidacy.from : before.next)) return "promise-out-of-turn";
   const proposals = readProposals(r, message);

@@ -1,21 +1,21 @@
 import { view as ballot, seq } from "../replication/messages.js";
 import { leaves, recordBytes } from "../replication/replica-base.js";
-import { codecOf, digest, type UnionOf } from "../wire/schema.js";
+import { codecOf, digest, shape, type UnionOf } from "../wire/schema.js";
 
 /** Each record is on disk before the replica sends any message that depends on it (§2.5). */
 const RECORDS = {
-  ballot: { code: 1, fields: { ballot } },
-  accepted: { code: 2, fields: { seq, ballot, value: recordBytes } },
+  ballot: shape(1, { ballot }),
+  accepted: shape(2, { seq, ballot, value: recordBytes }),
   /** The value from the `accepted` record was chosen and executed. */
-  executed: { code: 3, fields: { seq, ballot } },
+  executed: shape(3, { seq, ballot }),
   /** Like `executed`, but for a value that this replica had not accepted. */
-  learned: { code: 4, fields: { seq, ballot, value: recordBytes } },
-  leaves: { code: 5, fields: { seq, leaves } },
-  installed: { code: 6, fields: { seq, stateDigest: digest } },
+  learned: shape(4, { seq, ballot, value: recordBytes }),
+  leaves: shape(5, { seq, leaves }),
+  installed: shape(6, { seq, stateDigest: digest }),
   /** The replica lost its earlier records. */
-  amnesia: { code: 7, fields: {} },
+  amnesia: shape(7, {}),
   /** The replica has joined again. */
-  "trusted-again": { code: 8, fields: {} },
+  "trusted-again": shape(8, {}),
 };
 export type PaxosRecord = UnionOf<typeof RECORDS>;
 

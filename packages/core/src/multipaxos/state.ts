@@ -1,4 +1,4 @@
-import { CrashState, INTERVALS_KEPT } from "../crash/state.js";
+import { CrashState, KEPT } from "../crash/state.js";
 import type { ArrivingState } from "../crash/state-parts.js";
 import type { Digest, ReplicaId, SeqNum } from "../ids.js";
 import type { Value } from "../replication/batch.js";
@@ -55,7 +55,7 @@ export interface Leading {
   readonly patienceMs: number;
 }
 
-export interface Candidacy {
+interface Candidacy {
   readonly ballot: Ballot;
   readonly from: SeqNum;
   readonly startedAt: number;
@@ -79,12 +79,7 @@ export interface CatchUp {
   mark: string;
 }
 
-export interface Transfer {
-  readonly source: ReplicaId;
-  readonly seq: SeqNum;
-  readonly stateDigest: Digest;
-  readonly state: ArrivingState;
-}
+type Transfer = Readonly<{ source: ReplicaId; seq: SeqNum; stateDigest: Digest; state: ArrivingState }>;
 
 interface Fetching {
   readonly from: SeqNum;
@@ -107,7 +102,7 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   /** The next snapshot, until its digest is complete. */
   undigested: Omit<StateAt, "stateDigest"> | null = null;
   /** The leader of `ballot` said that every instance up to `upTo` is chosen. */
-  chosenUpTo: { readonly ballot: Ballot; readonly upTo: SeqNum } = { ballot: 0 as Ballot, upTo: 0 as SeqNum };
+  chosenUpTo = { ballot: 0 as Ballot, upTo: 0 as SeqNum };
   readonly executedBy = new Map<ReplicaId, SeqNum>();
 
   tick = 0;
@@ -125,11 +120,7 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
 
   /** Maximum number of instances to keep above `low`: the window, plus the instances kept for replicas that are behind. */
   get keptMax(): number {
-    return (INTERVALS_KEPT + 1) * this.config.checkpointInterval + this.window;
-  }
-
-  get nextToExecute(): SeqNum {
-    return (this.lastExecuted + 1) as SeqNum;
+    return (KEPT.intervals + 1) * this.config.checkpointInterval + this.window;
   }
 
   get leader(): ReplicaId | null {

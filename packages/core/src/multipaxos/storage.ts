@@ -13,23 +13,17 @@ import { acceptedRecord, lead, type PaxosState } from "./state.js";
 export function recover(r: PaxosState, saved: SavedState): void {
   const state = r.provenState(saved);
   if (state !== null) installState(r, state);
-  // The first ballot needs no phase 1, because no ballot is lower.
-  const first = firstViewOf(r.state.epoch.number, r.system.replicas) as Ballot;
+  const first = firstViewOf(r.state.epoch.number, r.system.replicas);
   r.promised = first;
   let isNew = r.lastExecuted === startOf(r.config) && !saved.lost;
   for (const record of r.savedRecords(saved)) {
     isNew = false;
     apply(r, record);
   }
-  r.session = saved.session ?? r.session;
-  if (saved.lost) r.lostDisk = true;
-  if (saved.lost) r.save({ kind: "amnesia" });
-  if (r.lostDisk) r.emit({ kind: "abstaining", until: null });
-  if (!isNew) r.entered = null;
-  else {
-    r.entered = first;
-    if (r.leader === r.self) lead(r, first, new Map());
-  }
+  r.noteLoss(saved, { kind: "amnesia" });
+  // The first ballot needs no phase 1, because no ballot is lower.
+  r.entered = isNew ? first : null;
+  if (r.leader === r.self) lead(r, first, new Map());
 }
 
 function apply(r: PaxosState, record: PaxosRecord): void {
@@ -76,11 +70,6 @@ function apply(r: PaxosState, record: PaxosRecord): void {
         throw new RecoveryError(`the fetched snapshot at instance ${seq} in the log does not match the installed one`);
       return installState(r, snapshot);
     }
-    case "amnesia":
-      r.lostDisk = true;
-      return;
-    case "trusted-again":
-      r.lostDisk = false;
   }
 }
 

@@ -1,7 +1,8 @@
 import { Batch } from "../replication/batch.js";
 import { CLIENT_MESSAGES, type ClientMessage, claim } from "../replication/messages.js";
-import { bytes, codecOf, list, type Message as Shaped, struct, text } from "../wire/schema.js";
+import { bytes, codecOf, list, type Message as Shaped, shape, struct, text } from "../wire/schema.js";
 import type { Message, Proof } from "./interface.js";
+import { fieldsIn, isObject } from "./json.js";
 
 const own = {
   name: text(100),
@@ -14,10 +15,7 @@ const own = {
 export type Own = Shaped<"own", typeof own>;
 export type OwnMessage = ClientMessage | Own;
 
-export const codec = codecOf<OwnMessage>(
-  { ...CLIENT_MESSAGES, own: { code: 20, fields: own } },
-  { depthMax: 3, itemsMax: 10_000 },
-);
+export const codec = codecOf<OwnMessage>({ ...CLIENT_MESSAGES, own: shape(20, own) }, { depthMax: 3, itemsMax: 10_000 });
 
 const MAX = Number.MAX_SAFE_INTEGER;
 const unlimited: typeof own = {
@@ -28,7 +26,7 @@ const unlimited: typeof own = {
 };
 
 /** Records have the same form as messages. Their size has no limit, because a replica trusts its own records. */
-export const recordCodec = codecOf<Own>({ own: { code: 20, fields: unlimited } }, { depthMax: 3, itemsMax: MAX });
+export const recordCodec = codecOf<Own>({ own: shape(20, unlimited) }, { depthMax: 3, itemsMax: MAX });
 
 type SignedClaim = Own["proofs"][number];
 
@@ -82,25 +80,10 @@ export function unpacked({ name: kind, body, batches, proofs }: Own, read: Reade
   return fields && { ...fields, kind };
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
-export function fieldsIn(body: string, replace: (value: Fields, name: string) => unknown = (value) => value): Fields | null {
-  try {
-    const parsed: unknown = JSON.parse(body, (name, value) => (isFields(value) ? replace(value, name) : value));
-    return isFields(parsed) ? parsed : null;
-  } catch {
-    return null;
-  }
-}
-
 /**
  * Returns the name of a forbidden field in `value`, if there is one. A liar could use `digest` and `from` in a nested object to
  * imitate a batch or proof. An empty name stands for the message itself.
  */
 function reservedIn(name: string, value: unknown): string | undefined {
-  return isFields(value) ? (name === "" ? [""] : ["", "digest", "from"]).find((each) => each in value) : undefined;
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
+  return isObject(value) ? (name === "" ? [""] : ["", "digest", "from"]).find((each) => each in value) : undefined;
 }

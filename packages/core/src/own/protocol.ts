@@ -9,13 +9,17 @@ import { tellingOf } from "../trace/telling.js";
 import { withoutEarlierFields } from "./fields.js";
 import { explanationsOf, plainOf, proposedIn, statementIn, wordsOf } from "./host/describe.js";
 import { type HostMessage, codec as hostCodec } from "./host/messages.js";
-import { HostedReplica } from "./host/replica.js";
+import { hostedReplica } from "./host/replica.js";
 import type { Protocol as OwnProtocol } from "./interface.js";
-import { codec, fieldsIn, type OwnMessage, recordCodec } from "./messages.js";
+import { fieldsIn, isDigest, isNatural } from "./json.js";
+import { codec, type OwnMessage, recordCodec } from "./messages.js";
 import { OwnReplica } from "./replica.js";
 
+type Tolerance = typeof CRASH_TOLERANT;
+type Common = Tolerance & Pick<Protocol, "name" | "title" | "leaderOf" | "acknowledgesPrefix">;
+
 /** Like `CRASH_TOLERANT`, but f replicas can lie. So a client needs f+1 matching answers. */
-const LIE_TOLERANT: typeof CRASH_TOLERANT = {
+const LIE_TOLERANT: Tolerance = {
   ...CRASH_TOLERANT,
   toleratesLies: true,
   replicasFor: (faults) => 3 * faults + 1,
@@ -39,7 +43,11 @@ export function ownProtocol(name: string, given: OwnProtocol): Protocol<OwnMessa
   if (clientsAsk !== "leader" && clientsAsk !== "all")
     throw new RangeError(`${name}: clientsAsk must be "leader" or "all", not ${JSON.stringify(clientsAsk)}`);
   const tolerant = tolerates === "lies" ? LIE_TOLERANT : CRASH_TOLERANT;
-  const common: typeof CRASH_TOLERANT = {
+  const common: Common = {
+    name,
+    title,
+    leaderOf: () => null,
+    acknowledgesPrefix: false,
     ...tolerant,
     ...sizesOf(name, own, tolerant),
     clientRules(system, reads) {
@@ -47,18 +55,15 @@ export function ownProtocol(name: string, given: OwnProtocol): Protocol<OwnMessa
       return clientsAsk === "all" ? { ...rules, asks: "all" } : rules;
     },
   };
-  return own.certificates === undefined ? withProofs(name, title, own, common) : hosted(name, title, own, common);
+  return own.certificates === undefined ? withProofs(own, common) : hosted(own, common);
 }
 
 /** `sizesOf` checks a protocol's sizes for f = 1 up to this number. Larger clusters use the same formulas. */
 const FAULTS_CHECKED = 3;
 
 /** The number of replicas, and the votes that the largest certificate needs. @throws RangeError if such a protocol cannot work */
-function sizesOf(
-  name: string,
-  { replicas: replicasFor, certificates = {} }: OwnProtocol,
-  tolerant: typeof CRASH_TOLERANT,
-): Pick<typeof CRASH_TOLERANT, "replicasFor" | "quorums"> {
+function sizesOf(name: string, own: OwnProtocol, tolerant: Tolerance): Pick<Tolerance, "replicasFor" | "quorums"> {
+  const { replicas: replicasFor, certificates = {} } = own;
   const rules = Object.entries(certificates);
   if (replicasFor === undefined && !rules.some(([, { votes }]) => votes)) return tolerant;
   const sizes = {
@@ -93,15 +98,11 @@ function sizesOf(
 }
 
 /** Runs a protocol that declares its certificates. Other protocols use `withProofs`, as in the first releases. */
-function hosted(name: string, title: string, own: OwnProtocol, common: typeof CRASH_TOLERANT): Protocol<HostMessage> {
+function hosted(own: OwnProtocol, common: Common): Protocol<HostMessage> {
   return {
     ...common,
-    name,
-    title,
     words: wordsOf(own),
     codec: hostCodec,
-    leaderOf: () => null,
-    acknowledgesPrefix: false,
     isHosted: true,
     plain: plainOf(own),
     explanations: explanationsOf(own),
@@ -109,20 +110,16 @@ function hosted(name: string, title: string, own: OwnProtocol, common: typeof CR
     batchesIn: (signed, ports) => proposedIn(own, signed, ports),
     replica(config, ports, service, saved) {
       const system = common.quorums(config.replicas, config.faults);
-      return new HostedReplica(title, own, { config, system, ports, service }, saved);
+      return hostedReplica(common.title, own, { config, system, ports, service }, saved);
     },
   };
 }
 
-function withProofs(name: string, title: string, own: OwnProtocol, common: typeof CRASH_TOLERANT): Protocol<OwnMessage> {
+function withProofs(own: OwnProtocol, common: Common): Protocol<OwnMessage> {
   return {
     ...common,
-    name,
-    title,
     words: PLAIN_WORDS,
     codec,
-    leaderOf: () => null,
-    acknowledgesPrefix: false,
     explanations: PLAIN_EXPLANATIONS,
     telling: tellingOf(statementOf),
     batchesIn: ({ message }, ports) => {
@@ -133,7 +130,7 @@ function withProofs(name: string, title: string, own: OwnProtocol, common: typeo
     },
     replica(config, ports, service, saved) {
       const quorums = common.quorums(config.replicas, config.faults);
-      return new OwnReplica(title, own, new ReplicaBase(config, quorums, ports, service, codec, recordCodec), saved);
+      return new OwnReplica(common.title, own, new ReplicaBase(config, quorums, ports, service, codec, recordCodec), saved);
     },
   };
 }
@@ -141,15 +138,9 @@ function withProofs(name: string, title: string, own: OwnProtocol, common: typeo
 /** A message with `seq` and `digest` counts as a proposal if it contains a batch, and as a vote otherwise. */
 function statementOf(message: OwnMessage): Statement {
   if (message.kind !== "own") return { kind: "other", message: message.kind };
-  const { seq, digest, view } = fieldsIn(message.body) ?? {};
-  if (!isNatural(seq) || typeof digest !== "string" || !/^[0-9a-f]{64}$/.test(digest))
-    return { kind: "other", message: message.name };
-  const inView = { view: isNatural(view) ? view : 0 };
-  return message.batches.length === 0
-    ? { kind: "accepted", ...inView, seq, digest }
-    : { kind: "accept", ...inView, values: [{ seq, digest }] };
-}
-
-function isNatural(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
+  const { seq, digest, view: named } = fieldsIn(message.body) ?? {};
+  if (!isNatural(seq) || !isDigest(digest)) return { kind: "other", message: message.name };
+  const view = isNatural(named) ? named : 0;
+  if (message.batches.length === 0) return { kind: "accepted", view, seq, digest };
+  return { kind: "accept", view, values: [{ seq, digest }] };
 }

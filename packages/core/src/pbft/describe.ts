@@ -4,72 +4,49 @@ import type { CarriedBatch } from "../replication/protocol.js";
 import type { Statement, ViewChangeClaim } from "../trace/statements.js";
 import { tellingOf } from "../trace/telling.js";
 import { batchOf, matching, type Slot } from "./log.js";
-import type { PbftMessage, ViewChange, Vote } from "./messages.js";
+import type { Claimed, PbftMessage, ViewChange, Vote } from "./messages.js";
 import type { ReplicaState } from "./state.js";
 
 export function inspect(r: ReplicaState): MachineStatus {
-  const { transfer } = r.catchUp;
+  const status = r.inspect(r.view, r.primary);
   const slots = r.log.slots();
   const checkpoint = [...r.snapshots].reduce((latest, each) => (each[0] > latest[0] ? each : latest));
   const wants = [...r.viewChanges].map(([replica, { message }]) => ({ replica, view: message.newView }));
   const total = (counts: readonly number[]) => counts.reduce((sum, count) => sum + count, 0);
   return {
-    view: r.view,
-    primary: r.primary,
-    isPrimary: r.isPrimary,
+    ...status,
     viewChange: r.inView ? null : { view: r.view, votes: wants.flatMap((each) => (each.view === r.view ? each.replica : [])) },
-    lastExecuted: r.lastExecuted,
-    lowWaterMark: r.log.low,
     highWaterMark: r.log.high,
-    queued: r.pool.size,
-    waiting: r.pool.oldestNames(),
     wants,
     checkpointVotes: [...r.checkpointVotes]
       .sort(([a], [b]) => a - b)
       .slice(-CHECKPOINTS_SHOWN)
       .map(([seq, votes]) => ({ seq, replicas: [...votes.keys()].sort((a, b) => a - b) })),
     checkpoint: { seq: checkpoint[0], stateDigest: checkpoint[1].digest },
-    abstaining: r.lostDisk ? { until: null } : null,
-    transfer: transfer && { seq: transfer.target.seq, fetched: transfer.state.fetched, missing: transfer.state.wanted.size },
     slots: slots
       .filter((slot) => slot.prePrepare !== null || slot.committed !== null || slot.prepares.size + slot.commits.size > 0)
       .slice(-SLOTS_SHOWN)
       .map((slot) => slotStatus(r, slot)),
-    quorum: r.system.quorum,
     retained: {
+      ...status.retained,
       slots: slots.length,
       votes: total(slots.map(({ prepares, commits }) => prepares.size + commits.size)),
-      requests: r.pool.size,
       batches: total(slots.map(({ batches }) => batches.size)),
       viewChanges: r.viewChanges.size,
-      checkpointVotes: total([...r.checkpointVotes.values()].map(({ size }) => size)),
-      snapshots: r.snapshots.size,
     },
   };
 }
 
 /** Implements `Machine.memory`. Omits the votes of a slot that has prepared or committed, because it no longer matters who has voted. */
 export function memory(r: ReplicaState): unknown {
-  const { view, inView, lastAssigned, lastExecuted, viewChanges, newView, waitedInVain, preparedBefore, forgotten, pool } = r;
+  const { view, inView, viewChanges, newView, lastAssigned, lastExecuted, waitedInVain, preparedBefore, forgotten } = r;
   const slots = r.log.slots().map(({ phase, prepares, commits, committed, certificate, batches }) => ({
     ...{ phase, committed, certificate, batches: [...batches.keys()] },
     prepares: phase.name === "prepared" ? null : prepares,
     commits: committed === null ? commits : null,
   }));
-  const waiting = pool.memory();
-  return {
-    view,
-    inView,
-    lastAssigned,
-    lastExecuted,
-    viewChanges,
-    newView,
-    waitedInVain,
-    preparedBefore,
-    forgotten,
-    slots,
-    waiting,
-  };
+  const views = { view, inView, viewChanges, newView };
+  return { ...views, lastAssigned, lastExecuted, waitedInVain, preparedBefore, forgotten, slots, waiting: r.pool.memory() };
 }
 
 function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
@@ -87,25 +64,20 @@ function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
   const contrary = [slot.prePrepare, ...slot.prepares.values(), ...slot.commits.values()].filter(
     (vote) => digest !== null && vote?.message.digest !== digest,
   );
-  return slotOf(
-    slot.seq,
-    committed?.view ?? r.view,
-    { digest, summary },
-    {
-      prePrepared: certificate !== null || proposal !== null,
-      prepares:
-        isEarlier || certificate !== null
-          ? certified.map(({ signerId }) => signerId)
-          : signersOf([proposal, ...matching(slot.prepares, digest)]),
-      prepared: certificate !== null,
-      commits: committed?.commits.length
-        ? committed.commits.map(({ signerId }) => signerId)
-        : signersOf(matching(slot.commits, digest)),
-      committed: committed !== null,
-      executed: slot.seq <= r.lastExecuted,
-      contrary: [...new Set(signersOf(contrary))].sort((a, b) => a - b),
-    },
-  );
+  const batch = { digest, summary };
+  return slotOf(slot.seq, committed?.view ?? r.view, batch, {
+    prePrepared: certificate !== null || proposal !== null,
+    prepares: isEarlier || certificate !== null ? idsOf(certified) : signersOf([proposal, ...matching(slot.prepares, digest)]),
+    prepared: certificate !== null,
+    commits: committed?.commits.length ? idsOf(committed.commits) : signersOf(matching(slot.commits, digest)),
+    committed: committed !== null,
+    executed: slot.seq <= r.lastExecuted,
+    contrary: [...new Set(signersOf(contrary))].sort((a, b) => a - b),
+  });
+}
+
+function idsOf(claims: readonly Claimed<Vote>[]): number[] {
+  return claims.map(({ signerId }) => signerId);
 }
 
 function signersOf(votes: readonly (Signed<Vote> | null)[]): number[] {

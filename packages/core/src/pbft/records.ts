@@ -1,7 +1,7 @@
 import { checkpoints } from "../recovery/messages.js";
 import { seq, view } from "../replication/messages.js";
 import { leaves, recordBytes } from "../replication/replica-base.js";
-import { codecOf, type UnionOf } from "../wire/schema.js";
+import { codecOf, shape, type UnionOf } from "../wire/schema.js";
 import { commits, type NewView, prePrepare, prepares, type ViewChange, within } from "./messages.js";
 
 /**
@@ -9,26 +9,26 @@ import { commits, type NewView, prePrepare, prepares, type ViewChange, within } 
  * replica never contradicts itself.
  */
 const RECORDS = {
-  accepted: { code: 1, fields: { prePrepare, batch: recordBytes } },
-  prepared: { code: 2, fields: { prePrepare, prepares } },
+  accepted: shape(1, { prePrepare, batch: recordBytes }),
+  prepared: shape(2, { prePrepare, prepares }),
   /** `batch` is empty if an earlier record of this sequence number contains the batch that the commits name. */
-  executed: { code: 3, fields: { seq, view, batch: recordBytes, commits } },
-  stable: { code: 4, fields: { checkpoints } },
-  "view-change": { code: 5, fields: { viewChange: within<ViewChange>("view-change") } },
-  "new-view": { code: 6, fields: { newView: within<NewView>("new-view") } },
+  executed: shape(3, { seq, view, batch: recordBytes, commits }),
+  stable: shape(4, { checkpoints }),
+  "view-change": shape(5, { viewChange: within<ViewChange>("view-change") }),
+  "new-view": shape(6, { newView: within<NewView>("new-view") }),
   /** Earlier versions wrote the leaves of a fetched state to the log, and then an `installed` record. */
-  leaves: { code: 7, fields: { seq, leaves } },
-  installed: { code: 8, fields: { checkpoints } },
+  leaves: shape(7, { seq, leaves }),
+  installed: shape(8, { checkpoints }),
   /** The replica lost its earlier records. In `unused`, earlier versions wrote the checkpoint at which the replica would vote again. */
-  amnesia: { code: 9, fields: { unused: seq } },
+  amnesia: shape(9, { unused: seq }),
   /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
-  "prepares-forgotten": { code: 12, fields: { view, seq } },
+  "prepares-forgotten": shape(12, { view, seq }),
   /** With MACs: this replica has told others that the last batch of the epoch has committed (decided.ts). */
-  decided: { code: 13, fields: { seq, view, batch: recordBytes } },
+  decided: shape(13, { seq, view, batch: recordBytes }),
   /** The replica has joined again. */
-  "trusted-again": { code: 10, fields: {} },
+  "trusted-again": shape(10, {}),
   /** A batch from an earlier view. A later new-view can still refer to this batch (log.ts, clearVotes). */
-  batch: { code: 11, fields: { seq, batch: recordBytes } },
+  batch: shape(11, { seq, batch: recordBytes }),
 };
 export type PbftRecord = UnionOf<typeof RECORDS>;
 

@@ -11,6 +11,7 @@ import { STATE_RULES } from "../recovery/rules.js";
 import { driveTransfer, replaceTarget } from "../recovery/state-transfer.js";
 import { proposalBytesMax, type ReplicaConfig, startOf } from "../replication/config.js";
 import { epochOf, firstViewOf } from "../replication/epochs.js";
+import type { ClientMessage } from "../replication/messages.js";
 import { NOTHING_SAVED, type SavedState } from "../replication/replica-base.js";
 import { onFetchSession, refusalOf } from "../replication/requests.js";
 import type { Service } from "../service.js";
@@ -38,7 +39,7 @@ interface Rule<M extends PbftMessage> {
   on(r: ReplicaState, signed: Signed<M>, from: ReplicaId): void;
 }
 
-type ReplicaMessage = Exclude<PbftMessage, { kind: "request" | "reply" | "fetch-session" | "last-session" }>;
+type ReplicaMessage = Exclude<PbftMessage, ClientMessage>;
 
 const RULES: { readonly [M in ReplicaMessage as M["kind"]]: Rule<M> } = {
   "pre-prepare": { reasonToDrop: reasonToDropVote, on: onPrePrepare },
@@ -209,10 +210,7 @@ function checkInvariants(r: ReplicaState): void {
   invariant(isSigned || r.stable.seq === 0 || r.stable.seq === startOf(r.config), "a quorum signed the stable checkpoint");
   const { number } = r.state.epoch;
   invariant(epochOf(r.view) === number, "a replica votes only in the epoch of its state");
-  const first = firstViewOf(number, r.system.replicas);
-  invariant(
-    !r.inView || (r.newView?.message.view ?? first) === r.view,
-    "a view after the first of its epoch starts with its new-view",
-  );
+  const announced = r.newView?.message.view ?? firstViewOf(number, r.system.replicas);
+  invariant(!r.inView || announced === r.view, "a view after the first of its epoch starts with its new-view");
   invariant(r.inView || r.viewChanges.get(r.self)?.message.newView === r.view, "a view ends with a view-change");
 }

@@ -66,3 +66,7 @@ function answerRead(r: ReplicaState, request: Request): null {
 export function relayToPrimary(r: ReplicaState, signed: Signed<Request>): void {
   if (!r.isPrimary && r.inView) r.send(r.primary, signed);
 }
+
+export function relayWaiting(r: ReplicaState): void {
+  for (const request of [...r.pool.requests()].slice(0, r.config.batchOperationsMax)) relayToPrimary(r, request);
+}

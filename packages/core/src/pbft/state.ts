@@ -1,8 +1,9 @@
 import type { ClientId, ReplicaId, SeqNum, View } from "../ids.js";
 import type { Ports, Signed } from "../machine.js";
 import { primaryOf } from "../quorum.js";
+import type { Verifier } from "../recovery/proofs.js";
 import { CheckpointingReplica, type StateRules } from "../recovery/replica.js";
-import { type Batch, makeBatch } from "../replication/batch.js";
+import { makeBatch } from "../replication/batch.js";
 import type { ReplicaConfig } from "../replication/config.js";
 import { KnownSignatures } from "../replication/known-signatures.js";
 import type { Service } from "../service.js";
@@ -18,7 +19,7 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   view = 0 as View;
   /** False while a view change to `view` is in progress. True again once this replica accepts the new-view (§4.4). */
   inView = true;
-  readonly log: Log;
+  readonly log = new Log(this.window);
   lastAssigned = 0 as SeqNum;
 
   readonly viewChanges = new Map<ReplicaId, Signed<ViewChange>>();
@@ -44,17 +45,14 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   forgotten: { readonly view: View; readonly seq: SeqNum } | null = null;
 
   /** Checks the votes in view-changes (known-signatures.ts). */
-  readonly voteVerifier: Pick<ReplicaState, "config" | "system" | "ports">;
-  readonly nullBatch: Batch;
+  readonly voteVerifier: Verifier;
+  readonly nullBatch = makeBatch([], this.ports);
   readonly touched = new Set<Slot>();
 
-  /** @throws RangeError on a bad configuration */
   constructor(config: ReplicaConfig, ports: Ports, service: Service, rules: StateRules) {
-    super(config, quorumsOf(config), ports, service, pbftCodec, recordCodec, rules);
-    this.log = new Log(this.window);
+    super(rules, config, quorumsOf(config), ports, service, pbftCodec, recordCodec);
     const verify = new KnownSignatures(this.window * config.replicas).before(ports.verify);
     this.voteVerifier = { config, system: this.system, ports: { ...ports, verify } };
-    this.nullBatch = makeBatch([], ports);
   }
 
   get primary(): ReplicaId {

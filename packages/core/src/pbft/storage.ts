@@ -1,6 +1,6 @@
 import type { Digest, SeqNum } from "../ids.js";
 import { takeCheckpoint } from "../recovery/checkpoint.js";
-import { beginWith, endRecovery, installedAgain, stableAgain } from "../recovery/storage.js";
+import { beginWith, endRecovery, replayState } from "../recovery/storage.js";
 import { type Batch, readBatch } from "../replication/batch.js";
 import { epochOf } from "../replication/epochs.js";
 import { INTERVAL_TOO_SMALL, RecoveryError, type SavedState } from "../replication/replica-base.js";
@@ -16,6 +16,8 @@ import { installNewView, leaveView } from "./view-change.js";
 
 type Of<K extends PbftRecord["kind"]> = Extract<PbftRecord, { readonly kind: K }>;
 
+const AMNESIA = { kind: "amnesia", unused: 0 as SeqNum } as const;
+
 /**
  * Restores the replica from the saved data. The replica signs its own votes again. The new signatures are the same as the old
  * ones, because Ed25519 is deterministic.
@@ -29,10 +31,7 @@ export function recover(r: ReplicaState, saved: SavedState): void {
   r.preparedBefore = lastPrepared(slots);
   r.touched.clear();
   for (const slot of slots) r.touched.add(slot);
-  r.session = saved.session ?? r.session;
-  if (saved.lost) r.lostDisk = true;
-  if (saved.lost) r.save({ kind: "amnesia", unused: 0 as SeqNum });
-  if (r.lostDisk) r.emit({ kind: "abstaining", until: null });
+  r.noteLoss(saved, AMNESIA);
   if (saved.powerFailed === true && r.inView) {
     // The replica has sent no prepares above H, because it would first have synced a newer stable checkpoint.
     r.forgotten = { view: r.view, seq: r.log.high };
@@ -63,20 +62,15 @@ function replay(r: ReplicaState, record: PbftRecord): void {
       return;
     }
     case "stable":
-      return stableAgain(r, record.checkpoints);
+    case "leaves":
+    case "installed":
+      return replayState(r, record);
     case "view-change":
       leaveView(r, record.viewChange.message.newView);
       r.viewChanges.set(r.self, trust(record.viewChange));
       return;
     case "new-view":
       return installNewView(r, trust(record.newView));
-    case "leaves":
-      return r.readLeaves(record.seq, record.leaves);
-    case "installed":
-      return installedAgain(r, record.checkpoints);
-    case "amnesia":
-      r.lostDisk = true;
-      return;
     case "prepares-forgotten":
       r.forgotten = { view: record.view, seq: record.seq };
       return;
@@ -85,10 +79,7 @@ function replay(r: ReplicaState, record: PbftRecord): void {
       const batch = batchIn(record.batch, record.seq, r.ports.hash(record.batch));
       if (slot !== null) slot.committed = { batch, view: record.view, commits: [], prepared: null };
       r.catchUp.writtenEnd = record.seq;
-      return;
     }
-    case "trusted-again":
-      r.lostDisk = false;
   }
 }
 
@@ -102,7 +93,7 @@ function slotAgain(r: ReplicaState, seq: SeqNum): Slot | null {
 }
 
 /** Restores a vote. For an earlier view, restores only the batch or certificate, because a later new-view can still refer to those. */
-function voteAgain(r: ReplicaState, record: Of<"accepted"> | Of<"prepared">): void {
+function voteAgain(r: ReplicaState, record: Of<"accepted" | "prepared">): void {
   const { view, seq, digest } = record.prePrepare.message;
   const slot = slotAgain(r, seq);
   if (slot === null || epochOf(view) < r.state.epoch.number) return;
@@ -120,7 +111,7 @@ function voteAgain(r: ReplicaState, record: Of<"accepted"> | Of<"prepared">): vo
 function executeAgain(r: ReplicaState, record: Of<"executed">): void {
   const { seq, view, commits } = record;
   if (seq <= r.lastExecuted) return;
-  if (seq !== r.lastExecuted + 1) throw new RecoveryError(`the log has a gap: sequence number ${seq} follows ${r.lastExecuted}`);
+  if (seq !== r.nextToExecute) throw new RecoveryError(`the log has a gap: sequence number ${seq} follows ${r.lastExecuted}`);
   const slot = slotAgain(r, seq);
   const accepted = record.batch.length === 0 ? slot?.batches.get(commits[0]?.message.digest as Digest) : undefined;
   const batch = accepted ?? batchIn(record.batch, seq, r.ports.hash(record.batch));
@@ -142,7 +133,7 @@ function batchIn(bytes: Uint8Array, seq: SeqNum, digest: Digest): Batch {
 /** Returns the records that, together with the state at the stable checkpoint, replace everything saved earlier (§4.3). */
 export function restate(r: ReplicaState): readonly PbftRecord[] {
   const records: PbftRecord[] = [];
-  if (r.lostDisk) records.push({ kind: "amnesia", unused: 0 as SeqNum });
+  if (r.lostDisk) records.push(AMNESIA);
   records.push({ kind: "stable", checkpoints: r.stable.certificate });
   if (r.forgotten !== null && r.forgotten.seq > r.stable.seq) records.push({ kind: "prepares-forgotten", ...r.forgotten });
   const slots = r.log.slots();

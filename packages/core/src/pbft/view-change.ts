@@ -7,19 +7,19 @@ import { checkCheckpoints } from "../recovery/proofs.js";
 import { epochOf } from "../replication/epochs.js";
 import type { DropReason } from "./drop-reasons.js";
 import { fetchNamedBatches, withKnownBatches } from "./hardening/named-batches.js";
-import { beginPatience, countFailedView } from "./hardening/patience.js";
+import { beginPatience } from "./hardening/patience.js";
 import { fetchMissingBatches } from "./hardening/retransmission.js";
 import { sendNewView, wholeNewView } from "./hardening/short-new-view.js";
 import { claimOf, type NewView, type ShortNewView, type ViewChange } from "./messages.js";
 import { acceptProposals, checkNewView, computeO, minSeq, proofOfMin, whyNotValid } from "./new-view.js";
-import { relayToPrimary } from "./request.js";
+import { relayWaiting } from "./request.js";
 import type { ReplicaState } from "./state.js";
 
 /** Broadcasts <VIEW-CHANGE, v+1, n, C, P, i>. From now on this replica accepts nothing in the old view (§4.4). */
 export function startViewChange(r: ReplicaState, target: View, because: string): void {
   // Stop if the views of this epoch are used up, because higher views belong to the next epoch. In practice, that never happens.
   if (epochOf(target) > r.state.epoch.number) return;
-  if (!hasResigned(r)) countFailedView(r);
+  if (!hasResigned(r)) r.patience.failedViews += 1;
   leaveView(r, target);
   const signed = r.sign<ViewChange>({
     kind: "view-change",
@@ -149,7 +149,7 @@ function enterView(r: ReplicaState, signed: Signed<NewView>): void {
   if (proof !== null) noteStable(r, proof);
   installNewView(r, signed);
   r.emit({ kind: "view-entered", view: r.view, primary: r.primary });
-  for (const request of [...r.pool.requests()].slice(0, r.config.batchOperationsMax)) relayToPrimary(r, request);
+  relayWaiting(r);
   fetchMissingBatches(r);
 }
 
@@ -164,10 +164,8 @@ export function installNewView(r: ReplicaState, signed: Signed<NewView>): void {
   r.shortNewView = null;
   r.askedForView.clear();
   r.minSeq = minSeq(r, viewChanges);
-  invariant(
-    prePrepares.every(({ message }, i) => message.seq === r.minSeq + 1 + i),
-    "O has one pre-prepare for each number from min-s + 1 to max-s",
-  );
+  const hasNoGaps = prePrepares.every(({ message }, i) => message.seq === r.minSeq + 1 + i);
+  invariant(hasNoGaps, "O has one pre-prepare for each number from min-s + 1 to max-s");
   for (const [replica, { message }] of r.viewChanges) if (message.newView <= view) r.viewChanges.delete(replica);
   beginPatience(r);
   acceptProposals(r);

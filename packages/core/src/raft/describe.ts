@@ -8,7 +8,7 @@ import type { RaftState } from "./state.js";
 export function inspect(r: RaftState): ProtocolStatus {
   const { snapshot, role, incoming } = r;
   const keptForFetching = Math.max(0, Math.min(r.keptForFetching, snapshot.seq - r.config.checkpointInterval) - r.log.base.index);
-  const receiving = role.kind === "leader" ? [...role.followers.values()].filter((each) => each.snapshot !== null).length : 0;
+  const receiving = [...r.followers.values()].filter((each) => each.snapshot !== null).length;
   return {
     viewChange: role.kind === "candidate" ? { view: r.term, votes: [...role.votes] } : null,
     transfer: incoming && { seq: incoming.index, fetched: incoming.state.next, missing: null },
@@ -32,12 +32,9 @@ export function inspect(r: RaftState): ProtocolStatus {
 }
 
 /** Replicas that are known to have the entry. A follower knows this only about itself and its leader. */
-function storedAt({ role, self, leader }: RaftState, index: number): readonly number[] {
-  const others =
-    role.kind === "leader"
-      ? [...role.followers].filter(([, { matchIndex }]) => matchIndex >= index).map(([id]) => id)
-      : [leader ?? self];
-  return [...new Set([self, ...others])].sort((a, b) => a - b);
+function storedAt({ followers, self, leader }: RaftState, index: number): readonly number[] {
+  const others = [...followers].filter(([, { matchIndex }]) => matchIndex >= index).map(([id]) => id);
+  return [...new Set([self, leader ?? self, ...others])].sort((a, b) => a - b);
 }
 
 export const telling = tellingOf<RaftMessage>((message, { to }) => {

@@ -5,7 +5,7 @@ import { beginsEpoch, epochOf } from "../replication/epochs.js";
 import type { RaftDropReason } from "./drop-reasons.js";
 import type { Index, RequestVote, Term, Vote } from "./messages.js";
 import { appendOwn, HEARTBEAT_TIMER, tellFollowers } from "./replication.js";
-import { firstTerm, type Progress, type RaftState } from "./state.js";
+import { firstTerm, Progress, type RaftState } from "./state.js";
 
 export const ELECTION_TIMER = "election";
 
@@ -45,13 +45,12 @@ export function adoptTerm(r: RaftState, term: Term, from: ReplicaId): void {
  */
 export function handOver(r: RaftState): void {
   if (r.role.kind !== "leader" || !r.role.isLeaving || epochOf(r.term + 1) > r.state.epoch.number) return;
-  const upToDate = [...r.role.followers].filter(([, { counts, matchIndex }]) => counts && matchIndex === r.log.lastIndex);
+  const upToDate = [...r.followers].filter(([, { counts, matchIndex }]) => counts && matchIndex === r.log.lastIndex);
   const [successor] = upToDate.sort(([, a], [, b]) => a.unanswered - b.unanswered);
   if (successor === undefined) return;
   const waiting = [...r.pool.requests()];
   r.stepDown((r.term + 1) as Term);
-  const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = r.log;
-  onRequestVote(r, successor[0], { kind: "request-vote", term: r.term, lastLogIndex, lastLogTerm });
+  onRequestVote(r, successor[0], requestVote(r));
   for (const request of waiting) r.send(successor[0], request);
 }
 
@@ -70,9 +69,12 @@ function startElection(r: RaftState, term: Term, because: string): void {
   r.patience.countAttempt();
   r.timerIsDue = true;
   r.emit({ kind: "view-change-started", view: r.term, because });
-  const { lastIndex: lastLogIndex, lastTerm: lastLogTerm } = r.log;
-  r.broadcast(r.sign<RequestVote>({ kind: "request-vote", term: r.term, lastLogIndex, lastLogTerm }));
+  r.broadcast(r.sign(requestVote(r)));
   winWithMajority(r);
+}
+
+function requestVote({ term, log }: RaftState): RequestVote {
+  return { kind: "request-vote", term, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm };
 }
 
 /**
@@ -86,7 +88,7 @@ export function onRequestVote(r: RaftState, from: ReplicaId, message: RequestVot
     if (r.votedFor === null) r.setTerm(r.term, from);
     r.timerIsDue = true;
   }
-  r.send(from, r.sign<Vote>({ kind: "vote", term: r.term, granted }));
+  r.send(from, r.sign({ kind: "vote", term: r.term, granted }));
   return null;
 }
 
@@ -108,21 +110,8 @@ export function onVote(r: RaftState, from: ReplicaId, message: Vote): RaftDropRe
 /** §5.2: a candidate with a majority becomes the leader. §8: a new leader starts with a no-op to find out what is committed. */
 function winWithMajority(r: RaftState): void {
   if (r.role.kind !== "candidate" || r.role.votes.size < r.system.quorum) return;
-  const followers = new Map<ReplicaId, Progress>();
-  // Figure 2: nextIndex starts after the end of the leader's log, matchIndex at 0.
-  const nextIndex = (r.log.lastIndex + 1) as Index;
-  for (let id = 0; id < r.config.replicas; id++) {
-    const progress = {
-      nextIndex,
-      matchIndex: 0 as Index,
-      counts: true,
-      probing: false,
-      unanswered: 0,
-      fetches: false,
-      snapshot: null,
-    };
-    if (id !== r.self) followers.set(id as ReplicaId, progress);
-  }
+  // Figure 2: nextIndex starts after the end of the leader's log.
+  const followers = new Map(r.others.map((id) => [id, new Progress((r.log.lastIndex + 1) as Index)]));
   r.role = { kind: "leader", followers, patienceMs: r.patience.longestMs(r.config.viewChangeTimeoutMs), isLeaving: false };
   r.leader = r.self;
   r.pool.clear();
@@ -131,5 +120,5 @@ function winWithMajority(r: RaftState): void {
   r.emit({ kind: "start-timer", timer: HEARTBEAT_TIMER, delayMs: r.heartbeatMs });
   appendOwn(r, noOp(r.ports));
   // Figure 2: a new leader sends heartbeats immediately, to prevent other elections. These heartbeats already carry the no-op.
-  tellFollowers(r, followers);
+  tellFollowers(r);
 }

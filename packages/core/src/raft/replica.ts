@@ -6,24 +6,9 @@ import { majorityQuorums } from "../quorum.js";
 import type { Protocol } from "../replication/protocol.js";
 import { inspect } from "./describe.js";
 import type { RaftDropReason } from "./drop-reasons.js";
-import {
-  adoptTerm,
-  ELECTION_TIMER,
-  handOver,
-  onElectionTimer,
-  onRequestVote,
-  onVote,
-  setElectionTimer,
-  takeOver,
-} from "./election.js";
-import {
-  type AppendEntries,
-  type InstallSnapshot,
-  type RaftMessage,
-  raftCodec,
-  type ServerMessage,
-  type Term,
-} from "./messages.js";
+import * as election from "./election.js";
+import type { AppendEntries, InstallSnapshot, RaftMessage, ServerMessage, Term } from "./messages.js";
+import { raftCodec } from "./messages.js";
 import { recordCodec } from "./records.js";
 import { advanceLog, HEARTBEAT_TIMER, onAppendEntries, onAppended, onHeartbeatTimer, refuse } from "./replication.js";
 import { onInstallSnapshot, onSnapshotReceived } from "./snapshot.js";
@@ -39,7 +24,7 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
     onMessage: (from, { message }) => onMessage(r, from, message),
     onTimer(timer) {
       if (timer === null) r.timerIsDue = true;
-      if (timer === ELECTION_TIMER) onElectionTimer(r);
+      if (timer === election.ELECTION_TIMER) election.onElectionTimer(r);
       if (timer === HEARTBEAT_TIMER) onHeartbeatTimer(r);
       if (timer === HAND_OVER_TIMER && r.role.kind === "leader") r.role.isLeaving = true;
     },
@@ -58,14 +43,14 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
 
 function onMessage(r: RaftState, from: ReplicaId, message: ServerMessage): RaftDropReason | null {
   if (message.term > r.term) {
-    if (message.kind === "vote" && message.granted) takeOver(r, message.term, from);
-    else adoptTerm(r, message.term, from);
+    if (message.kind === "vote" && message.granted) election.takeOver(r, message.term, from);
+    else election.adoptTerm(r, message.term, from);
   }
   switch (message.kind) {
     case "request-vote":
-      return onRequestVote(r, from, message);
+      return election.onRequestVote(r, from, message);
     case "vote":
-      return onVote(r, from, message);
+      return election.onVote(r, from, message);
     case "append-entries":
       return followLeader(r, from, message) ?? onAppendEntries(r, from, message);
     case "appended":
@@ -94,10 +79,10 @@ function followLeader(r: RaftState, from: ReplicaId, { term }: AppendEntries | I
 
 function advance(r: RaftState): void {
   advanceLog(r);
-  handOver(r);
+  election.handOver(r);
   // An incoming snapshot is no longer needed once this replica has executed everything in it.
   if (r.incoming !== null && r.incoming.index <= r.lastExecuted) r.incoming = null;
-  setElectionTimer(r);
+  election.setElectionTimer(r);
   invariant(r.snapshot.seq <= r.lastExecuted, "a snapshot contains only executed entries");
   invariant(r.lastExecuted === r.commitIndex, "every committed entry is executed");
   invariant(r.commitIndex <= r.log.lastIndex, "every committed entry is in the log");

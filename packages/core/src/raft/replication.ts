@@ -6,7 +6,7 @@ import { executeRequests, reply } from "../replication/requests.js";
 import type { RaftDropReason } from "./drop-reasons.js";
 import type { AppendEntries, Appended, Index, Term } from "./messages.js";
 import { INDEX_MAX, sendSnapshot, takeSnapshot } from "./snapshot.js";
-import { entryRecord, type LogEntry, type Progress, type RaftState } from "./state.js";
+import type { LogEntry, Progress, RaftState } from "./state.js";
 
 export const HEARTBEAT_TIMER = "heartbeat";
 
@@ -40,14 +40,11 @@ function propose(r: RaftState): void {
 
 /** The entry is on disk before it is sent, because the leader itself counts towards the majority. */
 export function appendOwn(r: RaftState, value: Value): void {
-  const entry: LogEntry = { index: (r.log.lastIndex + 1) as Index, term: r.term, value, writtenIn: r.term };
-  r.save(entryRecord(entry));
-  r.log.put(entry);
+  r.append({ index: (r.log.lastIndex + 1) as Index, term: r.term, value, writtenIn: r.term });
 }
 
 function replicate(r: RaftState): void {
-  if (r.role.kind !== "leader") return;
-  for (const [follower, progress] of r.role.followers) {
+  for (const [follower, progress] of r.followers) {
     const { snapshot, probing, nextIndex, matchIndex } = progress;
     if (snapshot !== null || probing || nextIndex > r.log.lastIndex) continue;
     if (nextIndex - matchIndex <= r.config.pipelineDepth) sendEntries(r, follower, progress);
@@ -67,11 +64,11 @@ export function onHeartbeatTimer(r: RaftState): void {
     progress.unanswered += 1;
     if (progress.counts && progress.unanswered * r.heartbeatMs <= patienceMs) answering += 1;
   }
-  if (r.speaksAsLeader(answering >= r.system.quorum)) tellFollowers(r, followers);
+  if (r.speaksAsLeader(answering >= r.system.quorum)) tellFollowers(r);
 }
 
-export function tellFollowers(r: RaftState, followers: ReadonlyMap<ReplicaId, Progress>): void {
-  for (const [follower, progress] of followers)
+export function tellFollowers(r: RaftState): void {
+  for (const [follower, progress] of r.followers)
     if (progress.snapshot !== null) sendSnapshot(r, follower, progress);
     else {
       progress.probing = false;
@@ -109,8 +106,7 @@ export function onAppendEntries(r: RaftState, from: ReplicaId, message: AppendEn
   for (const entry of entries) {
     if (isInLog(r, entry)) continue;
     invariant(entry.index > r.commitIndex, "a committed entry is never replaced");
-    r.save(entryRecord(entry));
-    r.log.put(entry);
+    r.append(entry);
   }
   const lastNew = (prevLogIndex + entries.length) as Index;
   r.commitIndex = Math.max(r.commitIndex, Math.min(leaderCommit, lastNew)) as Index;
@@ -164,14 +160,14 @@ export function refuse(r: RaftState, to: ReplicaId): RaftDropReason {
 function answer(r: RaftState, to: ReplicaId, success: boolean, index: Index): void {
   const digest = r.log.entry(index)?.value.digest ?? null;
   // A replica that lost its records does not count towards a majority, because it might contradict its earlier answers.
-  r.send(to, r.sign<Appended>({ kind: "appended", term: r.term, success, index, digest, counts: !r.lostDisk }));
+  r.send(to, r.sign({ kind: "appended", term: r.term, success, index, digest, counts: !r.lostDisk }));
 }
 
 /** Figure 2, rules for leaders: updates nextIndex and matchIndex. */
 export function onAppended(r: RaftState, from: ReplicaId, message: Appended): RaftDropReason | null {
   const { success, index, term } = message;
   if (term < r.term) return "old-term";
-  const progress = r.role.kind === "leader" ? r.role.followers.get(from) : undefined;
+  const progress = r.followers.get(from);
   if (progress === undefined) return "not-asked-for";
   progress.unanswered = 0;
   if (index > r.log.lastIndex + 1 || (success && index > r.log.lastIndex)) return "beyond-log";
@@ -229,7 +225,7 @@ export function execute(r: RaftState): boolean {
       r.commitIndex = r.lastExecuted;
       return false;
     }
-    const entry = r.log.entry(r.lastExecuted + 1);
+    const entry = r.log.entry(r.nextToExecute);
     invariant(entry !== null, "every committed entry that is not executed yet is in the log");
     const { index, term, value } = entry;
     const requests = executeRequests(r, index, value.commands, (command, executed) => {

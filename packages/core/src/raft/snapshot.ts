@@ -6,7 +6,7 @@ import { answerBytesMax } from "../replication/config.js";
 import type { StateAt } from "../replication/replica-base.js";
 import type { RaftDropReason } from "./drop-reasons.js";
 import { type Index, type InstallSnapshot, PIECES_MAX, type SnapshotReceived, type Term } from "./messages.js";
-import type { Progress, RaftState, SnapshotTransfer } from "./state.js";
+import type { Outgoing, Progress, RaftState } from "./state.js";
 
 /** No correct log grows this long. Sums of larger indexes could lose precision. */
 export const INDEX_MAX = Number.MAX_SAFE_INTEGER / 2;
@@ -22,7 +22,7 @@ export function takeSnapshot(r: RaftState): void {
   invariant(term !== null, "the last executed entry is in the log");
   r.snapshot = r.stateNow();
   r.snapshotTerm = term;
-  const followers = r.role.kind === "leader" ? [...r.role.followers.values()] : [];
+  const followers = [...r.followers.values()];
   const wanted = followers.map(({ snapshot, matchIndex }) => snapshot?.index ?? matchIndex);
   const fetched = wanted.filter((_, i) => followers[i]?.fetches && followers[i].unanswered < FETCHING_TICKS);
   const discardable = r.lastDiscardable(wanted, (index) => r.log.entry(index)?.value.bytes.length ?? 0, fetched);
@@ -38,27 +38,18 @@ export function sendSnapshot(r: RaftState, to: ReplicaId, progress: Progress): v
     progress.snapshot = { index: seq, term: r.snapshotTerm, stateDigest, sent: [parts.next().value], parts };
     progress.fetches = true;
   }
-  const { snapshot } = progress;
-  sendPiece(r, to, snapshot, snapshot.sent[0] as StatePart);
+  sendPiece(r, to, progress.snapshot, progress.snapshot.sent[0] as StatePart);
 }
 
-function sendPiece(r: RaftState, to: ReplicaId, snapshot: SnapshotTransfer, { part, last, leaves }: StatePart): void {
-  const message: InstallSnapshot = {
-    kind: "install-snapshot",
-    term: r.term,
-    lastIncludedIndex: snapshot.index,
-    lastIncludedTerm: snapshot.term,
-    stateDigest: snapshot.stateDigest,
-    piece: part,
-    pieces: last ? part + 1 : PIECES_MAX,
-    leaves,
-  };
-  r.send(to, r.sign(message));
+function sendPiece(r: RaftState, to: ReplicaId, snapshot: Outgoing, { part, last, leaves }: StatePart): void {
+  const header = { lastIncludedIndex: snapshot.index, lastIncludedTerm: snapshot.term, stateDigest: snapshot.stateDigest };
+  const pieces = last ? part + 1 : PIECES_MAX;
+  r.send(to, r.sign({ kind: "install-snapshot", term: r.term, ...header, piece: part, pieces, leaves }));
 }
 
 export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: SnapshotReceived): RaftDropReason | null {
   if (message.term < r.term) return "old-term";
-  const progress = r.role.kind === "leader" ? r.role.followers.get(from) : undefined;
+  const progress = r.followers.get(from);
   const snapshot = progress?.snapshot ?? null;
   if (progress === undefined || snapshot === null || snapshot.index !== message.lastIncludedIndex) return "not-asked-for";
   progress.unanswered = 0;
@@ -82,7 +73,7 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
 }
 
 /** Sends up to `PIECES_AHEAD` pieces from `next` on. This can skip pieces that the follower already has from an earlier leader. */
-function sendAhead(r: RaftState, to: ReplicaId, snapshot: NonNullable<Progress["snapshot"]>, next: number): void {
+function sendAhead(r: RaftState, to: ReplicaId, snapshot: Outgoing, next: number): void {
   const before = snapshot.sent.at(-1)?.part ?? 0;
   const sent = [...snapshot.sent];
   while (!sent.at(-1)?.last && (sent.at(-1)?.part ?? 0) < next + PIECES_AHEAD - 1) sent.push(snapshot.parts.next().value);
@@ -99,7 +90,7 @@ export function onInstallSnapshot(r: RaftState, from: ReplicaId, message: Instal
     wantPiece(r, from, index, pieces);
     return null;
   }
-  if (r.incoming === null || r.incoming.index !== index || r.incoming.stateDigest !== stateDigest)
+  if (r.incoming?.index !== index || r.incoming.stateDigest !== stateDigest)
     r.incoming = { index, term, stateDigest, state: new ArrivingState(), early: new Map(), pieces };
   const { state, early } = r.incoming;
   r.incoming.pieces = Math.min(r.incoming.pieces, pieces);
@@ -122,7 +113,7 @@ export function onInstallSnapshot(r: RaftState, from: ReplicaId, message: Instal
 }
 
 function wantPiece(r: RaftState, to: ReplicaId, lastIncludedIndex: Index, next: number): void {
-  r.send(to, r.sign<SnapshotReceived>({ kind: "snapshot-received", term: r.term, lastIncludedIndex, next }));
+  r.send(to, r.sign({ kind: "snapshot-received", term: r.term, lastIncludedIndex, next }));
 }
 
 /** Figure 13, steps 6 to 8. `term` and `writtenIn` describe the snapshot's last entry, as in `LogEntry`. */

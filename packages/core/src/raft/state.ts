@@ -4,7 +4,7 @@ import type { Digest, ReplicaId } from "../ids.js";
 import { invariant } from "../invariant.js";
 import type { Value } from "../replication/batch.js";
 import { firstViewOf } from "../replication/epochs.js";
-import type { Index, InstallSnapshot, RaftMessage, Term } from "./messages.js";
+import type { Index, RaftMessage, Term } from "./messages.js";
 import type { RaftRecord } from "./records.js";
 
 /** An entry of the log: a value, and the term in which a leader created it (§5.3). */
@@ -80,39 +80,46 @@ class RaftLog {
   }
 }
 
-export interface SnapshotTransfer {
-  readonly index: Index;
-  readonly term: Term;
-  readonly stateDigest: Digest;
-}
+type Transfer = Readonly<{ index: Index; term: Term; stateDigest: Digest }>;
+/** `sent` has the pieces that the follower has not acknowledged, in order. */
+export type Outgoing = Transfer & { sent: readonly StatePart[]; readonly parts: Iterator<StatePart, never> };
+/** `early` has the pieces that arrived out of order. `pieces` is the total number of pieces, as far as it is known. */
+type Incoming = Transfer & { readonly state: ArrivingState; readonly early: Map<number, StatePart["leaves"]>; pieces: number };
 
 /** A follower's progress, as far as its leader knows (figure 2, "volatile state on leaders"). */
-export interface Progress {
+export class Progress {
   nextIndex: Index;
-  matchIndex: Index;
-  counts: boolean;
+  matchIndex = 0 as Index;
+  /** False if the follower has lost its disk. */
+  counts = true;
   /** True while the logs do not match. The leader then sends only one message per heartbeat or answer. */
-  probing: boolean;
-  unanswered: number;
+  probing = false;
+  /** Heartbeat intervals since the follower last answered. */
+  unanswered = 0;
   /** True from the start of a snapshot transfer until the follower has caught up. */
-  fetches: boolean;
-  /** `sent` has the pieces that the follower has not acknowledged, in order. */
-  snapshot: (SnapshotTransfer & { sent: readonly StatePart[]; readonly parts: Iterator<StatePart, never> }) | null;
+  fetches = false;
+  snapshot: Outgoing | null = null;
+
+  constructor(nextIndex: Index) {
+    this.nextIndex = nextIndex;
+  }
 }
 
 interface Leader {
   readonly kind: "leader";
-  readonly followers: Map<ReplicaId, Progress>;
+  readonly followers: ReadonlyMap<ReplicaId, Progress>;
   /** A follower that is silent for this long no longer counts towards the leader's majority. The time is longer than the leader's election timeout. */
   readonly patienceMs: number;
   /** True if this leader is about to stop, and wants to hand over (election.ts). */
   isLeaving: boolean;
 }
 
+const NO_FOLLOWERS: Leader["followers"] = new Map();
+
 type Role = Readonly<{ kind: "follower" } | { kind: "candidate"; votes: Set<ReplicaId> }> | Leader;
 
 /** No replica votes in this term, or in an earlier one. */
-export function firstTerm({ state, config }: Pick<RaftState, "state" | "config">): Term {
+export function firstTerm({ state, config }: RaftState): Term {
   return firstViewOf(state.epoch.number, config.replicas);
 }
 
@@ -125,19 +132,23 @@ export class RaftState extends CrashState<RaftMessage, RaftRecord> {
   readonly log = new RaftLog();
   commitIndex = 0 as Index;
   snapshotTerm = 0 as Term;
-  /** `early` has the pieces that arrived out of order. `pieces` is the total number of pieces, as far as it is known. */
-  incoming:
-    | (SnapshotTransfer & {
-        readonly state: ArrivingState;
-        readonly early: Map<number, InstallSnapshot["leaves"]>;
-        pieces: number;
-      })
-    | null = null;
+  incoming: Incoming | null = null;
   /** True if the election timer must restart at the end of this step. */
   timerIsDue = false;
 
   get isLeader(): boolean {
     return this.role.kind === "leader";
+  }
+
+  /** Empty unless this replica leads. */
+  get followers(): Leader["followers"] {
+    return this.role.kind === "leader" ? this.role.followers : NO_FOLLOWERS;
+  }
+
+  /** The entry is on disk before the next message leaves (§5.1). */
+  append(entry: LogEntry): void {
+    this.save(entryRecord(entry));
+    this.log.put(entry);
   }
 
   /** Moves to a later term, or votes in the current one. The change is on disk before the next message leaves (§5.1, §5.2). */

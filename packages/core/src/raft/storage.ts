@@ -12,21 +12,11 @@ export function recover(r: RaftState, saved: SavedState): void {
   if (state !== null) install(r, state, 0 as Term, 0 as Term);
   r.term = firstTerm(r);
   for (const record of r.savedRecords(saved)) apply(r, record);
-  r.session = saved.session ?? r.session;
-  // The paper has no rule for this, because it assumes that stable storage never fails.
-  if (saved.lost) r.lostDisk = true;
-  if (saved.lost) r.save({ kind: "amnesia" });
-  if (r.lostDisk) r.emit({ kind: "abstaining", until: null });
+  r.noteLoss(saved, { kind: "amnesia" });
 }
 
 function apply(r: RaftState, record: RaftRecord): void {
   switch (record.kind) {
-    case "amnesia":
-      r.lostDisk = true;
-      return;
-    case "trusted-again":
-      r.lostDisk = false;
-      return;
     case "term":
       // An older record can appear again after the record of a vote. Skip the older record, because it must not undo the vote.
       if (record.term < r.term || (record.term === r.term && record.votedFor === null)) return;

@@ -72,12 +72,8 @@ export function onCheckpoint(r: Checkpointing, signed: Signed<Checkpoint>, from:
   if (certificate.length >= r.system.quorum) noteStable(r, { seq, stateDigest, certificate: certificate.map(claimOf) });
 }
 
-export function reasonToDropStable(
-  r: Checkpointing,
-  { checkpoints }: StableCheckpointMessage,
-  from: ReplicaId,
-): StateReason | null {
-  const seq = checkpoints[0]?.message.seq;
+export function reasonToDropStable(r: Checkpointing, message: StableCheckpointMessage, from: ReplicaId): StateReason | null {
+  const seq = message.checkpoints[0]?.message.seq;
   if (seq === undefined) return "stable-checkpoint-bad-certificate";
   const { ahead, reached, isGone } = r.catchUp;
   if (!isGone && seq > r.lastExecuted && isAwaited(r, from)) return null;
@@ -98,7 +94,7 @@ export function onStable(r: Checkpointing, { signer, message }: Signed<StableChe
 
 /** Proves a checkpoint to another replica. The state with which the cluster began needs no proof. */
 export function prove(r: Checkpointing, to: ReplicaId, checkpoints = r.stable.certificate): void {
-  if (checkpoints.length > 0) r.send(to, r.sign<StableCheckpointMessage>({ kind: "stable-checkpoint", checkpoints }));
+  if (checkpoints.length > 0) r.send(to, r.sign({ kind: "stable-checkpoint", checkpoints }));
 }
 
 /** Moves the window to `checkpoint` if the replica has its state (§4.3). Otherwise, remembers the checkpoint until the replica reaches it. */
@@ -107,8 +103,7 @@ export function noteStable(r: Checkpointing, checkpoint: StableCheckpoint): void
   if (seq <= r.stable.seq) return;
   if (r.snapshots.get(seq)?.digest === stateDigest) {
     r.save({ kind: "stable", checkpoints: certificate });
-    adoptStable(r, checkpoint);
-    return;
+    return adoptStable(r, checkpoint);
   }
   if (r.undigested.some((each) => each.seq === seq)) r.catchUp.reached = checkpoint;
   if (seq > (r.catchUp.ahead?.seq ?? 0)) r.catchUp.ahead = checkpoint;
@@ -137,16 +132,14 @@ export function adoptStable(r: Checkpointing, checkpoint: StableCheckpoint): voi
 
 /** Replaces this replica's state with a state whose digest is proven. */
 export function installState(r: Checkpointing, root: Snapshot, target: StableCheckpoint): void {
-  invariant(
-    rootDigest(root, r.ports.hash) === target.stateDigest,
-    "a state counts only with the digest that a quorum has signed",
-  );
+  const digest = rootDigest(root, r.ports.hash);
+  invariant(digest === target.stateDigest, "a state counts only with the digest that a quorum has signed");
   r.state.restore(root);
   r.lastExecuted = target.seq;
   for (const seq of r.snapshots.keys()) if (seq > target.seq) r.snapshots.delete(seq);
   r.undigested = [];
   r.copy = null;
-  r.snapshots.set(target.seq, { digest: target.stateDigest, root });
+  r.snapshots.set(target.seq, { digest, root });
   r.rules.enterEpoch();
   adoptStable(r, target);
 }

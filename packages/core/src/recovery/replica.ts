@@ -1,12 +1,10 @@
 import type { ClientId, Digest, ReplicaId, SeqNum } from "../ids.js";
-import type { Codec, MessageBase, Ports, Signed, SignedOf } from "../machine.js";
-import type { QuorumSystem } from "../quorum.js";
+import type { MachineStatus, MessageBase, Signed, SignedOf } from "../machine.js";
 import type { Batch } from "../replication/batch.js";
-import type { ReplicaConfig } from "../replication/config.js";
 import { JoinLimits } from "../replication/joining.js";
 import type { Request } from "../replication/messages.js";
 import { ReplicaBase } from "../replication/replica-base.js";
-import type { Service } from "../service.js";
+import { plainStatus } from "../replication/status.js";
 import type { StateFetch } from "../store/state-fetch.js";
 import type { Snapshot } from "../store/trie.js";
 import type { Checkpoint, CheckpointVotes, StateMessage } from "./messages.js";
@@ -102,6 +100,8 @@ export interface Mark {
   readonly reported: SeqNum;
 }
 
+export type Reported = Readonly<{ payload: Uint8Array; lastExecuted: SeqNum }>;
+
 type SharedRecord = Readonly<{ kind: "stable"; checkpoints: CheckpointVotes } | { kind: "trusted-again" }>;
 
 /** A replica that compares its state with other replicas, and fetches what it has missed. The other files of this folder have the rules. */
@@ -122,7 +122,7 @@ export class CheckpointingReplica<
   /** Replicas that signed two states for one checkpoint in the current window. Each is reported once. */
   readonly accusedOfCheckpoint = new Set<ReplicaId>();
   /** The latest status message from each of the other replicas, and its encoded bytes. */
-  readonly heard = new Map<ReplicaId, { readonly payload: Uint8Array; readonly lastExecuted: SeqNum }>();
+  readonly heard = new Map<ReplicaId, Reported>();
   readonly catchUp = new Lag();
   readonly reports = new Reports();
   readonly joins = new JoinLimits();
@@ -140,19 +140,10 @@ export class CheckpointingReplica<
   /** True if this replica has fetched its state in this step. At the end of the step, the state replaces everything saved. */
   stateIsFetched = false;
 
-  /** @throws RangeError on a bad configuration */
-  constructor(
-    config: ReplicaConfig,
-    system: QuorumSystem,
-    ports: Ports,
-    service: Service,
-    codec: Codec<M>,
-    records: Codec<R>,
-    rules: StateRules,
-  ) {
-    super(config, system, ports, service, codec, records);
+  constructor(rules: StateRules, ...base: ConstructorParameters<typeof ReplicaBase<M, R>>) {
+    super(...base);
     this.rules = rules;
-    const initial = { digest: this.state.digest(ports.hash), root: this.state.snapshot() };
+    const initial = { digest: this.state.digest(this.ports.hash), root: this.state.snapshot() };
     this.snapshots.set(0 as SeqNum, initial);
     this.stable = { seq: 0 as SeqNum, stateDigest: initial.digest, certificate: [] };
   }
@@ -168,12 +159,10 @@ export class CheckpointingReplica<
 
   /** Saves a new stable checkpoint. Call this at the end of a step, because only then can `restate` cover all the records that it replaces. */
   saveStable(restate: () => readonly R[]): void {
-    if (this.stableIsNew)
-      this.replaceSaved(
-        { ...this.stable, root: this.snapshots.get(this.stable.seq)?.root ?? null },
-        restate(),
-        this.stateIsFetched,
-      );
+    if (this.stableIsNew) {
+      const root = this.snapshots.get(this.stable.seq)?.root ?? null;
+      this.replaceSaved({ ...this.stable, root }, restate(), this.stateIsFetched);
+    }
     this.stableIsNew = false;
     this.stateIsFetched = false;
   }
@@ -183,6 +172,18 @@ export class CheckpointingReplica<
     if (this.config.macs !== true || second.kind !== "commit")
       this.emit({ kind: "evidence", accused, first: first as SignedOf<M>, second: second as SignedOf<M> });
     this.drop(second.signer, second.kind, "conflicting-vote" as Reason);
+  }
+
+  /** The part of `Machine.inspect` that does not depend on the protocol. */
+  inspect(view: number, primary: number | null): MachineStatus {
+    const status = plainStatus(this, view, primary, this.stable, this.high);
+    const { transfer } = this.catchUp;
+    const checkpointVotes = [...this.checkpointVotes.values()].reduce((sum, { size }) => sum + size, 0);
+    return {
+      ...status,
+      transfer: transfer && { seq: transfer.target.seq, fetched: transfer.state.fetched, missing: transfer.state.wanted.size },
+      retained: { ...status.retained, checkpointVotes, snapshots: this.snapshots.size },
+    };
   }
 }
 

@@ -108,7 +108,7 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
     const paths = nextPaths(transfer, most);
     if (paths.length === 0) return;
     transfer.asked.set(source, { paths, waited: NOT_WAITED });
-    r.send(source, r.sign<FetchState>({ kind: "fetch-state", seq: target.seq, paths }));
+    r.send(source, r.sign({ kind: "fetch-state", seq: target.seq, paths }));
   }
 }
 
@@ -117,10 +117,9 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
  * the other replicas might discard that state.
  */
 function farBehind(r: Checkpointing): ReadonlySet<ReplicaId> {
-  const { heard } = r;
-  const reported = [...heard.values()].map(({ lastExecuted }) => lastExecuted).sort((a, b) => b - a);
+  const reported = [...r.heard.values()].map(({ lastExecuted }) => lastExecuted).sort((a, b) => b - a);
   const lowest = (reported[r.config.faults] ?? 0) - (r.high - r.stable.seq);
-  return new Set([...heard].flatMap(([id, { lastExecuted }]) => (lastExecuted < lowest ? id : [])));
+  return new Set([...r.heard].flatMap(([id, { lastExecuted }]) => (lastExecuted < lowest ? id : [])));
 }
 
 /** Returns paths that no replica was asked for yet. If none are left, returns paths whose replicas have not answered for an interval. */
@@ -148,7 +147,7 @@ export function onFetchState(r: Checkpointing, { message: { seq, paths } }: Sign
   const isRecent = seq >= r.stable.seq - SNAPSHOTS_KEPT * r.config.checkpointInterval;
   if (isRecent && r.catchUp.lent.get(from)?.seq !== seq) r.catchUp.lent.set(from, { seq, intervals: 0 });
   const nodes = nodesAt(snapshot.root, paths.slice(0, PATHS_MAX), answerBytes(r.config), r.ports.hash);
-  if (nodes.length > 0) r.send(from, r.sign<StateNodes>({ kind: "state-nodes", seq, nodes }));
+  if (nodes.length > 0) r.send(from, r.sign({ kind: "state-nodes", seq, nodes }));
 }
 
 export function reasonToDropNodes(r: Checkpointing, { seq, nodes }: StateNodes): StateReason | null {

@@ -3,7 +3,7 @@ import type { ReplicaId, SeqNum } from "../ids.js";
 import { noteReport, usefulProof } from "./catch-up.js";
 import { prove } from "./checkpoint.js";
 import { settled } from "./delays.js";
-import type { Checkpointing } from "./replica.js";
+import type { Checkpointing, Reported } from "./replica.js";
 
 /** While all replicas report the same progress, each of them reports only once in this many intervals. */
 const QUIET_INTERVALS = 4;
@@ -29,12 +29,7 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
  * Upon receiving a status: asks the sender for batches if it is ahead. If the sender is behind, sends it this replica's status and returns true.
  * @param hasNext true if this replica has a proposal for the next number
  */
-export function compareProgress(
-  r: Checkpointing,
-  from: ReplicaId,
-  heard: { readonly payload: Uint8Array; readonly lastExecuted: SeqNum },
-  hasNext: boolean,
-): boolean {
+export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Reported, hasNext: boolean): boolean {
   r.reports.answered.add(from);
   r.heard.set(from, heard);
   noteReport(r, from, heard.lastExecuted, hasNext);

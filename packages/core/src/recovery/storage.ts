@@ -44,21 +44,23 @@ function checkpointOf({ config }: Checkpointing, certificate: CheckpointVotes): 
   return { seq: first.seq, stateDigest: first.stateDigest, certificate };
 }
 
-export function stableAgain(r: Checkpointing, checkpoints: CheckpointVotes): void {
-  const checkpoint = checkpointOf(r, checkpoints);
+/** Earlier versions wrote a fetched state to the log, as `leaves` records and then an `installed` record. */
+type StateRecord = Readonly<
+  { kind: "stable" | "installed"; checkpoints: CheckpointVotes } | { kind: "leaves"; seq: SeqNum; leaves: readonly Uint8Array[] }
+>;
+
+export function replayState(r: Checkpointing, record: StateRecord): void {
+  if (record.kind === "leaves") return r.readLeaves(record.seq, record.leaves);
+  const checkpoint = checkpointOf(r, record.checkpoints);
   const { seq, stateDigest } = checkpoint;
   if (seq <= r.stable.seq) return;
-  if (r.snapshots.get(seq)?.digest !== stateDigest) throw unproven("saved", seq);
-  adoptStable(r, checkpoint);
-}
-
-/** Replays an `installed` record. Earlier versions wrote that record after the leaves of a fetched state. */
-export function installedAgain(r: Checkpointing, checkpoints: CheckpointVotes): void {
-  const target = checkpointOf(r, checkpoints);
-  if (target.seq <= r.stable.seq) return;
-  const state = r.readState(target.seq, target.stateDigest);
-  if (state === null) throw unproven("fetched", target.seq);
-  installState(r, state.root, target);
+  if (record.kind === "stable") {
+    if (r.snapshots.get(seq)?.digest !== stateDigest) throw unproven("saved", seq);
+    return adoptStable(r, checkpoint);
+  }
+  const state = r.readState(seq, stateDigest);
+  if (state === null) throw unproven("fetched", seq);
+  installState(r, state.root, checkpoint);
 }
 
 /** Call this after you have replayed the records. */

@@ -14,6 +14,8 @@ import type { Checkpointing } from "./replica.js";
  * checking signatures is most of their work.
  */
 
+type Vote = Readonly<{ from: number; message: object }>;
+
 /** With fewer signatures than this, checking is faster than waiting. */
 const WORTH_WAITING = 2;
 
@@ -40,12 +42,7 @@ export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Ba
 }
 
 /** The proposer vouches for its batch, and so does each replica that has voted for it. */
-export function areEnoughVouchers(
-  r: Checkpointing,
-  proposer: number,
-  { digest }: Batch,
-  votes: Iterable<{ readonly from: number; readonly message: object }>,
-): boolean {
+export function areEnoughVouchers(r: Checkpointing, proposer: number, { digest }: Batch, votes: Iterable<Vote>): boolean {
   const vouching = new Set([proposer]);
   for (const { from, message } of votes) if ("digest" in message && message.digest === digest) vouching.add(from);
   return vouching.size > r.config.faults;

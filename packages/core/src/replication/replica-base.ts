@@ -97,6 +97,10 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     return (state.seq === startOf(this.config) ? first : digestOf(saved)) === saved.stateDigest ? saved : null;
   }
 
+  get nextToExecute(): SeqNum {
+    return (this.lastExecuted + 1) as SeqNum;
+  }
+
   /** If true, the replica follows and executes, but neither votes nor leads. */
   get abstaining(): boolean {
     return this.lostDisk || this.isLate;
@@ -147,12 +151,24 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     for (const bytes of records) {
       const decoded = this.#records.decode(bytes);
       if (!decoded.ok) throw new RecoveryError(`record ${count} of the log cannot be read`);
+      const { kind } = decoded.message;
+      if (kind === "amnesia" || kind === "trusted-again") this.lostDisk = kind === "amnesia";
       yield decoded.message;
       // The host already carried out these effects before the restart.
       this.takeEffects();
       count += 1;
     }
     this.#read = null;
+  }
+
+  /** Call this after `savedRecords`. If records were lost, saves `amnesia`, so that the replica still abstains after a restart. */
+  noteLoss(saved: SavedState, amnesia: R & { readonly kind: "amnesia" }): void {
+    this.session = saved.session ?? this.session;
+    if (saved.lost) {
+      this.lostDisk = true;
+      this.save(amnesia);
+    }
+    if (this.lostDisk) this.emit({ kind: "abstaining", until: null });
   }
 
   /** Adds leaves from the log to the fetched state at `seq`. Another `seq` begins a new state. */

@@ -9,7 +9,7 @@ import { digestSome, rootDigest } from "../../store/merkle.js";
 import { acceptableValue } from "../acceptor.js";
 import type { PaxosDropReason } from "../drop-reasons.js";
 import type { Chosen, Fetch, FetchSnapshot, SnapshotPart } from "../messages.js";
-import { type CatchUp, follow, type PaxosState, type Proposal, stepDown, type Transfer } from "../state.js";
+import { type CatchUp, follow, type PaxosState, type Proposal, stepDown } from "../state.js";
 
 const ANSWER_INSTANCES_MAX = 128;
 /** A snapshot transfer that makes no progress for this many ticks is abandoned. Each time, the limit doubles. */
@@ -60,7 +60,7 @@ function askFrom(r: PaxosState, catchUp: CatchUp, source: ReplicaId): void {
   catchUp.asked.add(source);
   // Expect no instances above this replica's window, although the answer can contain some.
   catchUp.upTo = Math.min(r.lastExecuted + ANSWER_INSTANCES_MAX, r.high) as SeqNum;
-  r.send(source, r.sign<Fetch>({ kind: "fetch", from: r.nextToExecute }));
+  r.send(source, r.sign({ kind: "fetch", from: r.nextToExecute }));
 }
 
 export function onFetch(r: PaxosState, from: ReplicaId, { message }: Signed<Fetch>): PaxosDropReason | null {
@@ -78,7 +78,7 @@ export function onFetch(r: PaxosState, from: ReplicaId, { message }: Signed<Fetc
   for (const [index, { seq, chosen }] of answer.entries()) {
     const { ballot, value } = chosen;
     const last = index === answer.length - 1;
-    r.send(from, r.sign<Chosen>({ kind: "chosen", seq, ballot, digest: value.digest, last }, value.bytes));
+    r.send(from, r.sign({ kind: "chosen", seq, ballot, digest: value.digest, last }, value.bytes));
   }
   return null;
 }
@@ -184,25 +184,26 @@ export function reasonToDropAnswer(r: PaxosState, from: ReplicaId, message: Chos
 
 /** Parts arrive in order, because this replica asks for them one at a time. */
 export function onPart(r: PaxosState, from: ReplicaId, { message }: Signed<SnapshotPart>): PaxosDropReason | null {
-  const { seq, stateDigest, part, last, leaves } = message;
-  const transfer: Transfer =
-    part === 0 || r.transfer === null ? { source: from, seq, stateDigest, state: new ArrivingState() } : r.transfer;
+  const { seq, part, last, leaves } = message;
+  const earlier = part === 0 ? null : r.transfer;
+  const transfer = earlier ?? { source: from, seq, stateDigest: message.stateDigest, state: new ArrivingState() };
+  const { stateDigest, state } = transfer;
   r.transfer = null;
-  if (!transfer.state.add(leaves, r.ports.hash)) return "snapshot-malformed";
+  if (!state.add(leaves, r.ports.hash)) return "snapshot-malformed";
   if (!last) {
     r.transfer = transfer;
-    r.send(from, r.sign<FetchSnapshot>({ kind: "fetch-snapshot", seq, part: transfer.state.next }));
+    r.send(from, r.sign({ kind: "fetch-snapshot", seq, part: state.next }));
     return null;
   }
-  const complete = transfer.state.finish(transfer.stateDigest, r);
+  const complete = state.finish(stateDigest, r);
   if (typeof complete === "string") return complete;
   // The snapshot can contain values from a higher ballot. This replica might have proposed different values, so it must stop leading.
   if (r.leading !== null) stepDown(r);
   for (const each of complete.parts) r.save({ kind: "leaves", seq, leaves: each });
-  r.save({ kind: "installed", seq, stateDigest: transfer.stateDigest });
-  installState(r, { seq, stateDigest: transfer.stateDigest, root: complete.root });
+  r.save({ kind: "installed", seq, stateDigest });
+  installState(r, { seq, stateDigest, root: complete.root });
   if (r.catchUp !== null) r.catchUp.upTo = seq;
-  r.emit({ kind: "state-installed", seq, stateDigest: transfer.stateDigest });
+  r.emit({ kind: "state-installed", seq, stateDigest });
   return null;
 }
 

@@ -2,19 +2,8 @@ import { checkpoints, STATE_MESSAGES } from "../../recovery/messages.js";
 import { EPOCHS_MAX } from "../../replication/epochs.js";
 import { CLIENT_MESSAGES, type ClientMessage, seq, WIRE_LIMITS } from "../../replication/messages.js";
 import { leaves, recordBytes } from "../../replication/replica-base.js";
-import {
-  boolean,
-  bytes,
-  codecOf,
-  integer,
-  list,
-  type MessageCodec,
-  type Struct,
-  shape,
-  struct,
-  text,
-  type UnionOf,
-} from "../../wire/schema.js";
+import type { Struct, UnionOf } from "../../wire/schema.js";
+import { boolean, bytes, codecOf, integer, list, shape, struct, text } from "../../wire/schema.js";
 
 const { messageBytesMax, replicasMax } = WIRE_LIMITS;
 
@@ -52,12 +41,8 @@ type Of<K extends HostMessage["kind"]> = Extract<HostMessage, { readonly kind: K
 export type Own = Of<"own">;
 export type Status = Of<"status">;
 export type FetchDecisions = Of<"fetch-decisions">;
-export type Leaving = Of<"leaving">;
 
-export const codec: MessageCodec<HostMessage> = codecOf<HostMessage>(
-  { ...CLIENT_MESSAGES, ...SHAPES },
-  { depthMax: 6, itemsMax: 100_000 },
-);
+export const codec = codecOf<HostMessage>({ ...CLIENT_MESSAGES, ...SHAPES }, { depthMax: 6, itemsMax: 100_000 });
 
 const MAX = Number.MAX_SAFE_INTEGER;
 

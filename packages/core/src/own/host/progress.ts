@@ -1,7 +1,9 @@
 import type { SlotStatus } from "../../machine.js";
 import { Batch, EMPTY_DIGEST, slotOf } from "../../replication/batch.js";
-import type { Message, Protocol } from "../interface.js";
-import { Certified, isObject } from "./values.js";
+import type { Protocol } from "../interface.js";
+import { type Fields, isDigest, isNatural, isObject } from "../json.js";
+import type { Executed, HostState } from "./state.js";
+import { Certified } from "./values.js";
 
 export type Phases = Pick<Protocol, "phases" | "words" | "certificates">;
 type Topic = Readonly<{ seq: number; view: number; digest: string }>;
@@ -10,21 +12,12 @@ type Topic = Readonly<{ seq: number; view: number; digest: string }>;
  * Returns what a proposal or vote is about. Returns null if its fields do not tell, or if it is a vote for nil. Only protocols with two kinds
  * of votes have votes for nil. In other protocols, a `digest` of null stands for an empty batch.
  */
-export function topicOf(
-  { words = {}, phases = [] }: Phases,
-  kind: string,
-  fields: Readonly<Record<string, unknown>>,
-): Topic | null {
+export function topicOf({ words = {}, phases = [] }: Phases, kind: string, fields: Fields): Topic | null {
   if (!phases.includes(kind)) return null;
   const isNil = fields["digest"] === null && phases.length > 2 && kind !== phases[0];
   const digest = fields["digest"] === null && !isNil ? EMPTY_DIGEST : fields["digest"];
   const [seq, view] = [fields[words.seq ?? "seq"], fields[words.view ?? "view"]];
-  const isDigest = typeof digest === "string" && /^[0-9a-f]{64}$/.test(digest);
-  return isNatural(seq) && isNatural(view) && isDigest ? { seq, view, digest } : null;
-}
-
-function isNatural(value: unknown): value is number {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
+  return isNatural(seq) && isNatural(view) && isDigest(digest) ? { seq, view, digest } : null;
 }
 
 /** A proposal or vote, or all votes of a certificate. */
@@ -36,7 +29,7 @@ export interface Said {
 }
 
 /** What a message says, and what its certificates prove. Other fields are not searched, because a liar can put anything into them. */
-export function* saidIn(own: Phases, message: Readonly<Record<string, unknown>>, by: number): Iterable<Said> {
+export function* saidIn(own: Phases, message: Fields, by: number): Iterable<Said> {
   const kind = typeof message["kind"] === "string" ? message["kind"] : "";
   const topic = topicOf(own, kind, message);
   if (topic !== null) yield { kind, topic, by: [by], batch: message["batch"] };
@@ -69,7 +62,7 @@ function idsOf(said: readonly Said[]): readonly number[] {
 }
 
 /** The votes of one view for one batch. `prepared` is true if this replica knows a quorum of first-round votes, which locks the batch. */
-function votesFor(own: Phases, said: readonly Said[], topic: Topic, quorum: number) {
+function votesFor({ protocol: own, system }: HostState, said: readonly Said[], topic: Topic) {
   const votes = said.filter((each) => each.topic.view === topic.view && isAbout(each, topic));
   const [proposal, first] = own.phases ?? [];
   const of = (phase: string | undefined) => idsOf(votes.filter(({ kind }) => kind === phase));
@@ -77,47 +70,37 @@ function votesFor(own: Phases, said: readonly Said[], topic: Topic, quorum: numb
   return {
     prePrepared: votes.some(({ kind }) => kind === proposal),
     prepares,
-    prepared: prepares.length >= quorum,
+    prepared: prepares.length >= system.quorum,
     commits: of(own.phases?.at(-1)),
   };
 }
 
 /** The batches after `executed` that this replica has heard of. Numbers above `high` are left out, because a liar can vote for any number. */
-export function undecided(
-  own: Phases,
-  all: Iterable<Said>,
-  [executed, high]: readonly [number, number],
-  quorum: number,
-): readonly SlotStatus[] {
+export function undecided(r: HostState, all: Iterable<Said>): readonly SlotStatus[] {
   const bySeq = new Map<number, Said[]>();
   for (const said of all) {
     const { seq, view } = said.topic;
     const others = bySeq.get(seq) ?? [];
     const latest = others[0]?.topic.view ?? -1;
     // Keep only the latest view of each number, because all replicas vote again in a later view.
-    if (seq > executed && seq <= high && view >= latest) bySeq.set(seq, view === latest ? [...others, said] : [said]);
+    if (seq > r.lastExecuted && seq <= r.high && view >= latest) bySeq.set(seq, view === latest ? [...others, said] : [said]);
   }
   const slots = [...bySeq.values()].map((said): SlotStatus => {
-    const { topic } = (said.find(({ kind }) => kind === own.phases?.[0]) ?? said[0]) as Said;
+    const { topic } = (said.find(({ kind }) => kind === r.protocol.phases?.[0]) ?? said[0]) as Said;
     const { seq, view, digest } = topic;
     const batch = said.find((each) => each.batch instanceof Batch && isAbout(each, topic))?.batch;
     const summary = batch instanceof Batch ? batch.summary : undefined;
     const contrary = idsOf(said.filter((each) => !isAbout(each, topic)));
-    const progress = { ...votesFor(own, said, topic, quorum), committed: false, executed: false, contrary };
+    const progress = { ...votesFor(r, said, topic), committed: false, executed: false, contrary };
     return slotOf(seq, view, { digest: digest as Batch["digest"], summary }, progress);
   });
   return slots.sort((a, b) => a.seq - b.seq);
 }
 
 /** An executed batch, with the votes that this replica has heard and the votes in the decision's proof. `view` is used if there is no proof. */
-export function decided(
-  own: Phases,
-  { seq, view, batch, because }: { seq: number; view: number; batch: Batch; because: Message | null },
-  heard: readonly Said[],
-  quorum: number,
-): SlotStatus {
-  const proof = [...saidAmong(own, Object.values(because ?? {}), -1)];
+export function decided(r: HostState, { seq, view, batch, because }: Executed, heard: readonly Said[]): SlotStatus {
+  const proof = [...saidAmong(r.protocol, Object.values(because ?? {}), -1)];
   const topic = proof.find((each) => isAbout(each, { seq, digest: batch.digest }))?.topic ?? { seq, view, digest: batch.digest };
-  const votes = votesFor(own, [...proof, ...heard.filter((each) => each.topic.seq === seq)], topic, quorum);
+  const votes = votesFor(r, [...proof, ...heard.filter((each) => each.topic.seq === seq)], topic);
   return slotOf(seq, topic.view, batch, { ...votes, prePrepared: true, committed: true, executed: true });
 }

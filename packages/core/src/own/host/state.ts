@@ -1,31 +1,54 @@
 import type { ReplicaId, SeqNum } from "../../ids.js";
 import type { Signed } from "../../machine.js";
-import { CheckpointingReplica, Lag } from "../../recovery/replica.js";
+import { CheckpointingReplica, Lag, type StateRules } from "../../recovery/replica.js";
 import type { Batch } from "../../replication/batch.js";
-import type { Message } from "../interface.js";
-import type { HostMessage, HostRecord, Status } from "./messages.js";
+import type { Message, Protocol } from "../interface.js";
+import { type Tally, talliesOf } from "./heard.js";
+import { codec, type HostMessage, type HostRecord, recordCodec, type Status } from "./messages.js";
+import type { Places, SignedVote } from "./values.js";
 
 /** A hosted protocol's window is this many batches larger than that of other protocols. At its end, a replica waits for a stable checkpoint. */
 const SPARE_BATCHES = 16;
 
-export interface Decision {
-  readonly batch: Batch;
-  readonly because: Message | null;
-}
-
-/** A decision, and the epoch of the votes that made it. */
-export interface DecisionAt extends Decision {
-  readonly epoch: number;
-}
+export type Decision = Readonly<{ batch: Batch; because: Message | null }>;
+/** `epoch` is the epoch of the votes that made the decision. */
+export type DecisionAt = Decision & Readonly<{ epoch: number }>;
+export type Executed = Decision & Readonly<{ seq: number; view: number }>;
+export type Unproven = Readonly<{ proposal: SignedVote; batch: Batch; seq: number }>;
+export type Context = Pick<HostState, "config" | "system" | "ports" | "service">;
 
 /** What a replica of a hosted protocol has besides the protocol's own memory. */
 export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
-  /** The decisions after the stable checkpoint, by sequence number. */
+  readonly protocol: Protocol;
+  readonly toleratesLies: boolean;
+  readonly isWindowed: boolean;
+  readonly asksAll: boolean;
+  readonly tallies: readonly Tally[];
+  readonly places: Places;
+
+  /** The decisions after the stable checkpoint. */
   readonly decisions = new Map<SeqNum, DecisionAt>();
   override readonly catchUp = new Lag<DecisionAt>();
-
-  /** The replicas that have said that they are about to stop, and have not reported their state since. */
+  /** The digests of the batches that are already on disk (log.ts). */
+  written = new Set<string>();
+  /** At most one proposal for each sender and sequence number (vouching.ts). */
+  readonly unproven = new Map<string, Unproven>();
+  /** The replicas that have said that they are about to stop, and have sent no status since. */
   readonly leaving = new Set<ReplicaId>();
+  /** The replicas to which this replica has resent its latest messages in this status interval (catch-up.ts). */
+  readonly helped = new Set<ReplicaId>();
+  executedAtTick = -1;
+  stuckTicks = 0;
+
+  constructor(protocol: Protocol, { config, system, ports, service }: Context, rules: StateRules) {
+    super(rules, config, system, ports, service, codec, recordCodec);
+    this.protocol = protocol;
+    this.toleratesLies = protocol.tolerates === "lies";
+    this.isWindowed = protocol.window === true;
+    this.asksAll = protocol.clientsAsk === "all";
+    this.tallies = talliesOf(protocol, system);
+    this.places = new Set(["batch", ...this.tallies.map(({ name }) => name)]);
+  }
 
   /** Whether `leader` is about to stop, so that nobody should wait for it. False if more than f replicas stop, or most views would end at once. */
   isLeaving(leader: number | null): boolean {

@@ -1,6 +1,7 @@
 import { bytesEqual } from "../../bytes.js";
 import { Batch } from "../../replication/batch.js";
 import type { Certificate, Message, Proof } from "../interface.js";
+import { type Fields, fieldsIn, isObject } from "../json.js";
 import type { Own, PackedCertificate } from "./messages.js";
 
 /** A message with its signature. Certificates are made from such votes. */
@@ -16,7 +17,7 @@ export class Certified implements Certificate {
   readonly #packed: PackedCertificate;
 
   /** @param same the names of those `fields` that the votes have in common */
-  constructor(name: string, same: readonly string[], fields: Readonly<Record<string, unknown>>, votes: readonly SignedVote[]) {
+  constructor(name: string, same: readonly string[], fields: Fields, votes: readonly SignedVote[]) {
     for (const field of same) (this as Record<string, unknown>)[field] = fields[field];
     this.votes = Object.freeze(votes.map(({ from, message }) => Object.freeze({ from, message })));
     const payloads: Uint8Array[] = [];
@@ -67,8 +68,7 @@ export class Writer {
   /** Writes all fields except `omitted`. @throws RangeError if the fields contain anything that JSON would lose */
   object(fields: object, omitted: string | null = null): string {
     let text = "";
-    for (const field of Object.keys(fields))
-      if (field !== omitted) text = this.#append(text, field, (fields as Record<string, unknown>)[field]);
+    for (const field of Object.keys(fields)) if (field !== omitted) text = this.#append(text, field, (fields as Fields)[field]);
     return `{${text}}`;
   }
 
@@ -154,15 +154,6 @@ function withParts(value: object, change: (field: string, part: unknown) => unkn
   return parts;
 }
 
-/** Decodes untrusted JSON. */
-export function parsed(body: string): unknown {
-  try {
-    return JSON.parse(body);
-  } catch {
-    return null;
-  }
-}
-
 let latest: { readonly own: Own; readonly fields: Message | null } | null = null;
 
 /**
@@ -171,9 +162,9 @@ let latest: { readonly own: Own; readonly fields: Message | null } | null = null
  */
 export function fieldsOf(own: Own): Message | null {
   if (latest?.own === own) return latest.fields;
-  const body = parsed(own.body);
-  if (isObject(body)) (body as Record<string, unknown>)["kind"] = own.name;
-  latest = { own, fields: isObject(body) ? (body as Message) : null };
+  const body = fieldsIn(own.body);
+  if (body !== null) (body as Record<string, unknown>)["kind"] = own.name;
+  latest = { own, fields: body as Message | null };
   return latest.fields;
 }
 
@@ -208,10 +199,6 @@ export function unpack(
   } catch {
     return null;
   }
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
 /** Returns a text that is the same for equal values: it omits the content of batches and the votes of certificates, and sorts all fields. */

@@ -15,7 +15,7 @@ import type { ReplicaState } from "../state.js";
 
 export function askForCommitted(r: ReplicaState, source: ReplicaId): void {
   r.catchUp.unconfirmed.clear();
-  r.send(source, r.sign<FetchCommitted>({ kind: "fetch-committed", from: (r.lastExecuted + 1) as SeqNum }));
+  r.send(source, r.sign({ kind: "fetch-committed", from: r.nextToExecute }));
 }
 
 /** Asks for the next batches once the last answer is executed. */
@@ -34,7 +34,7 @@ export function onFetchCommitted(r: ReplicaState, { message: { from } }: Signed<
   const committedAt = (seq: SeqNum) => r.catchUp.kept.get(seq) ?? r.log.peek(seq)?.committed;
   answerPull(r, asker, from, committedAt, ({ batch, commits }, seq, last) => {
     const proven = r.config.macs === true ? [] : commits;
-    r.send(asker, r.sign<Committed>({ kind: "committed", seq, commits: proven, last }, batch.bytes));
+    r.send(asker, r.sign({ kind: "committed", seq, commits: proven, last }, batch.bytes));
   });
 }
 

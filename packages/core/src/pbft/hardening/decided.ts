@@ -1,6 +1,6 @@
 import type { ReplicaId, SeqNum } from "../../ids.js";
 import type { Signed } from "../../machine.js";
-import { losePatience, noteAnswer } from "../../recovery/asking.js";
+import { giveUpOn, noteAnswer } from "../../recovery/asking.js";
 import { type Batch, readBatch } from "../../replication/batch.js";
 import { answerBytesMax, proposalBytesMax } from "../../replication/config.js";
 import { endsEpoch } from "../../replication/succession.js";
@@ -48,7 +48,7 @@ export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean
 
 /** While this replica waits to execute the last batch of the epoch, it broadcasts in each status interval that the batch has committed. */
 export function tellEndOfEpoch(r: ReplicaState): void {
-  const seq = (r.lastExecuted + 1) as SeqNum;
+  const seq = r.nextToExecute;
   const end = r.log.peek(seq)?.committed;
   if (!end || !endsEpoch(r, end.batch) || mayEndEpoch(r, seq, end.batch)) return;
   if (r.catchUp.writtenEnd !== seq) r.save({ kind: "decided", seq, view: end.view, batch: end.batch.bytes });
@@ -79,11 +79,8 @@ export function onUnproven(r: ReplicaState, { signer, message, attachment }: Sig
   const isTooLarge = bytes > answerBytesMax(r.config) + proposalBytesMax(r.config);
   if (batch === null || isTooLarge) {
     giveUp(r, from);
-    return r.drop(
-      signer,
-      "committed",
-      attachment === null ? "batch-missing" : isTooLarge ? "batch-too-large" : "batch-malformed",
-    );
+    const flaw = isTooLarge ? "batch-too-large" : "batch-malformed";
+    return r.drop(signer, "committed", attachment === null ? "batch-missing" : flaw);
   }
   unconfirmed.set(seq, batch);
   noteAnswer(r, from);
@@ -106,8 +103,7 @@ function acceptConfirmed(r: ReplicaState): void {
 }
 
 function giveUp(r: ReplicaState, source: ReplicaId): void {
-  losePatience(r, source);
-  r.catchUp.pull = null;
+  giveUpOn(r, source);
   r.catchUp.unconfirmed.clear();
 }
 

@@ -1,7 +1,7 @@
 import type { SeqNum } from "../../ids.js";
 import { noteEpoch } from "../../recovery/joining.js";
 import { epochOf, firstViewOf } from "../../replication/epochs.js";
-import { relayToPrimary } from "../request.js";
+import { relayWaiting } from "../request.js";
 import type { ReplicaState } from "../state.js";
 import { beginPatience } from "./patience.js";
 
@@ -23,5 +23,5 @@ export function enterEpoch(r: ReplicaState): void {
   noteEpoch(r);
   r.emit({ kind: "view-entered", view: r.view, primary: r.primary });
   beginPatience(r);
-  for (const request of [...r.pool.requests()].slice(0, r.config.batchOperationsMax)) relayToPrimary(r, request);
+  relayWaiting(r);
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../../group-by.js";
 import type { ReplicaId } from "../../ids.js";
 import type { Signed } from "../../machine.js";
 import { batchOf } from "../log.js";
@@ -31,12 +32,10 @@ function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
   const min = minSeq(r, V);
   const namedIn = ({ message }: Signed<ViewChange>) =>
     message.prepared.flatMap(({ prePrepare }) => (prePrepare.message.seq > min ? prePrepare.message : []));
-  const named = new Map(V.map((each) => [each, namedIn(each)]));
-  const counts = new Map<string, number>();
   const nameOf = ({ seq, digest }: PrePrepare) => `${seq} ${digest}`;
-  for (const each of [...named.values()].flat()) counts.set(nameOf(each), (counts.get(nameOf(each)) ?? 0) + 1);
-  const isMissing = (each: PrePrepare) => (counts.get(nameOf(each)) ?? 0) < r.system.weakQuorum && lacks(r, each);
-  return new Map([...named].map(([each, batches]) => [each, batches.filter(isMissing)]));
+  const mentions = groupBy(V.flatMap(namedIn), nameOf);
+  const isMissing = (each: PrePrepare) => (mentions.get(nameOf(each))?.length ?? 0) < r.system.weakQuorum && lacks(r, each);
+  return new Map(V.map((each) => [each, namedIn(each).filter(isMissing)]));
 }
 
 function lacks(r: ReplicaState, { seq, digest }: PrePrepare): boolean {

@@ -35,10 +35,6 @@ function timeoutMs({ config, patience }: ReplicaState): number {
   return config.viewChangeTimeoutMs * 2 ** Math.min(Math.max(patience.failedViews - 1, 0), DOUBLINGS_MAX);
 }
 
-export function countFailedView({ patience }: ReplicaState): void {
-  patience.failedViews += 1;
-}
-
 /** Unlike the paper (§4.4), the timer runs for the oldest request. Otherwise, a primary could ignore one client forever. */
 export function adjustTimer(r: ReplicaState): void {
   if (!isBehind(r)) r.patience.wasUpToDate = true;

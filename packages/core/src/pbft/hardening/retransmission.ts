@@ -84,7 +84,7 @@ function lacksBatch(slot: Slot): boolean {
 
 /** If a quorum committed a batch other than the accepted one, the primary lied. Then this replica fetches the committed batch. */
 export function fetchCommittedElsewhere(r: ReplicaState, slot: Slot, { seq, digest }: Commit, from: ReplicaId): void {
-  if (commitsElsewhere(r, slot, digest) !== null) r.send(from, r.sign<FetchBatch>({ kind: "fetch-batch", seq, digest }));
+  if (commitsElsewhere(r, slot, digest) !== null) r.send(from, r.sign({ kind: "fetch-batch", seq, digest }));
 }
 
 /** Returns a quorum of commits for a batch other than the accepted one, or null. */
@@ -99,7 +99,7 @@ export function reasonToDropStatus(r: ReplicaState, _: Status, from: ReplicaId):
 
 export function onStatus(r: ReplicaState, { message: status, payload }: Signed<Status>, from: ReplicaId): void {
   const { lastExecuted, stableSeq } = status;
-  const hasNext = (r.log.peek((r.lastExecuted + 1) as SeqNum)?.prePrepare ?? null) !== null;
+  const hasNext = (r.log.peek(r.nextToExecute)?.prePrepare ?? null) !== null;
   const isBehind = compareProgress(r, from, { payload, lastExecuted }, hasNext);
   if (r.config.macs === true && isBehind) tellDecided(r, from, lastExecuted);
   repeatCheckpoints(r, from, lastExecuted, stableSeq);
@@ -131,7 +131,7 @@ function resend(r: ReplicaState, to: ReplicaId, slot: Slot, status: Status): num
 export function onFetchBatch(r: ReplicaState, { message: { seq, digest } }: Signed<FetchBatch>, from: ReplicaId): void {
   const slot = r.log.peek(seq);
   const batch = slot === null ? undefined : batchOf(slot, digest);
-  if (batch !== undefined) r.send(from, r.sign<BatchMessage>({ kind: "batch", seq, digest }, batch.bytes));
+  if (batch !== undefined) r.send(from, r.sign({ kind: "batch", seq, digest }, batch.bytes));
 }
 
 export function reasonToDropBatch(r: ReplicaState, { seq, digest }: BatchMessage): DropReason | null {

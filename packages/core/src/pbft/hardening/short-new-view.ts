@@ -2,7 +2,7 @@ import type { ReplicaId } from "../../ids.js";
 import type { Signed } from "../../machine.js";
 import { intervalsToWait } from "../../recovery/delays.js";
 import { wholeNewViewBytes } from "../../replication/config.js";
-import { claimOf, type NewView, pbftCodec, type ShortNewView } from "../messages.js";
+import { claimOf, type NewView, pbftCodec } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
 /**
@@ -19,22 +19,19 @@ export function sendNewView(r: ReplicaState, signed: Signed<NewView>): void {
   const { view, viewChanges, prePrepares } = signed.message;
   const named = viewChanges.map(({ signerId, payload }) => ({ signerId, digest: r.ports.hash(payload) }));
   const { signature } = signed;
-  r.broadcast(r.sign<ShortNewView>({ kind: "short-new-view", view, viewChanges: named, prePrepares, signature }));
+  r.broadcast(r.sign({ kind: "short-new-view", view, viewChanges: named, prePrepares, signature }));
 }
 
 /** Returns the new-view that the primary has announced, or null if this replica still lacks some of its view-changes. */
 export function wholeNewView(r: ReplicaState): Signed<NewView> | null {
   const short = r.shortNewView;
   if (short === null) return null;
-  const { view, prePrepares, signature } = short.message;
-  const known = short.message.viewChanges.map(({ signerId, digest }) => ({
-    digest,
-    viewChange: r.viewChanges.get(signerId as ReplicaId),
-  }));
-  const viewChanges = known.flatMap(({ viewChange }) => (viewChange?.message.newView === view ? claimOf(viewChange) : []));
-  if (viewChanges.length < known.length) return null;
+  const { view, viewChanges: named, prePrepares, signature } = short.message;
+  const known = named.map(({ signerId }) => r.viewChanges.get(signerId as ReplicaId));
+  const viewChanges = known.flatMap((each) => (each?.message.newView === view ? claimOf(each) : []));
+  if (viewChanges.length < named.length) return null;
   r.shortNewView = null;
-  if (!known.every(({ viewChange, digest }) => viewChange && r.ports.hash(viewChange.payload) === digest)) return null;
+  if (viewChanges.some(({ payload }, i) => r.ports.hash(payload) !== named[i]?.digest)) return null;
   const message: NewView = { kind: "new-view", view, viewChanges, prePrepares };
   const payload = pbftCodec.encode(message);
   // The check can fail if a liar has signed its view-change in two ways. This replica then gets the whole new-view later, after a status message.

@@ -1,0 +1,23 @@
+export type Fields = Readonly<Record<string, unknown>>;
+
+export function isObject(value: unknown): value is Fields {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function isNatural(value: unknown): value is number {
+  return Number.isSafeInteger(value) && (value as number) >= 0;
+}
+
+export function isDigest(value: unknown): value is string {
+  return typeof value === "string" && /^[0-9a-f]{64}$/.test(value);
+}
+
+/** Decodes untrusted JSON. Returns null if `body` is not an object, or if `replace` throws. `replace` gets every object in `body`. */
+export function fieldsIn(body: string, replace?: (value: Fields, name: string) => unknown): Fields | null {
+  try {
+    const parsed: unknown = JSON.parse(body, replace && ((name, value) => (isObject(value) ? replace(value, name) : value)));
+    return isObject(parsed) ? parsed : null;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,31 @@
+import type { MachineStatus, MessageBase } from "../machine.js";
+import type { ReplicaBase } from "./replica-base.js";
+
+/** The part of `Machine.inspect` that is the same in all protocols. A protocol overrides the empty fields that it can fill. */
+export function plainStatus(
+  r: Pick<ReplicaBase<MessageBase>, "self" | "system" | "pool" | "lastExecuted" | "lostDisk">,
+  view: number,
+  primary: number | null,
+  { seq, stateDigest }: MachineStatus["checkpoint"],
+  highWaterMark: number,
+): MachineStatus {
+  return {
+    view,
+    primary,
+    isPrimary: primary === r.self,
+    viewChange: null,
+    lastExecuted: r.lastExecuted,
+    lowWaterMark: seq,
+    highWaterMark,
+    queued: r.pool.size,
+    waiting: r.pool.oldestNames(),
+    wants: [],
+    checkpointVotes: [],
+    checkpoint: { seq, stateDigest },
+    abstaining: r.lostDisk ? { until: null } : null,
+    transfer: null,
+    slots: [],
+    quorum: r.system.quorum,
+    retained: { slots: 0, votes: 0, requests: r.pool.size, batches: 0, viewChanges: 0, checkpointVotes: 0, snapshots: 1 },
+  };
+}
