@@ -8,7 +8,7 @@ export const CRASH_TOLERANT = {
   replicasFor: (faults: number) => 2 * faults + 1,
   quorums: majorityQuorums,
   checkpointIntervalMax: () => WIRE_LIMITS.slotsMax / 2,
-  /** The protocol assumes that the leader never lies, so the leader's answer is enough. */
+  /** The leader never lies, so its answer is enough. */
   clientRules({ quorum }: QuorumSystem, reads: "ordered" | "fast"): ClientRules {
     if (reads === "fast") throw new RangeError("this protocol orders all reads; only PBFT has fast reads");
     return { answers: 1, liars: 0, quorum, asks: "who-answered" };

@@ -9,19 +9,18 @@ import type { CrashState } from "./state.js";
 
 export type ProtocolStatus = Pick<MachineStatus, "viewChange" | "transfer" | "slots" | "retained">;
 
-/** The rules of one protocol. `M` is the type of the messages between replicas. */
+/** `M` is the type of the messages between replicas. `reasonToDrop` and `onMessage` return null to accept a message. */
 interface Rules<M extends MessageBase, R extends MessageBase> {
   leadership(): Leadership;
-  /** Like `onMessage`, returns the reason to drop the message, or null. */
   reasonToDrop?(from: ReplicaId, message: M): string | null;
   onMessage(from: ReplicaId, signed: Signed<M>): string | null;
   /** `timer` is null when the replica starts. */
   onTimer(timer: string | null): void;
   /** Takes every step that has become possible. */
   advance(): void;
-  /** Lets a replica that lost its disk vote again, but only in `view` and later views. If a protocol omits `join`, the replica never votes again. */
+  /** Lets a replica that lost its disk vote again, from `view` on. Without `join`, such a replica never votes again. */
   join?(view: View): void;
-  /** Returns the records that are still needed. These records and the snapshot replace everything that was saved before (Raft §7). */
+  /** Returns the records that, together with the snapshot, replace the log on disk (Raft §7). */
   restate(): readonly R[];
   inspect(): ProtocolStatus;
 }

@@ -7,17 +7,14 @@ import { type Hash, leafGroups, rootDigest, withLeaves } from "../store/merkle.j
 import { MerkleStore } from "../store/store.js";
 import type { Snapshot } from "../store/trie.js";
 
-/** A part of a state: leaves of its tree, from left to right. Parts are numbered from 0. */
+/** Some leaves of the state's tree, from left to right. Parts are numbered from 0. */
 export interface StatePart {
   readonly part: number;
   readonly last: boolean;
   readonly leaves: readonly Uint8Array[];
 }
 
-/**
- * Encodes a state part by part, because a large state takes seconds, and the replica must answer messages in the meantime. The generator
- * never ends, so the caller must stop after the part whose `last` is true.
- */
+/** Encodes one part at a time, because a large state takes seconds. The generator never ends: stop after the `last` part. */
 export function* partsOf(root: Snapshot, bytesMax: number): Generator<StatePart, never> {
   const groups = leafGroups(root, bytesMax);
   let group = groups.next();
@@ -28,17 +25,15 @@ export function* partsOf(root: Snapshot, bytesMax: number): Generator<StatePart,
   }
 }
 
-/** A state that arrives part by part. */
 export class ArrivingState {
   readonly #parts: (readonly Uint8Array[])[] = [];
   #root: Snapshot = null;
 
-  /** The number of the next part. */
   get next(): number {
     return this.#parts.length;
   }
 
-  /** Returns false if the leaves cannot be read. Computes their digests now, because hashing the whole state at the end would take seconds. */
+  /** Returns false if the leaves cannot be read. Hashes them now, because hashing the whole state at once would take seconds. */
   add(leaves: readonly Uint8Array[], hash: Hash): boolean {
     const grown = withLeaves(this.#root, leaves);
     if (grown === null) return false;

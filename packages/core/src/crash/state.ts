@@ -4,13 +4,13 @@ import { makeValue, type Value } from "../replication/batch.js";
 import { ReplicaBase, type StateAt } from "../replication/replica-base.js";
 import { encodeWire, wireInteger } from "../wire/cbor.js";
 
-/** Returns whether to resend a message that was first sent `ticks` ticks ago. The intervals grow, because links can be slow. */
+/** Whether to resend a message that was first sent `ticks` ticks ago. The pauses grow, because links can be slow. */
 export function due(ticks: number): boolean {
   const waited = ticks - 1;
   return waited > 0 && (waited % 16 === 0 || (waited & (waited - 1)) === 0);
 }
 
-/** Returns the first items that fit into `bytesMax`, but no more than `most` items. The first item is always included. */
+/** Returns the first items, up to `most` items and `bytesMax` bytes. The very first item always fits. */
 export function fitting<T>(items: Iterable<T>, most: number, bytesMax: number, bytesOf: (item: T) => Uint8Array): T[] {
   const taken: T[] = [];
   let bytes = 0;
@@ -25,19 +25,19 @@ export function fitting<T>(items: Iterable<T>, most: number, bytesMax: number, b
 const DOUBLINGS_MAX = 6;
 const CALM_HEARTBEATS = 32;
 const CALM_DOUBLINGS_MAX = 4;
-/** A leader without a majority pauses for this many heartbeat intervals before its next heartbeat. Later pauses double. */
+/** A leader without a majority first pauses for this many heartbeat intervals. Later pauses double. */
 const ALONE_HEARTBEATS = 16;
 
 /**
- * A random timeout after which a replica tries to replace its leader (Raft §5.2; "Paxos Made Simple" §2.4). It doubles with each
- * attempt, because links can be slow, and shrinks again under a lasting leader. Unlike in the papers, the randomness comes from a
- * hash, because a machine must be deterministic.
+ * The random timeout after which a replica tries to replace its leader (Raft §5.2; "Paxos Made Simple" §2.4).
+ * Each attempt doubles the timeout, because links can be slow. A lasting leader lets it shrink again.
+ * Unlike in the papers, the randomness comes from a hash, because a replica must be deterministic.
  */
 export class Patience {
-  /** Attempts to lead, minus one per `CALM_HEARTBEATS` heartbeats. Limited, so that the timeout recovers soon after an outage. */
+  /** How often the timeout has doubled. The count drops by one after `CALM_HEARTBEATS` heartbeats. */
   #attempts = 0;
   #calm = 0;
-  /** How often a leader was replaced although it was only slow. After each such mistake, the timeout takes longer to shrink. */
+  /** How often a leader was replaced although it was only slow. Each such mistake makes the timeout shrink more slowly. */
   #mistakes = 0;
   #isMistaken = false;
   #draws = 0;
@@ -66,7 +66,6 @@ export class Patience {
     if (this.#attempts === 0) this.#mistakes = 0;
   }
 
-  /** Returns a random timeout between `baseMs` and twice `baseMs`, both doubled for each attempt. */
   drawMs(baseMs: number, self: ReplicaId, view: View, { hash }: Pick<Ports, "hash">): number {
     this.#draws += 1;
     const shortest = baseMs * 2 ** this.#attempts;
@@ -79,27 +78,23 @@ export class Patience {
   }
 }
 
-/** Old entries are kept for replicas that are behind, up to this many checkpoint intervals and bytes. */
+/** A replica keeps this many checkpoint intervals and bytes of old entries, for replicas that are behind. */
 export const KEPT = { intervals: 16, bytes: 32 << 20 };
-/**
- * The higher limit for a replica that fetches the state. That replica needs the entries after the state. If they were discarded during the
- * transfer, it would have to fetch a newer state again and again, as long as clients are busy.
- */
+/** A replica that fetches a snapshot needs all later entries. If they were discarded meanwhile, it would have to start over. */
 const KEPT_AFTER_FETCH = { intervals: 512, bytes: 256 << 20 };
-/** A replica that has not answered or asked for this many heartbeats no longer counts as fetching. */
+/** After this many heartbeats of silence, a replica no longer counts as fetching a snapshot. */
 export const FETCHING_TICKS = 64;
 
 export abstract class CrashState<M extends MessageBase, R extends MessageBase> extends ReplicaBase<M, R> {
-  /** The newest snapshot that this replica has taken or received; at first, the initial state. */
   snapshot = this.stateNow();
   readonly patience = new Patience();
   readonly others = Array.from({ length: this.config.replicas }, (_, id) => id as ReplicaId).filter((id) => id !== this.self);
-  /** The number of heartbeat intervals in a row in which this leader has had no majority. */
+  /** For how many heartbeat intervals this leader has had no majority. */
   #alone = 0;
-  /** Entries up to this sequence number are kept only for replicas that fetch the state. */
+  /** Entries up to this sequence number are kept only for replicas that fetch a snapshot. */
   keptForFetching = 0;
 
-  /** The last sequence number that this replica can order. This limit bounds its memory use. */
+  /** The last sequence number that this replica can order. The limit bounds its memory. */
   get high(): SeqNum {
     return Math.min(this.snapshot.seq + this.window, INTEGER_MAX) as SeqNum;
   }
@@ -114,8 +109,8 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   }
 
   /**
-   * Returns whether to send a heartbeat. A leader without a majority rarely does, because its heartbeats would prevent an election. It does not
-   * stop completely: if two replicas lead and all others have lost their disks, the two leaders would never hear of each other.
+   * Whether to send a heartbeat. A leader without a majority sends few, because heartbeats prevent an election.
+   * It still sends some. Otherwise, two leaders would never hear of each other if all other replicas have lost their disks.
    */
   speaksAsLeader(hasMajority: boolean): boolean {
     this.#alone = hasMajority ? 0 : this.#alone + 1;
@@ -128,9 +123,9 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   }
 
   /**
-   * Returns the highest sequence number whose entry can be discarded.
-   * @param wanted the last sequence numbers of replicas that are behind, and need the entries after them
-   * @param fetched the same for replicas that fetch a state, and need the entries after it
+   * Returns the last sequence number whose entry can be discarded.
+   * @param wanted for each replica that is behind, the last entry that it has
+   * @param fetched the same, but only for the replicas that fetch a snapshot
    */
   lastDiscardable(wanted: readonly number[], bytesAt: (seq: number) => number, fetched: readonly number[]): number {
     const latest = this.snapshot.seq;

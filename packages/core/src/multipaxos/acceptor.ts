@@ -15,13 +15,13 @@ const PROMISE_PROPOSALS_MAX = 1024;
 /** Phase 1b (§2.2): promises the ballot, and reports what this acceptor has accepted in all instances >= `from` (§3). */
 export function onPrepare(r: PaxosState, sender: ReplicaId, { message }: { message: Prepare }): PaxosDropReason | null {
   const { ballot, from } = message;
-  // A replica without a state (succession.ts) still promises, because it has accepted nothing. Otherwise, no leader might arise to send it the state.
+  // A new member promises even before it has the cluster's state (replication/succession.ts), because it needs a leader to get that state.
   if (r.lostDisk) return "abstaining";
   if (ballot < r.promised) return refuse(r, sender, ballot);
   // The owner of this ballot has already finished phase 1.
   if (ballot === r.entered) return "duplicate";
   follow(r, ballot);
-  // Older instances are kept only for replicas that fetch the state. They are chosen, so the promise omits them.
+  // The instances up to `low` are chosen, so the promise omits them even if this replica still has some.
   const low = Math.max(r.low, r.high - r.keptMax) as SeqNum;
   const known = r.instances.from(Math.max(from, low + 1) as SeqNum).flatMap(({ seq, chosen, accepted }) => {
     const proposal = chosen ?? accepted;
@@ -34,8 +34,8 @@ export function onPrepare(r: PaxosState, sender: ReplicaId, { message }: { messa
 }
 
 /**
- * §2.2: tells the proposer about the higher ballot, so that the proposer abandons its own. A replica that lost its disk stays silent,
- * unless it has promised a ballot of a later epoch. It might then be the only replica that knows of that epoch's ballots (epochs.ts).
+ * §2.2: tells the proposer about the higher ballot. A replica that lost its disk usually stays silent. But ballots jump when a replica
+ * joins again (replication/epochs.ts), and this replica might be the only one that knows of the jump.
  */
 function refuse(r: PaxosState, to: ReplicaId, ballot: Ballot, reason: PaxosDropReason = "ballot-old"): PaxosDropReason {
   if (!r.lostDisk || epochOf(r.promised) > epochOf(ballot))
@@ -44,8 +44,8 @@ function refuse(r: PaxosState, to: ReplicaId, ballot: Ballot, reason: PaxosDropR
 }
 
 /**
- * Phase 2b (§2.2): accepts the proposal unless this replica has promised a higher ballot (P1a). Unlike in the paper, accepting a
- * proposal also promises its ballot. A replica that lost its disk only keeps the value, to execute it once it is chosen.
+ * Phase 2b (§2.2): accepts the proposal unless this replica has promised a higher ballot (P1a). Unlike in the paper, accepting a proposal
+ * also promises its ballot. A replica that lost its disk accepts nothing, but keeps the value in order to execute it later.
  */
 export function onAccept(r: PaxosState, leader: ReplicaId, { message, attachment }: Signed<Accept>): PaxosDropReason | null {
   const { ballot, seq, digest, chosen } = message;

@@ -2,8 +2,8 @@ import { SHARED_REASONS } from "../crash/drop-reasons.js";
 import { bound, fault, repeat, timing } from "../replication/explanations.js";
 
 /**
- * Why a replica drops a message. Section numbers refer to Lamport, "Paxos Made Simple", 2001. To add a reason, return it from the function that handles
- * the message, and test it in packages/core/test/multipaxos/drop-reasons.test.ts. Use `fault` only for what no correct replica can cause.
+ * To add a reason, return it from the message's handler, and test it in packages/core/test/multipaxos/drop-reasons.test.ts.
+ * Use `fault` only for what no correct replica can cause. The sections are those of "Paxos Made Simple".
  */
 export const DROP_REASONS = {
   ...SHARED_REASONS,

@@ -47,7 +47,7 @@ function acceptRequest(r: PaxosState, seq: SeqNum, { ballot, value }: Proposal):
   return r.sign<Accept>({ kind: "accept", ballot, seq, digest: value.digest, chosen: r.lastExecuted }, value.bytes);
 }
 
-/** True if no majority has answered for a long time (`speaksAsLeader`). */
+/** True if no majority has answered for a long time. */
 export function isUnanswered({ leading, system, tick, heartbeatMs }: PaxosState): boolean {
   if (leading === null) return false;
   const { since, heardAt, patienceMs } = leading;
@@ -55,7 +55,7 @@ export function isUnanswered({ leading, system, tick, heartbeatMs }: PaxosState)
   return !isRecent(since) && 1 + [...heardAt.values()].filter(isRecent).length < system.quorum;
 }
 
-/** Unlike in the paper, acceptors answer heartbeats. Otherwise, a leader that nobody can reach would keep its place forever. */
+/** Unlike in the paper, acceptors answer heartbeats. Otherwise, a leader that hears nobody would never be replaced. */
 export function onAlive(r: PaxosState, from: ReplicaId, { message }: Signed<Alive>): PaxosDropReason | null {
   if (r.leading?.ballot !== message.ballot) return "not-leading";
   r.leading.heardAt.set(from, r.tick);

@@ -2,7 +2,7 @@ import { executeRequests, reply } from "../replication/requests.js";
 import type { PaxosRecord } from "./records.js";
 import type { Instance, PaxosState, Proposal } from "./state.js";
 
-/** Returns false if the next chosen value is not known yet (§3). Only the leader replies to the clients. */
+/** §3: executes the next instance. Returns false if its chosen value is not known yet. Only the leader replies to clients. */
 export function executeNext(r: PaxosState): boolean {
   const instance = r.instances.get(r.nextToExecute);
   const chosen = instance && chosenIn(r, instance);

@@ -2,7 +2,7 @@ import type { View } from "../ids.js";
 import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../replication/messages.js";
 import { boolean, bytes, codecOf, digest, integer, list, shape, struct, type UnionOf } from "../wire/schema.js";
 
-/** The number of a proposal (§2.2), an integer >= 0. Only replica b mod n proposes in ballot b. */
+/** The number of a proposal (§2.2). Only replica b mod n proposes in ballot b. */
 export type Ballot = View;
 const ballot = view;
 
@@ -16,7 +16,7 @@ const SHAPES = {
     /** The acceptor has executed and discarded the instances up to `low`. They are chosen, but the promise omits them. */
     low: seq,
     executed: seq,
-    /** The chosen or last accepted value of each instance, in order of `seq`. A correct acceptor never reaches the list's size limit. */
+    /** The chosen or last accepted value of each instance, in order of `seq`. */
     accepted: list(struct({ seq, ballot, digest, bytes: bytes(WIRE_LIMITS.nodeBytesMax) }), 1.5 * WIRE_LIMITS.slotsMax),
     complete: boolean,
   }),
@@ -24,17 +24,17 @@ const SHAPES = {
   refused: shape(34, { ballot, promised: ballot, executed: seq }),
   /** Phase 2a (§2.2): asks acceptors to accept the attached value. Every instance up to `chosen` is chosen. */
   accept: shape(35, { ballot, seq, digest, chosen: seq }),
-  /** Phase 2b (§2.2): the sender has accepted the proposal. It tells only the leader, which is the distinguished learner (§2.3). */
+  /** Phase 2b (§2.2): the sender has accepted the proposal. Only the leader hears of it, as the distinguished learner (§2.3). */
   accepted: shape(36, { ballot, seq, digest }),
   /** Every instance up to `chosen` is chosen. */
   heartbeat: shape(37, { ballot, chosen: seq }),
   /** Answers a heartbeat. */
   alive: shape(42, { ballot, executed: seq }),
   fetch: shape(38, { from: seq }),
-  /** A chosen value, and the ballot in which the sender learned it. `last` is true at the end of an answer to `fetch`. */
+  /** Answers `fetch` with a chosen value, and the ballot in which the sender learned it. `last` ends the answer. */
   chosen: shape(39, { ballot, seq, digest, last: boolean }),
   "fetch-snapshot": shape(40, { seq, part: integer() }),
-  /** One part of the state after `seq`. It contains leaves of the state tree, from left to right. Parts are numbered from 0. */
+  /** One part of the state after `seq` (crash/state-parts.ts). */
   snapshot: shape(41, {
     seq,
     stateDigest: digest,

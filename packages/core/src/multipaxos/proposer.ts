@@ -9,7 +9,7 @@ import { enter, follow, lead, nextBallot, noteExecuted, ownerOf, type PaxosState
 
 export const SILENCE_TIMER = "silence";
 
-/** If a replica hears nothing from a leader before the timer fires, it starts phase 1 (§2.4; see `Patience`). */
+/** §2.4: a replica starts phase 1 if it hears from no leader for a random time. */
 export function adjustSilence(r: PaxosState): void {
   const waits = r.leading === null && r.candidacy === null && !r.abstaining;
   if (waits && (r.heard || !r.silenceTimed)) {
@@ -31,8 +31,8 @@ export function onSilence(r: PaxosState): void {
 }
 
 /**
- * §2.2: a proposer abandons its ballot if it hears of a higher one. But if that ballot is higher because a replica has joined again
- * (epochs.ts), the old leader is still the best proposer, so it does not wait for its timer.
+ * §2.2: a proposer abandons its ballot if it hears of a higher one. When a replica that lost its disk joins again, ballots jump
+ * (replication/epochs.ts). The leader has not failed then, so it starts phase 1 again at once.
  */
 export function abandonBallot(r: PaxosState, higher: Ballot, from: ReplicaId): void {
   const isForced = r.leading !== null && beginsEpoch(r, r.promised, higher);
@@ -42,7 +42,7 @@ export function abandonBallot(r: PaxosState, higher: Ballot, from: ReplicaId): v
 
 function startPhase1(r: PaxosState, above: Ballot, because: string): void {
   const ballot = nextBallot(r.self, above, r.system.replicas);
-  // Stop if the ballots of this epoch are used up, because higher ballots belong to the next epoch. In practice, that never happens.
+  // Higher ballots are reserved for the time after a replica has joined again. In practice, ballots never run out.
   if (ballot > INTEGER_MAX || epochOf(ballot) > Math.max(epochOf(above), r.state.epoch.number)) return;
   r.patience.countAttempt();
   follow(r, ballot);
@@ -53,8 +53,8 @@ function startPhase1(r: PaxosState, above: Ballot, because: string): void {
 }
 
 /**
- * Resends the prepare request to replicas whose promise is incomplete. Unlike in the paper, the ballot stays the same. Otherwise,
- * a replica that was cut off would return with a much higher ballot than the others.
+ * Resends the prepare request to the acceptors whose promise is incomplete. Unlike in the paper, the ballot stays the same.
+ * Otherwise, a replica that was cut off would return with a much higher ballot, and depose the leader.
  */
 export function prepareAgain(r: PaxosState): void {
   const { candidacy } = r;
@@ -67,8 +67,8 @@ export function prepareAgain(r: PaxosState): void {
 }
 
 /**
- * Any replica can start phase 1 at any time (§2.4). So a leader that is about to stop picks the acceptor that it heard from last, and promises
- * that acceptor's next ballot without being asked. That acceptor then takes over.
+ * A leader that is about to stop picks the acceptor that it heard from last, and promises that acceptor's next ballot without being asked.
+ * The acceptor then starts phase 1, as any replica may (§2.4).
  */
 export function handOver(r: PaxosState): void {
   if (r.leading === null) return;
@@ -94,8 +94,7 @@ export function onPromise(r: PaxosState, from: ReplicaId, { message }: Signed<Pr
   noteExecuted(r, from, message.executed);
   const last = message.accepted.at(-1);
   const next = message.complete || last === undefined ? null : ((last.seq + 1) as SeqNum);
-  // Drop the proposals up to `low`, so that a promise that never ends cannot fill the memory. They are not needed, because the promise
-  // counts only once the candidate has executed the instances up to `low`.
+  // The candidate must execute the instances up to `low` anyway (`leadWhenPromised`). Dropping their proposals bounds its memory.
   const accepted = new Map([...(before?.accepted ?? []), ...proposals].filter(([seq]) => seq > message.low));
   candidacy.promises.set(from, { low: message.low, next, accepted });
   if (next !== null) r.send(from, r.sign({ kind: "prepare", ballot: message.ballot, from: next }));
@@ -118,8 +117,8 @@ function readProposals(r: PaxosState, { ballot, from, low, accepted, complete }:
 }
 
 /**
- * §2.2: a candidate leads once a majority has promised. A promise omits the instances that its acceptor has discarded, so the promise
- * counts only after the candidate has executed those instances. Otherwise, the candidate could replace a chosen value.
+ * §2.2: a candidate leads once a majority has promised. A promise omits the instances that its acceptor has discarded.
+ * So the promise counts only once the candidate has executed those instances. Otherwise, the candidate could replace a chosen value.
  */
 export function leadWhenPromised(r: PaxosState): void {
   const { candidacy } = r;
@@ -137,7 +136,7 @@ export function leadWhenPromised(r: PaxosState): void {
   r.broadcast(r.sign({ kind: "heartbeat", ballot, chosen: r.lastExecuted }));
 }
 
-/** P2c: of the proposals accepted in one instance, the leader must propose the value of the one with the highest ballot. */
+/** P2c: in each instance, the leader must propose the value that was accepted in the highest ballot. */
 function keepHighest(inherited: Map<SeqNum, Proposal>, seq: SeqNum, proposal: Proposal | null): void {
   const known = inherited.get(seq);
   if (proposal !== null && (known === undefined || proposal.ballot > known.ballot)) inherited.set(seq, proposal);

@@ -12,9 +12,8 @@ const RECORDS = {
   learned: shape(4, { seq, ballot, value: recordBytes }),
   leaves: shape(5, { seq, leaves }),
   installed: shape(6, { seq, stateDigest: digest }),
-  /** The replica lost its earlier records. */
+  /** The replica has lost its disk. It does not vote until `trusted-again`. */
   amnesia: shape(7, {}),
-  /** The replica has joined again. */
   "trusted-again": shape(8, {}),
 };
 export type PaxosRecord = UnionOf<typeof RECORDS>;

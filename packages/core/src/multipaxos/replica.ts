@@ -36,7 +36,7 @@ const HANDLERS: { readonly [M in ReplicaMessage as M["kind"]]: Handler<M> } = {
 
 const TICK_TIMER = "tick";
 
-/** Messages that can require large answers. Each replica gets at most `ANSWERS_MAX` such answers between two ticks. */
+/** These messages can have large answers. Each replica gets at most `ANSWERS_MAX` such answers per tick. */
 const COSTLY: ReadonlySet<PaxosMessage["kind"]> = new Set(["prepare", "fetch", "fetch-snapshot"]);
 const ANSWERS_MAX = 64;
 
@@ -58,9 +58,9 @@ export const paxosReplica: Protocol<PaxosMessage>["replica"] = (config, ports, s
     },
     advance: () => advance(r),
     join(ballot) {
-      // While it abstained, this replica kept accepted values only in memory, so it saves them now.
+      // Since the loss of its disk, this replica has kept accepted values only in memory.
       for (const { seq, accepted } of r.instances.from(r.nextToExecute)) if (accepted) r.save(acceptedRecord(seq, accepted));
-      // Save the ballot before `trusted-again`, so that a crash between the two records can't let the replica vote in earlier ballots.
+      // Save the ballot first. Otherwise, a crash between the two records could let this replica vote in earlier ballots.
       follow(r, ballot);
       r.save({ kind: "trusted-again" });
       r.heard = true;
@@ -105,7 +105,7 @@ function order(r: PaxosState): void {
     leadWhenPromised(r);
     propose(r);
     while (executeNext(r)) catchUp.takeSnapshot(r);
-    // Repeat after an execution, because it makes room for more instances, and can complete a majority of promises (see `leadWhenPromised`).
+    // An execution makes room for more instances, and can make a promise count (`leadWhenPromised`).
   } while (r.lastExecuted > executed);
 }
 

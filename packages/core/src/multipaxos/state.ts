@@ -12,7 +12,7 @@ export type Proposal = Readonly<{ ballot: Ballot; value: Value }>;
 export interface Instance {
   readonly seq: SeqNum;
   accepted: Proposal | null;
-  /** The acceptors known to have accepted the proposal in `accepted`. Only the leader hears from all of them. */
+  /** The acceptors that are known to have accepted `accepted`. Only the leader hears from all of them. */
   readonly acceptors: Set<ReplicaId>;
   /** The chosen value, and the ballot in which this replica learned it. */
   chosen: Proposal | null;
@@ -24,7 +24,7 @@ export function acceptedRecord(seq: SeqNum, { ballot, value }: Proposal): PaxosR
 }
 
 class Instances extends Map<SeqNum, Instance> {
-  /** Creates the instance if it does not exist yet. The caller must ensure that `seq` is above `low` and not above `high`. */
+  /** Creates the instance if necessary. `seq` must be above `low`, and at most `high`. */
   at(seq: SeqNum): Instance {
     const instance = this.get(seq) ?? { seq, accepted: null, acceptors: new Set(), chosen: null, proposedAt: 0 };
     this.set(seq, instance);
@@ -44,14 +44,14 @@ class Instances extends Map<SeqNum, Instance> {
 export interface Leading {
   readonly ballot: Ballot;
   next: SeqNum;
-  /** For each instance, the proposal with the highest ballot that phase 1 found. Its value must be proposed again (P2c). */
+  /** For each instance, the highest proposal that phase 1 found. The leader must propose its value again (P2c). */
   readonly inherited: ReadonlyMap<SeqNum, Proposal>;
   /** The last instance for which phase 1 found a proposal. The leader fills all earlier gaps with no-ops (§3). */
   readonly inheritedUpTo: SeqNum;
-  /** `since` is the tick in which this replica began to lead. `heardAt` has the tick in which it last heard from each acceptor. */
+  /** `since` and `heardAt` are ticks: when this replica began to lead, and when it last heard from each acceptor. */
   readonly since: number;
   readonly heardAt: Map<ReplicaId, number>;
-  /** If no majority answers for this long, the leader sends heartbeats only rarely (`speaksAsLeader`). */
+  /** An acceptor that is silent for this long no longer counts towards the leader's majority. */
   readonly patienceMs: number;
 }
 
@@ -84,14 +84,14 @@ type Transfer = Readonly<{ source: ReplicaId; seq: SeqNum; stateDigest: Digest; 
 interface Fetching {
   readonly from: SeqNum;
   readonly tick: number;
-  /** True if the replica fetches the state before `from`, or has fetched it and not caught up yet. */
+  /** True if the replica needs `from` because it fetches, or has just fetched, the snapshot before `from`. */
   readonly afterState?: boolean;
 }
 
 /** Each replica is a proposer, an acceptor and a learner (§2.5). */
 export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   promised = 0 as Ballot;
-  /** `promised` if that ballot has a leader, otherwise null. Ballot 0 needs no phase 1, because no ballot is lower. */
+  /** Equals `promised` if that ballot has a leader. Null otherwise. */
   entered: Ballot | null = 0 as Ballot;
   leading: Leading | null = null;
   candidacy: Candidacy | null = null;
@@ -106,7 +106,7 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   readonly executedBy = new Map<ReplicaId, SeqNum>();
 
   tick = 0;
-  /** True if the silence timer must restart, because the replica heard from the leader or the ballot changed. */
+  /** True if the silence timer must restart at the end of this step. */
   heard = false;
   silenceTimed = false;
 
@@ -114,11 +114,11 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   transfer: Transfer | null = null;
   /** The snapshot part last sent to each replica, and the parts after it. */
   readonly cursors = new Map<ReplicaId, { current: SnapshotPart; readonly parts: Iterator<SnapshotPart, never> }>();
-  /** For each replica, the first instance in its latest `fetch` message, and the tick at which the message arrived. */
+  /** Each replica's latest `fetch`, and the tick in which it arrived. */
   readonly fetching = new Map<ReplicaId, Fetching>();
   readonly answered = new Map<ReplicaId, number>();
 
-  /** Maximum number of instances to keep above `low`: the window, plus the instances kept for replicas that are behind. */
+  /** The most instances above `low`: the window, and older instances for replicas that are behind. */
   get keptMax(): number {
     return (KEPT.intervals + 1) * this.config.checkpointInterval + this.window;
   }
@@ -133,7 +133,6 @@ export function ownerOf(ballot: Ballot, replicas: number): ReplicaId {
   return (ballot % replicas) as ReplicaId;
 }
 
-/** The lowest ballot above `above` that belongs to `self`. */
 export function nextBallot(self: ReplicaId, above: Ballot, replicas: number): Ballot {
   const own = above - ownerOf(above, replicas) + self;
   return (own > above ? own : own + replicas) as Ballot;
@@ -147,7 +146,7 @@ export function follow(r: PaxosState, ballot: Ballot): void {
   r.save({ kind: "ballot", ballot });
 }
 
-/** Ends this replica's leadership or candidacy. It can lead again only in a higher ballot. */
+/** This replica can lead again only in a higher ballot. */
 export function stepDown(r: PaxosState): void {
   r.entered = null;
   r.leading = null;
@@ -163,7 +162,7 @@ export function lead(r: PaxosState, ballot: Ballot, inherited: Leading["inherite
   r.leading = { ballot, next: r.nextToExecute, inherited, inheritedUpTo, since: r.tick, heardAt: new Map(), patienceMs };
 }
 
-/** Notes that the ballot's owner has finished phase 1 and is now the leader. */
+/** The ballot's owner has finished phase 1, and now leads. */
 export function enter(r: PaxosState, ballot: Ballot): void {
   follow(r, ballot);
   if (r.entered === ballot) return;
@@ -171,7 +170,7 @@ export function enter(r: PaxosState, ballot: Ballot): void {
   r.emit({ kind: "view-entered", view: ballot, primary: ownerOf(ballot, r.system.replicas) });
 }
 
-/** Notes that the leader has executed every instance up to `chosen`. `ballot` must not be below the promised one. */
+/** The leader has executed every instance up to `chosen`. `ballot` must not be below `promised`. */
 export function noteLeader(r: PaxosState, from: ReplicaId, ballot: Ballot, chosen: SeqNum): void {
   enter(r, ballot);
   r.heard = true;

@@ -9,7 +9,7 @@ import type { Ballot } from "./messages.js";
 import type { PaxosRecord } from "./records.js";
 import { acceptedRecord, lead, type PaxosState } from "./state.js";
 
-/** Rebuilds the state (§2.5). A former leader does not continue to lead. @throws RecoveryError if a record cannot be read */
+/** §2.5. A restarted leader no longer leads. @throws RecoveryError if a record cannot be read */
 export function recover(r: PaxosState, saved: SavedState): void {
   const state = r.provenState(saved);
   if (state !== null) installState(r, state);
@@ -36,7 +36,7 @@ function apply(r: PaxosState, record: PaxosRecord): void {
       const value = writtenValue(r, record);
       r.promised = Math.max(r.promised, ballot) as Ballot;
       if (seq <= r.low) return;
-      // The log is intact, but K was larger when this record was written.
+      // The log is intact, but the checkpoint interval was larger when this record was written.
       if (seq > r.high) throw new RangeError(INTERVAL_TOO_SMALL);
       const instance = r.instances.at(seq);
       if (instance.accepted !== null && instance.accepted.ballot > ballot) return;

@@ -15,7 +15,7 @@ const FIELDS: Readonly<Record<keyof Protocol, true>> = {
 };
 const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = { of: true, same: true, votes: true, fewer: true };
 
-/** Removes fields that modules for earlier releases used with another meaning, such as `replicas: 4`, so that those fields have no effect. */
+/** Removes fields that had another meaning in earlier releases, such as `replicas: 4`. */
 export function withoutEarlierFields(own: Protocol): Protocol {
   const rules = Object.entries(own.certificates ?? {});
   if (!hasOtherMeaning(own.replicas) && !rules.some(([, rule]) => hasOtherMeaning(rule?.votes))) return own;
@@ -36,8 +36,8 @@ function hasOtherMeaning(value: unknown): boolean {
 }
 
 /**
- * Returns the fields that bft does not know. Modules can have them, for example because they were written for another version.
- * @throws RangeError if a field is probably misspelt, because bft would then run a different protocol than the user expects
+ * A module for another version can have fields that bft does not know.
+ * @throws RangeError if a field is probably misspelt, because bft would then run another protocol than the user expects
  */
 export function unknownFields(name: string, own: Protocol): readonly string[] {
   const rules = Object.entries(own?.certificates ?? {});
@@ -49,7 +49,7 @@ export function unknownFields(name: string, own: Protocol): readonly string[] {
   ];
 }
 
-/** Says which fields bft ignores, or returns null. @throws RangeError as `unknownFields` */
+/** @throws RangeError as `unknownFields` does */
 export function warningAbout(name: string, own: Protocol): string | null {
   const unknown = unknownFields(name, own);
   return unknown.length === 0 ? null : `warning: ${name} has fields without effect: ${unknown.join(", ")}`;

@@ -14,7 +14,7 @@ export class Guard {
     this.#toleratesLies = toleratesLies;
   }
 
-  /** @throws RangeError if the code throws anything. The error names the protocol. */
+  /** @throws RangeError that names the protocol, if the code throws anything */
   run<T>(code: () => T): T {
     try {
       return code();
@@ -23,7 +23,7 @@ export class Guard {
     }
   }
 
-  /** Runs the code for a message. If the protocol tolerates lies, an error only drops the message, so that no liar can stop this replica. */
+  /** If the protocol tolerates lies, an error only drops the message, so that no liar can stop this replica. */
   handle<T>(code: () => T): T | string {
     if (!this.#toleratesLies) return this.run(code);
     try {

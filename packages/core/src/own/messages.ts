@@ -25,7 +25,7 @@ const unlimited: typeof own = {
   proofs: list(struct(claim), MAX),
 };
 
-/** Records have the same form as messages. Their size has no limit, because a replica trusts its own records. */
+/** Records are messages without size limits, because a replica trusts its own records. */
 export const recordCodec = codecOf<Own>({ own: shape(20, unlimited) }, { depthMax: 3, itemsMax: MAX });
 
 type SignedClaim = Own["proofs"][number];
@@ -58,7 +58,7 @@ export function packed({ kind, ...fields }: Message): Own {
   return { kind: "own", name: kind, body, batches, proofs };
 }
 
-/** These functions decode the batches and proofs in a message. They return null if the bytes or a signature is invalid. */
+/** Both return null if the bytes or a signature is invalid. */
 export interface Readers {
   batch(bytes: Uint8Array): Batch | null;
   proof(claim: SignedClaim): Proof | null;
@@ -81,8 +81,8 @@ export function unpacked({ name: kind, body, batches, proofs }: Own, read: Reade
 }
 
 /**
- * Returns the name of a forbidden field in `value`, if there is one. A liar could use `digest` and `from` in a nested object to
- * imitate a batch or proof. An empty name stands for the message itself.
+ * Returns the name of a forbidden field in `value`. With `digest` or `from`, a nested object could imitate a batch or a proof.
+ * An empty `name` stands for the message itself.
  */
 function reservedIn(name: string, value: unknown): string | undefined {
   return isObject(value) ? (name === "" ? [""] : ["", "digest", "from"]).find((each) => each in value) : undefined;

@@ -18,7 +18,7 @@ import { OwnReplica } from "./replica.js";
 type Tolerance = typeof CRASH_TOLERANT;
 type Common = Tolerance & Pick<Protocol, "name" | "title" | "leaderOf" | "acknowledgesPrefix">;
 
-/** Like `CRASH_TOLERANT`, but f replicas can lie. So a client needs f+1 matching answers. */
+/** f replicas can lie, so a client needs f+1 matching answers. */
 const LIE_TOLERANT: Tolerance = {
   ...CRASH_TOLERANT,
   toleratesLies: true,
@@ -30,7 +30,7 @@ const LIE_TOLERANT: Tolerance = {
   },
 };
 
-/** Makes a user's protocol work like a built-in one. `name` is the path of its module. @throws RangeError if `own` is invalid */
+/** Makes a user's protocol work like a built-in one. `name` is the path of its module. @throws RangeError if `given` is invalid */
 export function ownProtocol(name: string, given: OwnProtocol): Protocol<OwnMessage> | Protocol<HostMessage> {
   if (typeof given?.start !== "function")
     throw new RangeError(
@@ -58,7 +58,7 @@ export function ownProtocol(name: string, given: OwnProtocol): Protocol<OwnMessa
   return own.certificates === undefined ? withProofs(own, common) : hosted(own, common);
 }
 
-/** `sizesOf` checks a protocol's sizes for f = 1 up to this number. Larger clusters use the same formulas. */
+/** `sizesOf` checks a protocol's sizes for f = 1 up to this number. */
 const FAULTS_CHECKED = 3;
 
 /** The number of replicas, and the votes that the largest certificate needs. @throws RangeError if such a protocol cannot work */
@@ -97,7 +97,6 @@ function sizesOf(name: string, own: OwnProtocol, tolerant: Tolerance): Pick<Tole
   return sizes;
 }
 
-/** Runs a protocol that declares its certificates. Other protocols use `withProofs`, as in the first releases. */
 function hosted(own: OwnProtocol, common: Common): Protocol<HostMessage> {
   return {
     ...common,

@@ -37,7 +37,7 @@ export function inspect(r: ReplicaState): MachineStatus {
   };
 }
 
-/** Implements `Machine.memory`. Omits the votes of a slot that has prepared or committed, because it no longer matters who has voted. */
+/** Implements `Machine.memory`. Once votes have formed a quorum, it no longer matters who has voted. */
 export function memory(r: ReplicaState): unknown {
   const { view, inView, viewChanges, newView, lastAssigned, lastExecuted, waitedInVain, preparedBefore, forgotten } = r;
   const slots = r.log.slots().map(({ phase, prepares, commits, committed, certificate, batches }) => ({
@@ -51,7 +51,7 @@ export function memory(r: ReplicaState): unknown {
 
 function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
   const { committed } = slot;
-  // If a batch has committed in this slot, show that batch. A lying primary might have proposed a different one to this replica.
+  // Prefer the committed batch. A lying primary might have proposed another one to this replica.
   const digest = committed?.batch.digest ?? slot.prePrepare?.message.digest ?? null;
   const summary = (digest === null ? undefined : batchOf(slot, digest))?.summary;
   // Show the votes from the view in which the batch committed. Later views can contain new votes for it (§4.4).
@@ -84,7 +84,7 @@ function signersOf(votes: readonly (Signed<Vote> | null)[]): number[] {
   return votes.flatMap((vote) => vote?.signer.id ?? []);
 }
 
-/** Returns what the sender claims. Nothing is checked here, so the contents of a view-change or new-view can be false. */
+/** Nothing is checked here, so the sender's claims can be false. */
 export function statementOf(message: PbftMessage): Statement {
   switch (message.kind) {
     case "pre-prepare":

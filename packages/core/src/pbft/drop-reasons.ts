@@ -1,9 +1,8 @@
 import { bound, fault, repeat, timing } from "../replication/explanations.js";
 
 /**
- * Why a replica drops a message. Section numbers refer to Castro & Liskov, OSDI '99, unless they say TOCS '02. To add a reason, return it from a
- * function `reasonToDrop…`, or call `r.drop` if the check comes later. Use `fault` only for what no correct replica can cause, because the simulator
- * checks that. The compiler demands a case in packages/core/test/pbft/drop-reasons.test.ts.
+ * To add a reason, return it from a function `reasonToDrop…`, or call `r.drop`. Use `fault` only for what no correct replica can cause: the
+ * simulator checks that. The compiler demands a case in packages/core/test/pbft/drop-reasons.test.ts.
  */
 export const DROP_REASONS = {
   "not-from-a-replica": fault("only replicas can send it, but its signer is not a replica", "§4"),

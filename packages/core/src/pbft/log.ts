@@ -6,7 +6,7 @@ import { type Claimed, type ClaimedCertificate, type Commit, claimOf, type PrePr
 /** The progress of a sequence number in the current view (§4.2). */
 export type Phase =
   | { readonly name: "empty" }
-  /** The batch is missing, or is in `unproven` until other replicas vouch for it (hardening/vouching.ts). */
+  /** The batch is missing, or waits in `unproven` until its clients' signatures are trusted (hardening/vouching.ts). */
   | { readonly name: "proposed"; readonly prePrepare: Signed<PrePrepare>; readonly unproven: Batch | null }
   /** The pre-prepare and its batch are accepted. A backup has sent its prepare, unless it abstains. */
   | { readonly name: "pre-prepared"; readonly prePrepare: Signed<PrePrepare> }
@@ -30,12 +30,12 @@ export class Slot {
   readonly prepares = new Map<ReplicaId, Signed<Prepare>>();
   readonly commits = new Map<ReplicaId, Signed<Commit>>();
   committed: CommittedBatch | null = null;
-  /** The certificate from the highest view in which this slot prepared on this replica. A view-change includes it in P (§4.4). */
+  /** From the highest view in which this slot prepared here. A view-change includes it in P (§4.4). */
   certificate: ClaimedCertificate | null = null;
   readonly batches = new Map<Digest, Batch>();
-  /** For each missing batch, the number of status intervals for which this replica has been asking for it in this view. */
+  /** For how many status intervals of this view each missing batch has been requested. */
   readonly asked = new Map<Digest, number>();
-  /** Replicas that were sent the pre-prepare because they voted for another digest (hardening/cross-check.ts). */
+  /** Replicas that voted for another digest, and were shown the pre-prepare (hardening/cross-check.ts). */
   readonly shown = new Set<ReplicaId>();
   /** Replicas that contradicted themselves in this slot. Each is reported once. */
   readonly accused = new Set<ReplicaId>();
@@ -57,10 +57,7 @@ export function matching<V extends Prepare | Commit>(votes: Map<ReplicaId, Signe
   return [...votes.values()].filter((vote) => vote.message.digest === digest);
 }
 
-/**
- * `prepared(m, v, n, i)`: this replica has a pre-prepare for batch m in view v with number n, and matching prepares. Together, the
- * signers of all these messages form a quorum (§4.2).
- */
+/** `prepared(m, v, n, i)`: this replica has a pre-prepare for m, v and n, and matching prepares, together from a quorum (§4.2). */
 export function prepared({ prePrepare, prepares }: Slot, quorum: number): ClaimedCertificate | null {
   if (prePrepare === null) return null;
   const backups = matching(prepares, prePrepare.message.digest);
@@ -109,9 +106,8 @@ export class Log {
   }
 
   /**
-   * Votes belong to one view, so a new view starts without any. Certificates and committed batches are kept. The batch of each certificate is
-   * kept because this replica's view-changes name it (hardening/named-batches.ts). The batches of the old view are kept because the next view
-   * probably needs them.
+   * A new view starts without votes. Certificates stay, and so do their batches, because this replica's view-changes name them.
+   * The old view's proposals stay, too, because the next view probably repeats them.
    */
   clearVotes(): void {
     for (const slot of this.#slots.values()) {
@@ -125,7 +121,7 @@ export class Log {
     }
   }
 
-  /** Discards everything except the committed batches up to `decided` and their proofs, which replicas that are behind still need. */
+  /** Keeps only the committed batches up to `decided`, for replicas that are behind. */
   forgetVotes(decided: SeqNum): void {
     for (const [seq, { committed }] of [...this.#slots]) {
       this.#slots.delete(seq);

@@ -24,7 +24,7 @@ export const prePrepare = within<PrePrepare>("pre-prepare");
 export const prepares = list(within<Prepare>("prepare"), replicasMax);
 export const commits = list(within<Commit>("commit"), replicasMax);
 
-/** Proof of `prepared` that others can check (§4.2): a pre-prepare and matching prepares, together from a quorum. */
+/** Proves `prepared` (§4.2): a pre-prepare and matching prepares, together from a quorum. */
 const certificate = { prePrepare, prepares };
 export type ClaimedCertificate = Struct<typeof certificate>;
 
@@ -63,7 +63,7 @@ const SHAPES = {
     /** The primary's signature of the new-view. */
     signature: claim.signature,
   }),
-  /** A replica reports its progress, and the other replicas send what it lacks (receiver-driven retransmission, TOCS '02 §5.2). */
+  /** TOCS '02 §5.2: a replica reports its progress, and the other replicas send what it lacks. */
   status: shape(9, {
     view,
     /** False during a view change to `view`. */
@@ -76,12 +76,9 @@ const SHAPES = {
   batch: shape(11, { seq, digest }),
   /** Asks for the committed batches with sequence numbers >= `from`. */
   "fetch-committed": shape(18, { from: seq }),
-  /**
-   * One of the batches that answer `fetch-committed`. `commits` has the commits of a quorum in one view, which prove that the batch committed.
-   * With MACs, `commits` is empty.
-   */
+  /** Answers `fetch-committed` with one batch. A quorum of `commits` proves the batch. With MACs, `commits` is empty. */
   committed: shape(12, { seq, commits, last: boolean }),
-  /** Only with MACs: the digests of the batches that committed after `after`, and the views in which they did (decided.ts). */
+  /** Only with MACs: the batches that committed after `after`, and their views (hardening/decided.ts). */
   decided: shape(20, { after: seq, batches: list(struct({ view, digest }), slotsMax) }),
   "fetch-state": STATE_MESSAGES["fetch-state"],
   "state-nodes": STATE_MESSAGES["state-nodes"],

@@ -19,18 +19,18 @@ export function proofOfMin(V: ViewChanges): ViewChange {
   return V.map(({ message }) => message).reduce((best, each) => (each.stableSeq > best.stableSeq ? each : best));
 }
 
-/** min-s. Unlike the paper, it is at least the start of the epoch, because everything up to there is decided (epochs.ts). */
+/** Unlike in the paper, min-s is at least the number at which a replica last joined again, because all earlier numbers are decided. */
 export function minSeq(r: ReplicaState, V: ViewChanges): SeqNum {
   return Math.max(proofOfMin(V).stableSeq, r.state.epoch.start) as SeqNum;
 }
 
 /**
- * Computes O from V, whose view-changes must be valid (§4.4). Every replica computes the same O. If you change this rule, also change `beginningOf` in
- * pbft.js, and `orderFrom` in sim/src/protocols/pbft/checkers/new-view.ts, which must not trust this code.
+ * §4.4: computes O from valid view-changes. If you change this rule, also change its copies: `beginningOf` in pbft.js, and `orderFrom` in
+ * sim/src/protocols/pbft/checkers/new-view.ts.
  */
 export function computeO(r: ReplicaState, view: View, V: ViewChanges): readonly PrePrepare[] {
   const min = minSeq(r, V);
-  /** For each sequence number, the pre-prepare in the certificate from the highest view (§4.4, case 1 for O). */
+  /** §4.4, case 1 for O: the certificate from the highest view wins. */
   const chosen = new Map<SeqNum, PrePrepare>();
   for (const { prePrepare } of V.flatMap(({ message }) => message.prepared)) {
     const { seq, view } = prePrepare.message;
@@ -45,7 +45,7 @@ export function computeO(r: ReplicaState, view: View, V: ViewChanges): readonly 
   return O;
 }
 
-/** C must prove the stable checkpoint. P must hold certificates of earlier views of this epoch, in order and inside the window (§4.4). */
+/** §4.4: C must prove the stable checkpoint. P must have certificates of earlier views, in order and inside the window. */
 export function whyNotValid(r: ReplicaState, message: ViewChange): DropReason | null {
   const { newView, stableSeq, checkpoints, prepared } = message;
   const isFirst = stableSeq === startOf(r.config);
@@ -87,7 +87,7 @@ export function acceptProposals(r: ReplicaState): void {
     slot.phase = { name: "proposed", prePrepare: trust(claim), unproven: null };
     r.touched.add(slot);
     if (digest === r.nullBatch.digest) slot.batches.set(digest, r.nullBatch);
-    // A request that is still waiting after its batch was executed needs another batch.
+    // If the batch was already executed, its waiting requests need another batch.
     if (seq <= r.lastExecuted) continue;
     for (const request of batchOf(slot, digest)?.commands ?? []) r.pool.markProposed(requestKey(request));
   }

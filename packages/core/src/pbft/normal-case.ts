@@ -17,8 +17,7 @@ import type { ReplicaState } from "./state.js";
 export function reasonToDropVote(r: ReplicaState, vote: Vote, from: ReplicaId): DropReason | null {
   if (vote.view < r.view) return "view-old";
   if (vote.view > r.view) return "view-ahead";
-  // Unlike the paper (§4.4), the window moves to min-s only once this replica has the state at min-s. Until then, votes for
-  // sequence numbers up to min-s must be dropped even if they are inside the window.
+  // Unlike in the paper (§4.4), the window moves to min-s only once this replica has that state. So min-s needs its own check.
   if (vote.seq <= Math.max(r.log.low, r.minSeq)) return "below-window";
   if (vote.seq > r.log.high) return "above-window";
   if (vote.kind === "pre-prepare") {
@@ -30,13 +29,13 @@ export function reasonToDropVote(r: ReplicaState, vote: Vote, from: ReplicaId): 
   return slot === null ? null : reasonToDropLateVote(slot, from, vote);
 }
 
-/** Drops repeated and unnecessary votes, but not a replica's first contradictory vote, because it proves a lie. */
+/** Drops repeated and needless votes. A replica's first contradictory vote passes, because it proves a lie. */
 function reasonToDropLateVote(slot: Slot, from: ReplicaId, vote: Vote): DropReason | null {
   const { phase, prePrepare, committed } = slot;
   const earlier = earlierVote(slot, from, vote);
   if (earlier !== null) {
     if (earlier.message.digest !== vote.digest) return slot.accused.has(from) ? "conflicting-vote" : null;
-    // Let a repeated pre-prepare through if the first copy arrived without its batch, because this copy might include the batch.
+    // If the first pre-prepare came without its batch, this copy might bring the batch.
     return vote.kind === "pre-prepare" && phase.name === "proposed" && phase.unproven === null ? null : "duplicate";
   }
   if (phase.name !== "prepared" || vote.digest !== prePrepare?.message.digest) return null;
@@ -83,7 +82,7 @@ export function onVote(r: ReplicaState, signed: Signed<Prepare> | Signed<Commit>
   r.touched.add(slot);
 }
 
-/** Whether the signer has already voted for another digest. Only the first vote counts. Both votes together prove a lie. */
+/** Only a replica's first vote counts. A second vote for another digest proves a lie. */
 function provesLie(r: ReplicaState, slot: Slot, from: ReplicaId, signed: Signed<Vote>): boolean {
   const earlier = earlierVote(slot, from, signed.message);
   if (earlier === null || earlier.message.digest === signed.message.digest) return false;
@@ -123,16 +122,15 @@ export function advanceSlot(r: ReplicaState, slot: Slot): void {
 }
 
 /**
- * The primary sends a pre-prepare only once it is synced to disk. A backup writes the pre-prepare before it broadcasts its prepare, but doesn't
- * wait for the sync. So a power failure can make a backup forget prepares. The backup then sends no prepare that could contradict a forgotten one
- * (storage.ts).
+ * The primary syncs a pre-prepare to disk before sending it. A backup sends its prepare without waiting for the sync.
+ * So a power failure can make a backup forget prepares. `mightHavePrepared` keeps the backup from contradicting them.
  */
 export function enterPrePrepared(r: ReplicaState, slot: Slot, prePrepare: Signed<PrePrepare>, batch: Batch): void {
   const { view, seq, digest } = prePrepare.message;
   invariant(r.inView && view === r.view, "a replica accepts pre-prepares only in their own view");
   invariant(r.log.low < seq && seq <= r.log.high, "a replica accepts pre-prepares only between the water marks");
   slot.phase = { name: "pre-prepared", prePrepare };
-  // Put the batch into `batches` even if `committed` already has it, because a new view needs the batch together with its certificate.
+  // A new view needs the batch in `batches`, even if `committed` has it, too.
   slot.batches.set(digest, batch);
   r.save({ kind: "accepted", prePrepare: claimOf(prePrepare), batch: batch.bytes }, { sync: r.isPrimary });
   if (r.abstaining || r.isPrimary || mightHavePrepared(r, seq)) return;
@@ -162,7 +160,7 @@ export function enterPrepared(r: ReplicaState, slot: Slot, certificate: ClaimedC
   r.broadcast(commit);
 }
 
-/** `committed-local` holds once a prepared slot has a quorum of commits. Then the batch can be executed (execution.ts). */
+/** `committed-local` holds once a prepared slot has a quorum of commits (§4.2). */
 function enterCommitted(r: ReplicaState, slot: Slot, batch: Batch): void {
   const commits = committedBy(slot, batch.digest, r.system.quorum);
   if (commits !== null) slot.committed = { batch, view: r.view, commits, prepared: slot.certificate };

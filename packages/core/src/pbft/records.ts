@@ -4,10 +4,7 @@ import { leaves, recordBytes } from "../replication/replica-base.js";
 import { codecOf, shape, type UnionOf } from "../wire/schema.js";
 import { commits, type NewView, prePrepare, prepares, type ViewChange, within } from "./messages.js";
 
-/**
- * Each record is written before the replica sends any message that depends on it, and most records are also synced to disk. So a restarted
- * replica never contradicts itself.
- */
+/** A record is written before any message that depends on it. So a restarted replica never contradicts itself. */
 const RECORDS = {
   accepted: shape(1, { prePrepare, batch: recordBytes }),
   prepared: shape(2, { prePrepare, prepares }),
@@ -19,15 +16,14 @@ const RECORDS = {
   /** Earlier versions wrote the leaves of a fetched state to the log, and then an `installed` record. */
   leaves: shape(7, { seq, leaves }),
   installed: shape(8, { checkpoints }),
-  /** The replica lost its earlier records. In `unused`, earlier versions wrote the checkpoint at which the replica would vote again. */
+  /** The replica has lost its disk. It does not vote until `trusted-again`. Only earlier versions read `unused`. */
   amnesia: shape(9, { unused: seq }),
-  /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
+  /** Stores `ReplicaState.forgotten`. */
   "prepares-forgotten": shape(12, { view, seq }),
-  /** With MACs: this replica has told others that the last batch of the epoch has committed (decided.ts). */
+  /** With MACs: this replica has told other replicas that this batch committed (`tellEndOfEpoch`). */
   decided: shape(13, { seq, view, batch: recordBytes }),
-  /** The replica has joined again. */
   "trusted-again": shape(10, {}),
-  /** A batch from an earlier view. A later new-view can still refer to this batch (log.ts, clearVotes). */
+  /** A batch from an earlier view, which a later new-view can still need. */
   batch: shape(11, { seq, batch: recordBytes }),
 };
 export type PbftRecord = UnionOf<typeof RECORDS>;

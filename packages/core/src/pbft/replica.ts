@@ -87,7 +87,7 @@ export function pbftReplica(
       const message = pbftCodec.kindOf(payload);
       if (message === null || via.role !== "replica") return null;
       if (attachment !== null && attachment.length > proposalBytesMax(config)) return { message, reason: "batch-too-large" };
-      // A backup refuses a relayed request only if a client signed it. A replica that lost its disk sends its own request to all replicas (joining.ts).
+      // Only the primary takes relayed requests of clients. But all replicas take a replica's request to join (recovery/joining.ts).
       if (message === "request" && signer.role === "client" && !r.isPrimary) return { message, reason: "not-primary" };
       const isCheap = isInBudget(r, via.id, message) && payload.length <= payloadBytesMax(r, message);
       return isCheap ? null : { message, reason: "budget-exceeded" };
@@ -113,7 +113,7 @@ function reasonToDrop(r: ReplicaState, from: Principal, message: PbftMessage): D
   if (from.role !== "replica" || from.id >= r.config.replicas) return "not-from-a-replica";
   if (from.id === r.self) return "own-message";
   if (message.kind === "reply" || message.kind === "last-session") return "not-for-a-replica";
-  // Any replica can relay a new-view. So its cost counts against the replica that delivers it (`onMessage`), not against its signer.
+  // A new-view can be relayed, so `onMessage` charges the replica that delivers it, and not its signer.
   if (message.kind !== "new-view" && !isInBudget(r, from.id, message.kind)) return "budget-exceeded";
   const rule: Rule<ReplicaMessage> = RULES[message.kind];
   return rule.reasonToDrop?.(r, message, from.id) ?? null;
@@ -123,14 +123,13 @@ function onMessage(r: ReplicaState, received: PbftSigned, via: Principal): void 
   const { signer, kind } = received;
   const reason = reasonToDrop(r, signer, received.message);
   if (reason !== null) return r.drop(signer, kind, reason);
-  // Attachments are not signed. Unneeded attachments are discarded, because a liar could use them to fill up memory.
+  // Attachments are not signed. Discard needless ones, because a liar could fill the memory with them.
   const signed = CARRIES_BATCH.has(kind) ? received : { ...received, attachment: null };
   if (signed.kind === "request" || signed.kind === "fetch-session") {
     const refusal = signed.kind === "request" ? onRequest(r, signed, via) : onFetchSession(r, signed.message, via);
     if (refusal !== null) r.drop(signer, kind, refusal);
     return;
   }
-  // The signer is a replica, because clients can send only requests and fetch-sessions, which are handled above.
   const from = signer.id as ReplicaId;
   if (via.role !== "replica" || (via.id !== from && !mayBeRelayed(r, received))) return r.drop(signer, kind, "relayed");
   if (!isInBudget(r, via.id, kind)) return r.drop(via, kind, "budget-exceeded");
@@ -197,7 +196,7 @@ function advanceSlots(r: ReplicaState): void {
     for (const slot of r.touched) advanceSlot(r, slot);
     r.touched.clear();
     while (executeNext(r)) takeCheckpoint(r);
-    // Executing a batch can make room for another proposal.
+    // An execution can make room for another proposal.
   } while (r.lastExecuted > before);
 }
 

@@ -17,7 +17,7 @@ export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Princip
   const request = signed.message;
   const relayedBy = relayerOf(signed, via);
   if (request.readOnly) {
-    // A cluster that has ended answers no reads, because the next cluster might already have changed the data.
+    // A cluster that has been replaced answers no reads, because its successor might have changed the data.
     const ended = whyEnded(r);
     if (ended !== null) return ended;
     if (relayedBy !== null) return "not-primary";
@@ -42,10 +42,9 @@ export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Princip
 }
 
 /**
- * Answers a read-only request with data from the committed state (TOCS '02 §5.1.3). Unlike the paper, the reply also contains the
- * sequence number of the latest change to the data, because equal values can come from different writes. If the stable checkpoint
- * includes the change, the number is 0, because a quorum has already executed the change. If a quorum replies with the same
- * number, a quorum has executed the change, so no later read can miss it.
+ * TOCS '02 §5.1.3: answers a read-only request from the committed state. Unlike in the paper, the reply also names the latest write to the
+ * data by its sequence number, because different writes can leave equal values. If a quorum names the same write, no later read can miss
+ * that write. A write before the stable checkpoint has the number 0, because a quorum has already executed it.
  */
 function answerRead(r: ReplicaState, request: Request): null {
   const { client, timestamp, operations } = request;

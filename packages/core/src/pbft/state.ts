@@ -14,37 +14,37 @@ import { Log, type Slot } from "./log.js";
 import { type NewView, type PbftMessage, pbftCodec, type ShortNewView, type ViewChange } from "./messages.js";
 import { type PbftRecord, recordCodec } from "./records.js";
 
-/** The state of one replica, as §4 describes it. Only the functions in this folder change it. */
+/** The state of one replica (§4). */
 export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, DropReason> {
   view = 0 as View;
-  /** False while a view change to `view` is in progress. True again once this replica accepts the new-view (§4.4). */
+  /** False from this replica's view-change until it accepts the new-view (§4.4). */
   inView = true;
   readonly log = new Log(this.window);
   lastAssigned = 0 as SeqNum;
 
   readonly viewChanges = new Map<ReplicaId, Signed<ViewChange>>();
-  /** The new-view message that started this view. Null during a view change and in the first view of an epoch. */
+  /** The new-view that started this view. Null during a view change, and in a view that needed none. */
   newView: Signed<NewView> | null = null;
-  /** The latest short new-view, while this replica still lacks some of its view-changes (short-new-view.ts). */
+  /** Waits here while some of its view-changes are missing (hardening/short-new-view.ts). */
   shortNewView: Signed<ShortNewView> | null = null;
-  /** min-s of `newView`, or the start of the epoch. In this view, a correct primary proposes only higher sequence numbers. */
+  /** In this view, a correct primary proposes only numbers above min-s (§4.4). */
   minSeq = 0 as SeqNum;
 
-  // The following fields are not in the paper. The files in hardening/ explain them.
+  // The following fields are not in the paper.
   readonly patience = new Patience();
-  /** How often each replica has reported, since the last view change, that it lacks this replica's view-change or new-view. */
+  /** How often each replica has reported that it lacks the latest view-change or new-view. */
   readonly askedForView = new Map<ReplicaId, number>();
   override readonly catchUp = new CatchUp();
-  /** The steps that each client's reads have used since the status timer last fired, and their sum. */
+  /** The service steps that unordered reads have used in this status interval. */
   readonly reads = { steps: 0, byClient: new Map<ClientId, number>() };
   /** The number of executed batches with at least one new request. */
   batchesWithWork = 0;
-  /** The highest slot that prepared before a restart. Until this replica executes it, fast reads could return old data. */
+  /** The highest number that prepared before a restart. Until it is executed, unordered reads could return old data. */
   preparedBefore = 0 as SeqNum;
   /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
   forgotten: { readonly view: View; readonly seq: SeqNum } | null = null;
 
-  /** Checks the votes in view-changes (known-signatures.ts). */
+  /** Checks the votes in view-changes, and remembers valid signatures. */
   readonly voteVerifier: Verifier;
   readonly nullBatch = makeBatch([], this.ports);
   readonly touched = new Set<Slot>();

@@ -19,8 +19,7 @@ type Of<K extends PbftRecord["kind"]> = Extract<PbftRecord, { readonly kind: K }
 const AMNESIA = { kind: "amnesia", unused: 0 as SeqNum } as const;
 
 /**
- * Restores the replica from the saved data. The replica signs its own votes again. The new signatures are the same as the old
- * ones, because Ed25519 is deterministic.
+ * The replica signs its own votes again. Ed25519 is deterministic, so the signatures are the same as before.
  * @throws RecoveryError if records are missing, cannot be read or contradict the saved state
  */
 export function recover(r: ReplicaState, saved: SavedState): void {
@@ -33,14 +32,14 @@ export function recover(r: ReplicaState, saved: SavedState): void {
   for (const slot of slots) r.touched.add(slot);
   r.noteLoss(saved, AMNESIA);
   if (saved.powerFailed === true && r.inView) {
-    // The replica has sent no prepares above H, because it would first have synced a newer stable checkpoint.
+    // To prepare a number above H, the replica would first have synced a newer stable checkpoint.
     r.forgotten = { view: r.view, seq: r.log.high };
     r.save({ kind: "prepares-forgotten", ...r.forgotten });
   }
   endRecovery(r);
 }
 
-/** The last sequence number with a pre-prepare. A primary continues after it, because it must not assign a number twice in a view (§4.2). */
+/** A restarted primary continues after this number, because it must not assign a number twice in a view (§4.2). */
 function lastProposed(slots: readonly Slot[]): SeqNum {
   return Math.max(0, ...slots.map(({ seq, prePrepare }) => (prePrepare === null ? 0 : seq))) as SeqNum;
 }
@@ -83,16 +82,13 @@ function replay(r: ReplicaState, record: PbftRecord): void {
   }
 }
 
-/**
- * Returns null if a stable checkpoint covers the slot. If K is smaller than before the restart, the slot can be above H. This
- * replica would then forget its votes, so it must not start. @throws RangeError if the slot is above H
- */
+/** Returns null below the window. @throws RangeError above it: the checkpoint interval was reduced, and votes would be lost */
 function slotAgain(r: ReplicaState, seq: SeqNum): Slot | null {
   if (seq > r.log.high) throw new RangeError(INTERVAL_TOO_SMALL);
   return r.log.slot(seq);
 }
 
-/** Restores a vote. For an earlier view, restores only the batch or certificate, because a later new-view can still refer to those. */
+/** Of an earlier view's vote, only the batch and the certificate are restored, because a new-view can still need them. */
 function voteAgain(r: ReplicaState, record: Of<"accepted" | "prepared">): void {
   const { view, seq, digest } = record.prePrepare.message;
   const slot = slotAgain(r, seq);
@@ -138,7 +134,7 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
   if (r.forgotten !== null && r.forgotten.seq > r.stable.seq) records.push({ kind: "prepares-forgotten", ...r.forgotten });
   const slots = r.log.slots();
   const { start } = r.state.epoch;
-  // The batches up to the start of the epoch come before all votes of the epoch, because executing them begins the epoch.
+  // An epoch begins when a replica joins again (replication/epochs.ts). Recovery must execute up to that point before it reads later votes.
   for (const { seq, committed } of slots) if (committed !== null && seq <= start) records.push(executedRecord(seq, committed));
   const ownViewChange = r.viewChanges.get(r.self);
   if (r.inView && r.newView !== null) records.push({ kind: "new-view", newView: claimOf(r.newView) });
@@ -161,6 +157,6 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
 }
 
 function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
-  // The record can omit the batch only if it has commits that name the batch. With MACs, there might be no commits (decided.ts).
+  // Without the batch, only the commits name it. With MACs, there might be no commits (hardening/decided.ts).
   return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

@@ -17,7 +17,7 @@ import type { ReplicaState } from "./state.js";
 
 /** Broadcasts <VIEW-CHANGE, v+1, n, C, P, i>. From now on this replica accepts nothing in the old view (§4.4). */
 export function startViewChange(r: ReplicaState, target: View, because: string): void {
-  // Stop if the views of this epoch are used up, because higher views belong to the next epoch. In practice, that never happens.
+  // Higher views are reserved for the time after a replica has joined again (replication/epochs.ts). In practice, views never run out.
   if (epochOf(target) > r.state.epoch.number) return;
   if (!hasResigned(r)) r.patience.failedViews += 1;
   leaveView(r, target);
@@ -36,8 +36,8 @@ export function startViewChange(r: ReplicaState, target: View, because: string):
 }
 
 /**
- * A primary that is about to stop asks for the next view itself. Unlike in the paper, its backups then join at once (`hasResigned`), because the
- * view cannot continue without its primary. A lying primary gains nothing, because it could also cause a view change by staying silent.
+ * A primary that is about to stop asks for the next view. Unlike in the paper, its backups then follow at once (`hasResigned`).
+ * A lying primary gains nothing from this rule, because it could also end its view by staying silent.
  */
 export function handOver(r: ReplicaState): void {
   if (!r.inView || !r.isPrimary || r.abstaining) return;
@@ -61,7 +61,7 @@ export function reasonToDropViewChange(r: ReplicaState, message: ViewChange, fro
   return earlier.newView === message.newView ? "duplicate" : "view-old";
 }
 
-/** Keeps only the latest valid view-change of each replica, however many a liar sends. */
+/** Keeps only each replica's latest valid view-change, so that a liar cannot fill the memory. */
 export function onViewChange(r: ReplicaState, signed: Signed<ViewChange>, from: ReplicaId): void {
   const reason = whyNotValid(r, signed.message);
   if (reason !== null) return r.drop(signed.signer, "view-change", reason);
@@ -70,7 +70,6 @@ export function onViewChange(r: ReplicaState, signed: Signed<ViewChange>, from: 
   completeNewView(r);
 }
 
-/** Whether the primary of the current view has asked for the next view. */
 function hasResigned({ inView, view, viewChanges, primary }: ReplicaState): boolean {
   return inView && viewChanges.get(primary)?.message.newView === view + 1;
 }
@@ -85,7 +84,6 @@ function joinViewChange(r: ReplicaState): void {
   startViewChange(r, smallest, `${later.length} replicas ask for view ${smallest} or later`);
 }
 
-/** The later views that other replicas ask for, one for each replica. */
 function laterViews(r: ReplicaState): readonly View[] {
   return [...r.viewChanges.values()].map(({ message }) => message.newView).filter((view) => view > r.view);
 }
@@ -113,7 +111,6 @@ export function prepareNewView(r: ReplicaState): void {
   if (!r.inView && r.isPrimary && votes.length >= r.system.quorum) fetchNamedBatches(r, votes);
 }
 
-/** The view-changes for the current view, in order of their signers. */
 function votesForView(r: ReplicaState): readonly Signed<ViewChange>[] {
   const votes = [...r.viewChanges.values()].filter(({ message }) => message.newView === r.view);
   return votes.sort((a, b) => a.signer.id - b.signer.id);
@@ -143,7 +140,7 @@ function completeNewView(r: ReplicaState): void {
   if (signed !== null && reasonToDropNewView(r, signed.message, signed.signer.id as ReplicaId) === null) onNewView(r, signed);
 }
 
-/** Takes the proof of min-s and the pre-prepares in O from the new-view, and fetches missing batches (§4.4). */
+/** §4.4: takes the proof of min-s and the pre-prepares in O from the new-view. */
 function enterView(r: ReplicaState, signed: Signed<NewView>): void {
   const proof = checkCheckpoints(r, proofOfMin(signed.message.viewChanges).checkpoints);
   if (proof !== null) noteStable(r, proof);

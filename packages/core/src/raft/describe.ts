@@ -31,7 +31,7 @@ export function inspect(r: RaftState): ProtocolStatus {
   };
 }
 
-/** Replicas that are known to have the entry. A follower knows this only about itself and its leader. */
+/** The replicas that are known to have the entry. A follower knows only of itself and its leader. */
 function storedAt({ followers, self, leader }: RaftState, index: number): readonly number[] {
   const others = [...followers].filter(([, { matchIndex }]) => matchIndex >= index).map(([id]) => id);
   return [...new Set([self, leader ?? self, ...others])].sort((a, b) => a - b);
@@ -51,7 +51,7 @@ export const telling = tellingOf<RaftMessage>((message, { to }) => {
     case "request-vote":
       return { kind: "candidate", view: message.term };
     case "vote":
-      // A vote does not name its candidate. The candidate is the replica that receives the vote.
+      // A vote goes to its candidate, and does not name it.
       if (message.granted) return { kind: "promise", view: message.term, candidate: to, accepted: [] };
   }
   return { kind: "other", message: message.kind };

@@ -2,8 +2,8 @@ import { SHARED_REASONS } from "../crash/drop-reasons.js";
 import { bound, fault, timing } from "../replication/explanations.js";
 
 /**
- * Why a replica drops a message. Section numbers refer to Ongaro & Ousterhout, extended version, 2014. To add a reason, return it from the function that
- * handles the message, and test it in packages/core/test/raft/drop-reasons.test.ts. Use `fault` only for what no correct replica can cause.
+ * To add a reason, return it from the message's handler, and test it in packages/core/test/raft/drop-reasons.test.ts.
+ * Use `fault` only for what no correct replica can cause. The sections are those of the paper in README.md.
  */
 export const DROP_REASONS = {
   ...SHARED_REASONS,

@@ -9,13 +9,13 @@ import { firstTerm, Progress, type RaftState } from "./state.js";
 
 export const ELECTION_TIMER = "election";
 
-/** §5.2: election timeouts are random. `Patience` explains how they are drawn, and when they double. */
+/** §5.2: election timeouts are random. */
 export function setElectionTimer(r: RaftState): void {
   if (!r.timerIsDue) return;
   r.timerIsDue = false;
   if (r.isLeader || r.abstaining) return r.emit({ kind: "cancel-timer", timer: ELECTION_TIMER });
   const drawnMs = r.patience.drawMs(r.config.viewChangeTimeoutMs, r.self, r.term, r.ports);
-  // A new cluster has no leader yet, so its first election starts soon. Each replica waits for a different length of time.
+  // A new cluster has no leader yet, so its replicas start elections soon, one after the other.
   const isNew = r.term === firstTerm(r) && r.log.lastIndex === startOf(r.config);
   const place = (r.self - (r.term % r.config.replicas) + r.config.replicas) % r.config.replicas;
   const delayMs = isNew ? (place + 1) * r.heartbeatMs : drawnMs;
@@ -30,8 +30,8 @@ export function onElectionTimer(r: RaftState): void {
 }
 
 /**
- * §5.1: a replica that hears of a later term becomes a follower in it. But if the term is later because a replica has joined again
- * (epochs.ts), the old leader is still the best candidate, so it does not wait for its timer.
+ * §5.1: a replica that hears of a later term becomes a follower. Unlike in the paper, there is one exception. When a replica that lost its
+ * disk joins again, terms jump (replication/epochs.ts). The leader has not failed then, so it runs for election at once.
  */
 export function adoptTerm(r: RaftState, term: Term, from: ReplicaId): void {
   const isForced = r.isLeader && beginsEpoch(r, r.term, term);
@@ -40,8 +40,8 @@ export function adoptTerm(r: RaftState, term: Term, from: ReplicaId): void {
 }
 
 /**
- * Leadership transfer (§3.10 of Ongaro's thesis, 2014): a leader that is about to stop appends nothing more, and waits until a follower has its
- * whole log. Unlike in the thesis, it sends no TimeoutNow request, but votes for that follower in the next term without being asked.
+ * Leadership transfer (§3.10 of Ongaro's thesis, 2014): a leader that is about to stop waits until a follower has the whole log.
+ * Unlike in the thesis, the leader sends no TimeoutNow. Instead, it sends that follower an unrequested vote for the next term.
  */
 export function handOver(r: RaftState): void {
   if (r.role.kind !== "leader" || !r.role.isLeaving || epochOf(r.term + 1) > r.state.epoch.number) return;
@@ -54,7 +54,7 @@ export function handOver(r: RaftState): void {
   for (const request of waiting) r.send(successor[0], request);
 }
 
-/** Starts an election because the leader `from` hands over: it has voted for this replica without being asked. */
+/** The leader `from` has sent an unrequested vote (`handOver`). */
 export function takeOver(r: RaftState, term: Term, from: ReplicaId): void {
   if (r.abstaining) return adoptTerm(r, term, from);
   r.stepDown(term);
@@ -62,7 +62,7 @@ export function takeOver(r: RaftState, term: Term, from: ReplicaId): void {
 }
 
 function startElection(r: RaftState, term: Term, because: string): void {
-  // Stop if the terms of this epoch are used up, because higher terms belong to the next epoch. In practice, that never happens.
+  // Higher terms are reserved for the time after a replica has joined again (replication/epochs.ts). In practice, terms never run out.
   if (term > INTEGER_MAX || epochOf(term) > Math.max(epochOf(r.term), r.state.epoch.number)) return;
   r.setTerm(term, r.self);
   r.role = { kind: "candidate", votes: new Set([r.self]) };
@@ -78,8 +78,8 @@ function requestVote({ term, log }: RaftState): RequestVote {
 }
 
 /**
- * §5.2: a replica votes once per term. §5.4.1: the candidate's log must be at least as up to date as the voter's. A replica without a state
- * (succession.ts) still votes, because it has accepted nothing. Otherwise, no leader might be elected to send it the state.
+ * §5.2: a replica votes once per term. §5.4.1: the candidate's log must be at least as up to date as the voter's.
+ * A new member votes even before it has the cluster's state (replication/succession.ts), because only a leader can send that state.
  */
 export function onRequestVote(r: RaftState, from: ReplicaId, message: RequestVote): null {
   const free = r.votedFor === null || r.votedFor === from;
@@ -119,6 +119,6 @@ function winWithMajority(r: RaftState): void {
   r.emit({ kind: "view-entered", view: r.term, primary: r.self });
   r.emit({ kind: "start-timer", timer: HEARTBEAT_TIMER, delayMs: r.heartbeatMs });
   appendOwn(r, noOp(r.ports));
-  // Figure 2: a new leader sends heartbeats immediately, to prevent other elections. These heartbeats already carry the no-op.
+  // Figure 2: a new leader sends heartbeats at once, to prevent other elections.
   tellFollowers(r);
 }

@@ -2,10 +2,10 @@ import type { SeqNum, View } from "../ids.js";
 import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../replication/messages.js";
 import { boolean, bytes, codecOf, digest, integer, list, orNull, shape, struct, type UnionOf } from "../wire/schema.js";
 
-/** The maximum number of pieces in a valid snapshot. Each piece is about one mebibyte. */
+/** Each piece of a snapshot has about one mebibyte. */
 export const PIECES_MAX = 4096;
 
-/** Raft's word for a view: an integer >= 0 that never decreases (§5.1). */
+/** Raft's word for a view (§5.1). */
 export type Term = View;
 const term = view;
 
@@ -26,16 +26,16 @@ const SHAPES = {
     leaderCommit: index,
   }),
   /**
-   * If `success` is true, the logs match up to `index`. Otherwise, the leader should continue from `index`. Unlike in the paper,
-   * the answer contains the index, because answers can be lost or arrive out of order.
+   * If `success` is true, the logs match up to `index`. Otherwise, the leader should continue from `index`.
+   * Unlike in the paper, the answer contains the index, because answers can be lost or reordered.
    */
   appended: shape(67, {
     term,
     success: boolean,
     index,
-    /** For readers of traces: the digest of the acknowledged value. Null if the log does not contain that value. */
+    /** Only for traces: the digest of the entry at `index`, if the log has that entry. */
     digest: orNull(digest),
-    /** False if the replica lost its disk. Such a replica follows the leader, but does not count towards a majority. */
+    /** False if the sender has lost its disk, and so does not count towards a majority. */
     counts: boolean,
   }),
   /** InstallSnapshot RPC (§7, figure 13). Unlike the paper, a piece contains leaves of the state tree, not bytes of a file. */
@@ -45,7 +45,7 @@ const SHAPES = {
     lastIncludedTerm: term,
     stateDigest: digest,
     piece: integer(PIECES_MAX),
-    /** The number of pieces. The sender knows it only after encoding the whole state, so all pieces except the last carry `PIECES_MAX`. */
+    /** Only the last piece has the true number. Earlier pieces say `PIECES_MAX`, because the sender does not know it yet. */
     pieces: integer(PIECES_MAX),
     leaves: list(bytes(WIRE_LIMITS.nodeBytesMax), 4096),
   }),

@@ -5,19 +5,17 @@ import { codecOf, digest, integer, orNull, shape, type UnionOf } from "../wire/s
 
 /** Figure 2, "persistent state on all servers". Each record is on disk before any message that depends on it is sent. */
 const RECORDS = {
-  /** Written before a vote, an acknowledgement or any message in a new term. */
   term: shape(1, { term, votedFor: orNull(integer<ReplicaId>()) }),
-  /** Written before the entry is sent or acknowledged. The entry replaces everything from its index on. */
+  /** The entry replaces everything from its index on. */
   entry: shape(2, { index, term, value: recordBytes, writtenIn: term }),
-  /** Unlike the paper, commitIndex is also on disk. After a restart, the replica uses it to execute the committed entries again. */
+  /** Unlike in the paper, commitIndex is on disk, so that a restarted replica can execute the committed entries again. */
   committed: shape(3, { index }),
   leaves: shape(4, { index, leaves }),
   installed: shape(5, { index, term, stateDigest: digest }),
-  /** The last entry in the saved state: its term, and the term in which it was written to disk. */
+  /** Describes the last entry that the saved snapshot covers. */
   snapshot: shape(6, { index, term, writtenIn: term }),
-  /** The replica lost its earlier records. */
+  /** The replica has lost its disk. It does not vote until `trusted-again`. */
   amnesia: shape(7, {}),
-  /** The replica has joined again. */
   "trusted-again": shape(8, {}),
 };
 export type RaftRecord = UnionOf<typeof RECORDS>;

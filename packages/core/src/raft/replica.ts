@@ -30,9 +30,9 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
     },
     advance: () => advance(r),
     join(term) {
-      // The leader of the current term does not count this replica, so there must be another election.
+      // The current leader no longer counts this replica's answers, so a new term must begin.
       r.stepDown(Math.max(term, r.term + 1) as Term);
-      // Save the term before `trusted-again`, so that a crash between the two records can't let the replica vote in earlier terms.
+      // `stepDown` has saved the term first. Otherwise, a crash could let this replica vote in earlier terms.
       r.save({ kind: "trusted-again" });
       r.timerIsDue = true;
     },
@@ -80,7 +80,6 @@ function followLeader(r: RaftState, from: ReplicaId, { term }: AppendEntries | I
 function advance(r: RaftState): void {
   advanceLog(r);
   election.handOver(r);
-  // An incoming snapshot is no longer needed once this replica has executed everything in it.
   if (r.incoming !== null && r.incoming.index <= r.lastExecuted) r.incoming = null;
   election.setElectionTimer(r);
   invariant(r.snapshot.seq <= r.lastExecuted, "a snapshot contains only executed entries");

@@ -11,15 +11,15 @@ import type { LogEntry, Progress, RaftState } from "./state.js";
 export const HEARTBEAT_TIMER = "heartbeat";
 
 /**
- * A correct leader adds commands only up to one window after its snapshot. A follower's snapshot can be older, so it accepts
- * entries up to this many windows after its own snapshot, plus `NO_OPS_MAX` no-ops.
+ * A follower limits its log, to bound its memory. A leader's log ends one window (2K entries) after the leader's snapshot.
+ * A follower's snapshot can be older, so the follower allows several windows. It also allows for the no-ops of new leaders.
  */
 const FOLLOWER_WINDOWS = 4;
 const NO_OPS_MAX = 1024;
-/** The maximum number of entries in one message. A follower always has room for this many, because it rarely uses its reserve for no-ops. */
+/** The most entries in one message. They fit into the room that a follower has for no-ops. */
 const ENTRIES_MAX = NO_OPS_MAX / 2;
 
-/** §5.3. Committed entries make room for new entries, so these steps repeat until there is nothing left to execute. */
+/** §5.3. The steps repeat, because each executed entry makes room for a new one. */
 export function advanceLog(r: RaftState): void {
   do {
     propose(r);
@@ -38,7 +38,7 @@ function propose(r: RaftState): void {
   }
 }
 
-/** The entry is on disk before it is sent, because the leader itself counts towards the majority. */
+/** The leader saves the entry before it sends it, because the leader's own copy counts towards the majority. */
 export function appendOwn(r: RaftState, value: Value): void {
   r.append({ index: (r.log.lastIndex + 1) as Index, term: r.term, value, writtenIn: r.term });
 }
@@ -56,7 +56,7 @@ export function onHeartbeatTimer(r: RaftState): void {
   if (r.role.kind !== "leader") return;
   r.emit({ kind: "start-timer", timer: HEARTBEAT_TIMER, delayMs: r.heartbeatMs });
   r.patience.heartbeat();
-  // Abandon a hand-over, if there is one: no follower has caught up within a heartbeat interval.
+  // If no follower has caught up since `isLeaving` was set, the leader gives up the hand-over.
   r.role.isLeaving = false;
   const { followers, patienceMs } = r.role;
   let answering = 1;
@@ -72,15 +72,15 @@ export function tellFollowers(r: RaftState): void {
     if (progress.snapshot !== null) sendSnapshot(r, follower, progress);
     else {
       progress.probing = false;
-      // If the next entry was compacted, send only a heartbeat. The follower might be down, so it gets a snapshot only after it answers.
+      // The follower needs a compacted entry, but might be down. So it gets only a heartbeat now, and the snapshot once it answers.
       if (progress.nextIndex <= r.log.base.index) progress.nextIndex = (r.log.lastIndex + 1) as Index;
       sendEntries(r, follower, progress);
     }
 }
 
 /**
- * Unlike in figure 2, `nextIndex` advances before the follower answers, so several messages can be in flight. The size of a message
- * is limited mainly in bytes, because with only a few entries per message, a follower that is behind would never catch up under load.
+ * Unlike in figure 2, `nextIndex` advances before the follower answers, so that several messages can be in flight.
+ * One message can carry many entries. Otherwise, a follower that is behind would never catch up under load.
  */
 function sendEntries(r: RaftState, to: ReplicaId, progress: Progress): void {
   const prevLogIndex = (progress.nextIndex - 1) as Index;
@@ -119,7 +119,7 @@ function isInLog(r: RaftState, { index, term }: LogEntry): boolean {
   return index <= r.log.base.index || r.log.termAt(index) === term;
 }
 
-/** Step 2: the log must contain the entry that directly precedes the new entries. Compacted entries are committed, so they always match. */
+/** Step 2: the log must contain the entry before the new entries. Compacted entries are committed, so they always match. */
 function isConsistent(r: RaftState, { prevLogIndex, prevLogTerm }: AppendEntries): boolean {
   return prevLogIndex < r.log.base.index || r.log.termAt(prevLogIndex) === prevLogTerm;
 }
@@ -134,10 +134,10 @@ function conflictStart(r: RaftState, prevLogIndex: Index): number {
 
 function readEntries(r: RaftState, message: AppendEntries): readonly LogEntry[] | RaftDropReason {
   const { term: leaderTerm, prevLogIndex, prevLogTerm, entries } = message;
-  // If the preceding entry is missing, the follower stores nothing. Its log then cannot grow, so check only `INDEX_MAX`, and not the window.
+  // A follower stores nothing from an inconsistent message, so such a message can reach beyond the window.
   const indexMax = isConsistent(r, message) ? r.snapshot.seq + FOLLOWER_WINDOWS * r.window + NO_OPS_MAX : INDEX_MAX;
   if (prevLogIndex + entries.length > indexMax) return "beyond-window";
-  // §5.4: every later leader has all committed entries. So entries from a correct leader never conflict with committed entries.
+  // §5.4: a leader has all committed entries, so a correct leader never conflicts with them.
   const conflicts = (index: number, term: Term) => index <= r.commitIndex && (r.log.termAt(index) ?? term) !== term;
   if (conflicts(prevLogIndex, prevLogTerm)) return "conflicts-with-committed";
   const read: LogEntry[] = [];
@@ -159,7 +159,7 @@ export function refuse(r: RaftState, to: ReplicaId): RaftDropReason {
 
 function answer(r: RaftState, to: ReplicaId, success: boolean, index: Index): void {
   const digest = r.log.entry(index)?.value.digest ?? null;
-  // A replica that lost its records does not count towards a majority, because it might contradict its earlier answers.
+  // A replica that lost its disk might contradict its earlier answers, so it does not count towards a majority.
   r.send(to, r.sign({ kind: "appended", term: r.term, success, index, digest, counts: !r.lostDisk }));
 }
 
@@ -171,7 +171,7 @@ export function onAppended(r: RaftState, from: ReplicaId, message: Appended): Ra
   if (progress === undefined) return "not-asked-for";
   progress.unanswered = 0;
   if (index > r.log.lastIndex + 1 || (success && index > r.log.lastIndex)) return "beyond-log";
-  // Never set `counts` back to true, because an older answer might arrive late.
+  // `counts` never becomes true again, because an answer from before the loss of the disk might arrive late.
   if (!message.counts) progress.counts = false;
   // The follower has lost acknowledged entries, so the search for the last common entry starts again.
   if (!message.counts && !success) progress.matchIndex = 0 as Index;
@@ -200,7 +200,7 @@ function searchAgreement(r: RaftState, to: ReplicaId, progress: Progress): void 
   progress.probing = true;
 }
 
-/** §5.4.2: the leader commits by counting replicas only for entries of its own term. That also commits all earlier entries (figure 8). */
+/** §5.4.2: the leader counts copies only for entries of its own term. Committing such an entry commits all earlier ones (figure 8). */
 function advanceCommit(r: RaftState): void {
   const index = storedByMajority(r);
   if (index > r.commitIndex && r.log.termAt(index) === r.term) r.commitIndex = index;
@@ -220,7 +220,7 @@ export function execute(r: RaftState): boolean {
   // Save `commitIndex` before replying, so that the replica can execute these entries again after a restart.
   r.save({ kind: "committed", index: r.commitIndex });
   while (r.lastExecuted < r.commitIndex) {
-    // The cluster has ended, so nothing after its last request is decided (succession.ts).
+    // A cluster that has been replaced decides nothing after its last request (replication/succession.ts).
     if (r.state.end !== null) {
       r.commitIndex = r.lastExecuted;
       return false;

@@ -11,10 +11,10 @@ import type { Outgoing, Progress, RaftState } from "./state.js";
 /** No correct log grows this long. Sums of larger indexes could lose precision. */
 export const INDEX_MAX = Number.MAX_SAFE_INTEGER / 2;
 
-/** How many pieces can be in flight. Over slow links, sending one piece at a time could take longer than the leader stays in office. */
+/** How many pieces can be in flight. With only one, a transfer over a slow link could outlast the leader. */
 const PIECES_AHEAD = 8;
 
-/** §7: takes a snapshot after every K entries. The log keeps the K entries before the snapshot, and a limited number more for late followers. */
+/** §7: takes a snapshot after every K entries. The log keeps K entries before the snapshot, or more if a follower is behind. */
 export function takeSnapshot(r: RaftState): void {
   const { checkpointInterval } = r.config;
   if (r.lastExecuted % checkpointInterval !== 0) return;
@@ -30,7 +30,7 @@ export function takeSnapshot(r: RaftState): void {
   r.log.compact(Math.min(r.snapshot.seq - checkpointInterval, discardable) as Index);
 }
 
-/** §7: a follower that needs compacted entries gets the snapshot in pieces. Sends the first piece that the follower has not acknowledged. */
+/** §7: a follower that needs compacted entries gets the snapshot. Sends the first piece that is not acknowledged. */
 export function sendSnapshot(r: RaftState, to: ReplicaId, progress: Progress): void {
   const { seq, stateDigest, root } = r.snapshot;
   if (progress.snapshot === null) {
@@ -56,7 +56,7 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
   const { next } = message;
   const first = snapshot.sent[0]?.part ?? 0;
   if (next === 0 && first > 0) {
-    // The follower has restarted, so it needs all pieces again. Start over with the latest snapshot, whose later entries stay in the log longer.
+    // The follower has restarted and lost all pieces. Start over with the latest snapshot.
     progress.snapshot = null;
     sendSnapshot(r, from, progress);
     return null;
@@ -72,7 +72,7 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
   return null;
 }
 
-/** Sends up to `PIECES_AHEAD` pieces from `next` on. This can skip pieces that the follower already has from an earlier leader. */
+/** Sends up to `PIECES_AHEAD` pieces from `next` on. The follower might have earlier pieces from an earlier leader. */
 function sendAhead(r: RaftState, to: ReplicaId, snapshot: Outgoing, next: number): void {
   const before = snapshot.sent.at(-1)?.part ?? 0;
   const sent = [...snapshot.sent];

@@ -7,12 +7,12 @@ import { firstViewOf } from "../replication/epochs.js";
 import type { Index, RaftMessage, Term } from "./messages.js";
 import type { RaftRecord } from "./records.js";
 
-/** An entry of the log: a value, and the term in which a leader created it (§5.3). */
+/** §5.3. `term` is the term in which a leader created the entry. */
 export interface LogEntry {
   readonly index: Index;
   readonly term: Term;
   readonly value: Value;
-  /** The term in which this replica wrote the entry. It never decreases along the log, so recovery can recognize old records. */
+  /** This replica's term when it saved the entry. Recovery uses it to recognize outdated records. */
   readonly writtenIn: Term;
 }
 
@@ -20,7 +20,7 @@ export function entryRecord({ index, term, value, writtenIn }: LogEntry): RaftRe
   return { kind: "entry", index, term, value: value.bytes, writtenIn };
 }
 
-/** The part of the log that follows the compacted entries (§7). There are no gaps after `base`. */
+/** The entries after `base`, which is the last compacted entry (§7). */
 class RaftLog {
   base: Omit<LogEntry, "value"> = { index: 0 as Index, term: 0 as Term, writtenIn: 0 as Term };
   #entries: LogEntry[] = [];
@@ -86,7 +86,7 @@ export type Outgoing = Transfer & { sent: readonly StatePart[]; readonly parts: 
 /** `early` has the pieces that arrived out of order. `pieces` is the total number of pieces, as far as it is known. */
 type Incoming = Transfer & { readonly state: ArrivingState; readonly early: Map<number, StatePart["leaves"]>; pieces: number };
 
-/** A follower's progress, as far as its leader knows (figure 2, "volatile state on leaders"). */
+/** What a leader knows about a follower (figure 2, "volatile state on leaders"). */
 export class Progress {
   nextIndex: Index;
   matchIndex = 0 as Index;
@@ -108,9 +108,9 @@ export class Progress {
 interface Leader {
   readonly kind: "leader";
   readonly followers: ReadonlyMap<ReplicaId, Progress>;
-  /** A follower that is silent for this long no longer counts towards the leader's majority. The time is longer than the leader's election timeout. */
+  /** A follower that is silent for this long no longer counts towards the leader's majority. */
   readonly patienceMs: number;
-  /** True if this leader is about to stop, and wants to hand over (election.ts). */
+  /** True if this leader is about to stop (`handOver` in election.ts). */
   isLeaving: boolean;
 }
 
@@ -118,7 +118,7 @@ const NO_FOLLOWERS: Leader["followers"] = new Map();
 
 type Role = Readonly<{ kind: "follower" } | { kind: "candidate"; votes: Set<ReplicaId> }> | Leader;
 
-/** No replica votes in this term, or in an earlier one. */
+/** The term with which a replica starts. Nobody votes in this term, or in an earlier one. */
 export function firstTerm({ state, config }: RaftState): Term {
   return firstViewOf(state.epoch.number, config.replicas);
 }
@@ -164,7 +164,7 @@ export class RaftState extends CrashState<RaftMessage, RaftRecord> {
     this.save({ kind: "term", term, votedFor });
   }
 
-  /** §5.1: a replica that hears of a later term becomes a follower in it. */
+  /** §5.1: becomes a follower in `term`. */
   stepDown(term: Term): void {
     if (term > this.term) this.setTerm(term, null);
     if (this.role.kind !== "follower") this.timerIsDue = true;

@@ -6,7 +6,7 @@ import { execute } from "./replication.js";
 import { install } from "./snapshot.js";
 import { entryRecord, firstTerm, type RaftState } from "./state.js";
 
-/** Some records occur twice, because each snapshot writes them again. @throws RecoveryError if a record is missing or cannot be read */
+/** A record can occur twice, because each snapshot rewrites the log. @throws RecoveryError if a record is missing or unreadable */
 export function recover(r: RaftState, saved: SavedState): void {
   const state = r.provenState(saved);
   if (state !== null) install(r, state, 0 as Term, 0 as Term);
@@ -18,7 +18,7 @@ export function recover(r: RaftState, saved: SavedState): void {
 function apply(r: RaftState, record: RaftRecord): void {
   switch (record.kind) {
     case "term":
-      // An older record can appear again after the record of a vote. Skip the older record, because it must not undo the vote.
+      // A second copy of an older record must not undo a vote.
       if (record.term < r.term || (record.term === r.term && record.votedFor === null)) return;
       r.term = record.term;
       r.votedFor = record.votedFor;
@@ -30,7 +30,7 @@ function apply(r: RaftState, record: RaftRecord): void {
     case "entry": {
       const { index, term, writtenIn } = record;
       if (index <= r.lastExecuted || r.log.termAt(index) === term) return;
-      // Skip a second copy of an old record, because a later record has already replaced its entry.
+      // This is a second copy of an old record. A later record has replaced its entry.
       if (writtenIn < r.log.writtenInAt(r.log.lastIndex)) return;
       const value = readValue(record.value, r.ports);
       if (value === null) throw new RecoveryError(`the value of entry ${index} in the log cannot be read`);

@@ -4,10 +4,10 @@ import type { Checkpointing } from "./replica.js";
 
 const PATIENCE_MAX = 64;
 
-/** The size limit for an answer. Most slow links carry this much within a status interval, so the asker does not turn to another replica meanwhile. */
+/** Most slow links carry an answer of this size within a status interval, so the asker does not give up on it. */
 export const answerBytes = ({ answerBytesMax = 1 << 18 }: ReplicaConfig) => answerBytesMax;
 
-/** The other replicas, in the order in which to ask them: the fastest to answer come first. Ties are ordered differently on each replica. */
+/** The other replicas, the fastest first. Each replica breaks ties in another way. */
 export function byPatience(r: Checkpointing): readonly ReplicaId[] {
   const { replicas } = r.config;
   const others = Array.from({ length: replicas - 1 }, (_, i) => ((r.self + 1 + i) % replicas) as ReplicaId);
@@ -23,8 +23,8 @@ export function losePatience(r: Checkpointing, id: ReplicaId): void {
 }
 
 /**
- * Returns the next replica to ask for decided batches, or null while this replica waits for an answer. Replicas might be silent or lie, so
- * the replicas in `ahead` are asked in turn, and each gets only as much time as the fastest of them needs.
+ * Returns the next replica to ask for decided batches, or null while an answer is still due. A source might be silent or lie.
+ * So each source gets only as much time as the fastest replica in `ahead` needs.
  */
 export function nextToAsk(r: Checkpointing, ahead: readonly ReplicaId[]): ReplicaId | null {
   const { pull } = r.catchUp;
@@ -36,22 +36,21 @@ export function nextToAsk(r: Checkpointing, ahead: readonly ReplicaId[]): Replic
   return byPatience(r).find((id) => ahead.includes(id)) ?? null;
 }
 
-/** Whether this replica waits for an answer from `from`. */
 export function isAwaited({ catchUp: { pull } }: Checkpointing, from: ReplicaId): boolean {
   return pull?.source === from && pull.upTo === null;
 }
 
-/** The first value of a `waited` counter. The current status interval does not count, because it began before the wait. */
+/** A `waited` counter starts here, because the current status interval began before the wait. */
 export const NOT_WAITED = -1;
 
-/** Expects the next answer of `id` to take as long as its last. The patience at most halves, because a short answer says little about a long one. */
+/** Expects the next answer to take as long as this one. The wait at most halves, because this answer might have been short. */
 export function noteDelay(r: Checkpointing, id: ReplicaId, waited: number): void {
   r.catchUp.patience.set(id, Math.max(1, waited + 1, Math.floor(patienceWith(r, id) / 2)));
 }
 
 /**
- * Restarts the wait after a useful answer, even a late one from a replica that is no longer the source. The answer shows that the link is busy, so
- * asking another replica for the same data would not help. Only a few late answers count, because a liar could send a little now and then.
+ * A useful answer restarts the wait, even if it comes late from an earlier source: the link is busy, so asking again would not help.
+ * Only a few late answers count. Otherwise, a liar could stall this replica by sending a little now and then.
  */
 export function noteAnswer(r: Checkpointing, from: ReplicaId): void {
   const { pull } = r.catchUp;

@@ -2,13 +2,10 @@ import type { ReplicaId } from "../ids.js";
 import type { Request } from "../replication/messages.js";
 import type { Checkpointing, Costs } from "./replica.js";
 
-/**
- * The work that each replica can cause in a status interval: more than a correct replica needs, but not enough to overload this replica. One
- * unit is about two signature checks.
- */
+/** The work that each replica can cause per status interval. One unit is about two signature checks. */
 const BUDGET = 128;
 
-/** What the messages about states cost. Each protocol adds its own messages. */
+/** Each protocol adds its own messages. */
 export const STATE_COSTS: Costs = { "fetch-state": 2, "stable-checkpoint": 8 };
 
 /** These kinds of messages cost nothing if this replica has asked for them (catch-up.ts). */
@@ -27,13 +24,10 @@ function costOf(r: Checkpointing, from: ReplicaId, kind: string): number | undef
   return r.catchUp.pull?.source === from && ANSWERS.has(kind) ? 0 : r.rules.costs[kind];
 }
 
-/** The characters of repeated answers that a client can get per status interval: at least two of the longest answers, or thousands of ordinary ones. */
+/** The characters of repeated answers per client and status interval. At least two of the longest answers fit. */
 const ANSWERED_AGAIN_MAX = 1 << 19;
 
-/**
- * Returns whether the client can get its answer again, and counts the answer's length, because a short request can have a long answer. Each
- * client has its own limit. Otherwise, other clients could prevent it from getting an answer that it has missed.
- */
+/** A short request can have a long answer, so repeated answers are limited. Each client has its own limit, so none can starve another. */
 export function mayAnswerAgain({ answeredAgain, state }: Checkpointing, request: Request): boolean {
   const { client } = request;
   const length = state.clients.cachedLength(request);
@@ -43,7 +37,6 @@ export function mayAnswerAgain({ answeredAgain, state }: Checkpointing, request:
   return true;
 }
 
-/** Called in each status interval. */
 export function renewBudgets(r: Checkpointing): void {
   r.spent.clear();
   r.answeredAgain.clear();

@@ -12,8 +12,8 @@ const INTERVALS_KEPT = 16;
 const BYTES_KEPT = 32 << 20;
 
 /**
- * A replica that is behind asks another one for the batches that it has missed (TOCS '02 §5.2), and asks for more as soon as it has
- * executed them. Unlike in the paper, only one replica sends the batches, because copies from all replicas would clog a slow network.
+ * TOCS '02 §5.2: a replica that is behind asks for the batches that it has missed.
+ * Unlike in the paper, only one replica sends them, because copies from all replicas would clog a slow network.
  */
 export function driveCatchUp(r: Checkpointing): void {
   const { catchUp } = r;
@@ -26,14 +26,14 @@ export function driveCatchUp(r: Checkpointing): void {
   if (next !== null) pullFrom(r, next);
 }
 
-/** Asks a replica that is ahead for the missing batches at once, unless the messages about the next batch are probably still on their way. */
+/** Asks `from` for missing batches at once, unless the messages about the next batch are probably on their way. */
 export function noteReport(r: Checkpointing, from: ReplicaId, lastExecuted: SeqNum, hasNext: boolean): void {
   const isOnItsWay = hasNext && r.lastExecuted >= settled(r).used;
   const isAsking = r.catchUp.pull !== null || r.catchUp.transfer !== null;
   if (lastExecuted > r.lastExecuted && !isOnItsWay && !isAsking && patienceWith(r, from) === 1) pullFrom(r, from);
 }
 
-/** True at the high water mark. This replica then executes nothing more until a later checkpoint is stable. */
+/** At the high water mark, a replica executes nothing until a later checkpoint is stable. */
 function isAtWindowEnd({ lastExecuted, high }: Checkpointing): boolean {
   return lastExecuted >= high;
 }
@@ -45,13 +45,13 @@ export function pullFrom(r: Checkpointing, source: ReplicaId): void {
 }
 
 /**
- * Call this after you have added the batches up to a stable checkpoint to `kept`. Unlike in the paper (§4.3), a replica keeps some of them.
- * Otherwise, a replica that restarts while clients are busy would have to fetch the state, and would again be too far behind afterwards.
+ * Trims `kept` at a new stable checkpoint. Unlike in the paper (§4.3), a replica keeps some older batches.
+ * Otherwise, a replica that restarts under load would have to fetch the state, and would fall behind again meanwhile.
  */
 export function keepLatest(r: Checkpointing, { seq, certificate }: StableCheckpoint): void {
   const { kept, keptProofs, lent } = r.catchUp;
   if (certificate.length > 0) keptProofs.set(seq, certificate);
-  // A replica that fetches a state needs the batches after it. Otherwise, it would have to fetch the next state, too, and so on.
+  // A replica that fetches a state needs the batches after that state, or it would have to fetch the next state, too.
   const fetched = [...lent.values()].map((each) => each.seq);
   const lowest = Math.min(seq - (r.config.intervalsKept ?? INTERVALS_KEPT) * r.config.checkpointInterval, ...fetched);
   let low: number = seq;
@@ -62,7 +62,7 @@ export function keepLatest(r: Checkpointing, { seq, certificate }: StableCheckpo
   for (const map of [kept, keptProofs]) for (const each of map.keys()) if (each <= low) map.delete(each);
 }
 
-/** The proof of a stable checkpoint for another replica. Null if that replica needs no proof, or should first fetch batches that are still kept. */
+/** Returns the proof that moves another replica's window. Null if that replica needs none, or should fetch kept batches first. */
 export function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes | null {
   if (stableSeq >= stable.seq || stable.certificate.length === 0) return null;
   const reached = [...catchUp.keptProofs].findLast(([seq]) => seq <= lastExecuted);
@@ -70,7 +70,7 @@ export function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: Se
   return catchUp.kept.has((lastExecuted + 1) as SeqNum) ? null : stable.certificate;
 }
 
-/** Sends some of the batches from number `from` on, each with the protocol's own proof, and the proofs of the checkpoints among them. */
+/** Sends some decided batches, beginning at `from`, and the proofs of the checkpoints among them. */
 export function answerPull<D extends Decided>(
   r: Checkpointing,
   asker: ReplicaId,
@@ -78,7 +78,7 @@ export function answerPull<D extends Decided>(
   decidedAt: (seq: SeqNum) => D | null | undefined,
   send: (decided: D, seq: SeqNum, last: boolean) => void,
 ): void {
-  // Prove the stable checkpoint first. If the batches are gone, the asker uses that proof to fetch the state.
+  // If the batches are gone, the asker needs this proof to fetch the state.
   if (from <= r.stable.seq) prove(r, asker);
   let bytes = 0;
   let hasProven = false;
@@ -86,8 +86,7 @@ export function answerPull<D extends Decided>(
     const decided = decidedAt(seq);
     if (!decided) return;
     bytes += decided.batch.bytes.length;
-    // The asker needs a checkpoint's proof to move its window. One answer covers up to two checkpoints. With only one in each answer, the
-    // asker might never catch up if checkpoints are frequent.
+    // An answer covers up to two checkpoints. With only one, the asker might never catch up if checkpoints are frequent.
     const proof = r.catchUp.keptProofs.get(seq);
     const isFull = seq + 1 >= from + ANSWER_SLOTS_MAX || bytes > answerBytes(r.config);
     const last = seq === r.lastExecuted || isFull || (proof !== undefined && hasProven);

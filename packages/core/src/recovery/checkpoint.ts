@@ -9,14 +9,14 @@ import type { Checkpoint, StableCheckpointMessage } from "./messages.js";
 import { checkCheckpoints, type StableCheckpoint } from "./proofs.js";
 import type { Checkpointing, StateReason } from "./replica.js";
 
-/** Other replicas can fetch this many earlier states. Each state takes up memory only for the entries that have changed since. */
+/** Other replicas can fetch this many earlier states. States share their unchanged entries. */
 export const SNAPSHOTS_KEPT = 4;
 
-/** Takes a checkpoint after every K sequence numbers (§4.3). Unlike the paper, the digest is computed in several short steps. */
+/** §4.3: takes a checkpoint after every K sequence numbers. Unlike in the paper, the digest is computed in several short steps. */
 export function takeCheckpoint(r: Checkpointing): void {
   const logged = r.logged.get(r.lastExecuted);
   if (logged !== undefined) {
-    // During recovery, compute only the last checkpoint's digest again. An error in any earlier change would show there, too.
+    // Recovery checks only the last digest, because any earlier error would show there, too.
     const isLast = logged === [...r.logged.values()].at(-1);
     const digest = isLast ? r.state.digest(r.ports.hash) : logged.stateDigest;
     r.snapshots.set(r.lastExecuted, { digest, root: r.state.snapshot() });
@@ -26,7 +26,7 @@ export function takeCheckpoint(r: Checkpointing): void {
   r.undigested = [...r.undigested, { seq: r.lastExecuted, root: r.state.snapshot() }];
 }
 
-/** Computes the next part of a digest. Once the digest is complete, broadcasts <CHECKPOINT, n, d, i> and returns true (§4.3). */
+/** Hashes a part of the next checkpoint. Once the digest is complete, broadcasts <CHECKPOINT, n, d, i> and returns true (§4.3). */
 export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerStep ?? 200): boolean {
   const next = r.undigested[0];
   if (next === undefined) return false;
@@ -42,7 +42,7 @@ export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerSt
   const signed = r.sign<Checkpoint>({ kind: "checkpoint", seq, stateDigest: digest });
   r.broadcast(signed);
   onCheckpoint(r, signed, r.self);
-  // This checkpoint might already be stable. `noteStable` then adopts it, and cancels any transfer of its state. Otherwise, installing that state would undo later executions.
+  // If the checkpoint is already stable, adopt it. That cancels a transfer of its state, which would undo later executions.
   for (const stable of [r.catchUp.transfer?.target, r.catchUp.reached, r.catchUp.ahead]) if (stable) noteStable(r, stable);
   return true;
 }
@@ -77,7 +77,7 @@ export function reasonToDropStable(r: Checkpointing, message: StableCheckpointMe
   if (seq === undefined) return "stable-checkpoint-bad-certificate";
   const { ahead, reached, isGone } = r.catchUp;
   if (!isGone && seq > r.lastExecuted && isAwaited(r, from)) return null;
-  // The proof of an executed checkpoint can still move the window. So compare it with `reached`, and not with a later `ahead`.
+  // The proof of an executed checkpoint can move the window, even if this replica knows of a later checkpoint.
   const known = seq <= r.lastExecuted && seq !== ahead?.seq ? reached : ahead;
   return seq <= Math.max(r.stable.seq, known?.seq ?? 0) ? "duplicate" : null;
 }
@@ -92,12 +92,12 @@ export function onStable(r: Checkpointing, { signer, message }: Signed<StableChe
   if (proof.seq > r.lastExecuted && isAwaited(r, from)) r.catchUp.isGone = true;
 }
 
-/** Proves a checkpoint to another replica. The state with which the cluster began needs no proof. */
+/** The state with which the cluster began needs no proof. */
 export function prove(r: Checkpointing, to: ReplicaId, checkpoints = r.stable.certificate): void {
   if (checkpoints.length > 0) r.send(to, r.sign({ kind: "stable-checkpoint", checkpoints }));
 }
 
-/** Moves the window to `checkpoint` if the replica has its state (§4.3). Otherwise, remembers the checkpoint until the replica reaches it. */
+/** §4.3: moves the window to `checkpoint` as soon as this replica has its state. */
 export function noteStable(r: Checkpointing, checkpoint: StableCheckpoint): void {
   const { seq, stateDigest, certificate } = checkpoint;
   if (seq <= r.stable.seq) return;
@@ -109,7 +109,7 @@ export function noteStable(r: Checkpointing, checkpoint: StableCheckpoint): void
   if (seq > (r.catchUp.ahead?.seq ?? 0)) r.catchUp.ahead = checkpoint;
 }
 
-/** Moves the water marks to a checkpoint whose state this replica has. Discards the log up to that checkpoint (§4.3). */
+/** §4.3: moves the water marks, and discards the log up to the checkpoint. */
 export function adoptStable(r: Checkpointing, checkpoint: StableCheckpoint): void {
   const { seq, stateDigest } = checkpoint;
   invariant(r.snapshots.get(seq)?.digest === stateDigest, "the window moves only to a state that this replica has");
@@ -130,7 +130,6 @@ export function adoptStable(r: Checkpointing, checkpoint: StableCheckpoint): voi
   r.forgetExecuted();
 }
 
-/** Replaces this replica's state with a state whose digest is proven. */
 export function installState(r: Checkpointing, root: Snapshot, target: StableCheckpoint): void {
   const digest = rootDigest(root, r.ports.hash);
   invariant(digest === target.stateDigest, "a state counts only with the digest that a quorum has signed");

@@ -1,19 +1,14 @@
 import type { SeqNum } from "../ids.js";
 import type { Checkpointing, Mark } from "./replica.js";
 
-/**
- * On slow links, a message that seems lost is often still on its way. So replicas measure how long batches take, and wait that long before
- * they resend anything. They measure in status intervals, because the core has no clock.
- */
+// On slow links, a message that seems lost is often still on its way. So replicas wait for as long as batches usually take before they
+// resend anything. They measure time in status intervals, because the core has no clock.
 
-/** The longest wait before resending, in status intervals. The wait is also limited to half of the view-change timeout. */
+/** The longest wait before resending, in status intervals. */
 const INTERVALS_MAX = 8;
 const DELAYS_KEPT = 8;
 
-/**
- * Called each time the status timer fires. Records the progress of all replicas, and how many intervals the latest executed batch took.
- * @param used the highest sequence number that is in use
- */
+/** Call this in each status interval. `used` is the highest sequence number in use. */
 export function measureDelays(r: Checkpointing, used: SeqNum): void {
   const { marks, delays } = r.reports;
   if (r.lastExecuted > (marks[0]?.executed ?? 0)) {
@@ -24,16 +19,13 @@ export function measureDelays(r: Checkpointing, used: SeqNum): void {
   r.reports.marks = [{ used, executed: r.lastExecuted, reported }, ...marks].slice(0, INTERVALS_MAX);
 }
 
-/**
- * For how many intervals to wait before messages are sent again: one more than batches usually need, because links can be slow. The
- * shortest of the recent delays counts, because lost messages delay only some batches.
- */
+/** Resending waits one interval longer than the fastest recent batch took. Slower batches might have lost messages. */
 export function intervalsToWait({ reports: { delays }, config }: Checkpointing): number {
   const most = Math.min(INTERVALS_MAX, Math.floor(config.viewChangeTimeoutMs / config.statusIntervalMs / 2));
   return delays.length === 0 ? 1 : Math.max(1, Math.min(1 + Math.min(...delays), most));
 }
 
-/** Returns the progress as of `intervalsToWait` intervals ago. Messages from before that time are no longer on their way. */
+/** The progress `intervalsToWait` intervals ago. Older messages are no longer on their way. */
 export function settled(r: Checkpointing): Mark {
   const nothing = { used: 0 as SeqNum, executed: 0 as SeqNum, reported: 0 as SeqNum };
   return r.reports.marks[intervalsToWait(r) - 1] ?? nothing;

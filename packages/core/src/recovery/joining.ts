@@ -2,14 +2,14 @@ import { hasJoined, joinRequest } from "../replication/joining.js";
 import type { Checkpointing } from "./replica.js";
 
 /**
- * A replica that lost its disk executes requests and answers clients, but does not vote. It asks to join again, and the cluster
- * orders this request (TOCS '02 §4.3.2). The request ends an epoch (replication/epochs.ts).
+ * A replica that lost its disk executes requests, but does not vote. It asks to join again (TOCS '02 §4.3.2).
+ * Once the cluster has executed that request, a new epoch begins, in which no earlier vote counts (replication/epochs.ts).
  */
 export function askToJoin(r: Checkpointing): void {
   if (r.lostDisk) r.broadcast(r.sign(joinRequest(r)));
 }
 
-/** Call this when an epoch begins. If the epoch begins because this replica has joined, the replica votes again. */
+/** Call this when an epoch begins. If this replica's request to join was executed, the replica votes again. */
 export function noteEpoch(r: Checkpointing): void {
   const { number, start } = r.state.epoch;
   r.emit({ kind: "epoch-began", epoch: number, seq: start });

@@ -12,7 +12,7 @@ export const checkpoints: Field<CheckpointVotes> = list(
   replicasMax,
 );
 
-/** The messages with which replicas of PBFT and of all hosted protocols compare and transfer their states. */
+/** PBFT and own/host share these messages. */
 export const STATE_MESSAGES = {
   /** <CHECKPOINT, n, d, i>: the state after executing n has digest d (§4.3). */
   checkpoint,

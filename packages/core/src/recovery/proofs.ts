@@ -4,7 +4,7 @@ import type { Claimed } from "../replication/messages.js";
 import type { ReplicaBase } from "../replication/replica-base.js";
 import type { CheckpointVotes } from "./messages.js";
 
-/** Whether a proof is valid depends only on these fields, not on the replica's state. So all correct replicas reach the same verdict. */
+/** A proof's validity must not depend on a replica's state, so that all correct replicas reach the same verdict. */
 export type Verifier = Pick<ReplicaBase<MessageBase>, "config" | "system" | "ports">;
 
 export function isProven({ system, ports }: Verifier, { signerId, payload, signature }: Claimed<MessageBase>): boolean {
@@ -16,10 +16,10 @@ export function areFromQuorum(r: Verifier, claims: readonly Claimed<MessageBase>
   return signers.size === claims.length && signers.size >= r.system.quorum && claims.every((claim) => isProven(r, claim));
 }
 
-/** A stable checkpoint: a quorum signed this digest for the state after `seq` (§4.3). The first state of a cluster needs no certificate. */
+/** A quorum signed this digest for the state after `seq` (§4.3). A cluster's first state has an empty certificate. */
 export type StableCheckpoint = Readonly<{ seq: SeqNum; stateDigest: Digest; certificate: CheckpointVotes }>;
 
-/** Returns the stable checkpoint that these messages prove, or null. A quorum must have signed the same digest (§4.3). */
+/** §4.3: returns null unless a quorum has signed the same checkpoint. */
 export function checkCheckpoints(r: Verifier, certificate: CheckpointVotes): StableCheckpoint | null {
   const first = certificate[0]?.message;
   if (first === undefined) return null;

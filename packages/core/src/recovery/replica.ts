@@ -10,52 +10,51 @@ import type { Snapshot } from "../store/trie.js";
 import type { Checkpoint, CheckpointVotes, StateMessage } from "./messages.js";
 import type { StableCheckpoint } from "./proofs.js";
 
-/** For each kind of message, the units of its sender's budget that it uses (budget.ts). Kinds that are not listed have no limit. */
+/** What each kind of message costs its sender (budget.ts). Kinds that are not listed are free. */
 export type Costs = Readonly<Record<string, number>>;
 
 /** What a protocol adds to the rules of this folder. */
 export interface StateRules {
-  /** The names of two timers: `digest` continues the computation of a digest, and `vouch` ends the wait for vouchers. */
+  /** `digest` continues to hash a checkpoint (checkpoint.ts). `vouch` ends the wait for votes on a batch (vouching.ts). */
   readonly timers: { readonly digest: string; readonly vouch: string };
   readonly costs: Costs;
-  /** Returns the message in which this replica reports its progress. */
+  /** The message in which this replica reports its progress. */
   status(): Signed;
-  /** Called when `checkpoint` is stable and the replica has its state. The protocol can then discard its votes up to that checkpoint. */
+  /** The checkpoint is stable, and this replica has its state. The protocol can discard its votes up to there. */
   discard(checkpoint: StableCheckpoint): void;
-  /** Called when the replica has installed another state, which might belong to a later epoch. */
+  /** This replica has installed another state, which might belong to a later epoch (replication/epochs.ts). */
   enterEpoch(): void;
-  /** Asks `source` for the batches that were decided after the last one that this replica has executed. */
+  /** Asks `source` for the decided batches after `lastExecuted`. */
   ask(source: ReplicaId): void;
 }
 
 export interface Transfer {
   readonly target: StableCheckpoint;
   readonly state: StateFetch;
-  /** For each replica that has not answered yet: the paths that it was asked for, and the number of status intervals since then. */
+  /** The open request to each replica, and its age in status intervals. */
   readonly asked: Map<ReplicaId, { readonly paths: readonly string[]; waited: number }>;
-  /** The replicas that have sent nodes. When there are more than f, the set is cleared, and `waited` restarts at 0. */
+  /** The replicas that have sent nodes. Once there are f+1, `sources` and `waited` start over. */
   readonly sources: Set<ReplicaId>;
-  /** The number of status intervals since the transfer began, or since `sources` was last cleared. */
   waited: number;
-  /** True once a replica has sent nodes. That replica then keeps the target state for a while (`lent`). */
+  /** True once a replica has sent nodes, and so keeps the target state for a while (`lent`). */
   isServed: boolean;
 }
 
-/** A series of requests to one replica for its decided batches. */
+/** The request to one replica for its decided batches. */
 export interface Pull {
   readonly source: ReplicaId;
-  /** The last sequence number in the answer; null until the answer has arrived. */
+  /** The last sequence number in the answer. Null until the answer has arrived. */
   upTo: SeqNum | null;
-  /** The number of whole status intervals without an answer. */
+  /** Status intervals without an answer. */
   waited: number;
 }
 
 /** A batch, with whatever proves its decision in the protocol. */
 export type Decided = Readonly<{ batch: Batch }>;
 
-/** What a replica remembers while it is behind, and what it keeps for other replicas that are behind. */
+/** What a replica keeps while it is behind, or for other replicas that are behind. All times are in status intervals. */
 export class Lag<D extends Decided = Decided> {
-  /** Batches up to the stable checkpoint, in order and without gaps, and the proofs of the checkpoints among them. */
+  /** The latest batches up to the stable checkpoint, without gaps, and the proofs of the checkpoints among them. */
   readonly kept = new Map<SeqNum, D>();
   readonly keptProofs = new Map<SeqNum, CheckpointVotes>();
   /** The latest stable checkpoint that this replica has not reached. Never null during a transfer. */
@@ -63,32 +62,31 @@ export class Lag<D extends Decided = Decided> {
   /** A stable checkpoint that this replica has reached, but whose digest it is still computing. */
   reached: StableCheckpoint | null = null;
   transfer: Transfer | null = null;
-  /** For each replica, the state that it last fetched from this replica, and the number of status intervals since that transfer began. */
+  /** The state that each replica is fetching from this one, and for how long. */
   readonly lent = new Map<ReplicaId, { readonly seq: SeqNum; intervals: number }>();
   /** How many transfers were abandoned since the last complete transfer. */
   abandoned = 0;
   pull: Pull | null = null;
   /** True if the source of `pull` has discarded the next batch. */
   isGone = false;
-  /** For how many status intervals `isGone` has been true. */
   goneFor = 0;
   executedAtLastStatus = 0 as SeqNum;
-  /** In status intervals: how long this replica has executed nothing (`idleFor`), and how long `ahead` has been beyond its window (`beyondFor`). */
+  /** For how long this replica has executed nothing, and for how long `ahead` has been beyond its window. */
   idleFor = 0;
   beyondFor = 0;
-  /** For how many status intervals to wait for each replica. It doubles if the replica does not answer, because links can be slow. */
+  /** How long to wait for each replica's answer. A missing answer doubles the time, because links can be slow. */
   readonly patience = new Map<ReplicaId, number>();
 }
 
 /** What status.ts and delays.ts remember. */
 class Reports {
-  /** Number of intervals since this replica last sent a status message. */
+  /** Status intervals since this replica last sent a status. */
   silentFor = 0;
-  /** Replicas whose status message has been answered in this interval. Each gets one answer. */
+  /** Each replica gets one answer to its status per interval. */
   readonly answered = new Set<ReplicaId>();
-  /** What was known each time the status timer fired, latest first. */
+  /** One mark for each status interval, latest first. */
   marks: readonly Mark[] = [];
-  /** For each recent batch, how often the status timer fired between its proposal and its execution. */
+  /** How many status intervals the recent batches took from proposal to execution. */
   delays: readonly number[] = [];
 }
 
@@ -104,7 +102,7 @@ export type Reported = Readonly<{ payload: Uint8Array; lastExecuted: SeqNum }>;
 
 type SharedRecord = Readonly<{ kind: "stable"; checkpoints: CheckpointVotes } | { kind: "trusted-again" }>;
 
-/** A replica that compares its state with other replicas, and fetches what it has missed. The other files of this folder have the rules. */
+/** A replica that takes checkpoints, and fetches what it has missed. The other files of this folder have the rules. */
 export class CheckpointingReplica<
   M extends MessageBase,
   R extends MessageBase,
@@ -115,29 +113,29 @@ export class CheckpointingReplica<
   stable: StableCheckpoint;
   /** For each sequence number after `stable`, the first checkpoint message from each replica. */
   readonly checkpointVotes = new Map<SeqNum, Map<ReplicaId, Signed<Checkpoint>>>();
-  /** The states at the latest checkpoints, including some before the stable one, which other replicas might still be fetching. */
+  /** Includes some states before the stable checkpoint, because other replicas might still be fetching them. */
   readonly snapshots = new Map<SeqNum, { readonly digest: Digest; readonly root: Snapshot }>();
   /** Checkpoints whose digest is not complete yet, oldest first. */
   undigested: readonly { readonly seq: SeqNum; readonly root: Snapshot }[] = [];
-  /** Replicas that signed two states for one checkpoint in the current window. Each is reported once. */
+  /** Replicas that signed two states for one checkpoint. Each is reported once per window. */
   readonly accusedOfCheckpoint = new Set<ReplicaId>();
-  /** The latest status message from each of the other replicas, and its encoded bytes. */
+  /** The latest status of each other replica. */
   readonly heard = new Map<ReplicaId, Reported>();
   readonly catchUp = new Lag();
   readonly reports = new Reports();
   readonly joins = new JoinLimits();
-  /** What the messages of each replica have cost since the status timer last fired (budget.ts). */
+  /** What each replica's messages have cost in this status interval (budget.ts). */
   readonly spent = new Map<ReplicaId, number>();
-  /** How many characters of repeated answers each client has received since the status timer last fired. */
+  /** The characters of repeated answers that each client has received in this status interval. */
   readonly answeredAgain = new Map<ClientId, number>();
-  /** True if too few other replicas vouched for a batch in time (vouching.ts). The next stable checkpoint resets this to false. */
+  /** True if, since the stable checkpoint, too few replicas have vouched for some batch in time (vouching.ts). */
   waitedInVain = false;
-  /** The stable checkpoints in the log, while the replica repeats what it did before a restart. */
+  /** Only during recovery: the stable checkpoints in the log. */
   logged: ReadonlyMap<SeqNum, StableCheckpoint> = new Map();
-  /** An unproven state. The replica need not fetch the parts of this state that turn out to be right. */
+  /** A state that another replica has supplied without a proof. A transfer reuses its correct parts. */
   copy: Snapshot = null;
   stableIsNew = false;
-  /** True if this replica has fetched its state in this step. At the end of the step, the state replaces everything saved. */
+  /** True if this step has fetched a state. That state then replaces everything on disk (`saveStable`). */
   stateIsFetched = false;
 
   constructor(rules: StateRules, ...base: ConstructorParameters<typeof ReplicaBase<M, R>>) {
@@ -157,7 +155,7 @@ export class CheckpointingReplica<
     if (!this.stateIsFetched) super.save(record, options);
   }
 
-  /** Saves a new stable checkpoint. Call this at the end of a step, because only then can `restate` cover all the records that it replaces. */
+  /** Call this at the end of a step. Earlier, `restate` would miss the rest of the step's changes. */
   saveStable(restate: () => readonly R[]): void {
     if (this.stableIsNew) {
       const root = this.snapshots.get(this.stable.seq)?.root ?? null;
@@ -167,7 +165,7 @@ export class CheckpointingReplica<
     this.stateIsFetched = false;
   }
 
-  /** Drops a message that contradicts an earlier one. Together, the messages prove that their signer lied, unless they carry MACs. */
+  /** Drops a message that contradicts an earlier one. Both together prove a lie, unless they carry MACs. */
   accuse(accused: ReplicaId, first: Signed<M>, second: Signed<M>): void {
     if (this.config.macs !== true || second.kind !== "commit")
       this.emit({ kind: "evidence", accused, first: first as SignedOf<M>, second: second as SignedOf<M> });
@@ -198,7 +196,7 @@ export type StateReason =
   | "node-malformed"
   | "node-digest-mismatch";
 
-/** The members that depend on a protocol's own types. The pattern covers private members, which planted bugs see under names such as `_codec`. */
+/** These members depend on a protocol's types. The pattern covers private members, which test/mutants renames to `_codec` and so on. */
 type Others = "takeEffects" | "savedRecords" | "saveStable" | `_${string}`;
 /** A replica of any protocol, as the rules of this folder see it. */
 export type Checkpointing = Omit<CheckpointingReplica<StateMessage | Request, SharedRecord, StateReason>, Others>;

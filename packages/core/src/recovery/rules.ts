@@ -10,7 +10,6 @@ export interface StateRule<M extends StateMessage> {
   on(r: Checkpointing, signed: Signed<M>, from: ReplicaId): void;
 }
 
-/** How a replica handles the messages about states. */
 export const STATE_RULES: { readonly [M in StateMessage as M["kind"]]: StateRule<M> } = {
   checkpoint: { reasonToDrop: reasonToDropCheckpoint, on: onCheckpoint },
   "stable-checkpoint": { reasonToDrop: reasonToDropStable, on: onStable },

@@ -9,21 +9,18 @@ import type { StableCheckpoint } from "./proofs.js";
 import type { Checkpointing, StateReason, Transfer } from "./replica.js";
 
 const PATHS_MAX = 256;
-/**
- * After this many status intervals without nodes, a newer checkpoint becomes the target. The limit doubles each time, because otherwise
- * no transfer over a slow link would ever end.
- */
+/** A transfer without progress turns to a newer checkpoint after this many intervals. The limit doubles each time, for slow links. */
 const INTERVALS_WITHOUT_NODES = { min: 8, max: 64 };
 /**
- * A replica that has discarded the next batch answers with the proof of a later checkpoint. But such a proof can also answer an earlier
- * status message. So this replica waits this many more intervals for the batch before it fetches the state.
+ * A source that has discarded the next batch answers with the proof of a later checkpoint. But such a proof might also answer an earlier
+ * status. So this replica waits this many more intervals for the batch before it fetches the state.
  */
 const GONE_INTERVALS = 2;
-/** The state is also fetched after this many status intervals in which no batch arrived. */
+/** A replica also fetches the state after this many intervals without a new batch. */
 const IDLE_INTERVALS = 8;
-/** The state is also fetched if the cluster stays beyond the window for this many intervals. Otherwise, a liar could send one batch at a time. */
+/** It also does so if the cluster stays beyond its window for this long, because a liar could send one batch at a time. */
 const BEYOND_INTERVALS = 64;
-/** For how many status intervals a replica keeps a state that another replica fetches. Without a limit, a liar could fill up the memory. */
+/** For how many intervals a replica keeps a state for another replica. Without a limit, a liar could fill the memory. */
 const INTERVALS_LENT = 128;
 
 /**
@@ -37,7 +34,7 @@ export function driveTransfer(r: Checkpointing): void {
     if (isUpToDate || ++lent.intervals > INTERVALS_LENT) catchUp.lent.delete(asker);
   }
   const { ahead, transfer } = catchUp;
-  // A replica that is computing a digest is not idle, because it does not know yet whether it already has the right state.
+  // A replica that is computing a digest is not idle: it might already have the right state.
   const isIdle = r.lastExecuted === catchUp.executedAtLastStatus && r.undigested.length === 0;
   catchUp.executedAtLastStatus = r.lastExecuted;
   catchUp.idleFor = isIdle ? catchUp.idleFor + 1 : 0;
@@ -55,8 +52,7 @@ export function driveTransfer(r: Checkpointing): void {
     losePatience(r, source);
     transfer.asked.delete(source);
   }
-  // The other replicas might no longer have the target state, for example after a restart. Liars could hide that by sending one node at a time,
-  // so only nodes from f+1 replicas reset `waited`.
+  // The target state might be gone. Liars could hide that by sending a node now and then, so only f+1 senders reset `waited`.
   transfer.waited += 1;
   const most = Math.min(INTERVALS_WITHOUT_NODES.min * 2 ** catchUp.abandoned, INTERVALS_WITHOUT_NODES.max);
   if (transfer.waited < most || ahead.seq <= transfer.target.seq) return proceed(r, transfer);
@@ -64,7 +60,7 @@ export function driveTransfer(r: Checkpointing): void {
   startTransfer(r, ahead);
 }
 
-/** Called if this replica lacks the state with which its cluster began. All replicas know that state's digest, so no certificate is needed. */
+/** A new member might lack the state with which its cluster began. All members know its digest, so it needs no certificate. */
 export function fetchFirstState(r: Checkpointing): void {
   if (r.config.start === undefined) return;
   r.catchUp.ahead = { ...r.config.start, certificate: [] };
@@ -72,12 +68,12 @@ export function fetchFirstState(r: Checkpointing): void {
   r.catchUp.goneFor = GONE_INTERVALS;
 }
 
-/** Chooses a newer checkpoint if the other replicas have probably discarded the target state before this replica could ask for it. */
+/** Turns to a newer checkpoint if the other replicas have probably discarded the target before sending any of it. */
 export function replaceTarget(r: Checkpointing): void {
   const { ahead, transfer } = r.catchUp;
   if (ahead === null || transfer === null || transfer.isServed) return;
   if (transfer.target.seq >= ahead.seq - SNAPSHOTS_KEPT * r.config.checkpointInterval) return;
-  // Ask other replicas first from now on. The asked replicas might be silent, and if the target changes often, their waits would never time out.
+  // The asked replicas might be silent. If the target changes often, they would never time out, so prefer other replicas from now on.
   for (const source of transfer.asked.keys()) losePatience(r, source);
   startTransfer(r, ahead);
 }
@@ -95,8 +91,7 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
   const { target, state } = transfer;
   const { wanted } = state;
   if (wanted.size === 0) {
-    // If this replica has already executed everything up to the target, installing the state would undo later executions. The
-    // transfer then ends once this replica has computed the digest of its own state (checkpoint.ts).
+    // If this replica has reached the target by itself, installing it would undo later executions. `digestCheckpoints` then ends the transfer.
     if (!r.undigested.some(({ seq }) => seq === target.seq)) install(r, transfer, from);
     return;
   }
@@ -112,17 +107,14 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
   }
 }
 
-/**
- * Returns the replicas that are far behind f+1 other replicas. They don't have the target state yet, so asking them would waste time in which
- * the other replicas might discard that state.
- */
+/** A replica that is far behind f+1 other replicas lacks the target state, so asking it would waste time. */
 function farBehind(r: Checkpointing): ReadonlySet<ReplicaId> {
   const reported = [...r.heard.values()].map(({ lastExecuted }) => lastExecuted).sort((a, b) => b - a);
   const lowest = (reported[r.config.faults] ?? 0) - (r.high - r.stable.seq);
   return new Set([...r.heard].flatMap(([id, { lastExecuted }]) => (lastExecuted < lowest ? id : [])));
 }
 
-/** Returns paths that no replica was asked for yet. If none are left, returns paths whose replicas have not answered for an interval. */
+/** Prefers paths that nobody was asked for. If none are left, returns paths whose answers are overdue. */
 function nextPaths({ state: { wanted }, asked }: Transfer, most: number): readonly string[] {
   const others = new Set([...asked.values()].flatMap(({ paths }) => paths));
   const free: string[] = [];
@@ -142,8 +134,8 @@ export function onFetchState(r: Checkpointing, { message: { seq, paths } }: Sign
     if (r.stable.seq > seq) prove(r, from);
     return;
   }
-  // Keep the state for the asker. Otherwise, busy clients could make all replicas discard each state before a slow link can deliver it.
-  // An old state is not lent again, or a liar could make this replica keep that state forever.
+  // Keep the state for the asker. Otherwise, a busy cluster could discard each state before a slow link has delivered it.
+  // The state must be recent, or a liar could make this replica keep it forever.
   const isRecent = seq >= r.stable.seq - SNAPSHOTS_KEPT * r.config.checkpointInterval;
   if (isRecent && r.catchUp.lent.get(from)?.seq !== seq) r.catchUp.lent.set(from, { seq, intervals: 0 });
   const nodes = nodesAt(snapshot.root, paths.slice(0, PATHS_MAX), answerBytes(r.config), r.ports.hash);
@@ -180,11 +172,11 @@ export function onStateNodes(r: Checkpointing, { signer, message }: Signed<State
 function install(r: Checkpointing, { target, state }: Transfer, from: ReplicaId): void {
   r.stateIsFetched = true;
   r.catchUp.abandoned = 0;
-  // Reset the reasons to fetch a state, because the batches after this state are requested only now, and need time to arrive.
+  // The batches after this state need time to arrive, so their absence must not start another transfer yet.
   r.catchUp.isGone = false;
   r.catchUp.beyondFor = 0;
   installState(r, state.root(), target);
   r.emit({ kind: "state-installed", seq: target.seq, stateDigest: target.stateDigest });
-  // Ask for the next batches at once, because the other replicas keep executing and will soon discard them.
+  // Ask for the next batches at once, before the other replicas discard them.
   if (from !== r.self) pullFrom(r, from);
 }

@@ -5,13 +5,13 @@ import { prove } from "./checkpoint.js";
 import { settled } from "./delays.js";
 import type { Checkpointing, Reported } from "./replica.js";
 
-/** While all replicas report the same progress, each of them reports only once in this many intervals. */
+/** While all replicas report the same progress, they report only once in this many intervals. */
 const QUIET_INTERVALS = 4;
 
 /**
- * TOCS '02 §5.2: each replica regularly reports its progress, and the other replicas send what it lacks. Unlike in the paper, replicas report less
- * often while the cluster is idle. Otherwise, the reports of a large cluster would keep the CPU busy.
- * @param isBusy true if the protocol has begun something that it has not finished
+ * TOCS '02 §5.2: each replica regularly reports its progress, and the other replicas send what it lacks.
+ * Unlike in the paper, an idle cluster reports less often, because the reports of a large cluster would keep the CPU busy.
+ * @param isBusy true if the protocol has unfinished work
  */
 export function report(r: Checkpointing, isBusy: boolean, status = r.rules.status()): void {
   const { reports } = r;
@@ -26,7 +26,7 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
 }
 
 /**
- * Upon receiving a status: asks the sender for batches if it is ahead. If the sender is behind, sends it this replica's status and returns true.
+ * Upon receiving a status: if the sender is ahead, asks it for batches. If it is behind, answers with a status and returns true.
  * @param hasNext true if this replica has a proposal for the next number
  */
 export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Reported, hasNext: boolean): boolean {

@@ -10,13 +10,13 @@ import { fetchFirstState } from "./state-transfer.js";
 
 type Records = MessageCodec<MessageBase>;
 
-/** Begins with the saved state, if a quorum has signed it. Call this before you replay the records. @throws RecoveryError */
+/** Call this before you replay the records. Installs the saved state if a quorum has signed it. @throws RecoveryError */
 export function beginWith(r: Checkpointing, saved: SavedState, codec: Records): void {
   r.logged = loggedIn(r, saved.records, codec);
   const state = r.provenState(saved, ({ seq }) => r.logged.get(seq)?.stateDigest);
   if (state !== null) return installState(r, state.root, { ...state, certificate: r.logged.get(state.seq)?.certificate ?? [] });
   if (saved.state === null) return;
-  // An unproven state is damage, unless it can be a copy from an earlier cluster. In the first cluster, only this replica can have written it.
+  // A new member might have copied its state from a liar (replication/succession.ts). Any other unproven state means a damaged disk.
   if (r.config.start === undefined || r.logged.has(saved.state.seq)) throw unproven("saved", saved.state.seq);
   r.copy = saved.state.root;
 }
@@ -25,7 +25,7 @@ function unproven(how: "saved" | "fetched", seq: SeqNum): RecoveryError {
   return new RecoveryError(`the ${how} state at sequence number ${seq} does not match the one that a quorum signed`);
 }
 
-/** Returns the stable checkpoints in the log, oldest first. If K has changed, their numbers need not be multiples of K. */
+/** Oldest first. If the checkpoint interval has changed, the numbers need not be multiples of it. */
 function loggedIn(r: Checkpointing, records: SavedState["records"], codec: Records): ReadonlyMap<SeqNum, StableCheckpoint> {
   const found = new Map<SeqNum, StableCheckpoint>();
   for (const bytes of records) {

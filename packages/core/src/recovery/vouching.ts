@@ -5,21 +5,16 @@ import { type Claimed, isCopy, type Request } from "../replication/messages.js";
 import { requestKey } from "../replication/request-pool.js";
 import type { Checkpointing } from "./replica.js";
 
-/**
- * Makes sure that clients signed the requests in a proposal. As in Castro's BFT (TOCS '02), a replica accepts a batch when f+1
- * replicas vouch for it. At least one of these replicas is correct, and the first correct replica to vote has checked every
- * signature.
- *
- * Unlike in Castro's BFT, only the first f replicas after the proposer check immediately. The other replicas wait briefly for votes, because
- * checking signatures is most of their work.
- */
+// Clients must have signed the requests in a batch. A replica vouches for these signatures by proposing the batch or voting for it.
+// As in Castro's BFT (TOCS '02), a replica trusts a batch once f+1 replicas vouch for it, because a correct replica has then checked it.
+// Unlike there, only the f replicas after the proposer check at once. The rest wait briefly for votes, because checking is expensive.
 
 type Vote = Readonly<{ from: number; message: object }>;
 
 /** With fewer signatures than this, checking is faster than waiting. */
 const WORTH_WAITING = 2;
 
-/** Whether this replica has already checked the same request with the same signature. */
+/** A request in the pool was checked when it arrived. */
 function isChecked({ pool }: Checkpointing, claim: Claimed<Request>): boolean {
   return isCopy(claim, pool.get(requestKey(claim.message))?.request);
 }
@@ -30,7 +25,7 @@ export function requestsAreProven(r: Checkpointing, batch: Batch, verify = r.por
   return batch.requests.every((claim) => isChecked(r, claim) || isSigned(claim));
 }
 
-/** Starts the timer that limits the wait for vouchers for `batch`. Returns false if this replica should instead check the batch at once. */
+/** Starts the wait for votes on `batch`. Returns false if this replica should check the signatures at once instead. */
 export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Batch): boolean {
   const { faults, replicas, viewChangeTimeoutMs } = r.config;
   if (r.waitedInVain || (r.self - proposer + replicas) % replicas <= faults) return false;
@@ -41,7 +36,6 @@ export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Ba
   return true;
 }
 
-/** The proposer vouches for its batch, and so does each replica that has voted for it. */
 export function areEnoughVouchers(r: Checkpointing, proposer: number, { digest }: Batch, votes: Iterable<Vote>): boolean {
   const vouching = new Set([proposer]);
   for (const { from, message } of votes) if ("digest" in message && message.digest === digest) vouching.add(from);

@@ -12,9 +12,9 @@ import type { Chosen, Fetch, FetchSnapshot, SnapshotPart } from "../messages.js"
 import { type CatchUp, follow, type PaxosState, type Proposal, stepDown } from "../state.js";
 
 const ANSWER_INSTANCES_MAX = 128;
-/** A snapshot transfer that makes no progress for this many ticks is abandoned. Each time, the limit doubles. */
+/** A replica abandons a snapshot transfer after this many ticks without progress. */
 const PATIENCE = 17;
-/** A snapshot with more parts than this is refused. Each part contains about a mebibyte. */
+/** Each part of a snapshot has about one mebibyte. */
 const PARTS_MAX = 4096;
 
 function target(r: PaxosState): number {
@@ -32,7 +32,7 @@ export function driveCatchUp(r: PaxosState): void {
   if (!due(catchUp.waited)) return;
   if (r.transfer !== null && catchUp.waited >= catchUp.patience) {
     r.transfer = null;
-    // The source might have answered, but over a slow link. The next transfer gets more time, or none would ever finish.
+    // The link might be slow. So the next transfer gets more time.
     catchUp.patience *= 2;
   }
   const { transfer } = r;
@@ -58,14 +58,14 @@ export function continueCatchUp(r: PaxosState): void {
 function askFrom(r: PaxosState, catchUp: CatchUp, source: ReplicaId): void {
   catchUp.source = source;
   catchUp.asked.add(source);
-  // Expect no instances above this replica's window, although the answer can contain some.
+  // This replica drops instances above its window, so it does not wait for them.
   catchUp.upTo = Math.min(r.lastExecuted + ANSWER_INSTANCES_MAX, r.high) as SeqNum;
   r.send(source, r.sign({ kind: "fetch", from: r.nextToExecute }));
 }
 
 export function onFetch(r: PaxosState, from: ReplicaId, { message }: Signed<Fetch>): PaxosDropReason | null {
   if (message.from > r.lastExecuted) return "nothing-to-tell";
-  // Before its first snapshot, a replica has discarded nothing, so it can answer with chosen values.
+  // If `low` is 0, this replica has discarded nothing, and needs to send no snapshot.
   if (message.from <= r.low && r.low > 0) {
     sendSnapshot(r, from, 0 as SeqNum, 0);
     return null;
@@ -91,7 +91,7 @@ function* chosenFrom(r: PaxosState, from: SeqNum): Iterable<{ readonly seq: SeqN
   }
 }
 
-/** Accepts a chosen value without proof, because replicas trust each other in this protocol. */
+/** The value needs no proof, because replicas trust each other in this protocol. */
 export function onChosen(r: PaxosState, _from: ReplicaId, { message, attachment }: Signed<Chosen>): PaxosDropReason | null {
   const { seq, ballot, digest, last } = message;
   const known = r.instances.get(seq)?.chosen;
@@ -101,20 +101,17 @@ export function onChosen(r: PaxosState, _from: ReplicaId, { message, attachment 
   // A majority has promised this ballot, so no value can be chosen in a lower one any more.
   follow(r, ballot);
   r.instances.at(seq).chosen = { ballot, value };
-  // The answer ends here. After executing this instance, the replica asks for the next ones.
+  // Once this replica has executed the last instance of the answer, it asks for more.
   if (last && r.catchUp !== null) r.catchUp.upTo = seq;
   return null;
 }
 
-/** After every K instances, takes a snapshot and discards old instances. The paper has no such rule, but memory is limited. */
+/** The paper has no snapshots. A replica takes one after every K instances, so that it can discard old instances. */
 export function takeSnapshot(r: PaxosState): void {
   if (r.lastExecuted % r.config.checkpointInterval === 0) r.undigested = { seq: r.lastExecuted, root: r.state.snapshot() };
 }
 
-/**
- * Computes the next part of the snapshot's digest, and returns true once the digest is complete. Hashing a large state in one step would
- * block this replica for a second, or longer after a restart, when no digests of single entries are cached.
- */
+/** Hashes a part of the snapshot, because a large state takes seconds. Returns true once the digest is complete. */
 export function finishSnapshot(r: PaxosState, most = r.config.digestsPerStep ?? 200): boolean {
   const { undigested } = r;
   if (undigested === null) return false;
@@ -139,7 +136,7 @@ export function finishSnapshot(r: PaxosState, most = r.config.digestsPerStep ?? 
   return true;
 }
 
-/** Sends one part of a snapshot, or the first part of the latest snapshot if that part is gone. */
+/** Sends the requested part. If that part is gone, starts over with the latest snapshot. */
 function sendSnapshot(r: PaxosState, to: ReplicaId, seq: SeqNum, part: number): void {
   let cursor = r.cursors.get(to);
   const isNext = cursor?.current.seq === seq && part === cursor.current.part + 1 && !cursor.current.last;
@@ -173,7 +170,7 @@ export function reasonToDropAnswer(r: PaxosState, from: ReplicaId, message: Chos
   if (message.kind === "chosen") return seq > r.high ? "above-window" : null;
   const { part } = message;
   if (part >= PARTS_MAX) return "snapshot-too-large";
-  // No correct replica has such a snapshot, because its window would reach beyond the largest integer.
+  // The window after such a snapshot would reach beyond the largest integer.
   if (seq > INTEGER_MAX - r.window) return "snapshot-malformed";
   if (transfer === null) return part === 0 ? null : "not-asked-for";
   if (from !== transfer.source) return "not-asked-for";
@@ -197,7 +194,7 @@ export function onPart(r: PaxosState, from: ReplicaId, { message }: Signed<Snaps
   }
   const complete = state.finish(stateDigest, r);
   if (typeof complete === "string") return complete;
-  // The snapshot can contain values from a higher ballot. This replica might have proposed different values, so it must stop leading.
+  // A higher ballot might have chosen other values than this leader has proposed. So it must stop leading.
   if (r.leading !== null) stepDown(r);
   for (const each of complete.parts) r.save({ kind: "leaves", seq, leaves: each });
   r.save({ kind: "installed", seq, stateDigest });

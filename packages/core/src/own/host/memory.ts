@@ -14,17 +14,16 @@ interface Cell {
 
 const UNSAVED = Symbol("unsaved");
 
-/** The key under which a remembered object keeps its cells. */
 const CELLS = Symbol("cells");
 type Remembered = Readonly<{ [CELLS]: readonly Cell[] }>;
 
-/** What the protocol's code remembers, in general and for each sequence number. Notes each change, so that the change can be saved or undone. */
+/** Implements `Replica.remember` and `rememberEach`. Notes each change, so that it can be saved or undone. */
 export class Memory {
-  /** The values that were on disk at the start, and that the protocol's code has not asked for yet. */
+  /** The values from disk that the protocol's code has not asked for yet. */
   readonly #earlier: Map<string, unknown>;
-  /** The cells of each sequence number. The key null has the cells that belong to no sequence number. */
+  /** The cells of each sequence number. The key null is for `remember`. */
   readonly #cells = new Map<number | null, readonly Cell[]>();
-  /** One getter and setter for each field position. All remembered objects share them, because separate functions for each object would be slow. */
+  /** One getter and setter per field position. All objects share them, because separate functions would be slow. */
   readonly #accessors: PropertyDescriptor[] = [];
   #changes: { readonly cell: Cell; readonly before: unknown }[] = [];
   #forgotten = 0;
@@ -52,7 +51,6 @@ export class Memory {
     const cells: Cell[] = [];
     const remembered = Object.defineProperty({}, CELLS, { value: cells }) as T;
     for (const field of Object.keys(initial)) {
-      // On disk, a field that belongs to a sequence number has that number at the start of its name.
       const name = seq === null ? field : `${seq} ${field}`;
       Object.defineProperty(remembered, field, this.#accessorOf(cells.length));
       cells.push(others?.find((cell) => cell.name === name) ?? this.#newCell(name, initial[field as keyof T]));
@@ -99,7 +97,7 @@ export class Memory {
     };
   }
 
-  /** Ends an event. Returns the latest values of the fields that the event has changed. */
+  /** Ends an event, and returns the fields that it has changed. */
   save(): Entries {
     const changed: [string, unknown][] = [];
     if (this.#changes.length === 0) return changed;
@@ -116,14 +114,12 @@ export class Memory {
     this.#changes = [];
   }
 
-  /** Forgets everything about the sequence numbers up to `upTo`. */
   forget(upTo: number): void {
     for (const name of this.#earlier.keys()) if (Number.parseInt(name, 10) <= upTo) this.#earlier.delete(name);
     for (const seq of this.#cells.keys()) if (seq !== null && seq <= upTo) this.#cells.delete(seq);
     this.#forgotten = upTo;
   }
 
-  /** The names of the fields that the current event has changed. They help to debug an event that never ends. */
   changedNames(): readonly string[] {
     return this.#changes.map(({ cell }) => cell.name);
   }

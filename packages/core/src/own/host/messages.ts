@@ -18,7 +18,7 @@ export type PackedCertificate = Struct<typeof certificate>;
 const epoch = integer(EPOCHS_MAX);
 
 const SHAPES = {
-  /** A message of the protocol itself. Votes of different epochs never count together (docs/adr/0024). */
+  /** A message of the protocol itself. A new `epoch` begins when a replica that lost its disk joins again (docs/adr/0024). */
   own: shape(21, {
     epoch,
     name: text(100),
@@ -27,9 +27,8 @@ const SHAPES = {
     batches: list(bytes(messageBytesMax), 1024),
     certificates: list(struct(certificate), 1024),
   }),
-  /** Each replica reports its progress in every status interval, and the other replicas send what it lacks. */
+  /** A replica reports its progress, and the other replicas send what it lacks. */
   status: shape(22, { executed: seq, stable: seq, isStuck: boolean }),
-  /** Asks for the decisions with sequence numbers above `after`. */
   "fetch-decisions": shape(23, { after: seq }),
   /** The sender is about to stop. */
   leaving: shape(24, {}),
@@ -47,10 +46,7 @@ export const codec = codecOf<HostMessage>({ ...CLIENT_MESSAGES, ...SHAPES }, { d
 const MAX = Number.MAX_SAFE_INTEGER;
 
 const RECORDS = {
-  /**
-   * Everything that one event has changed: the protocol's memory, its messages and its decisions. A single record reaches the disk completely
-   * or not at all. The record contains only batches that no earlier record contains.
-   */
+  /** Everything that one event has changed, in one record, so that a crash keeps all of it or nothing. `batches` has only new batches. */
   step: shape(1, {
     epoch,
     body: text(MAX),
@@ -60,9 +56,8 @@ const RECORDS = {
   leaves: shape(2, { seq, leaves }),
   installed: shape(3, { checkpoints }),
   stable: shape(4, { checkpoints }),
-  /** The replica lost its earlier records. */
+  /** The replica has lost its disk. It does not vote until `trusted-again`. */
   amnesia: shape(5, {}),
-  /** The replica has joined again. */
   "trusted-again": shape(6, {}),
 };
 export type HostRecord = UnionOf<typeof RECORDS>;

@@ -9,8 +9,8 @@ export type Phases = Pick<Protocol, "phases" | "words" | "certificates">;
 type Topic = Readonly<{ seq: number; view: number; digest: string }>;
 
 /**
- * Returns what a proposal or vote is about. Returns null if its fields do not tell, or if it is a vote for nil. Only protocols with two kinds
- * of votes have votes for nil. In other protocols, a `digest` of null stands for an empty batch.
+ * Returns null for a vote for nil, and if the fields do not tell what the message is about.
+ * A `digest` of null means nil if the protocol has two kinds of votes. Otherwise, it means an empty batch.
  */
 export function topicOf({ words = {}, phases = [] }: Phases, kind: string, fields: Fields): Topic | null {
   if (!phases.includes(kind)) return null;
@@ -43,7 +43,7 @@ function* provenBy(own: Phases, certificate: unknown): Iterable<Said> {
   if (topic !== null) yield { kind, topic, by: votes.map(({ from }) => from), batch: null };
 }
 
-/** Finds messages and certificates, and lists of messages, among the values in the protocol's memory or in a proof. */
+/** Finds messages and certificates in the protocol's memory, or in the proof of a decision. */
 export function* saidAmong(own: Phases, values: readonly unknown[], by: number): Iterable<Said> {
   for (const value of values) {
     if (typeof value !== "object") continue;
@@ -61,7 +61,7 @@ function idsOf(said: readonly Said[]): readonly number[] {
   return [...new Set(said.flatMap(({ by }) => by))].sort((a, b) => a - b);
 }
 
-/** The votes of one view for one batch. `prepared` is true if this replica knows a quorum of first-round votes, which locks the batch. */
+/** `prepared` is true if a quorum of first-round votes locks the batch. */
 function votesFor({ protocol: own, system }: HostState, said: readonly Said[], topic: Topic) {
   const votes = said.filter((each) => each.topic.view === topic.view && isAbout(each, topic));
   const [proposal, first] = own.phases ?? [];
@@ -75,7 +75,7 @@ function votesFor({ protocol: own, system }: HostState, said: readonly Said[], t
   };
 }
 
-/** The batches after `executed` that this replica has heard of. Numbers above `high` are left out, because a liar can vote for any number. */
+/** The batches in progress. Numbers above the window are left out, because a liar can vote for any number. */
 export function undecided(r: HostState, all: Iterable<Said>): readonly SlotStatus[] {
   const bySeq = new Map<number, Said[]>();
   for (const said of all) {
@@ -97,7 +97,7 @@ export function undecided(r: HostState, all: Iterable<Said>): readonly SlotStatu
   return slots.sort((a, b) => a.seq - b.seq);
 }
 
-/** An executed batch, with the votes that this replica has heard and the votes in the decision's proof. `view` is used if there is no proof. */
+/** An executed batch, with the votes in its proof and those that this replica has heard. */
 export function decided(r: HostState, { seq, view, batch, because }: Executed, heard: readonly Said[]): SlotStatus {
   const proof = [...saidAmong(r.protocol, Object.values(because ?? {}), -1)];
   const topic = proof.find((each) => isAbout(each, { seq, digest: batch.digest }))?.topic ?? { seq, view, digest: batch.digest };

@@ -7,7 +7,7 @@ import { type Tally, talliesOf } from "./heard.js";
 import { codec, type HostMessage, type HostRecord, recordCodec, type Status } from "./messages.js";
 import type { Places, SignedVote } from "./values.js";
 
-/** A hosted protocol's window is this many batches larger than that of other protocols. At its end, a replica waits for a stable checkpoint. */
+/** A hosted protocol's window is this many batches larger than PBFT's. */
 const SPARE_BATCHES = 16;
 
 export type Decision = Readonly<{ batch: Batch; because: Message | null }>;
@@ -50,12 +50,12 @@ export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
     this.places = new Set(["batch", ...this.tallies.map(({ name }) => name)]);
   }
 
-  /** Whether `leader` is about to stop, so that nobody should wait for it. False if more than f replicas stop, or most views would end at once. */
+  /** Nobody waits for a leader that is about to stop. But if more than f replicas stop, that would end most views at once. */
   isLeaving(leader: number | null): boolean {
     return this.leaving.size <= this.config.faults && this.leaving.has(leader as ReplicaId);
   }
 
-  /** True if at least one correct replica has reported that it has executed more than this replica. */
+  /** True if f+1 replicas, and so a correct one, have executed more than this replica. */
   get isBehind(): boolean {
     let ahead = 0;
     for (const { lastExecuted } of this.heard.values()) if (lastExecuted > this.lastExecuted) ahead += 1;

@@ -20,13 +20,13 @@ export function toldKey({ message, to, seq }: Told): string {
   return `${to ?? "all"} ${message.kind} ${seq ?? ""}`;
 }
 
-/** Moves the latest message to the end of `told`, so that messages are resent in their original order. */
+/** Moves the message to the end of `told`, so that messages are resent in their original order. */
 export function noteTold<T extends Told>(told: Map<string, T>, latest: T, key = toldKey(latest)): void {
   told.delete(key);
   told.set(key, latest);
 }
 
-/** A fast, shallow comparison. It can return false for equal messages whose fields are different objects. */
+/** Fast, but shallow: equal messages can count as different. */
 export function hasSameFields(a: Message, b: Message): boolean {
   const names = Object.keys(a);
   return names.every((name) => a[name] === b[name]) && names.length === Object.keys(b).length;

@@ -4,13 +4,12 @@ import type { Certificate, Message, Proof } from "../interface.js";
 import { type Fields, fieldsIn, isObject } from "../json.js";
 import type { Own, PackedCertificate } from "./messages.js";
 
-/** A message with its signature. Certificates are made from such votes. */
 export interface SignedVote extends Proof {
   readonly payload: Uint8Array;
   readonly signature: Uint8Array;
 }
 
-/** Only `reader.ts` and `heard.ts` create certificates, and only from the valid votes of a quorum. */
+/** The host creates certificates only from enough valid votes. */
 export class Certified implements Certificate {
   readonly [field: string]: unknown;
   readonly votes: readonly Proof[];
@@ -65,14 +64,14 @@ export class Writer {
     this.#places = places;
   }
 
-  /** Writes all fields except `omitted`. @throws RangeError if the fields contain anything that JSON would lose */
+  /** @throws RangeError if the fields contain anything that JSON would lose */
   object(fields: object, omitted: string | null = null): string {
     let text = "";
     for (const field of Object.keys(fields)) if (field !== omitted) text = this.#append(text, field, (fields as Fields)[field]);
     return `{${text}}`;
   }
 
-  /** Like `object`, but for a list of names and values, because building an object with new names each time would be slow. */
+  /** Takes a list, because building an object with new field names each time would be slow. */
   entries(entries: readonly (readonly [string, unknown])[]): string {
     let text = "";
     for (const [field, value] of entries) text = this.#append(text, field, value);
@@ -84,7 +83,7 @@ export class Writer {
     return written === undefined ? text : `${text === "" ? "" : `${text},`}${quoted(field)}:${written}`;
   }
 
-  /** Writes `value` like `JSON.stringify`. Writing the text directly is faster than first making a copy without batches and certificates. */
+  /** Like `JSON.stringify`, but faster than first making a copy without batches and certificates. */
   value(field: string, value: unknown): string | undefined {
     const places = this.#places;
     if (places !== null && isMisplaced(places, field, value)) {
@@ -133,7 +132,7 @@ function quoted(text: string): string {
   return NEEDS_ESCAPES.test(text) ? JSON.stringify(text) : `"${text}"`;
 }
 
-/** Returns the form in which `message` is sent. @throws RangeError as `Writer` does */
+/** @throws RangeError as `Writer` does */
 export function pack(message: Message, epoch: number, places: Places | null): Own {
   const writer = new Writer(message.kind, places);
   const body = writer.object(message, "kind");
@@ -141,7 +140,7 @@ export function pack(message: Message, epoch: number, places: Places | null): Ow
   return { kind: "own", epoch, name: message.kind, body, batches: batches.map(({ bytes }) => bytes), certificates };
 }
 
-/** Applies `change` to each part of a list or object. Copies `value` only if a part changes, because most values have no batches or certificates. */
+/** Copies `value` only if a part changes, because most values contain no batches or certificates. */
 function withParts(value: object, change: (field: string, part: unknown) => unknown): object {
   let parts = value as Record<string, unknown>;
   for (const field of Object.keys(value)) {
@@ -156,10 +155,7 @@ function withParts(value: object, change: (field: string, part: unknown) => unkn
 
 let latest: { readonly own: Own; readonly fields: Message | null } | null = null;
 
-/**
- * Decodes an untrusted message, except for its batches and certificates. Returns null if its body is not an object. The last result is cached,
- * because it is needed up to four times in a row: before and after the signature is checked, for the trace, and for the protocol's code.
- */
+/** Decodes an untrusted message, except for its batches and certificates. Caches the last result, which is needed up to four times. */
 export function fieldsOf(own: Own): Message | null {
   if (latest?.own === own) return latest.fields;
   const body = fieldsIn(own.body);
@@ -168,10 +164,10 @@ export function fieldsOf(own: Own): Message | null {
   return latest.fields;
 }
 
-/** A message with much deeper lists or objects could be read, but the stack would overflow when the replica saves it. */
+/** With much deeper nesting, the stack would overflow when the replica saves the message. */
 const NESTING_MAX = 256;
 
-/** Puts batches and certificates back into decoded JSON. Returns null if `body` is not an object, or if a part is missing or in the wrong field. */
+/** Puts batches and certificates back into decoded JSON. Returns null if a part is missing or in the wrong field. */
 export function unpack(
   body: unknown,
   batches: ReadonlyMap<unknown, Batch>,
@@ -201,7 +197,7 @@ export function unpack(
   }
 }
 
-/** Returns a text that is the same for equal values: it omits the content of batches and the votes of certificates, and sorts all fields. */
+/** Equal values get the same text. It omits the content of batches and the votes of certificates. */
 export function canonical(value: unknown): string {
   return JSON.stringify(value, (_, part: unknown) => {
     if (part instanceof Batch) return { [BATCH]: part.digest };
@@ -212,7 +208,6 @@ export function canonical(value: unknown): string {
   });
 }
 
-/** Freezes a value and everything in it. */
 export function frozen<T>(value: T): T {
   if (typeof value !== "object" || value === null || value instanceof Batch || Object.isFrozen(value)) return value;
   Object.freeze(value);

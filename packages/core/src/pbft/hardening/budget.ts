@@ -8,7 +8,7 @@ import type { ReplicaState } from "../state.js";
 /** What it costs to handle a message (recovery/budget.ts). */
 export const COSTS = {
   ...STATE_COSTS,
-  /** A pre-prepare costs nothing if the clients signed all its requests. Otherwise, it uses up the primary's whole budget (vouching.ts). */
+  /** A pre-prepare with a forged request uses up the primary's whole budget (vouching.ts). */
   "pre-prepare": 0,
   "fetch-batch": 2,
   "fetch-committed": 4,
@@ -20,10 +20,10 @@ export const COSTS = {
   "short-new-view": 32,
 } satisfies Partial<Record<PbftMessage["kind"], number>>;
 
-/** The service steps that all clients' unordered reads can use per millisecond. They take at most 0.8 ms, so some time remains for other work. */
+/** The service steps per millisecond for all unordered reads together. They take at most 0.8 ms, which leaves time for other work. */
 const READ_STEPS_PER_MS = 16_000;
 
-/** One client can use about half of the steps, and less if other clients read, too. A refused client submits its read as an ordinary request. */
+/** A client can use about half of the steps, or less if other clients read, too. A refused client has its read ordered. */
 export function mayRead({ reads, config }: ReplicaState, client: ClientId): boolean {
   return (reads.byClient.get(client) ?? 0) < READ_STEPS_PER_MS * config.statusIntervalMs - reads.steps;
 }
@@ -33,7 +33,6 @@ export function spendReading({ reads }: ReplicaState, client: ClientId, steps: n
   reads.byClient.set(client, (reads.byClient.get(client) ?? 0) + steps);
 }
 
-/** Called in each status interval. */
 export function renewReads({ reads }: ReplicaState): void {
   reads.steps = 0;
   reads.byClient.clear();
@@ -42,10 +41,7 @@ export function renewReads({ reads }: ReplicaState): void {
 /** A correct primary has at most `pipelineDepth` batches in progress, but a backup can be a little behind. */
 const BATCHES_BEHIND = 6;
 
-/**
- * Limits the total size of the batches that a backup has not executed yet, because a lying primary could fill the whole window with large batches.
- * A backup that is merely behind gets the refused batch later.
- */
+/** Limits the size of the batches that a backup has not executed, because a lying primary could fill the window with large ones. */
 export function hasRoom(r: ReplicaState, seq: SeqNum, attachment: Uint8Array | null): boolean {
   const { pipelineDepth } = r.config;
   if (seq <= r.lastExecuted + pipelineDepth) return true;
@@ -56,7 +52,7 @@ export function hasRoom(r: ReplicaState, seq: SeqNum, attachment: Uint8Array | n
   return bytes <= (pipelineDepth + BATCHES_BEHIND) * proposalBytesMax(r.config);
 }
 
-/** The largest view-change or new-view that a correct replica sends. For other messages, the network's limit is enough. */
+/** The largest view-change or new-view that a correct replica sends. */
 export function payloadBytesMax({ config, system, window }: ReplicaState, kind: PbftMessage["kind"]): number {
   // A quorum of votes for each slot, and up to two quorums of checkpoint messages.
   const viewChange = (window + 2) * system.quorum * CLAIM_BYTES_MAX;

@@ -11,7 +11,7 @@ import type { DropReason } from "../drop-reasons.js";
 import type { Committed, FetchCommitted } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
-/** PBFT's messages for recovery/catch-up.ts: a quorum of commits proves each batch. */
+// PBFT's messages for recovery/catch-up.ts. A quorum of commits proves each batch.
 
 export function askForCommitted(r: ReplicaState, source: ReplicaId): void {
   r.catchUp.unconfirmed.clear();
@@ -43,13 +43,13 @@ export function reasonToDropCommitted(r: ReplicaState, { seq }: Committed, from:
   return seq > r.log.high && !isAwaited(r, from) ? "above-window" : null;
 }
 
-/** Accepts a batch if the message proves that the batch committed in any view of this epoch. */
+/** Accepts a batch whose commits are from any view of this epoch (replication/epochs.ts). */
 export function onCommitted(r: ReplicaState, { signer, message, attachment }: Signed<Committed>, from: ReplicaId): void {
   const { seq, commits, last } = message;
   const pull = r.catchUp.pull?.source === from ? r.catchUp.pull : null;
   const slot = r.log.slot(seq);
   if (slot === null) {
-    // The rest of the answer is above H, which moves only after this replica has the digest of its last checkpoint. So expect nothing beyond H.
+    // The rest of the answer is above H, too. So stop waiting for it.
     if (pull !== null) pull.upTo = r.log.high;
     return r.drop(signer, "committed", "above-window");
   }
@@ -62,7 +62,7 @@ export function onCommitted(r: ReplicaState, { signer, message, attachment }: Si
   const digest = r.ports.hash(attachment);
   const view = committedIn(r, commits, seq, digest);
   if (view === null) return refuse("committed-bad-certificate");
-  // The commits must be from this replica's epoch. A replica that is behind might not know yet that another epoch has begun.
+  // Another replica might have joined again, and begun an epoch that this replica does not know yet.
   if (epochOf(view) !== r.state.epoch.number) return r.drop(signer, "committed", view < r.view ? "view-old" : "view-ahead");
   const batch = readBatch(attachment, digest);
   if (batch === null) return refuse("batch-malformed");

@@ -9,16 +9,13 @@ export function showPrePrepare(r: ReplicaState, slot: Slot, { signer, message }:
   const { prePrepare, shown } = slot;
   const voter = signer.id as ReplicaId;
   if (prePrepare === null || prePrepare.message.digest === message.digest || voter === r.self || shown.has(voter)) return;
-  // The primary shows nothing, because it has sent its pre-prepare to all replicas. Nobody shows it to the primary, which knows what it signed.
+  // The primary has already sent its pre-prepare to all replicas, and knows what it has signed.
   if (r.isPrimary || voter === r.primary) return;
   shown.add(voter);
   r.send(voter, prePrepare);
 }
 
-/**
- * Replicas can relay a new-view, because it contains its own proof (§4.4). They can also relay a pre-prepare that differs from the accepted one,
- * because it proves that the primary lied.
- */
+/** A new-view proves itself (§4.4). A second pre-prepare proves that the primary lied. So both can be relayed. */
 export function mayBeRelayed(r: ReplicaState, { kind, message }: PbftSigned): boolean {
   if (message.kind !== "pre-prepare") return kind === "new-view";
   const accepted = r.log.peek(message.seq)?.prePrepare?.message;

@@ -8,17 +8,14 @@ import type { DropReason } from "../drop-reasons.js";
 import type { Committed, Decided } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
-/**
- * Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind can't get a proof that a batch committed.
- * Instead, it believes f+1 replicas that say that the batch committed, because at least one of them is correct.
- */
+// Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind gets no proof that a batch committed.
+// Instead, it waits until f+1 replicas say so, because at least one of them is correct.
 
-/** A `decided` message lists at most this many batches. That covers several answers to `fetch-committed`, of 32 each (recovery/catch-up.ts). */
+/** Covers several answers to `fetch-committed` (recovery/catch-up.ts). */
 const BATCHES_TOLD_MAX = 256;
 
 type Told = Decided["batches"][number];
 
-/** Answers the status message of a replica that has executed only the batches up to `after`. */
 export function tellDecided(r: ReplicaState, to: ReplicaId, after: SeqNum): void {
   const message = decidedAfter(r, after);
   if (message.batches.length > 0) r.send(to, r.sign(message));
@@ -36,9 +33,9 @@ function decidedAfter(r: ReplicaState, after: SeqNum): Decided {
 }
 
 /**
- * With MACs, a replica executes the last batch of an epoch only once a quorum says that the batch has committed. Then f+1 correct replicas can
- * confirm the batch to all other replicas, even after a restart. The replica must wait because, after executing the batch, it no longer votes
- * in this epoch. It could then neither help late replicas to commit the batches that they lack, nor prove that those batches committed.
+ * An epoch ends with the batch in which a replica joins again (replication/epochs.ts). After executing that batch, a replica no longer
+ * votes in the epoch, so it cannot help late replicas to commit. With MACs, it cannot prove the commits either. So it first waits until a
+ * quorum says that the batch has committed. Then f+1 correct replicas can confirm the batch, even after a restart.
  */
 export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean {
   if (r.config.macs !== true) return true;
@@ -46,7 +43,7 @@ export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean
   return others.length + 1 >= r.system.quorum;
 }
 
-/** While this replica waits to execute the last batch of the epoch, it broadcasts in each status interval that the batch has committed. */
+/** While `mayEndEpoch` is false, this replica says in each status interval that the batch has committed. */
 export function tellEndOfEpoch(r: ReplicaState): void {
   const seq = r.nextToExecute;
   const end = r.log.peek(seq)?.committed;
@@ -107,10 +104,7 @@ function giveUp(r: ReplicaState, source: ReplicaId): void {
   r.catchUp.unconfirmed.clear();
 }
 
-/**
- * Returns the batch that has committed according to f+1 replicas, or null. These replicas can name different views. At least one of them is
- * correct, and has seen the batch commit in the returned view or a later one.
- */
+/** Returns the batch that f+1 replicas report as committed. A correct replica saw it commit in the returned view or later. */
 function confirmedAt(r: ReplicaState, seq: SeqNum): Told | null {
   const told = [...r.catchUp.decided.values()].flatMap((each) => toldAt(each, seq) ?? []);
   for (const { digest } of told) {

@@ -6,8 +6,8 @@ import type { ReplicaState } from "../state.js";
 import { beginPatience } from "./patience.js";
 
 /**
- * Enters the epoch of the current state, if this replica has not done so yet. Like view 0, an epoch's first view needs no new-view, because
- * the state that the epoch starts from is decided. Votes of earlier epochs decide nothing after that state.
+ * When a replica that lost its disk joins again, a new epoch begins, in which no earlier vote counts (replication/epochs.ts).
+ * Like view 0, the epoch's first view needs no new-view, because everything before it is decided.
  */
 export function enterEpoch(r: ReplicaState): void {
   const { number, start } = r.state.epoch;

@@ -8,9 +8,9 @@ import type { ReplicaState } from "../state.js";
 import { attemptsFor, BATCHES_ASKED_MAX } from "./retransmission.js";
 
 /**
- * Unlike in the paper (§4.4), a new primary ignores a view-change whose P names a batch that might be unavailable. A liar can name a batch
- * that prepared long ago, and that all other replicas have discarded. A view that needs this batch could not execute anything.
- * The view-changes of correct replicas are enough for a new-view, and correct replicas keep the batches that they name (log.ts).
+ * Unlike in the paper (§4.4), a new primary ignores a view-change whose P names a batch that might be unavailable. A liar could name an old
+ * batch that all other replicas have discarded, and the new view could then execute nothing.
+ * Correct replicas keep the batches that they name, and their view-changes are enough for a new-view.
  */
 export function withKnownBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]): readonly Signed<ViewChange>[] {
   const missing = missingBatches(r, V);
@@ -27,7 +27,7 @@ export function fetchNamedBatches(r: ReplicaState, V: readonly Signed<ViewChange
     }
 }
 
-/** For each view-change, its batches above min-s that this replica lacks. Skips a batch that f+1 view-changes name: a correct replica has it. */
+/** The batches above min-s that this replica lacks. If f+1 view-changes name a batch, a correct replica has it. */
 function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
   const min = minSeq(r, V);
   const namedIn = ({ message }: Signed<ViewChange>) =>
@@ -39,7 +39,7 @@ function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
 }
 
 function lacks(r: ReplicaState, { seq, digest }: PrePrepare): boolean {
-  // An executed number needs no batch, whatever a liar names. Batches above H can't be kept yet, so this replica fetches them later.
+  // An executed number needs no batch. There is no room for batches above H yet, so this replica fetches them later.
   if (seq <= r.lastExecuted || seq > r.log.high || digest === r.nullBatch.digest) return false;
   const slot = r.log.peek(seq);
   return slot === null || batchOf(slot, digest) === undefined;

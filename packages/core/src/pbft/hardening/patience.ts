@@ -6,31 +6,24 @@ import type { Patience } from "./state.js";
 
 /**
  * Three rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
- *
- * 1. *The timer* (§4.4) runs for the oldest request that a backup waits for. During a view change, it runs for the new-view once a
- *    quorum has asked for that view. It restarts when another request becomes the oldest, when a new view begins, and after firing without
- *    a view change. It stops while no request waits, while this replica is the primary (except with MACs), and while this replica abstains.
- * 2. *The limit* (not in the paper): no request waits longer than `TIMEOUTS_MAX` timeouts in one view. Otherwise a lying
- *    primary and a lying client could hold back a correct client's request forever.
- * 3. *The pace* (from Aardvark, NSDI '09 §5.2) replaces a primary that proposes each request just before the timer fires.
+ * 1. The timer (§4.4) runs for the oldest waiting request. In a view change, it runs for the new-view once a quorum has asked for one.
+ * 2. The limit (not in the paper) keeps a lying primary and a lying client from holding back a correct client's request forever.
+ * 3. The pace (from Aardvark, NSDI '09 §5.2) replaces a primary that proposes each request just before the timer fires.
  */
 
 export const VIEW_CHANGE_TIMER = "view-change";
 
-/** The timeout doubles at most this many times. Otherwise, a cluster could stand still for many minutes after a long outage. */
+/** Without this limit, a cluster could stand still for many minutes after a long outage. */
 const DOUBLINGS_MAX = 6;
 const SLOW_PRIMARIES_MAX = 10;
-/** The timeout is halved after this many status intervals in a view. Intervals don't count while requests wait and the view has executed none. */
+/** The timeout halves after this many calm status intervals in a view (`onInterval`). */
 const CALM_INTERVALS = 8;
 /** A request waits for at most this many timeouts in one view. A lower limit could blame a correct primary for a long queue. */
 const TIMEOUTS_MAX = 4;
 const REQUESTS_JUDGED = 16;
 const LATE_SHARE = 0.75;
 
-/**
- * Each view change doubles the timeout, and a calm time in a view halves it again (`onInterval`). The first view change does not double the
- * timeout, because its cause is usually a crash, not a slow link.
- */
+/** §4.5.2: each view change doubles the timeout. The first one does not, because its cause is usually a crash, not a slow link. */
 function timeoutMs({ config, patience }: ReplicaState): number {
   return config.viewChangeTimeoutMs * 2 ** Math.min(Math.max(patience.failedViews - 1, 0), DOUBLINGS_MAX);
 }
@@ -47,36 +40,36 @@ export function adjustTimer(r: ReplicaState): void {
 }
 
 /**
- * Returns what the timer runs for. With MACs, the primary's timer runs too: a replica can't prove that it has executed a request (docs/adr/0078),
- * so perhaps only f+1 correct replicas still wait. The view changes only if all of them ask for it, and the primary can be one of them.
+ * With MACs, the primary's timer runs too. Replicas cannot prove their executions then (docs/adr/0078), so perhaps only f+1 correct
+ * replicas still wait for a request. A view change needs all f+1, and the primary can be one of them.
  */
 function waitsFor(r: ReplicaState): Patience["timedFor"] {
   if (r.abstaining) return null;
   if (r.inView) return r.isPrimary && r.config.macs !== true ? null : r.pool.oldest();
-  // Every view-change in `viewChanges` is for this view or a later one. So its sender has left the old view.
+  // All of `viewChanges` are for this view or a later one, so their senders have left the old view.
   return r.viewChanges.size >= r.system.quorum ? `new-view ${r.view}` : null;
 }
 
-/** Returns why this replica gives up on its primary, or null if it does not. `giveUp` in replica.ts then starts the view change. */
+/** Returns the reason to start a view change, or null. */
 export function onViewChangeTimer(r: ReplicaState): string | null {
   const waitedFor = r.patience.timedFor;
   r.patience.timedFor = null;
   r.forgetExecuted();
   if (waitedFor === null || (r.inView && waitsFor(r) !== waitedFor)) return null;
   if (!r.inView) return `no new-view from replica ${r.primary} within ${timeoutMs(r)} ms`;
-  // A replica that is behind does not blame the primary, because the other replicas might have executed the request long ago. Rule 2 still applies.
+  // A replica that is behind does not blame the primary: the request might have been executed long ago. Rule 2 still applies.
   if (isBehind(r)) return null;
   return `request ${waitedFor} was not executed within ${timeoutMs(r)} ms`;
 }
 
-/** Rules 2 and 3, checked each time the status timer fires. They count intervals, because the core has no clock. */
+/** Rules 2 and 3. Returns the reason to start a view change, or null. */
 export function onInterval(r: ReplicaState): string | null {
   const { patience } = r;
-  // An interval counts unless this replica was behind during all of it. Otherwise, a lying primary could escape blame by keeping it briefly behind.
+  // One up-to-date moment makes the interval count. Otherwise, a lying primary could escape blame by keeping this replica briefly behind.
   const counts = patience.wasUpToDate;
   patience.wasUpToDate = !isBehind(r);
   if (!r.inView) return null;
-  // The interval is not calm if requests wait and this view has executed none, because the timeout might still be too short for the links.
+  // If requests wait and this view has executed none, the timeout might still be too short. Such an interval is not calm.
   if (r.pool.size === 0 || r.batchesWithWork !== patience.batchesBeforeView) patience.calmIntervals += 1;
   const idle = isIdle(r);
   if (patience.calmIntervals >= CALM_INTERVALS) {
@@ -102,8 +95,8 @@ export function lateRequests(r: ReplicaState, batch: Batch): number {
 }
 
 /**
- * A request is late if a backup has held it for two intervals in which the cluster was idle. Each time a primary is judged too
- * slow, the next primary can execute twice as many requests before it is judged.
+ * A request is late if it has waited for two intervals in which the cluster was idle.
+ * After a primary was judged too slow, the next primary is judged on twice as many requests.
  */
 function tooSlow(r: ReplicaState): string | null {
   const { patience } = r;
@@ -119,7 +112,7 @@ function tooSlow(r: ReplicaState): string | null {
   return `replica ${r.primary} was slow to propose ${late} of the last ${executed} requests, although it had nothing else to propose`;
 }
 
-/** True if no request was executed since the last call, and none is in progress. Empty batches don't count, because a liar could cause them. */
+/** True if no request was executed since the last call, and none is in progress. A liar's empty batches don't count. */
 function isIdle(r: ReplicaState): boolean {
   const worked = r.batchesWithWork !== r.patience.batchesWithWork;
   r.patience.batchesWithWork = r.batchesWithWork;

@@ -20,10 +20,10 @@ export const STATUS_TIMER = "status";
 
 const ANSWER_SLOTS_MAX = 32;
 
-/** The primary resends a larger batch only as a digest, because most backups already have the batch or will get it soon. */
+/** The primary resends only the digest of a larger batch, because most backups already have the batch. */
 const SMALL_BATCH_BYTES = 2048;
 
-/** How many missing batches to ask for at once. The budget for a status interval covers more than twice as many (recovery/budget.ts). */
+/** Twice as many requests would still fit into the budget of a status interval (recovery/budget.ts). */
 export const BATCHES_ASKED_MAX = 24;
 
 /** TOCS '02 §5.2: each replica regularly reports its progress, and the other replicas send what it lacks. */
@@ -42,12 +42,11 @@ export function statusOf({ view, inView, lastExecuted, stable }: ReplicaState): 
   return { kind: "status", view, inView, lastExecuted, stableSeq: stable.seq };
 }
 
-/** The highest sequence number that is in use. */
 export function lastUsed({ log }: ReplicaState): SeqNum {
   return log.slots().findLast((slot) => slot.prePrepare !== null || slot.committed !== null)?.seq ?? log.low;
 }
 
-/** Asks for batches that this replica knows only by their digest (§4.4). Skips those that it is already fetching in another way. */
+/** §4.4: asks for the batches whose digests are known, unless a state transfer or `fetch-committed` will cover them. */
 export function fetchMissingBatches(r: ReplicaState): void {
   const { transfer, pull } = r.catchUp;
   const executed = pull === null ? 0 : (r.heard.get(pull.source)?.lastExecuted ?? 0);
@@ -56,7 +55,7 @@ export function fetchMissingBatches(r: ReplicaState): void {
   for (const slot of missing.slice(0, BATCHES_ASKED_MAX)) fetchBatch(r, slot);
 }
 
-/** Asks one replica, and then twice as many each time, because a batch can be large. Replicas that voted for the batch are asked first. */
+/** A batch can be large. So the first attempt asks one replica, and each later attempt twice as many. Voters come first. */
 function fetchBatch(r: ReplicaState, slot: Slot): void {
   if (slot.prePrepare === null) return;
   const { seq, digest } = slot.prePrepare.message;
@@ -69,7 +68,7 @@ function fetchBatch(r: ReplicaState, slot: Slot): void {
   for (const id of likely.slice(0, 2 ** attempts)) r.send(id, fetch);
 }
 
-/** Counts a status interval. Returns how often this replica has asked for the batch, or null if the last answer might still be on its way. */
+/** Call this once per status interval. Returns the number of earlier attempts, or null if an answer might still be on its way. */
 export function attemptsFor(r: ReplicaState, slot: Slot, digest: Digest): number | null {
   const intervals = slot.asked.get(digest) ?? 0;
   slot.asked.set(digest, intervals + 1);
@@ -87,7 +86,6 @@ export function fetchCommittedElsewhere(r: ReplicaState, slot: Slot, { seq, dige
   if (commitsElsewhere(r, slot, digest) !== null) r.send(from, r.sign({ kind: "fetch-batch", seq, digest }));
 }
 
-/** Returns a quorum of commits for a batch other than the accepted one, or null. */
 function commitsElsewhere(r: ReplicaState, slot: Slot, digest: Digest): CommittedBatch["commits"] | null {
   const shown = slot.prePrepare?.message.digest ?? digest;
   return slot.committed === null && shown !== digest ? committedBy(slot, digest, r.system.quorum) : null;
@@ -118,7 +116,7 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
 
 /** Resends this replica's votes for `slot`. Returns the size of the batch that it sent with them. */
 function resend(r: ReplicaState, to: ReplicaId, slot: Slot, status: Status): number {
-  // Skip a committed slot, because `to` fetches committed batches itself (catch-up.ts). With MACs, `to` gets no proof that way, so it needs the votes.
+  // `to` fetches committed batches with their proofs (catch-up.ts). With MACs, there are no proofs, so `to` still needs the votes.
   if ((slot.committed !== null && r.config.macs !== true) || !r.inView || status.view !== r.view || slot.prePrepare === null)
     return 0;
   const batch = r.isPrimary ? batchOf(slot, slot.prePrepare.message.digest)?.bytes : undefined;

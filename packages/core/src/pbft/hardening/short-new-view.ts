@@ -5,13 +5,9 @@ import { wholeNewViewBytes } from "../../replication/config.js";
 import { claimOf, type NewView, pbftCodec } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
-/**
- * A new-view contains a quorum of view-changes, each with a quorum of votes for every open batch. With 32 replicas, a new-view can take megabytes,
- * and the next timeout comes before every replica has received it. So most replicas get only the digests of the view-changes, as in the later
- * paper (TOCS '02). A replica has received those view-changes directly, and rebuilds the new-view from them.
- */
+// With 32 replicas, a new-view can take megabytes, and the next timeout would come before all replicas have it.
+// So most replicas get only the digests of its view-changes, as in TOCS '02. They rebuild it from the view-changes that they have received.
 
-/** Sends the new-view of this primary to all other replicas. */
 export function sendNewView(r: ReplicaState, signed: Signed<NewView>): void {
   if (!isLarge(r, signed)) return r.broadcast(signed);
   // One replica gets the whole new-view, so that it can relay the message if this primary crashes.
@@ -22,7 +18,7 @@ export function sendNewView(r: ReplicaState, signed: Signed<NewView>): void {
   r.broadcast(r.sign({ kind: "short-new-view", view, viewChanges: named, prePrepares, signature }));
 }
 
-/** Returns the new-view that the primary has announced, or null if this replica still lacks some of its view-changes. */
+/** Rebuilds the new-view. Returns null while some of its view-changes are missing. */
 export function wholeNewView(r: ReplicaState): Signed<NewView> | null {
   const short = r.shortNewView;
   if (short === null) return null;
@@ -34,14 +30,14 @@ export function wholeNewView(r: ReplicaState): Signed<NewView> | null {
   if (viewChanges.some(({ payload }, i) => r.ports.hash(payload) !== named[i]?.digest)) return null;
   const message: NewView = { kind: "new-view", view, viewChanges, prePrepares };
   const payload = pbftCodec.encode(message);
-  // The check can fail if a liar has signed its view-change in two ways. This replica then gets the whole new-view later, after a status message.
+  // A liar might have signed its view-change in two ways. This replica then gets the whole new-view in answer to a later status.
   if (!r.ports.verify(short.signer, payload, signature)) return null;
   return { kind: "new-view", signer: short.signer, message, payload, signature, attachment: null };
 }
 
 /**
- * Whether to resend a view-change or new-view to a replica that seems to lack it. A large message might still be on its way, and one copy is
- * enough. So the replicas take turns: first the signer, then the next replica, then the next two, the next four and so on.
+ * Whether to resend a view-change or new-view. One copy of a large message is enough, and it might still be on its way.
+ * So the replicas take turns: first the signer, then the next replica, then the next two, the next four and so on.
  */
 export function isTurnToRepeat(r: ReplicaState, to: ReplicaId, announcement: Signed): boolean {
   if (!isLarge(r, announcement)) return true;

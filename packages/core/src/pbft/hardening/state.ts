@@ -5,24 +5,24 @@ import type { RequestKey } from "../../replication/request-pool.js";
 import type { CommittedBatch } from "../log.js";
 import type { Decided } from "../messages.js";
 
-/** The state of the additions in this folder. This file must not import their rules: they import `ReplicaState`, which imports this file. */
+// The state of the rules in this folder. It has its own file, because those rules import `ReplicaState`, which imports this state.
 
 /** Used by patience.ts. */
 export class Patience {
-  /** The request or new-view that the view-change timer runs for; null if the timer is stopped. */
+  /** What the view-change timer runs for. Null if the timer is stopped. */
   timedFor: RequestKey | `new-view ${number}` | null = null;
-  /** The view in which the timer started. A new view restarts the timer, so that the new primary gets a full timeout. */
+  /** A new view restarts the timer, so that the new primary gets a full timeout. */
   timedIn = 0 as View;
-  /** Number of view changes, minus one for every `CALM_INTERVALS` intervals in the same view. */
+  /** The number of view changes. It drops by one after `CALM_INTERVALS`. */
   failedViews = 0;
   calmIntervals = 0;
-  /** The value of `ReplicaState.batchesWithWork` when this view began. */
+  /** `ReplicaState.batchesWithWork` when this view began. */
   batchesBeforeView = 0;
-  /** True if this replica has been up to date at any moment since the status timer last fired. */
+  /** True if this replica was up to date at any moment of this status interval. */
   wasUpToDate = true;
-  /** The value of `ReplicaState.batchesWithWork` when this replica last checked whether the cluster was idle. */
+  /** `ReplicaState.batchesWithWork` at the last call of `isIdle`. */
   batchesWithWork = 0;
-  /** The number of requests executed since this primary took over or was last judged, and how many of them were late. */
+  /** The requests that were executed since the primary was last judged, and how many of them were late. */
   executed = 0;
   late = 0;
   /** Goes up each time a primary is judged too slow, and down each time one is fast enough. */
@@ -31,10 +31,10 @@ export class Patience {
 
 /** Used by catch-up.ts and decided.ts. */
 export class CatchUp extends Lag<CommittedBatch> {
-  /** With MACs: the latest message of each replica that says which batches have committed (decided.ts). */
+  /** With MACs: each replica's latest `decided` message. */
   readonly decided = new Map<ReplicaId, Decided>();
-  /** With MACs: the batches that this replica has received, but that fewer than f+1 replicas have confirmed. */
+  /** With MACs: received batches that fewer than f+1 replicas have confirmed. */
   readonly unconfirmed = new Map<SeqNum, Batch>();
-  /** The sequence number of the last batch of the epoch, once a record on disk says that this batch has committed. */
+  /** With MACs: the number in the `decided` record on disk (`tellEndOfEpoch`). */
   writtenEnd: SeqNum | null = null;
 }

@@ -6,7 +6,7 @@ import type { ReplicaState } from "../state.js";
 
 export const VOUCH_TIMER = "vouch";
 
-/** Accepts the slot's waiting batch once f+1 replicas, including the primary, vouch for that batch (recovery/vouching.ts). */
+/** Trusts the clients' signatures in the slot's batch once f+1 replicas have proposed it or voted for it (recovery/vouching.ts). */
 export function takeVouched(r: ReplicaState, slot: Slot): void {
   const { unproven } = slot;
   if (unproven === null) return;
@@ -16,7 +16,7 @@ export function takeVouched(r: ReplicaState, slot: Slot): void {
   if (r.log.slots().every((each) => each.unproven === null)) r.emit({ kind: "cancel-timer", timer: VOUCH_TIMER });
 }
 
-/** Too few replicas vouched in time. So this replica checks batches itself until the next stable checkpoint. */
+/** Too few replicas voted in time. So this replica checks signatures itself until the next stable checkpoint. */
 export function onVouchTimer(r: ReplicaState): void {
   for (const slot of r.log.slots()) {
     const { unproven } = slot;
@@ -31,7 +31,7 @@ export function onVouchTimer(r: ReplicaState): void {
   }
 }
 
-/** The primary proposed a request without a valid signature. Until the status timer fires, its pre-prepares are dropped. */
+/** The primary has proposed a forged request. Its pre-prepares are dropped for the rest of this status interval. */
 export function refuseUnsigned(r: ReplicaState): void {
   r.spent.set(r.primary, Number.POSITIVE_INFINITY);
   r.drop(replicaPrincipal(r.primary), "pre-prepare", "request-signature-invalid");
