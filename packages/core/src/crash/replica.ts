@@ -50,7 +50,7 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
     return rules.onMessage(via.id, signed as Signed<M>);
   }
 
-  /** A replica that lost its disk repeats its request to join until the cluster has executed that request. */
+  /** A replica that lost its disk asks to vote again, until the cluster has executed that request. */
   function onTimer(timer: string | null): void {
     if (r.lostDisk && (timer === null || timer === JOIN_TIMER)) {
       r.broadcast(r.sign(joinRequest(r)));

@@ -46,13 +46,13 @@ export class Patience {
     this.#attempts = Math.min(this.#attempts + 1, DOUBLINGS_MAX);
   }
 
-  /** Called when a heartbeat arrives from the leader of an earlier ballot or term. */
+  /** The leader of an earlier ballot or term is still alive. */
   hearOldLeader(): void {
     if (!this.#isMistaken) this.#mistakes = Math.min(this.#mistakes + 1, CALM_DOUBLINGS_MAX);
     this.#isMistaken = true;
   }
 
-  /** Called when a higher ballot or a later term begins. */
+  /** A higher ballot or term begins. */
   begin(): void {
     this.#calm = 0;
     this.#isMistaken = false;

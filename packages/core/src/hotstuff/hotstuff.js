@@ -137,7 +137,7 @@ export default {
      */
     function watch() {
       const { view } = replica;
-      // This view's leader should have collected the last view's votes. If that view timed out despite a quorum of votes, the leader probably crashed.
+      // The last view timed out although it had a quorum of votes. This view's leader should have collected those votes, so it probably crashed.
       const hasCollected = my.timedOut < view - 1 || viewOf(my.qc) < view - 1 || replica.heard({ kind: "block", view }).size > 0;
       const isAbsent = () => !hasCollected && replica.waited("absent", patience() / 4, view);
       const isLate = isBusy() && (isAbsent() || replica.waited("view", patience(), view));

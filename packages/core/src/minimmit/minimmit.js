@@ -28,8 +28,9 @@ export default {
     const idOf = ({ view, height, digest, notarization }) => replica.hash({ view, height, digest, notarization });
 
     /**
-     * `parent` is the highest notarization, and `skipped` the nullifications of all views since. So this replica is in the view after them.
-     * `final` is the highest block that is final. `blocks` are those that this replica has voted for or missed.
+     * `parent` is the highest notarization. `skipped` has the nullifications of all later views, and this replica is in the view after
+     * those.
+     * `final` proves the highest final block. `blocks` has the blocks that this replica has voted for, and copies of blocks that it missed.
      */
     const my = replica.remember({
       parent: null,
@@ -46,7 +47,7 @@ export default {
     const patience = () =>
       (replica.timeout / 4) * 2 ** Math.min(8, Math.floor(Math.max(0, replica.view - my.finalView - 1) / (2 * faults + 2)));
 
-    /** Enter: a later view, or the same one with a later parent. */
+    /** Enter: moves to a later view, or to a later parent in the same view. */
     function enter(parent, skipped) {
       const [now, next] = [viewAfter(my.parent, my.skipped), viewAfter(parent, skipped)];
       if (next > now || (next === now && viewOf(parent) > viewOf(my.parent))) Object.assign(my, { parent, skipped });
@@ -75,7 +76,7 @@ export default {
       return copy;
     }
 
-    /** The blocks up to the one that a certificate names, but not the executed ones, oldest first. Null if one has not arrived. */
+    /** The blocks that are not executed, up to the one that the certificate names, oldest first. Null if a block is missing. */
     function chain(certificate) {
       const blocks = [];
       for (let last = certificate; heightOf(last) > replica.executed; last = blocks[0].notarization) {
@@ -88,7 +89,7 @@ export default {
 
     const isBusy = () => replica.isBusy;
 
-    /** Finalize: n-f votes make a block final, with all before it. */
+    /** Finalize: n-f votes make a block and all earlier blocks final. */
     function finalize() {
       const { final: finalization } = my;
       const blocks = chain(finalization);
@@ -102,20 +103,20 @@ export default {
       my.blocks = my.blocks.filter((block) => block.height > replica.executed);
     }
 
-    /** 8.1 */
+    /** 8.1: the leader proposes a block on top of `parent`. */
     function propose() {
       const { view } = replica;
       if (self !== leaderOf(view) || my.voted >= view || my.gaveUp >= view || !isBusy()) return;
       const undecided = chain(my.parent);
       if (undecided === null) return;
       const batch = replica.take({ except: undecided.map((block) => block.batch) });
-      // All requests are in blocks that are probably about to be final. If not, an empty block on top of them helps.
+      // All requests are in earlier blocks. If those blocks don't become final soon, an empty block on top of them helps.
       if (batch === null && !replica.waited("empty", patience() / 4, view)) return;
       const block = { view, height: heightOf(my.parent) + 1, digest: batch?.digest ?? null, notarization: my.parent };
       replica.tell({ kind: "block", ...block, id: idOf(block), batch, skipped: my.skipped });
     }
 
-    /** 8.2 */
+    /** 8.2: vote for the leader's block, once per view. */
     function vote() {
       const { view } = replica;
       if (my.voted >= view || my.gaveUp >= view) return;
@@ -126,14 +127,14 @@ export default {
       replica.tell({ kind: "vote", view, height, digest, id });
     }
 
-    /** 8.3, 8.5 and 8.6 */
+    /** 8.3, 8.5 and 8.6: give up on a view after a timeout, or if M replicas contradict this replica's vote. */
     function nullify() {
       const { view } = replica;
       const hasVoted = my.voted === view;
       const others = new Set(replica.heard({ kind: "nullify", view }).keys());
       if (hasVoted) for (const [from, { id }] of replica.heard({ kind: "vote", view })) if (id !== my.id) others.add(from);
       const isLate = (isBusy() || others.size > faults) && replica.waited("view", patience(), view);
-      // Others might still be in an earlier view, even if this replica has voted.
+      // Other replicas might still be in an earlier view, even if this replica has voted.
       if (isLate) replica.tell({ kind: "new-view", view, notarization: my.parent, skipped: my.skipped });
       if (my.gaveUp < view && (hasVoted ? others.size >= M : isLate)) {
         my.gaveUp = view;

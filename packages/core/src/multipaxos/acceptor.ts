@@ -9,7 +9,7 @@ import type { PaxosDropReason } from "./drop-reasons.js";
 import type { Accept, Ballot, Heartbeat, Prepare } from "./messages.js";
 import { acceptedRecord, follow, noteLeader, type PaxosState } from "./state.js";
 
-/** A promise that reaches this limit or `answerBytesMax` continues in another message. */
+/** A longer promise continues in another message. */
 const PROMISE_PROPOSALS_MAX = 1024;
 
 /** Phase 1b (§2.2): promises the ballot, and reports what this acceptor has accepted in all instances >= `from` (§3). */

@@ -8,7 +8,7 @@ import type { Accept, Accepted, Alive, Refused } from "./messages.js";
 import { abandonBallot } from "./proposer.js";
 import { acceptedRecord, type Instance, type Leading, noteExecuted, type PaxosState, type Proposal } from "./state.js";
 
-/** Phase 2a (§2.2, §3): proposes what phase 1 found, with no-ops in the gaps. Clients' requests come next. */
+/** Phase 2a (§2.2, §3): first proposes what phase 1 has found, and then the clients' requests. */
 export function propose(r: PaxosState): void {
   const { leading } = r;
   if (leading === null) return;
@@ -30,7 +30,7 @@ function nextValue(r: PaxosState, { next, inherited, inheritedUpTo }: Leading): 
   return r.takeRequests(next > r.nextToExecute);
 }
 
-/** The leader is also the first acceptor, so it writes the value to disk before it asks the others. */
+/** The leader is also an acceptor, so it saves the value before it asks the other acceptors. */
 function proposeIn(r: PaxosState, { ballot }: Leading, seq: SeqNum, value: Value): void {
   const instance = r.instances.at(seq);
   invariant((instance.accepted?.ballot ?? -1) < ballot, "a leader proposes one value for each ballot and instance");
@@ -99,7 +99,7 @@ function chooseAtMajority(r: PaxosState, instance: Instance): void {
   if (instance.acceptors.size >= r.system.quorum) instance.chosen ??= instance.accepted;
 }
 
-/** §2.2: if the refusal names a higher ballot, the proposer abandons its own. */
+/** §2.2: a proposer abandons its ballot if the refusal names a higher one. */
 export function onRefused(r: PaxosState, from: ReplicaId, { message }: Signed<Refused>): PaxosDropReason | null {
   if (r.abstaining) return "abstaining";
   abandonBallot(r, message.promised, from);

@@ -13,7 +13,7 @@ const SHAPES = {
   promise: shape(33, {
     ballot,
     from: seq,
-    /** The acceptor has executed and discarded the instances up to `low`. They are chosen, but the promise omits them. */
+    /** The promise omits the instances up to `low`, which are chosen and discarded. */
     low: seq,
     executed: seq,
     /** The chosen or last accepted value of each instance, in order of `seq`. */

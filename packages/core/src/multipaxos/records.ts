@@ -2,7 +2,7 @@ import { view as ballot, seq } from "../replication/messages.js";
 import { leaves, recordBytes } from "../replication/replica-base.js";
 import { codecOf, digest, shape, type UnionOf } from "../wire/schema.js";
 
-/** Each record is on disk before the replica sends any message that depends on it (§2.5). */
+/** A record is on disk before any message that depends on it is sent (§2.5). */
 const RECORDS = {
   ballot: shape(1, { ballot }),
   accepted: shape(2, { seq, ballot, value: recordBytes }),

@@ -8,7 +8,7 @@ import type { PaxosRecord } from "./records.js";
 
 export type Proposal = Readonly<{ ballot: Ballot; value: Value }>;
 
-/** One instance of the consensus algorithm. The i-th instance chooses the i-th value (§3). */
+/** The i-th instance of the consensus algorithm chooses the i-th value (§3). */
 export interface Instance {
   readonly seq: SeqNum;
   accepted: Proposal | null;
@@ -40,13 +40,13 @@ class Instances extends Map<SeqNum, Instance> {
   }
 }
 
-/** The state of a leader. A single phase 1 covers all instances (§3). */
+/** A single phase 1 covers all instances (§3). */
 export interface Leading {
   readonly ballot: Ballot;
   next: SeqNum;
   /** For each instance, the highest proposal that phase 1 found. The leader must propose its value again (P2c). */
   readonly inherited: ReadonlyMap<SeqNum, Proposal>;
-  /** The last instance for which phase 1 found a proposal. The leader fills all earlier gaps with no-ops (§3). */
+  /** The last instance for which phase 1 found a proposal. */
   readonly inheritedUpTo: SeqNum;
   /** `since` and `heardAt` are ticks: when this replica began to lead, and when it last heard from each acceptor. */
   readonly since: number;
@@ -138,7 +138,7 @@ export function nextBallot(self: ReplicaId, above: Ballot, replicas: number): Ba
   return (own > above ? own : own + replicas) as Ballot;
 }
 
-/** Adopts a higher ballot and writes it to disk (§2.5). This acceptor then refuses lower ballots (P1a). */
+/** Promises a higher ballot, and saves it (§2.5). This acceptor then refuses lower ballots (P1a). */
 export function follow(r: PaxosState, ballot: Ballot): void {
   if (ballot <= r.promised) return;
   r.promised = ballot;

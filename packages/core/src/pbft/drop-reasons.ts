@@ -1,23 +1,23 @@
-import { bound, fault, repeat, timing } from "../replication/explanations.js";
+import { SHARED_REASONS } from "../crash/drop-reasons.js";
+import { bound, fault, type ReasonTable, repeat, timing } from "../replication/explanations.js";
+
+/** The reasons that the other protocols have, too, with a section of PBFT's papers. */
+function shared<Reason extends keyof typeof SHARED_REASONS>(section: string, ...reasons: Reason[]): ReasonTable<Reason> {
+  return Object.fromEntries(reasons.map((reason) => [reason, { ...SHARED_REASONS[reason], section }])) as ReasonTable<Reason>;
+}
 
 /**
  * To add a reason, return it from a function `reasonToDrop…`, or call `r.drop`. Use `fault` only for what no correct replica can cause: the
  * simulator checks that. The compiler demands a case in packages/core/test/pbft/drop-reasons.test.ts.
  */
 export const DROP_REASONS = {
-  "not-from-a-replica": fault("only replicas can send it, but its signer is not a replica", "§4"),
-  "not-from-the-client": fault("its signer is not the client that it names", "§4.1"),
-  "unknown-client": fault("this cluster has no such client", "§4.1"),
-  "not-for-a-replica": fault("it is a reply for a client, not a message for a replica", "§4.1"),
+  ...shared("§4", "not-from-a-replica"),
+  ...shared("§4.1", "not-from-the-client", "unknown-client", "not-for-a-replica"),
   // Replicas pass on new-views. So a primary that lost its disk can receive its own new-view.
   "own-message": timing("this replica signed it itself; the others return it if this replica has lost its disk", "§4.4"),
   relayed: fault("its signer did not deliver it, and only requests and new-views can be relayed", "§4"),
-  "request-too-large": bound("it has more or longer operations than this cluster allows", "§4.1"),
-  "request-already-executed": repeat("it was already executed, and its client gets the result again", "§4.1"),
-  "request-too-old": repeat("its result is no longer kept, or another program now uses the client's key", "§4.1"),
-  "cluster-ended": timing("this cluster has ended; the client sends the request to the next one", "§4.1"),
-  "request-known": repeat("this replica already has it and is waiting for it to be ordered", "§4.1"),
-  "client-window-full": bound("this client's waiting requests are already too many or too large", "§4.1"),
+  ...shared("§4.1", "request-too-large", "request-already-executed", "request-too-old"),
+  ...shared("§4.1", "cluster-ended", "request-known", "client-window-full"),
   "state-behind": timing(
     "this replica has not yet executed everything that had prepared before its restart, so a read could return old data",
     "TOCS '02 §5.1.3",
@@ -58,7 +58,7 @@ export const DROP_REASONS = {
   "new-view-bad-view-change": fault("its set V contains an invalid view-change", "§4.4"),
   "new-view-wrong-pre-prepares": fault("its set O does not follow from its set V", "§4.4"),
   "budget-exceeded": bound("its sender caused more work in one status interval than a correct replica would", "TOCS '02 §5.2"),
-  "not-asked-for": repeat("this replica did not ask for it, or no longer needs it", "TOCS '02 §5.2"),
+  ...shared("TOCS '02 §5.2", "not-asked-for"),
   "status-answered-already": repeat("this replica has already answered its sender in this status interval", "TOCS '02 §5.2"),
   "committed-bad-certificate": fault("it does not prove that a quorum committed this batch", "§4.2"),
   "node-digest-mismatch": fault("it does not match the part of the state that this replica asked for", "TOCS '02 §5.3"),

@@ -8,9 +8,9 @@ export type Phase =
   | { readonly name: "empty" }
   /** The batch is missing, or waits in `unproven` until its clients' signatures are trusted (hardening/vouching.ts). */
   | { readonly name: "proposed"; readonly prePrepare: Signed<PrePrepare>; readonly unproven: Batch | null }
-  /** The pre-prepare and its batch are accepted. A backup has sent its prepare, unless it abstains. */
+  /** The pre-prepare and its batch are accepted. A backup has sent its prepare. */
   | { readonly name: "pre-prepared"; readonly prePrepare: Signed<PrePrepare> }
-  /** `prepared` became true. This replica has sent its commit, unless it abstains. */
+  /** This replica has sent its commit, unless it has lost its disk. */
   | { readonly name: "prepared"; readonly prePrepare: Signed<PrePrepare> };
 
 /** A batch with the proof that it committed. The proof holds in every view. */
@@ -22,11 +22,11 @@ export interface CommittedBatch {
   readonly prepared: ClaimedCertificate | null;
 }
 
-/** What is known about one sequence number. Per view, a liar adds at most one prepare, one commit and one batch. */
+/** One sequence number. Per view, a liar can add at most one prepare, one commit and one batch. */
 export class Slot {
   readonly seq: SeqNum;
   phase: Phase = { name: "empty" };
-  /** The first prepare and commit of each replica for the current view. They can arrive before the pre-prepare. */
+  /** Each replica's first votes in the current view. They can arrive before the pre-prepare. */
   readonly prepares = new Map<ReplicaId, Signed<Prepare>>();
   readonly commits = new Map<ReplicaId, Signed<Commit>>();
   committed: CommittedBatch | null = null;
@@ -62,7 +62,7 @@ export function prepared({ prePrepare, prepares }: Slot, quorum: number): Claime
   if (prePrepare === null) return null;
   const backups = matching(prepares, prePrepare.message.digest);
   if (1 + backups.length < quorum) return null;
-  // Keep only a quorum, because more prepares could make a new-view too large for a message (certificates.ts).
+  // More prepares than necessary could make a new-view too large (certificates.ts).
   return { prePrepare: claimOf(prePrepare), prepares: backups.slice(0, quorum - 1).map(claimOf) };
 }
 
@@ -72,7 +72,7 @@ export function committedBy({ commits }: Slot, digest: Digest, quorum: number): 
   return votes.length >= quorum ? votes.map(claimOf) : null;
 }
 
-/** The slots between the water marks h and H. This window limits memory use (§4.3). */
+/** The slots between the water marks h and H (§4.3). */
 export class Log {
   readonly #slots = new Map<SeqNum, Slot>();
   readonly #window: number;

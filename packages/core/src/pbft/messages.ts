@@ -72,9 +72,8 @@ const SHAPES = {
     stableSeq: seq,
   }),
   "fetch-batch": shape(10, { seq, digest }),
-  /** Answers `fetch-batch`. The digest proves that the attached batch is the right one. */
+  /** Answers `fetch-batch`. The batch is attached. */
   batch: shape(11, { seq, digest }),
-  /** Asks for the committed batches with sequence numbers >= `from`. */
   "fetch-committed": shape(18, { from: seq }),
   /** Answers `fetch-committed` with one batch. A quorum of `commits` proves the batch. With MACs, `commits` is empty. */
   committed: shape(12, { seq, commits, last: boolean }),

@@ -11,7 +11,7 @@ import { batchOf } from "./log.js";
 import type { Claimed, NewView, PrePrepare, ViewChange } from "./messages.js";
 import type { ReplicaState } from "./state.js";
 
-/** V of §4.4: the view-changes that start a view. V must not be empty. */
+/** V of §4.4. It must not be empty. */
 type ViewChanges = readonly { readonly message: ViewChange }[];
 
 /** Returns a view-change in V whose C proves min-s, the latest stable checkpoint in V (§4.4). */

@@ -54,7 +54,7 @@ export function onPrePrepare(r: ReplicaState, signed: Signed<PrePrepare>, from: 
   const slot = r.log.slot(message.seq);
   if (slot === null || provesLie(r, slot, from, signed)) return;
   const known = batchOf(slot, message.digest);
-  // When the primary resends a pre-prepare, it omits a large batch. This replica then asks for the batch (retransmission.ts).
+  // A resent pre-prepare omits a large batch, which this replica then fetches (hardening/retransmission.ts).
   if (known === undefined && attachment === null) return acceptPrePrepare(r, slot, signed, null);
   if (known === undefined && !hasRoom(r, message.seq, attachment)) return r.drop(signed.signer, "pre-prepare", "no-room");
   const batch = known ?? readableBatch(r, message.digest, attachment);

@@ -33,12 +33,12 @@ export default {
     const isBackup = (from, view) => replicas === 1 || from !== primaryOf(view);
 
     /**
-     * `isActive` is false during a view change. Batches up to number `min` were decided in earlier views. This view begins with the
-     * batches in `repeated`. `assigned` is the primary's last number. When `failedViews` last changed, `judged` batches had been executed.
+     * `isActive` is false during a view change. Batches up to number `min` were decided in earlier views. This view begins with the batches
+     * in `repeated`. `assigned` is the primary's last number. `judged` is the value of `executed` when `failedViews` last changed.
      */
     const first = { view: 0, isActive: true, min: origin, repeated: [], assigned: origin, failedViews: 0, judged: 0 };
     const my = replica.remember(first);
-    /** For each number: the proposal that this replica has accepted, and in `proof`, the latest batch that has prepared, with its certificate. */
+    /** For each number, the proposal that this replica has accepted. `proof` has the latest prepared batch and its certificate. */
     const log = replica.rememberEach({ view: -1, digest: null, batch: null, proof: null });
 
     // §4.2: the normal case

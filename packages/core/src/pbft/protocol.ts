@@ -25,7 +25,7 @@ export const PBFT: Protocol<PbftMessage> = {
   },
   toleratesLies: true,
   hasFastReads: true,
-  // In the view change of OSDI '99, replicas show each other pre-prepares and prepares, but no commits (§4.4). So commits can carry MACs.
+  // No replica needs to show commits to a third replica (§4.4), so commits can carry MACs.
   macs: ["commit"],
   codec: pbftCodec,
   leaderOf: (view, replicas) => view % replicas,

@@ -8,12 +8,12 @@ import { commits, type NewView, prePrepare, prepares, type ViewChange, within } 
 const RECORDS = {
   accepted: shape(1, { prePrepare, batch: recordBytes }),
   prepared: shape(2, { prePrepare, prepares }),
-  /** `batch` is empty if an earlier record of this sequence number contains the batch that the commits name. */
+  /** `batch` is empty if an earlier record contains it. */
   executed: shape(3, { seq, view, batch: recordBytes, commits }),
   stable: shape(4, { checkpoints }),
   "view-change": shape(5, { viewChange: within<ViewChange>("view-change") }),
   "new-view": shape(6, { newView: within<NewView>("new-view") }),
-  /** Earlier versions wrote the leaves of a fetched state to the log, and then an `installed` record. */
+  /** Only earlier versions wrote `leaves` and `installed`. */
   leaves: shape(7, { seq, leaves }),
   installed: shape(8, { checkpoints }),
   /** The replica has lost its disk. It does not vote until `trusted-again`. Only earlier versions read `unused`. */

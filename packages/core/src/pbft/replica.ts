@@ -62,10 +62,7 @@ const RULES: { readonly [M in ReplicaMessage as M["kind"]]: Rule<M> } = {
 
 const CARRIES_BATCH: ReadonlySet<PbftMessage["kind"]> = new Set(["pre-prepare", "batch", "committed"]);
 
-/**
- * One PBFT replica (Castro & Liskov, OSDI '99). A handler records each input. Then the replica takes every possible step.
- * @throws RangeError on a bad configuration, RecoveryError if the saved data cannot be read
- */
+/** @throws RangeError on a bad configuration, RecoveryError if the saved data cannot be read */
 export function pbftReplica(
   config: ReplicaConfig,
   ports: Ports,
@@ -82,7 +79,7 @@ export function pbftReplica(
   });
   recover(r, saved);
   return {
-    // These checks come before decoding, because decoding a large view-change takes as long as a hundred signature checks.
+    // Decoding a large view-change takes as long as a hundred signature checks, so these checks come first.
     reasonToLeaveUnread(via, { signer, payload, attachment }) {
       const message = pbftCodec.kindOf(payload);
       if (message === null || via.role !== "replica") return null;
@@ -182,7 +179,7 @@ function advance(r: ReplicaState): void {
   if (r.stateIsFetched) return;
   viewChange.announceNewView(r);
   advanceSlots(r);
-  // When a digest is complete, its checkpoint can become stable. Then the window moves, and more slots can advance.
+  // A complete digest can make a checkpoint stable, which moves the window.
   if (digestCheckpoints(r)) advanceSlots(r);
   catchUp.continueCatchUp(r);
   adjustTimer(r);

@@ -126,7 +126,7 @@ function batchIn(bytes: Uint8Array, seq: SeqNum, digest: Digest): Batch {
   return batch;
 }
 
-/** Returns the records that, together with the state at the stable checkpoint, replace everything saved earlier (§4.3). */
+/** These records and the state at the stable checkpoint replace the log on disk (§4.3). */
 export function restate(r: ReplicaState): readonly PbftRecord[] {
   const records: PbftRecord[] = [];
   if (r.lostDisk) records.push(AMNESIA);

@@ -105,7 +105,6 @@ export function announceNewView(r: ReplicaState): void {
   enterView(r, signed);
 }
 
-/** Called in each status interval. */
 export function prepareNewView(r: ReplicaState): void {
   const votes = votesForView(r);
   if (!r.inView && r.isPrimary && votes.length >= r.system.quorum) fetchNamedBatches(r, votes);
@@ -153,7 +152,7 @@ function enterView(r: ReplicaState, signed: Signed<NewView>): void {
 export function installNewView(r: ReplicaState, signed: Signed<NewView>): void {
   const { view, viewChanges, prePrepares } = signed.message;
   invariant(view >= r.view, "a replica never returns to an earlier view");
-  // Votes for this view might have arrived before its new-view, so they are kept.
+  // Keep the votes for this view, which can arrive before its new-view.
   if (r.view !== view) r.log.clearVotes();
   r.view = view;
   r.inView = true;

@@ -92,7 +92,7 @@ export function onRequestVote(r: RaftState, from: ReplicaId, message: RequestVot
   return null;
 }
 
-/** §5.4.1: the log whose last entry has the later term is more up to date. If the terms are equal, the longer log is. */
+/** §5.4.1: the later last term wins. If the terms are equal, the longer log wins. */
 function isUpToDate(r: RaftState, { lastLogTerm, lastLogIndex }: RequestVote): boolean {
   if (lastLogTerm !== r.log.lastTerm) return lastLogTerm > r.log.lastTerm;
   return lastLogIndex >= r.log.lastIndex;

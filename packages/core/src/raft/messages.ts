@@ -14,10 +14,10 @@ export type Index = SeqNum;
 const index = seq;
 
 const SHAPES = {
-  /** RequestVote RPC (§5.2, figure 2): a candidate asks for votes, and names the last entry of its log (§5.4.1). */
+  /** RequestVote RPC (§5.2, §5.4.1, figure 2). */
   "request-vote": shape(64, { term, lastLogIndex: index, lastLogTerm: term }),
   vote: shape(65, { term, granted: boolean }),
-  /** AppendEntries RPC (§5.3, figure 2), also used as a heartbeat. Each entry has the term in which it was created. */
+  /** AppendEntries RPC (§5.3, figure 2). Without entries, it is a heartbeat. */
   "append-entries": shape(66, {
     term,
     prevLogIndex: index,
@@ -38,7 +38,7 @@ const SHAPES = {
     /** False if the sender has lost its disk, and so does not count towards a majority. */
     counts: boolean,
   }),
-  /** InstallSnapshot RPC (§7, figure 13). Unlike the paper, a piece contains leaves of the state tree, not bytes of a file. */
+  /** InstallSnapshot RPC (§7, figure 13). Unlike in the paper, a piece has leaves of the state's tree, not bytes of a file. */
   "install-snapshot": shape(68, {
     term,
     lastIncludedIndex: index,

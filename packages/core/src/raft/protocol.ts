@@ -31,7 +31,6 @@ export const RAFT: Protocol<RaftMessage> = {
   },
   ...CRASH_TOLERANT,
   codec: raftCodec,
-  // The replicas elect the leader (§5.2), so the term does not determine it.
   leaderOf: () => null,
   replica: raftReplica,
   acknowledgesPrefix: true,

@@ -3,7 +3,7 @@ import { seq as index, view as term } from "../replication/messages.js";
 import { leaves, recordBytes } from "../replication/replica-base.js";
 import { codecOf, digest, integer, orNull, shape, type UnionOf } from "../wire/schema.js";
 
-/** Figure 2, "persistent state on all servers". Each record is on disk before any message that depends on it is sent. */
+/** Figure 2, "persistent state on all servers". A record is on disk before any message that depends on it is sent. */
 const RECORDS = {
   term: shape(1, { term, votedFor: orNull(integer<ReplicaId>()) }),
   /** The entry replaces everything from its index on. */

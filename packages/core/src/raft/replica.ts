@@ -15,7 +15,6 @@ import { onInstallSnapshot, onSnapshotReceived } from "./snapshot.js";
 import { RaftState } from "./state.js";
 import { recover, restate } from "./storage.js";
 
-/** The paper calls a replica a server. */
 export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, service, saved) => {
   const r = new RaftState(config, majorityQuorums(config.replicas, config.faults), ports, service, raftCodec, recordCodec);
   recover(r, saved);
@@ -62,7 +61,7 @@ function onMessage(r: RaftState, from: ReplicaId, message: ServerMessage): RaftD
   }
 }
 
-/** §5.2: only the leader of a term sends entries. Returns the reason why `from` cannot be the leader, or null. */
+/** §5.2: the sender of entries leads their term. Returns the reason why `from` cannot be the leader, or null. */
 function followLeader(r: RaftState, from: ReplicaId, { term }: AppendEntries | InstallSnapshot): RaftDropReason | null {
   if (term < r.term) {
     r.patience.hearOldLeader();

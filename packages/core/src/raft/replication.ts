@@ -93,7 +93,7 @@ function sendEntries(r: RaftState, to: ReplicaId, progress: Progress): void {
   progress.nextIndex = (progress.nextIndex + entries.length) as Index;
 }
 
-/** Figure 2, AppendEntries, steps 2 to 5 of the receiver. The caller has checked that `from` leads the current term. */
+/** Figure 2, AppendEntries, steps 2 to 5 of the receiver. */
 export function onAppendEntries(r: RaftState, from: ReplicaId, message: AppendEntries): RaftDropReason | null {
   invariant(r.leader === from && !r.isLeader, "only followers take entries from others");
   const { prevLogIndex, leaderCommit } = message;
@@ -124,7 +124,7 @@ function isConsistent(r: RaftState, { prevLogIndex, prevLogTerm }: AppendEntries
   return prevLogIndex < r.log.base.index || r.log.termAt(prevLogIndex) === prevLogTerm;
 }
 
-/** Returns the index of the conflicting term's first entry. The leader then skips the whole term (end of §5.3). */
+/** Returns the first index of the conflicting term, so that the leader can skip that whole term (end of §5.3). */
 function conflictStart(r: RaftState, prevLogIndex: Index): number {
   const term = r.log.termAt(prevLogIndex);
   let index: number = prevLogIndex;
@@ -163,7 +163,7 @@ function answer(r: RaftState, to: ReplicaId, success: boolean, index: Index): vo
   r.send(to, r.sign({ kind: "appended", term: r.term, success, index, digest, counts: !r.lostDisk }));
 }
 
-/** Figure 2, rules for leaders: updates nextIndex and matchIndex. */
+/** Figure 2, rules for leaders. */
 export function onAppended(r: RaftState, from: ReplicaId, message: Appended): RaftDropReason | null {
   const { success, index, term } = message;
   if (term < r.term) return "old-term";
@@ -191,7 +191,7 @@ export function onAppended(r: RaftState, from: ReplicaId, message: Appended): Ra
   return null;
 }
 
-/** Sends one message to find the last common entry. If that entry was compacted, sends the snapshot instead. */
+/** Probes for the last common entry. If that entry was compacted, sends the snapshot instead. */
 function searchAgreement(r: RaftState, to: ReplicaId, progress: Progress): void {
   if (progress.snapshot !== null) return;
   if (r.log.termAt(progress.nextIndex - 1) === null) return sendSnapshot(r, to, progress);
@@ -214,10 +214,10 @@ function storedByMajority(r: RaftState): Index {
   return matches[r.system.quorum - 1] ?? (0 as Index);
 }
 
-/** Executes the committed entries in order (figure 2, rules for all servers). Returns false if there were none. */
+/** Figure 2, rules for all servers. Returns false if there was nothing to execute. */
 export function execute(r: RaftState): boolean {
   if (r.lastExecuted >= r.commitIndex) return false;
-  // Save `commitIndex` before replying, so that the replica can execute these entries again after a restart.
+  // Save before replying, so that a restart cannot undo an answered request.
   r.save({ kind: "committed", index: r.commitIndex });
   while (r.lastExecuted < r.commitIndex) {
     // A cluster that has been replaced decides nothing after its last request (replication/succession.ts).

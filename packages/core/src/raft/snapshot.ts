@@ -66,7 +66,7 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
   if (next < PIECES_MAX) sendAhead(r, from, snapshot, next);
   if (next < PIECES_MAX && snapshot.sent.length > 0) return null;
   progress.snapshot = null;
-  // The entries in the snapshot are already committed, so a higher `matchIndex` cannot commit anything new.
+  // The snapshot has only committed entries, so this `matchIndex` commits nothing new.
   progress.matchIndex = Math.max(progress.matchIndex, snapshot.index) as Index;
   progress.nextIndex = Math.max(progress.nextIndex, progress.matchIndex + 1) as Index;
   return null;
@@ -81,7 +81,7 @@ function sendAhead(r: RaftState, to: ReplicaId, snapshot: Outgoing, next: number
   for (const each of snapshot.sent) if (each.part > before) sendPiece(r, to, snapshot, each);
 }
 
-/** Figure 13, rules for the receiver: pieces are added in order. The complete state must have the announced digest. */
+/** Figure 13, rules for the receiver. */
 export function onInstallSnapshot(r: RaftState, from: ReplicaId, message: InstallSnapshot): RaftDropReason | null {
   const { lastIncludedIndex: index, lastIncludedTerm: term, stateDigest, piece, pieces, leaves } = message;
   if (term > message.term) return "entry-of-later-term";
@@ -116,7 +116,7 @@ function wantPiece(r: RaftState, to: ReplicaId, lastIncludedIndex: Index, next: 
   r.send(to, r.sign({ kind: "snapshot-received", term: r.term, lastIncludedIndex, next }));
 }
 
-/** Figure 13, steps 6 to 8. `term` and `writtenIn` describe the snapshot's last entry, as in `LogEntry`. */
+/** Figure 13, steps 6 to 8. `term` and `writtenIn` are those of the snapshot's last entry. */
 export function install(r: RaftState, snapshot: StateAt, term: Term, writtenIn: Term): void {
   invariant(snapshot.seq >= r.lastExecuted, "a snapshot never undoes an execution");
   r.state.restore(snapshot.root);

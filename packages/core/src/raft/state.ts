@@ -41,7 +41,6 @@ class RaftLog {
     return this.#entries[index - this.base.index - 1] ?? null;
   }
 
-  /** Returns null unless the entry is in the log or is the last one compacted. */
   termAt(index: number): Term | null {
     return index === this.base.index ? this.base.term : (this.entry(index)?.term ?? null);
   }
@@ -54,7 +53,7 @@ class RaftLog {
     return this.#entries.slice(Math.max(0, index - this.base.index - 1));
   }
 
-  /** The new entry replaces the existing entry at the same index and all later entries (§5.3). */
+  /** §5.3: replaces the entry at the same index, and deletes all later entries. */
   put(entry: LogEntry): void {
     const at = entry.index - this.base.index - 1;
     invariant(at >= 0 && at <= this.#entries.length, "the log has no gaps");
@@ -72,7 +71,7 @@ class RaftLog {
     this.base = { index, term: last.term, writtenIn: last.writtenIn };
   }
 
-  /** §7: makes the log start after a snapshot. Later entries stay only if the log contains the snapshot's last entry. */
+  /** §7: the entries after a snapshot stay only if the log contains the snapshot's last entry. */
   startAfter({ index, term, writtenIn }: Omit<LogEntry, "value">): void {
     if (this.termAt(index) === term) return this.compact(index);
     this.#entries = [];
@@ -140,7 +139,6 @@ export class RaftState extends CrashState<RaftMessage, RaftRecord> {
     return this.role.kind === "leader";
   }
 
-  /** Empty unless this replica leads. */
   get followers(): Leader["followers"] {
     return this.role.kind === "leader" ? this.role.followers : NO_FOLLOWERS;
   }
@@ -151,7 +149,7 @@ export class RaftState extends CrashState<RaftMessage, RaftRecord> {
     this.log.put(entry);
   }
 
-  /** Moves to a later term, or votes in the current one. The change is on disk before the next message leaves (§5.1, §5.2). */
+  /** The term and the vote are on disk before the next message leaves (§5.1, §5.2). */
   setTerm(term: Term, votedFor: ReplicaId | null): void {
     invariant(term >= this.term, "the term never decreases");
     invariant(term > this.term || this.votedFor === null || this.votedFor === votedFor, "a replica votes once per term");

@@ -59,7 +59,7 @@ export function noteAnswer(r: Checkpointing, from: ReplicaId): void {
   pull.waited = NOT_WAITED;
 }
 
-/** Called when `source` has sent a false answer. */
+/** `source` has sent a false answer. */
 export function giveUpOn(r: Checkpointing, source: ReplicaId): void {
   losePatience(r, source);
   r.catchUp.pull = null;

@@ -8,7 +8,7 @@ const BUDGET = 128;
 /** Each protocol adds its own messages. */
 export const STATE_COSTS: Costs = { "fetch-state": 2, "stable-checkpoint": 8 };
 
-/** These kinds of messages cost nothing if this replica has asked for them (catch-up.ts). */
+/** These messages are free if this replica has asked for them (catch-up.ts). */
 const ANSWERS: ReadonlySet<string> = new Set(["committed", "stable-checkpoint"]);
 
 export function isInBudget(r: Checkpointing, from: ReplicaId, kind: string): boolean {

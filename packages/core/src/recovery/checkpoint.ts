@@ -32,7 +32,7 @@ export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerSt
   if (next === undefined) return false;
   const { seq, root } = next;
   if (!digestSome(root, r.ports.hash, { left: most })) {
-    // Every step continues the computation. The timer causes a step even if nothing else does.
+    // Every step hashes a part. The timer ensures a next step.
     r.emit({ kind: "start-timer", timer: r.rules.timers.digest, delayMs: 1 });
     return false;
   }

@@ -16,11 +16,10 @@ export const checkpoints: Field<CheckpointVotes> = list(
 export const STATE_MESSAGES = {
   /** <CHECKPOINT, n, d, i>: the state after executing n has digest d (§4.3). */
   checkpoint,
-  /** A stable checkpoint with its proof: a quorum of checkpoints (§4.3). */
+  /** Proves that a checkpoint is stable (§4.3). */
   "stable-checkpoint": shape(15, { checkpoints }),
   /** Asks for nodes of the state at checkpoint `seq`. A path leads from the root to a node. */
   "fetch-state": shape(13, { seq, paths: list(text(pathLengthMax), pathsMax) }),
-  /** Answers `fetch-state` with encoded nodes. Each node must match the digest in its parent. */
   "state-nodes": shape(14, {
     seq,
     nodes: list(struct({ path: text(pathLengthMax), bytes: bytes(nodeBytesMax) }), pathsMax),

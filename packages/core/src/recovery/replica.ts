@@ -49,7 +49,7 @@ export interface Pull {
   waited: number;
 }
 
-/** A batch, with whatever proves its decision in the protocol. */
+/** Each protocol adds its proof of the decision. */
 export type Decided = Readonly<{ batch: Batch }>;
 
 /** What a replica keeps while it is behind, or for other replicas that are behind. All times are in status intervals. */
@@ -78,7 +78,6 @@ export class Lag<D extends Decided = Decided> {
   readonly patience = new Map<ReplicaId, number>();
 }
 
-/** What status.ts and delays.ts remember. */
 class Reports {
   /** Status intervals since this replica last sent a status. */
   silentFor = 0;
@@ -109,9 +108,9 @@ export class CheckpointingReplica<
   Reason extends string = string,
 > extends ReplicaBase<M, R, Reason> {
   readonly rules: StateRules;
-  /** The latest stable checkpoint. Its sequence number is h (§4.3). */
+  /** Its sequence number is the low water mark h (§4.3). */
   stable: StableCheckpoint;
-  /** For each sequence number after `stable`, the first checkpoint message from each replica. */
+  /** Each replica's first checkpoint message for each number after `stable`. */
   readonly checkpointVotes = new Map<SeqNum, Map<ReplicaId, Signed<Checkpoint>>>();
   /** Includes some states before the stable checkpoint, because other replicas might still be fetching them. */
   readonly snapshots = new Map<SeqNum, { readonly digest: Digest; readonly root: Snapshot }>();
@@ -146,7 +145,7 @@ export class CheckpointingReplica<
     this.stable = { seq: 0 as SeqNum, stateDigest: initial.digest, certificate: [] };
   }
 
-  /** H: the highest sequence number that this replica can reach before the next checkpoint is stable. */
+  /** The high water mark H (§4.3). */
   get high(): SeqNum {
     return (this.stable.seq + this.window) as SeqNum;
   }
@@ -172,7 +171,6 @@ export class CheckpointingReplica<
     this.drop(second.signer, second.kind, "conflicting-vote" as Reason);
   }
 
-  /** The part of `Machine.inspect` that does not depend on the protocol. */
   inspect(view: number, primary: number | null): MachineStatus {
     const status = plainStatus(this, view, primary, this.stable, this.high);
     const { transfer } = this.catchUp;

@@ -23,10 +23,7 @@ const BEYOND_INTERVALS = 64;
 /** For how many intervals a replica keeps a state for another replica. Without a limit, a liar could fill the memory. */
 const INTERVALS_LENT = 128;
 
-/**
- * If the other replicas have discarded the next batch, this replica fetches the state at a stable checkpoint (TOCS '02 §5.3.2).
- * Each node must match the digest in its parent, and the root must match the checkpoint's certificate.
- */
+/** TOCS '02 §5.3.2: if the other replicas have discarded the next batch, this replica fetches the state at a stable checkpoint. */
 export function driveTransfer(r: Checkpointing): void {
   const { catchUp } = r;
   for (const [asker, lent] of catchUp.lent) {
@@ -95,7 +92,7 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
     if (!r.undigested.some(({ seq }) => seq === target.seq)) install(r, transfer, from);
     return;
   }
-  // Ask all replicas for different parts at the same time, so that silent and slow replicas cost little time.
+  // Ask all replicas for different parts at once, so that a silent or slow replica costs little time.
   const most = Math.min(Math.ceil(wanted.size / (r.config.replicas - 1)), PATHS_MAX);
   const behind = farBehind(r);
   for (const source of byPatience(r)) {

@@ -30,7 +30,7 @@ export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Ba
   const { faults, replicas, viewChangeTimeoutMs } = r.config;
   if (r.waitedInVain || (r.self - proposer + replicas) % replicas <= faults) return false;
   if (batch.requests.filter((claim) => !isChecked(r, claim)).length < WORTH_WAITING) return false;
-  // Wait about ten times as long as the check takes. With a longer wait, a silent replica could get the leader replaced.
+  // About ten times as long as the check takes. With a longer wait, a silent voter could get the leader replaced.
   const delayMs = Math.min(20 + batch.requests.length, Math.ceil(viewChangeTimeoutMs / 2));
   r.emit({ kind: "start-timer", timer: r.rules.timers.vouch, delayMs });
   return true;

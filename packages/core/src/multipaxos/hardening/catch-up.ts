@@ -117,7 +117,7 @@ export function finishSnapshot(r: PaxosState, most = r.config.digestsPerStep ?? 
   if (undigested === null) return false;
   const { seq, root } = undigested;
   if (!digestSome(root, r.ports.hash, { left: most })) {
-    // Every step continues the computation. The timer causes a step even if nothing else does.
+    // Every step hashes a part. The timer ensures a next step.
     r.emit({ kind: "start-timer", timer: "checkpoint", delayMs: 1 });
     return false;
   }

@@ -1,7 +1,6 @@
 import { SHARED_REASONS } from "../../crash/drop-reasons.js";
 import { bound, fault, repeat, timing } from "../../replication/explanations.js";
 
-/** The reasons for which the host drops a message. A protocol's code can refuse messages, too. */
 export const HOST_REASONS = {
   ...SHARED_REASONS,
   malformed: fault("one of its fields is not valid, or contains a batch or certificate that is not valid"),

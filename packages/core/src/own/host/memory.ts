@@ -5,7 +5,7 @@ type Values = Record<string, unknown>;
 /** Fields with their names on disk. */
 export type Entries = readonly (readonly [string, unknown])[];
 
-/** One field of one object. `saved` is its value on disk, or `UNSAVED`. */
+/** One remembered field. `saved` is its value on disk, or `UNSAVED`. */
 interface Cell {
   readonly name: string;
   value: unknown;

@@ -7,7 +7,7 @@ import { boolean, bytes, codecOf, integer, list, shape, struct, text } from "../
 
 const { messageBytesMax, replicasMax } = WIRE_LIMITS;
 
-/** The votes of a quorum. Most of them have the same bytes, so each different payload is sent only once. */
+/** Most votes in a certificate have the same payload, so each payload is sent only once. */
 const certificate = {
   name: text(100),
   payloads: list(bytes(messageBytesMax), replicasMax),

@@ -10,7 +10,7 @@ type Topic = Readonly<{ seq: number; view: number; digest: string }>;
 
 /**
  * Returns null for a vote for nil, and if the fields do not tell what the message is about.
- * A `digest` of null means nil if the protocol has two kinds of votes. Otherwise, it means an empty batch.
+ * A vote with a `digest` of null is for nil if the protocol has two kinds of votes. Any other `digest` of null means an empty batch.
  */
 export function topicOf({ words = {}, phases = [] }: Phases, kind: string, fields: Fields): Topic | null {
   if (!phases.includes(kind)) return null;
@@ -28,7 +28,7 @@ export interface Said {
   readonly batch: unknown;
 }
 
-/** What a message says, and what its certificates prove. Other fields are not searched, because a liar can put anything into them. */
+/** Searches only the message and its certificates, because a liar can put anything into other fields. */
 export function* saidIn(own: Phases, message: Fields, by: number): Iterable<Said> {
   const kind = typeof message["kind"] === "string" ? message["kind"] : "";
   const topic = topicOf(own, kind, message);

@@ -31,11 +31,11 @@ export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
   override readonly catchUp = new Lag<DecisionAt>();
   /** The digests of the batches that are already on disk (log.ts). */
   written = new Set<string>();
-  /** At most one proposal for each sender and sequence number (vouching.ts). */
+  /** The proposals whose clients' signatures are not trusted yet (vouching.ts). */
   readonly unproven = new Map<string, Unproven>();
   /** The replicas that have said that they are about to stop, and have sent no status since. */
   readonly leaving = new Set<ReplicaId>();
-  /** The replicas to which this replica has resent its latest messages in this status interval (catch-up.ts). */
+  /** The stuck replicas that were sent this replica's latest messages in this status interval. */
   readonly helped = new Set<ReplicaId>();
   executedAtTick = -1;
   stuckTicks = 0;

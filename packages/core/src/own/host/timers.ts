@@ -24,7 +24,7 @@ export class Timers {
     if (this.#asked.length > 0) this.#asked = [];
   }
 
-  /** Implements `Replica.waited`. `isHurried` says that the leader is about to stop. */
+  /** `isHurried` is true if the leader is about to stop. */
   waited(name: string, ms: number, round: Round, isHurried: boolean): boolean {
     if (name === STATUS_TIMER) throw new RangeError(`a timer cannot have the name "${name}"; choose another one`);
     if (!(ms >= 0)) throw new RangeError(`waited("${name}") needs a number of milliseconds, not ${ms}`);

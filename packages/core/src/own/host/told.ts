@@ -7,7 +7,7 @@ export interface Told {
   /** Null means all replicas. */
   readonly to: number | null;
   readonly message: Message;
-  /** With `window`: the sequence number that the message is about, if it is about one. */
+  /** With `window`: the sequence number of a proposal or vote. */
   readonly seq?: number | undefined;
 }
 

@@ -5,7 +5,7 @@ import { CLAIM_BYTES_MAX } from "../certificates.js";
 import type { PbftMessage } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
-/** What it costs to handle a message (recovery/budget.ts). */
+/** See recovery/budget.ts. */
 export const COSTS = {
   ...STATE_COSTS,
   /** A pre-prepare with a forged request uses up the primary's whole budget (vouching.ts). */

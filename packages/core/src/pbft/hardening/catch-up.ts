@@ -18,7 +18,6 @@ export function askForCommitted(r: ReplicaState, source: ReplicaId): void {
   r.send(source, r.sign({ kind: "fetch-committed", from: r.nextToExecute }));
 }
 
-/** Asks for the next batches once the last answer is executed. */
 export function continueCatchUp(r: ReplicaState): void {
   const { pull } = r.catchUp;
   if (pull !== null && pull.upTo !== null && pull.upTo <= r.lastExecuted) pullFrom(r, pull.source);

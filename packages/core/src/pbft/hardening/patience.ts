@@ -18,7 +18,7 @@ const DOUBLINGS_MAX = 6;
 const SLOW_PRIMARIES_MAX = 10;
 /** The timeout halves after this many calm status intervals in a view (`onInterval`). */
 const CALM_INTERVALS = 8;
-/** A request waits for at most this many timeouts in one view. A lower limit could blame a correct primary for a long queue. */
+/** Rule 2, in timeouts. A lower limit could blame a correct primary for a long queue. */
 const TIMEOUTS_MAX = 4;
 const REQUESTS_JUDGED = 16;
 const LATE_SHARE = 0.75;
@@ -28,7 +28,7 @@ function timeoutMs({ config, patience }: ReplicaState): number {
   return config.viewChangeTimeoutMs * 2 ** Math.min(Math.max(patience.failedViews - 1, 0), DOUBLINGS_MAX);
 }
 
-/** Unlike the paper (§4.4), the timer runs for the oldest request. Otherwise, a primary could ignore one client forever. */
+/** Rule 1. Unlike in the paper (§4.4), the timer runs for the oldest request. Otherwise, a primary could ignore one client forever. */
 export function adjustTimer(r: ReplicaState): void {
   if (!isBehind(r)) r.patience.wasUpToDate = true;
   const wanted = waitsFor(r);
@@ -95,7 +95,7 @@ export function lateRequests(r: ReplicaState, batch: Batch): number {
 }
 
 /**
- * A request is late if it has waited for two intervals in which the cluster was idle.
+ * Rule 3. A request is late if it has waited for two intervals in which the cluster was idle.
  * After a primary was judged too slow, the next primary is judged on twice as many requests.
  */
 function tooSlow(r: ReplicaState): string | null {

@@ -26,14 +26,14 @@ const SMALL_BATCH_BYTES = 2048;
 /** Twice as many requests would still fit into the budget of a status interval (recovery/budget.ts). */
 export const BATCHES_ASKED_MAX = 24;
 
-/** TOCS '02 §5.2: each replica regularly reports its progress, and the other replicas send what it lacks. */
+/** TOCS '02 §5.2 (recovery/status.ts). */
 export function onStatusTimer(r: ReplicaState): void {
   r.emit({ kind: "start-timer", timer: STATUS_TIMER, delayMs: r.config.statusIntervalMs });
   renewBudgets(r);
   renewReads(r);
   report(r, !r.inView || r.log.slots().some(({ seq }) => seq > r.lastExecuted));
   fetchMissingBatches(r);
-  // Relay the oldest request again, because it might have been lost, or refused by a busy primary.
+  // The oldest request might have been lost, or refused by a busy primary.
   const oldest = r.pool.get(r.pool.oldest());
   if (oldest !== undefined) relayToPrimary(r, oldest.request);
 }
@@ -81,7 +81,7 @@ function lacksBatch(slot: Slot): boolean {
   return prePrepare !== null && unproven === null && batchOf(slot, prePrepare.message.digest) === undefined;
 }
 
-/** If a quorum committed a batch other than the accepted one, the primary lied. Then this replica fetches the committed batch. */
+/** If the primary lied, a quorum can commit another batch than the one that this replica has accepted. */
 export function fetchCommittedElsewhere(r: ReplicaState, slot: Slot, { seq, digest }: Commit, from: ReplicaId): void {
   if (commitsElsewhere(r, slot, digest) !== null) r.send(from, r.sign({ kind: "fetch-batch", seq, digest }));
 }
@@ -107,7 +107,7 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
   if (isInEarlierView && announcement && isTurnToRepeat(r, from, announcement)) r.send(from, announcement);
   let bytes = 0;
   for (const slot of r.log.slots()) {
-    // Skip executed slots, and slots above `used`, whose messages might still be on their way.
+    // Messages about the slots above `used` might still be on their way.
     if (slot.seq <= status.lastExecuted || slot.seq > used) continue;
     if (slot.seq > status.lastExecuted + ANSWER_SLOTS_MAX || bytes > answerBytesMax(r.config)) return;
     bytes += resend(r, from, slot, status);
@@ -147,7 +147,7 @@ export function onBatch(r: ReplicaState, { signer, message, attachment }: Signed
   const batch = readableBatch(r, digest, attachment);
   if (typeof batch === "string") return r.drop(signer, "batch", batch);
   const commits = commitsElsewhere(r, slot, digest);
-  // If a quorum committed the batch, a correct replica has already checked the signatures of its requests.
+  // If a quorum committed the batch, a correct replica has checked the clients' signatures.
   if (commits !== null) slot.committed = { batch, view: r.view, commits, prepared: null };
   else if (!hasRoom(r, seq, attachment)) r.drop(signer, "batch", "no-room");
   else if (!requestsAreProven(r, batch)) r.drop(signer, "batch", "request-signature-invalid");

@@ -48,7 +48,7 @@ export function isTurnToRepeat(r: ReplicaState, to: ReplicaId, announcement: Sig
   if (!Number.isInteger(turn)) return false;
   const { replicas } = r.config;
   const distance = (r.self - announcement.signer.id + replicas) % replicas;
-  // During a view change, the announcement is this replica's own view-change, which nobody else passes on.
+  // Nobody else relays this replica's own view-change, so there are no turns.
   return !r.inView || bitsOf(distance) === turn % (bitsOf(replicas - 1) + 1);
 }
 

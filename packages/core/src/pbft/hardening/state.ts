@@ -7,7 +7,6 @@ import type { Decided } from "../messages.js";
 
 // The state of the rules in this folder. It has its own file, because those rules import `ReplicaState`, which imports this state.
 
-/** Used by patience.ts. */
 export class Patience {
   /** What the view-change timer runs for. Null if the timer is stopped. */
   timedFor: RequestKey | `new-view ${number}` | null = null;
@@ -25,11 +24,10 @@ export class Patience {
   /** The requests that were executed since the primary was last judged, and how many of them were late. */
   executed = 0;
   late = 0;
-  /** Goes up each time a primary is judged too slow, and down each time one is fast enough. */
+  /** Rises when a primary is judged too slow, and drops when a primary is fast enough. */
   slowPrimaries = 0;
 }
 
-/** Used by catch-up.ts and decided.ts. */
 export class CatchUp extends Lag<CommittedBatch> {
   /** With MACs: each replica's latest `decided` message. */
   readonly decided = new Map<ReplicaId, Decided>();

@@ -19,14 +19,14 @@ export function crashProtocol<M extends MessageBase>(messages: CrashMessages<M>)
 }
 
 export function crashBounds({ replicas, clients, checkpointInterval, clientWindow }: ClusterFacts, leadersMax: number): Retained {
-  // A replica keeps up to 16 checkpoint intervals before its snapshot for other replicas (INTERVALS_KEPT in crash/state.ts). After the snapshot,
+  // A replica keeps up to 16 checkpoint intervals before its snapshot for other replicas (KEPT in crash/state.ts). After the snapshot,
   // a Raft follower accepts up to 8 intervals, plus one no-op per leader, but at most 1,024 no-ops (raft/replication.ts).
   const slots = 24 * checkpointInterval + Math.min(leadersMax, 1_024);
   return {
     slots,
     votes: replicas * slots,
     requests: (clients * clientWindow + replicas) * replicas,
-    // More are kept while another replica fetches the state (FETCH_INTERVALS_KEPT).
+    // More are kept while another replica fetches the state (KEPT_AFTER_FETCH).
     batches: slots + 512 * checkpointInterval,
     viewChanges: replicas,
     checkpointVotes: 0,
