@@ -28,8 +28,7 @@ export default {
     const idOf = ({ view, height, digest, notarization }) => replica.hash({ view, height, digest, notarization });
 
     /**
-     * `parent` is the highest notarization. `skipped` has the nullifications of all later views, and this replica is in the view after
-     * those.
+     * `parent` is the highest notarization. `skipped` has the nullifications of all later views, and this replica is in the view after those.
      * `final` proves the highest final block. `blocks` has the blocks that this replica has voted for, and copies of blocks that it missed.
      */
     const my = replica.remember({

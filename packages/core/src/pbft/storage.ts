@@ -32,7 +32,7 @@ export function recover(r: ReplicaState, saved: SavedState): void {
   for (const slot of slots) r.touched.add(slot);
   r.noteLoss(saved, AMNESIA);
   if (saved.powerFailed === true && r.inView) {
-    // To prepare a number above H, the replica would first have synced a newer stable checkpoint.
+    // No forgotten prepare is above H, because the replica syncs each stable checkpoint before H moves.
     r.forgotten = { view: r.view, seq: r.log.high };
     r.save({ kind: "prepares-forgotten", ...r.forgotten });
   }
@@ -88,7 +88,7 @@ function slotAgain(r: ReplicaState, seq: SeqNum): Slot | null {
   return r.log.slot(seq);
 }
 
-/** Of an earlier view's vote, only the batch and the certificate are restored, because a new-view can still need them. */
+/** Restores a vote. If its view has ended, restores only the batch and the certificate, which a new-view can still need. */
 function voteAgain(r: ReplicaState, record: Of<"accepted" | "prepared">): void {
   const { view, seq, digest } = record.prePrepare.message;
   const slot = slotAgain(r, seq);
@@ -157,6 +157,6 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
 }
 
 function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
-  // Without the batch, only the commits name it. With MACs, there might be no commits (hardening/decided.ts).
+  // If the record omits the batch, recovery finds it through the commits. With MACs, there might be no commits (hardening/decided.ts).
   return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

@@ -11,12 +11,13 @@ import type { LogEntry, Progress, RaftState } from "./state.js";
 export const HEARTBEAT_TIMER = "heartbeat";
 
 /**
- * A follower limits its log, to bound its memory. A leader's log ends one window (2K entries) after the leader's snapshot.
- * A follower's snapshot can be older, so the follower allows several windows. It also allows for the no-ops of new leaders.
+ * A follower refuses entries that are too far after its snapshot, to bound its memory. A leader adds commands only up to one window after
+ * its own snapshot. But the follower's snapshot can be older, so the follower allows several windows.
+ * On top of that, the follower keeps a reserve for no-ops, because each new leader appends one even if its window is full.
  */
 const FOLLOWER_WINDOWS = 4;
 const NO_OPS_MAX = 1024;
-/** The most entries in one message. They fit into the room that a follower has for no-ops. */
+/** The most entries in one message. A follower can always take this many, because it rarely needs its reserve for no-ops. */
 const ENTRIES_MAX = NO_OPS_MAX / 2;
 
 /** §5.3. The steps repeat, because each executed entry makes room for a new one. */

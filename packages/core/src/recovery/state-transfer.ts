@@ -18,7 +18,7 @@ const INTERVALS_WITHOUT_NODES = { min: 8, max: 64 };
 const GONE_INTERVALS = 2;
 /** A replica also fetches the state after this many intervals without a new batch. */
 const IDLE_INTERVALS = 8;
-/** It also does so if the cluster stays beyond its window for this long, because a liar could send one batch at a time. */
+/** A replica also fetches the state if the cluster stays beyond its window this long, because a liar could send one batch at a time. */
 const BEYOND_INTERVALS = 64;
 /** For how many intervals a replica keeps a state for another replica. Without a limit, a liar could fill the memory. */
 const INTERVALS_LENT = 128;

@@ -151,6 +151,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     for (const bytes of records) {
       const decoded = this.#records.decode(bytes);
       if (!decoded.ok) throw new RecoveryError(`record ${count} of the log cannot be read`);
+      // All protocols have these two records.
       const { kind } = decoded.message;
       if (kind === "amnesia" || kind === "trusted-again") this.lostDisk = kind === "amnesia";
       yield decoded.message;

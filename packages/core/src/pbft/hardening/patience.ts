@@ -13,7 +13,7 @@ import type { Patience } from "./state.js";
 
 export const VIEW_CHANGE_TIMER = "view-change";
 
-/** Without this limit, a cluster could stand still for many minutes after a long outage. */
+/** The timeout stops doubling. Otherwise, a cluster could stand still for many minutes after a long outage. */
 const DOUBLINGS_MAX = 6;
 const SLOW_PRIMARIES_MAX = 10;
 /** The timeout halves after this many calm status intervals in a view (`onInterval`). */
