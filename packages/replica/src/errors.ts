@@ -26,7 +26,7 @@ export type ClusterErrorCode =
   | "too-few-hosts"
   | "refused";
 
-/** An error that the user can fix. `message` gives the problem, the reason and the next step in one sentence. */
+/** An error that the user can fix. `message` gives the problem, the reason and the next step. */
 export class ClusterError extends Error {
   override readonly name = "ClusterError";
   readonly code: ClusterErrorCode;
@@ -61,43 +61,40 @@ const REFUSALS: Readonly<Record<string, readonly [what: string, remedy: string]>
   ENFILE: ["too many files are open", "close some programs"],
 };
 
-/**
- * For a system error in `REFUSALS`, returns text such as `.bft/keys: permission denied; change its permissions`. For any other
- * error, returns null.
- */
+/** For an error in `REFUSALS`, returns text such as `.bft/keys: permission denied; change its permissions`. */
 export function refusalOf(error: unknown): string | null {
   const refusal = REFUSALS[systemCode(error) ?? ""];
   if (refusal === undefined) return null;
   const { path } = error as NodeJS.ErrnoException;
   if (path === undefined) return refusal.join("; ");
   const [what, remedy] = refusal;
-  const isNew = what === "permission denied" && isMissing(path);
+  const isNew = what === "permission denied" && orNull(() => lstatSync(path, { throwIfNoEntry: false })) === undefined;
   return `${path}: ${what}; ${isNew ? `use another folder, or change the permissions of ${dirname(resolve(path))}` : remedy}`;
-}
-
-function isMissing(path: string): boolean {
-  try {
-    lstatSync(path);
-    return false;
-  } catch (error) {
-    return systemCode(error) === "ENOENT";
-  }
 }
 
 export function dirFlag(dir: string): string {
   return dir === ".bft" || dir === process.env["BFT_DIR"] ? "" : ` --dir ${shellWord(dir)}`;
 }
 
-/** Quotes a word, so that a shell does not interpret any of its characters. */
 export function shellWord(word: string): string {
   return /^[\w.,:=/+@%-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Returns null if `work` throws. Use it only where the reason makes no difference, such as for a file that can disappear at any time. */
+/** Returns null if `work` throws. Use this only where the reason makes no difference. */
 export function orNull<T>(work: () => T): T | null {
   try {
     return work();
   } catch {
     return null;
+  }
+}
+
+/** Returns null if `work` throws a system error with one of the `codes`. */
+export function ignoring<T>(codes: readonly string[], work: () => T): T | null {
+  try {
+    return work();
+  } catch (error) {
+    if (codes.includes(systemCode(error) ?? "")) return null;
+    throw error;
   }
 }

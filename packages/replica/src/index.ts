@@ -1,12 +1,12 @@
 export { AdminClient } from "./admin/client.js";
 export type { LinkChange } from "./admin/protocol.js";
 export type { ReplicaEvent, ReplicaLink, ReplicaStatus } from "./admin/status.js";
-export { NotOperatorError, UnreachableError, whyUnreachable } from "./admin/unreachable.js";
+export * from "./admin/unreachable.js";
 export { ClusterClient, rulesForClients, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";
 export { refuseIfRunningElsewhere } from "./client/copied-cluster.js";
 export { followExecuted } from "./client/executed.js";
 export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/file.js";
-export { configVersion, FolderClient, mightTakeEffect, ReplacedError } from "./client/folder-client.js";
+export * from "./client/folder-client.js";
 export { NoQuorumError } from "./client/request-failures.js";
 export { changeServiceCode } from "./client/service-upgrade.js";
 export { allowCode } from "./cluster/code-in-folder.js";
@@ -31,17 +31,9 @@ export {
   replicasIn,
 } from "./cluster/directory.js";
 export { initialState } from "./cluster/initial-state.js";
-export {
-  type CreateClusterOptions,
-  type CreateHostFoldersOptions,
-  createCluster,
-  createHostFolders,
-  FAULTS_MAX,
-  OPERATOR_FOLDER,
-  type ReplicaHost,
-} from "./cluster/new-cluster.js";
-export { builtModule, defaultExportOf, placeInSource, writeLie } from "./cluster/own-module.js";
-export { accessTo, ClusterPaths, hasEnded, replicaKeyFiles } from "./cluster/paths.js";
+export * from "./cluster/new-cluster.js";
+export * from "./cluster/own-module.js";
+export * from "./cluster/paths.js";
 export { keysIn } from "./cluster/replica-keys.js";
 export {
   buildUserService,
@@ -60,7 +52,7 @@ export { crossExamine } from "./evidence/cross-examination.js";
 export { EvidenceFolder, type KeptProof, PROOF_BYTES_MAX, type ProofFileVerdict, verifyProofText } from "./evidence/proofs.js";
 export { convertFormat2 } from "./format-2/convert.js";
 export { addressText, bearerOf, isLoopback, tokenCheck } from "./ports.js";
-export { holdLifeline, openLifeline } from "./processes/lifeline.js";
+export * from "./processes/lifeline.js";
 export { lockHolder, takeLock } from "./processes/lock.js";
 export {
   ENGINE,
@@ -70,35 +62,11 @@ export {
   resultsDependOn,
   whyStopped,
 } from "./processes/process-file.js";
-export {
-  killReplica,
-  replicaHere,
-  type StartedProcess,
-  signalReplica,
-  startReplica,
-  stopReplica,
-} from "./processes/start-and-stop.js";
+export * from "./processes/start-and-stop.js";
 export { markKind } from "./recording/format.js";
 export { calendarTime, inputOf, type ReplayEvent, type ReplayWish, ReplicaReplay, recordedParts } from "./recording/replay.js";
-export {
-  type Backup,
-  continuing,
-  readBackup,
-  restoreBackup,
-  takeBackup,
-  takeBackupOf,
-  writeBackup,
-} from "./succession/backup.js";
-export {
-  afterInterruptedChange,
-  forgetNewcomers,
-  type MemberChange,
-  orderChange,
-  planChange,
-  prepareNewcomers,
-  presentCluster,
-  stepsTo,
-} from "./succession/change-members.js";
+export * from "./succession/backup.js";
+export * from "./succession/change-members.js";
 export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./succession/earlier-clusters.js";
 export { clientsToEnd, createNewcomerFolder, newcomerIn, newcomersReady } from "./succession/newcomer-folder.js";
 export { decodeText, jsonOf, jsonProblem, LineDecoder, namesIn, requireUtf8, TextError } from "./text.js";

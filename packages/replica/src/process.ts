@@ -1,4 +1,4 @@
-/** An entry point for replica processes. It is separate so that short-lived commands don't have to load this code. */
+/** The entry point for replica processes. It is separate, so that short commands don't load this code. */
 export { readCode } from "./cluster/code-in-folder.js";
 export { defaultExportOf } from "./cluster/own-module.js";
 export { ClusterPaths } from "./cluster/paths.js";

@@ -1,22 +1,16 @@
 import { isUtf8 } from "node:buffer";
-import { closeSync, openSync, readdirSync, readFileSync, readlinkSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, readlinkSync, renameSync, writeFileSync } from "node:fs";
 import * as v from "valibot";
-import { orNull, systemCode } from "./errors.js";
+import { ignoring, orNull } from "./errors.js";
 
-/** A user's text is not in a supported encoding. The message is a clause that names the line and the column. */
+/** The message is a clause that names the line and the column. */
 export class TextError extends Error {
   override readonly name = "TextError";
 }
 
 const LINE_FEED = 0x0a;
-const REPLACEMENT = Buffer.from("\ufffd");
 
-/**
- * Decodes what people have typed or saved: UTF-8, or UTF-16 with a byte-order mark. Other encodings cannot be told apart, so their
- * text is refused instead of guessed.
- * @param linesBefore the number of lines that came before this part of the text
- * @throws TextError
- */
+/** Decodes UTF-8, or UTF-16 with a byte-order mark. Throws TextError for other encodings, which cannot be told apart. */
 export function decodeText(bytes: Buffer, linesBefore = 0): string {
   const utf16 = linesBefore === 0 ? utf16Of(bytes) : null;
   if (utf16 !== null) return withLineFeeds(new TextDecoder(utf16).decode(bytes));
@@ -28,30 +22,13 @@ export function decodeText(bytes: Buffer, linesBefore = 0): string {
   return withLineFeeds(text);
 }
 
-/**
- * Programs must be UTF-8, because the bundler replaces all other bytes without a warning.
- * @param shown the path for people
- * @throws TextError that begins with `shown`
- */
-export function requireUtf8File(path: string, shown = path): void {
-  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return;
-  try {
-    requireUtf8(readFileSync(path));
-  } catch (error) {
-    throw error instanceof TextError ? new TextError(`${shown}: ${error.message}`) : error;
-  }
-}
-
-/** @throws TextError */
 export function requireUtf8(bytes: Buffer, linesBefore = 0): void {
   if (isUtf8(bytes)) return;
   const text = bytes.toString();
   let at = text.indexOf("\ufffd");
-  // Skip each U+FFFD that the input really contains. The text before it is valid, so that text's length gives its position in `bytes`.
-  for (let from = 0; ; at = text.indexOf("\ufffd", at + 1)) {
-    from = Buffer.byteLength(text.slice(0, at));
-    if (!bytes.subarray(from, from + REPLACEMENT.length).equals(REPLACEMENT)) break;
-  }
+  // Skip each U+FFFD that the input really contains.
+  const isReal = () => bytes.subarray(Buffer.byteLength(text.slice(0, at))).indexOf("\ufffd") === 0;
+  while (isReal()) at = text.indexOf("\ufffd", at + 1);
   throw problemAt(text.slice(0, at), linesBefore, "is not UTF-8");
 }
 
@@ -71,25 +48,23 @@ function utf16Of(bytes: Buffer): "utf-16le" | "utf-16be" | null {
   return bytes[0] === 0xfe && bytes[1] === 0xff ? "utf-16be" : null;
 }
 
-/** Decodes text that arrives in pieces, and splits it into lines. */
 export class LineDecoder {
   #rest: Buffer = Buffer.alloc(0);
   #count = 0;
 
-  /** The length of the last line so far. */
+  /** The length of the unfinished line. */
   get restBytes(): number {
     return this.#rest.length;
   }
 
-  /** Returns the lines that this piece completes. @throws TextError */
+  /** Returns the lines that this piece completes. */
   add(piece: Buffer): readonly string[] {
     this.#rest = Buffer.concat([this.#rest, piece]);
-    // In UTF-16, the byte of a line feed can belong to another character. So decode UTF-16 only when `end` is called.
+    // In UTF-16, the byte of a line feed can belong to another character, so wait for the end.
     if (this.#count === 0 && utf16Of(this.#rest) !== null) return [];
     return this.#take(this.#rest.lastIndexOf(LINE_FEED) + 1);
   }
 
-  /** Returns what follows the last line feed. @throws TextError */
   end(): readonly string[] {
     return this.#take(this.#rest.length);
   }
@@ -107,7 +82,7 @@ export class LineDecoder {
 
 export const natural = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
-/** Returns undefined if the text isn't valid JSON. */
+/** Returns undefined if the text isn't JSON. */
 export function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -116,7 +91,6 @@ export function jsonOf(text: string): unknown {
   }
 }
 
-/** Returns null if the value does not fit the schema. */
 export function readAs<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> | null {
   const read = v.safeParse(schema, value);
   return read.success ? read.output : null;
@@ -126,35 +100,33 @@ export function readJson<Schema extends v.GenericSchema>(schema: Schema, text: s
   return readAs(schema, jsonOf(text));
 }
 
-/** Returns an empty list if the folder can't be read. */
 export function namesIn(folder: string): readonly string[] {
   return orNull(() => readdirSync(folder)) ?? [];
 }
 
-/** Returns the numbers that `pattern` finds in the names, in ascending order. */
 export function numbersIn(names: readonly string[], pattern: RegExp): number[] {
   const found = names.flatMap((name) => pattern.exec(name)?.[1] ?? []);
   return found.map(Number).sort((a, b) => a - b);
 }
 
 export function readIfThere(path: string): Buffer | null {
-  try {
-    return readFileSync(path);
-  } catch (error) {
-    // ESRCH: the file is in /proc, and its process has just ended.
-    if (systemCode(error) === "ENOENT" || systemCode(error) === "ESRCH") return null;
-    throw error;
-  }
+  // ESRCH: the file is in /proc, and its process has just ended.
+  return ignoring(["ENOENT", "ESRCH"], () => readFileSync(path));
 }
 
 export function textIfThere(path: string): string | null {
   return readIfThere(path)?.toString() ?? null;
 }
 
-/** Opens a file or a folder. With `using`, it is closed at the end of the block. */
 export function openFile(path: string, flags: string | number = "r"): { readonly fd: number } & Disposable {
   const fd = openSync(path, flags, 0o600);
   return { fd, [Symbol.dispose]: () => closeSync(fd) };
+}
+
+/** Makes the names of new files in a folder durable. */
+export function syncFolder(path: string): void {
+  using folder = openFile(path);
+  fsyncSync(folder.fd);
 }
 
 /** Readers see either the old file or the whole new one. Several processes can replace the same file at the same time. */
@@ -164,17 +136,16 @@ export function replaceFile(path: string, text: string, flush = false): void {
   renameSync(unfinished, path);
 }
 
-/** Returns null if there is no link. */
 export function linkAt(path: string): string | null {
   return orNull(() => readlinkSync(path));
 }
 
-/** Returns a clause such as `line 12, column 3: unexpected "}" after a comma`, or null if the text is JSON. */
+/** Returns a clause such as `line 12, column 3: unexpected "}"`, or null if the text is JSON. */
 export async function jsonProblem(text: string): Promise<string | null> {
   if (text.trim() === "") return "it is empty";
   const mistake = thrownBy(() => JSON.parse(text));
   if (mistake === null) return null;
-  // JSON.parse does not always say where a mistake is. Load a second parser only now, because only damaged files need it.
+  // Load a second parser, because JSON.parse does not always say where a mistake is.
   const { parse } = await import("@humanwhocodes/momoa");
   const { message = "", offset, line, column } = thrownBy(() => parse(text)) ?? {};
   if (offset === undefined) return `it is not JSON: ${mistake.message}`;

@@ -1,7 +1,6 @@
 import type { Socket } from "node:net";
-import { replicaId } from "@bft/core";
 import { dialAsOperator, OPERATOR, type PeerAddress } from "@bft/net";
-import { type ClusterConfig, openKeyring } from "../cluster/config.js";
+import { type ClusterConfig, openKeyring, peersOf } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { accessTo, ClusterPaths, isRemote } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
@@ -44,10 +43,7 @@ export class AdminClient {
     });
   }
 
-  /**
-   * @param timeoutMs also applies to each answer @throws ClusterError `not-running`, or `no-answer` if the replica is starting,
-   * paused or busy. For a replica on another machine, throws UnreachableError or NotOperatorError.
-   */
+  /** `timeoutMs` also applies to each answer. @throws ClusterError with the reason why the replica does not answer */
   static async connect(dir: string, id: number, timeoutMs = ANSWER_MS): Promise<AdminClient> {
     const overNetwork = () => AdminClient.#connectOver(dir, id, Math.max(timeoutMs, ANSWER_OVER_NETWORK_MS));
     if (isRemote(dir, id)) return overNetwork();
@@ -56,42 +52,37 @@ export class AdminClient {
     if (socket !== null) return new AdminClient(socket, error, timeoutMs);
     const config = await loadCluster(dir).catch(() => null);
     const access = config === null ? "here" : accessTo(dir, config, id);
-    // This is the folder of another replica's host, but somebody has added the operator's key.
+    // Somebody has added the operator's key to the folder of another replica's host.
     if (access === "network") return overNetwork();
     throw access === "none" ? new NotOperatorError(id) : error();
   }
 
-  /** Connects, and closes the connection after `work`. @throws the errors of `connect` and `work` */
   static async use<T>(dir: string, id: number, work: (admin: AdminClient) => Promise<T>, timeoutMs?: number): Promise<T> {
     const admin = await AdminClient.connect(dir, id, timeoutMs);
     return work(admin).finally(() => admin.close());
   }
 
-  /** Uses the replica's port, because the replica runs on another machine. */
   static async #connectOver(dir: string, id: number, timeoutMs: number): Promise<AdminClient> {
     const config = await loadCluster(dir);
-    const found = config.replicas[id];
-    if (found === undefined) throw new ClusterError("no-such-replica", `replica ${id} does not exist`);
-    const error = (reason = "handshake-timeout") => new UnreachableError(id, addressText(found), reason);
-    const keyring = openKeyring(config, OPERATOR, new ClusterPaths(dir).operatorKey);
-    const replica = { id: replicaId(id), host: found.host, port: found.port };
-    const socket = await dialAsOperator({ keyring, encryption: config.encryption, replica, timeoutMs });
+    const replica = peersOf(config)[id];
+    if (replica === undefined) throw new ClusterError("no-such-replica", `replica ${id} does not exist`);
+    const error = (reason = "handshake-timeout") => new UnreachableError(id, addressText(replica), reason);
+    const socket = await dial(dir, config, replica, timeoutMs);
     if (typeof socket !== "string") return new AdminClient(socket, error, timeoutMs);
     if (socket === "told-handshake-cluster") await AdminClient.#tellSuccessor(dir, config, replica, timeoutMs);
     throw error(socket);
   }
 
   /**
-   * Tells `replica` how its cluster has continued. If all other members have changed while the replica was down, it knows no replica to
-   * ask. Only the operator has both the proofs of all changes and a key that the replica knows.
+   * Tells `replica` that the members have changed. If all other members were replaced while the replica was down, it has
+   * nobody to ask. Only the operator has both the proofs of the changes and a key that the replica knows.
    */
   static async #tellSuccessor(dir: string, now: ClusterConfig, replica: PeerAddress, timeoutMs: number): Promise<void> {
     for (const { config, proof } of earlierClustersOf(dir, now, replica.id)) {
-      const keyring = openKeyring(config, OPERATOR, new ClusterPaths(dir).operatorKey);
-      const socket = await dialAsOperator({ keyring, encryption: config.encryption, replica, timeoutMs });
+      const socket = await dial(dir, config, replica, timeoutMs);
       if (typeof socket === "string") continue;
       using admin = new AdminClient(socket, invalidAnswer, timeoutMs);
-      // Replicas with an earlier release don't know this command.
+      // Earlier releases don't know this request.
       await admin.ask("succeed", { proof: Buffer.from(proof).toString("base64") }).catch(() => undefined);
       return;
     }
@@ -116,7 +107,7 @@ export class AdminClient {
     return this.ask("status", {});
   }
 
-  /** Calls `onUpdate` immediately, and then every `intervalMs`. Calls `onClose` once, when the connection ends. */
+  /** Calls `onUpdate` immediately, and then every `intervalMs`. */
   watch(intervalMs: number, onUpdate: (status: ReplicaStatus, events: readonly ReplicaEvent[]) => void, onClose: () => void) {
     this.stream("watch", { intervalMs }, ({ status, events }) => onUpdate(status, events), onClose);
   }
@@ -147,7 +138,6 @@ export class AdminClient {
 
   readonly [Symbol.dispose] = this.close;
 
-  /** Returns the number of the request. */
   #send(command: object, onAnswer: (answer: Line) => void, onClose: () => void): number {
     const request = this.#count++;
     this.#requests.set(request, { onAnswer, onClose });
@@ -155,6 +145,11 @@ export class AdminClient {
     else writeJsonLine(this.#socket, { request, ...command });
     return request;
   }
+}
+
+function dial(dir: string, config: ClusterConfig, replica: PeerAddress, timeoutMs: number): Promise<Socket | string> {
+  const keyring = openKeyring(config, OPERATOR, new ClusterPaths(dir).operatorKey);
+  return dialAsOperator({ keyring, encryption: config.encryption, replica, timeoutMs });
 }
 
 function noAnswer(dir: string, id: number, timeoutMs: number): ClusterError {

@@ -4,12 +4,11 @@ import { reasonOf } from "../errors.js";
 import { readAs } from "../text.js";
 import { type Answer, type Asked, headSchema, REQUESTS, type RequestName, readJsonLines, writeJsonLine } from "./protocol.js";
 
-/** A client is disconnected if its unread answers take up more bytes than this. */
 const UNREAD_BYTES_MAX = 4 << 20;
-/** A replica that was told to kill itself waits at most this long until its answer is sent. */
+/** A replica that must kill itself waits at most this long for its answer to be sent. */
 const LAST_WORDS_MS = 1_000;
 
-/** Returns the answer, unless the answer has no fields. Can `send` further answers. If a handler throws, the user sees the error. */
+/** `send` is for further answers. If a handler throws, the user sees the error. */
 type Handler<Name extends RequestName> = (
   asked: Asked<Name>,
   connection: { readonly socket: Socket; readonly send: (answer: Answer<Name>) => void },
@@ -24,7 +23,7 @@ const OF_PROCESS = {
   kill: () => void setTimeout(killSelf, LAST_WORDS_MS),
 };
 
-/** Answers requests on a replica's admin socket (protocol.ts), or from the operator. Other users can't access the socket's folder. */
+/** Only the owner of the replica's folder and the operator can reach `socket`. */
 export function serveAdmin(socket: Socket, handlers: AdminHandlers): void {
   readJsonLines(socket, async (value) => {
     const head = readAs(headSchema, value);

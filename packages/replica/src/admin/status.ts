@@ -1,10 +1,10 @@
 import type { ExecutedRequest } from "@bft/core";
 import * as v from "valibot";
 
-/** What a replica reports. replica-process.ts fills it in, and cli/src/status shows it. A value that earlier releases don't report must be optional. */
+/** replica-process.ts fills the status in, and cli/src/status shows it. Make a new value optional: earlier releases lack it. */
 
 const number = v.pipe(v.number(), v.finite());
-/** For names and reasons. Refuses control characters, because they could change what a terminal shows. */
+/** Refuses control characters, because they could change what a terminal shows. */
 const word = v.pipe(v.string(), v.maxLength(1_000), v.regex(/^\P{Cc}*$/u, "expected no control characters"));
 const counts = v.record(word, number);
 const ids = listOf(number);
@@ -55,21 +55,21 @@ const link = v.object({
 });
 export type ReplicaLink = v.InferOutput<typeof link>;
 
-/** Uptime, processor time and memory are those of the whole process. The other counters start again when the members change. */
+/** Except for uptime, processor time and memory, the counters start again when the members change. */
 const status = v.object({
   ...numbers("id", "pid", "uptimeMs", "cpuMs", "diskMs", "operationsExecuted", "clientsConnected", "liesTold"),
   ...numbers("messagesIn", "messagesOut", "bytesIn", "bytesOut"),
   protocol: word,
   service: word,
   behaviour: v.nullable(word),
-  /** True while the replica only asks the other replicas whether it has voted before (core/src/disk/first-start.ts). */
+  /** True while the replica asks the others whether it has voted before (core/src/disk/first-start.ts). */
   asks: v.optional(v.boolean(), false),
-  /** False in earlier releases. They would mistake an order to change the members for an operation of the service. */
+  /** False in earlier releases, which would pass an order to change the members to the service. */
   canChangeMembers: v.optional(v.boolean(), false),
-  /** True if new service code can never take effect once the cluster has refused it. False in earlier releases. */
+  /** True if service code that the cluster has refused can never take effect. False in earlier releases. */
   refusesForGood: v.optional(v.boolean(), false),
   metrics: v.nullable(word),
-  /** The heap contains JavaScript objects, including garbage. Node.js ends the process if they need more than `heapLimitBytes`. */
+  /** `heapUsedBytes` includes garbage. At `heapLimitBytes`, Node.js ends the process. */
   memory: v.object({ ...numbers("residentBytes", "heapUsedBytes", "heapLimitBytes"), heapAlmostFull: v.boolean() }),
   signatures: v.object(numbers("made", "checked")),
   machine,
@@ -87,7 +87,7 @@ function kind<const Name extends string, Entries extends v.ObjectEntries>(name: 
   return v.object({ kind: v.literal(name), ...entries });
 }
 
-/** An event for people to read. `atMs` comes from the replica's wall clock, and is only for display. */
+/** For people to read. `atMs` comes from the replica's wall clock. */
 const event = v.object({
   atMs: number,
   event: v.variant("kind", [
@@ -107,7 +107,7 @@ const event = v.object({
 });
 export type ReplicaEvent = v.InferOutput<typeof event>;
 
-/** The requests that a replica executed under one sequence number. A no-op has none. */
+/** A no-op has no requests. */
 export type ExecutedBatch = Readonly<{ seq: number; requests: readonly ExecutedRequest[] }>;
 
 export const reportSchema = v.object({

@@ -1,6 +1,6 @@
 import { ClusterError } from "../errors.js";
 
-/** Explains why a replica on another machine does not answer. The keys are results of `dialAsOperator`, or values of `LinkStatus.problem`. */
+/** The keys are results of `dialAsOperator`, or values of `LinkStatus.problem`. */
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connection refused: nothing listens at this port",
   ECONNRESET: "the connection was closed: it ends or restarts, or a firewall is in the way",
@@ -25,16 +25,15 @@ const REASONS: Readonly<Record<string, string>> = {
   "told-replica-in-use": "it refuses this replica, because another machine runs the same one; stop one of them",
 };
 
-/** Returns the reason as part of a sentence, for people. */
 export function whyUnreachable(reason: string): string {
   return REASONS[reason] ?? reason;
 }
 
-/** A replica on another machine does not answer. So we can't know whether the replica runs. */
+/** A replica on another machine does not answer. */
 export class UnreachableError extends ClusterError {
   /** One clause, such as `no answer at 10.0.0.3:7000 (connection refused: …)`. */
   readonly why: string;
-  /** The code that `dialAsOperator` has returned, such as ECONNREFUSED. */
+  /** A key of `REASONS`, such as ECONNREFUSED. */
   readonly reason: string;
 
   constructor(id: number, address: string, reason: string) {
@@ -45,7 +44,6 @@ export class UnreachableError extends ClusterError {
   }
 }
 
-/** Only the operator can ask a replica that runs on another machine, and this folder has no operator's key. */
 export class NotOperatorError extends ClusterError {
   constructor(id: number) {
     super("refused", `replica ${id} runs on another machine, so use this command in the operator's folder`);

@@ -10,13 +10,12 @@ import {
   isWireText,
   type Outcome,
   type Ports,
-  replicaId,
   type SessionId,
   type Timestamp,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { ClientHost, type Keyring, portsOf, type TimeAhead } from "@bft/net";
-import { type ClusterConfig, quorumsOf } from "../cluster/config.js";
+import { type ClusterConfig, peersOf, quorumsOf } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, reasonOf } from "../errors.js";
 import { replyComparison } from "../evidence/proofs.js";
@@ -28,7 +27,7 @@ import { type ClientHome, homeInFolder } from "./home.js";
 import { NoQuorumError, noQuorum, whyTooLarge } from "./request-failures.js";
 
 const LINKS_TIMEOUT_MS = 300;
-/** Wait this long for the remaining answers after accepting a result, in case one of them is a lie. */
+/** The wait for the remaining answers after a result is accepted, in case one of them is a lie. */
 const LINGER_MS = 100;
 const SUBMIT_TIMEOUT_MS = 10_000;
 const CLOSED = "the client was closed before enough replicas had answered";
@@ -58,10 +57,7 @@ export class ClusterClient {
   #fatal: unknown = null;
   #isClosed = false;
 
-  /**
-   * Borrows a client identity from `dir`. If a program on another machine already uses that identity, tries the next one.
-   * @throws ClusterError `no-free-client`, or the errors of `loadCluster` and `openKeyring`
-   */
+  /** Borrows a client identity from `dir`. If a program on another machine uses that identity, tries the next one. */
   static async open(dir: string, liar: LyingClient | null = null): Promise<ClusterClient> {
     const taken = new Set<number>();
     for (;;) {
@@ -72,7 +68,6 @@ export class ClusterClient {
     }
   }
 
-  /** @throws ClusterError `bad-client-file` or `client-in-use` */
   static async openFile(path: string): Promise<ClusterClient & { readonly usage: string }> {
     const home = homeInFile(path);
     const client = await ClusterClient.#start(home, null);
@@ -93,7 +88,8 @@ export class ClusterClient {
   }
 
   private constructor(home: ClientHome, liar: LyingClient | null) {
-    const { config, keyring } = home;
+    const { config } = home;
+    const keyring = home.keyringIn(config);
     const { reads, limits, timeouts } = config;
     this.#home = home;
     this.#config = config;
@@ -132,14 +128,11 @@ export class ClusterClient {
       codec: clientCodecWithSuccession,
       keyring,
       encryption: config.encryption,
-      replicas: config.replicas.map(({ id, host, port }) => ({ id: replicaId(id), host, port })),
-      // Drop a late answer, unless it contradicts the other answers, because it can then be evidence of a lie.
+      replicas: peersOf(config),
+      // Keep a late answer only if it contradicts the others, because such an answer can prove a lie.
       reasonToDrop: (_from, message) =>
         message.kind === "reply" && !this.#pending.has(message.timestamp) && machine.isKnown(message) ? "already-accepted" : null,
-      onResult: (effect) => {
-        if (effect.kind === "succeeded") this.#succeed(host, effect);
-        else this.#onEffect(effect);
-      },
+      onResult: (effect) => (effect.kind === "succeeded" ? this.#succeed(host, effect) : this.#onEffect(effect)),
       onFatal: (error) => this.#fail(error),
       onClosed: (replica, reason) => {
         if (reason === "told-client-in-use") this.#refusing.add(replica);
@@ -161,17 +154,15 @@ export class ClusterClient {
     this.#conditions.checkSoon();
   }
 
-  /** The cluster that this client belongs to, even if the folder now contains another cluster. */
   get config(): ClusterConfig {
     return this.#config;
   }
 
-  /** Moves this client and all its open requests to the next cluster, which continues with the same data (docs/adr/0077). */
+  /** When the members change, moves this client and its open requests to the next cluster (docs/adr/0077). */
   #succeed(host: ClientHost, { proof, ...beginning }: Extract<ClientEffect, { kind: "succeeded" }>): void {
     if (host !== this.#host) return;
     const old = this.#config;
     const next = nextCluster(old, beginning);
-    // Write the next cluster into the folder. On one machine, the replicas write the same files.
     if (this.#home.dir !== null) adoptNext(this.#home.dir, { config: old, proof: proof.payload }, next);
     this.#config = next;
     if (next.clients[this.id]?.publicKey !== old.clients[this.id]?.publicKey) {
@@ -191,7 +182,7 @@ export class ClusterClient {
     void host.close();
   }
 
-  /** Executes the operations as one request. @throws NoQuorumError, ClusterError `window-full`, or the errors of `check` */
+  /** Executes the operations as one request. */
   async submit(operations: readonly string[], options: SubmitOptions = {}): Promise<SubmitOutcome> {
     this.check(operations);
     const { timeoutMs = SUBMIT_TIMEOUT_MS, linger = true } = options;
@@ -223,10 +214,7 @@ export class ClusterClient {
     }
   }
 
-  /**
-   * Waits until a later cluster continues the cluster `clusterId`. Throws NoQuorumError after `timeoutMs`.
-   * @param ordered the request that has ordered the change, if this client has sent that request
-   */
+  /** Waits until another cluster continues `clusterId`. `ordered` is this client's request for that change, if it sent one. */
   async nextCluster(clusterId: string, timeoutMs: number, ordered: Timestamp | null = null): Promise<ClusterConfig> {
     await this.#conditions.until(() => this.#config.clusterId !== clusterId || this.#fatal !== null, timeoutMs);
     if (this.#config.clusterId !== clusterId) return this.#config;
@@ -253,7 +241,7 @@ export class ClusterClient {
     return this.#home.id;
   }
 
-  /** Calls that are still waiting for an answer fail with an error. */
+  /** Calls that still wait for an answer fail. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#conditions.checkSoon();
@@ -295,8 +283,7 @@ export class ClusterClient {
   #onEffect(effect: ClientEffect): void {
     switch (effect.kind) {
       case "submitted":
-        // If `#submitting` is null, the client is automatically repeating an earlier request with a new timestamp. The
-        // `fell-back` effect reports that timestamp.
+        // Without `#submitting`, the client repeats an earlier request with a new timestamp, which `fell-back` reports.
         if (this.#submitting === null) return;
         this.#submitting.timestamp = effect.timestamp;
         this.#pending.set(effect.timestamp, this.#submitting);
@@ -320,7 +307,7 @@ export class ClusterClient {
     }
   }
 
-  /** @throws ClusterError `operation-too-large` or `refused` if no replica would accept the request. */
+  /** Throws if no replica would accept the request. */
   check(operations: readonly string[]): void {
     const refuse = (why: string) => new ClusterError("refused", why);
     if (operations.length === 0) throw refuse(`there is no operation to submit; give one, like: bft submit "set x 1"`);
@@ -343,9 +330,8 @@ export class ClusterClient {
   }
 
   #stopped(): ClusterError {
-    return new ClusterError("refused", `the client has stopped: ${reasonOf(this.#fatal ?? "it was closed")}`, {
-      cause: this.#fatal,
-    });
+    const why = `the client has stopped: ${reasonOf(this.#fatal ?? "it was closed")}`;
+    return new ClusterError("refused", why, { cause: this.#fatal });
   }
 
   #noQuorum(timeoutMs: number, request: NoQuorumError["request"]): NoQuorumError {
@@ -358,12 +344,11 @@ export function rulesForClients(config: ClusterConfig): ClientRules {
   return protocolNamed(config.protocol).clientRules(quorumsOf(config), config.reads);
 }
 
-/** Lets functions wait for conditions that can change with each input. */
 class Conditions {
   readonly #checks = new Set<() => void>();
   #isQueued = false;
 
-  /** Checks the conditions again once the host has carried out the effects of its input. */
+  /** Checks once the host has carried out the effects of its input. */
   checkSoon(): void {
     if (this.#isQueued || this.#checks.size === 0) return;
     this.#isQueued = true;
@@ -390,15 +375,12 @@ class Conditions {
   }
 }
 
-/**
- * The accepted answer, and what each replica said. If replicas never lie, one replica's answer is enough. Otherwise, f+1 replicas
- * must give the same answer. In a cluster with fast reads, a quorum must do so.
- */
+/** The accepted answer, and what each replica said. */
 export type SubmitOutcome = Outcome & { readonly client: number; readonly latencyMs: number };
 
 export interface LyingClient {
   readonly behaviour: string;
-  /** Returns a function that turns the honest client's effects into the liar's effects. */
+  /** The returned function turns the honest client's effects into the liar's. */
   readonly disguise: (
     context: Readonly<Record<"replicas" | "faults" | "window", number>> & { readonly self: ClientId; readonly ports: Ports },
   ) => (input: ClientInput, honest: readonly ClientEffect[]) => readonly ClientEffect[];
@@ -406,13 +388,10 @@ export interface LyingClient {
 
 export interface SubmitOptions {
   readonly timeoutMs?: number;
-  /** True if the operations change nothing. Clusters with fast reads then don't order them. */
+  /** The operations change nothing, so clusters with fast reads don't order them. */
   readonly readOnly?: boolean;
-  /**
-   * If true (the default), `submit` waits briefly for the remaining answers, in case one is a lie. If false, it might ask only
-   * some of the replicas to answer.
-   */
+  /** By default, `submit` waits briefly for all answers, in case one is a lie. If false, fewer replicas might answer. */
   readonly linger?: boolean;
-  /** The replicas execute `inOrder` requests in the order of submission. The caller need not wait for answers. */
+  /** The replicas execute such requests in the order of submission. */
   readonly inOrder?: boolean;
 }

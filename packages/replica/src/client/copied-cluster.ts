@@ -4,18 +4,15 @@ import { connected } from "../ports.js";
 import { replicaProcess } from "../processes/process-file.js";
 import { ClusterClient } from "./cluster-client.js";
 
-/**
- * People copy folders, with all keys. If replicas from two copies ran at the same time, they could vote twice.
- * @throws ClusterError `refused` if replicas of this cluster run, but all from another folder
- */
+/** People copy folders, with all keys. If replicas from two copies ran at the same time, they could vote twice. */
 export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
   const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
   if (!answers.some(Boolean)) return;
-  // Other programs might use these ports. Only a client's handshake shows whether replicas of this cluster listen there.
+  // Only a handshake shows whether the ports belong to this cluster.
   const client = await ClusterClient.open(dir).catch(() => null);
   const reachable = client?.reachable ?? 0;
   await client?.close();
-  // Read the process files last. A replica writes its file before it listens, so we also find a replica that has just started in `dir`.
+  // A replica writes its process file before it listens. So read these files last, to find replicas that have just started.
   if (reachable === 0 || config.replicas.some(({ id }) => replicaProcess(dir, id) !== null)) return;
   throw new ClusterError(
     "refused",

@@ -10,10 +10,10 @@ import { ClusterError, dirFlag } from "../errors.js";
 import { rulesForClients } from "./cluster-client.js";
 
 const RECONNECT_MS = 250;
-/** If the reader is slow, at most this many batches from each replica wait for it. Later batches are lost, so the reader misses them. */
+/** At most this many batches of each replica wait for a slow reader. Later batches are lost. */
 const WAITING_MAX = 10_000;
 
-/** @throws ClusterError `no-quorum` if too few replicas answer in time. The iterator throws `missed` if it misses a batch. */
+/** The iterator throws ClusterError `missed` if it misses a batch. */
 export async function followExecuted(
   dir: string,
   signal: AbortSignal,
@@ -30,10 +30,8 @@ export async function followExecuted(
   while (!order.hasBegun && !late.aborted) await nextReport(late);
   if (!order.hasBegun) {
     ending.abort();
-    throw new ClusterError(
-      "no-quorum",
-      `fewer than ${quorum} replicas answered within ${timeoutMs / 1000} s; check them with: bft status${dirFlag(dir)}`,
-    );
+    const what = `fewer than ${quorum} replicas answered within ${timeoutMs / 1000} s`;
+    throw new ClusterError("no-quorum", `${what}; check them with: bft status${dirFlag(dir)}`);
   }
   return (async function* () {
     try {
@@ -56,7 +54,7 @@ export async function followExecuted(
   })();
 }
 
-/** Tells `order` what all replicas execute, until `ended` aborts. Also follows the clusters that continue `first`. */
+/** Tells `order` what the replicas execute, even after the members change. */
 function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: AbortSignal): void {
   let config = first;
   const followed = new Set<number>();
@@ -69,7 +67,7 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
     }
   }
 
-  /** Returns false if `present` is an unrelated cluster. If `present` continues the followed cluster, also switches to `present`. */
+  /** Returns false if `present` is an unrelated cluster. Otherwise, follows `present`. */
   function isSame(present: ClusterConfig): boolean {
     if (present.clusterId === config.clusterId) return true;
     if (!present.earlier.includes(config.clusterId)) return false;
@@ -101,35 +99,32 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
   }
 }
 
-/** A batch counts only after `needed` replicas have reported it. Fewer replicas could all be lying. */
+/** A batch counts only after `needed` replicas have reported it, because fewer could all be lying. */
 export class AgreedOrder extends EventEmitter {
   #needed: number;
   #quorum: number;
-  /** For each earlier cluster, oldest first: how many equal reports are needed for its batches, which end at `until`. */
+  /** The values of `needed` before each change of the members, oldest first. Each applies to the batches up to `until`. */
   readonly #before: { readonly until: number; readonly needed: number }[] = [];
-  /** For each replica, the sequence number of the last batch before the replica's first report. */
+  /** For each replica, the sequence number after which its reports begin. */
   readonly #begins = new Map<number, number>();
   readonly #reached = new Map<number, number>();
-  /** For each replica, the batches that it has reported and that `take` still needs, in order. */
   readonly #waiting = new Map<number, ExecutedBatch[]>();
-  /** Sequence number of the next batch. Null until a quorum of replicas has reported. */
+  /** Null until a quorum of replicas has reported. */
   #next: number | null = null;
-  /** True if the folder now contains an unrelated cluster, whose sequence numbers start again. */
+  /** True if the folder now contains an unrelated cluster. */
   isReplaced = false;
 
-  /** @param needed any group of this many replicas includes an honest one */
   constructor(needed: number, quorum: number) {
     super();
     this.#needed = needed;
     this.#quorum = quorum;
   }
 
-  /** True once the sequence number of the first batch is known. */
   get hasBegun(): boolean {
     return this.#next !== null;
   }
 
-  /** Another cluster continues after the batch `after`. Its sequence numbers go on, but its quorums can be larger or smaller. */
+  /** The members change after the batch `after`. */
   continues(after: number, needed: number, quorum: number): void {
     this.#before.push({ until: after, needed: this.#needed });
     this.#needed = needed;
@@ -142,9 +137,8 @@ export class AgreedOrder extends EventEmitter {
   }
 
   /**
-   * Notes how far `replica` is, and chooses the first batch of the order. An honest replica has already executed the batch before the
-   * first, so the order includes every request that is sent from now on. A quorum of replicas reports every batch of the order, so enough
-   * honest replicas agree on each batch.
+   * Notes how far `replica` is, and chooses the first batch. A quorum must report all batches after `start`, so that enough
+   * honest reports arrive. An honest replica must have executed `start`, so that every new request comes after `start`.
    */
   #reach(replica: number, seq: number): void {
     this.#reached.set(replica, seq);
@@ -179,7 +173,7 @@ export class AgreedOrder extends EventEmitter {
     return batch;
   }
 
-  /** True if a quorum has reached the next batch, but too few of the reports for that batch are equal. */
+  /** True if a quorum has reached the next batch, but too few equal reports have arrived. */
   get hasGap(): boolean {
     const next = this.#next ?? Number.POSITIVE_INFINITY;
     return this.#agreed() === null && [...this.#reached.values()].filter((seq) => seq >= next).length >= this.#quorum;

@@ -13,16 +13,15 @@ import { ClusterError, reasonOf, shellWord, systemCode } from "../errors.js";
 import { decodeText, jsonOf, namesIn, natural, numbersIn, openFile, readJson, textIfThere } from "../text.js";
 import { type ClientHome, leaseClient, whyNoClient } from "./home.js";
 
-/** Everything that a program on another machine needs to use the cluster as one client. Whoever has the file is that client. */
+/** Lets a program on another machine use the cluster. Whoever has the file is that client. */
 const clientFileSchema = v.object({
   version: v.literal(1),
   name: v.string(),
   id: natural,
   cluster: v.unknown(),
   key: v.unknown(),
-  /** The operations of the service, for people. */
   usage: v.string(),
-  /** The code of the user's own protocol. Clients need it, because it contains their rules. */
+  /** The code of the user's own protocol, which contains the rules for clients. */
   protocol: v.nullable(v.string()),
 });
 
@@ -33,18 +32,14 @@ export function clientsElsewhere(dir: string): ReadonlyMap<string, number> {
   return new Map(ids.map((id) => [textIfThere(paths.clientGiven(id)) ?? "", id]));
 }
 
-/** The names that people can give to clients. `bft` uses other names for the clients of new replicas, and for revoked clients. */
+/** The names that people can give to clients. `bft` uses others for new replicas and revoked clients. */
 export const PROGRAM_NAME = /^[\w.-]{1,64}$/;
 
-/** Only the clients that people have named. */
 export function programsElsewhere(dir: string): ReadonlyMap<string, number> {
   return new Map([...clientsElsewhere(dir)].filter(([name]) => PROGRAM_NAME.test(name)));
 }
 
-/**
- * Returns the text of a client file. A name always gets the same identity, so that a lost file can be replaced.
- * @throws ClusterError `refused` without the clients' keys, `no-free-client`, or the errors of `loadCluster`
- */
+/** A name always gets the same identity, so that a lost file can be replaced. */
 export async function clientFile(dir: string, name: string): Promise<{ readonly id: number; readonly text: string }> {
   const config = await loadCluster(dir);
   const paths = new ClusterPaths(dir);
@@ -59,14 +54,13 @@ export async function clientFile(dir: string, name: string): Promise<{ readonly 
 }
 
 function giveAway(paths: ClusterPaths, clients: number, name: string): number {
-  // Keep at least one identity in this folder, because the operator needs a client to revoke other clients.
+  // The operator needs one identity to revoke the others.
   if (clientsElsewhere(paths.dir).size >= clients - 1) throw new ClusterError("no-free-client", whyNoClient(paths, clients));
   using lease = leaseClient(paths, clients);
   writeFileSync(paths.clientGiven(lease.id), name, { mode: 0o600, flush: true });
   return lease.id;
 }
 
-/** @throws ClusterError `bad-client-file` with a sentence for people */
 export function homeInFile(path: string): ClientHome & { readonly usage: string } {
   const { text, isOpen } = textOf(path);
   const file = readJson(clientFileSchema, text);
@@ -79,16 +73,15 @@ export function homeInFile(path: string): ClientHome & { readonly usage: string 
   if ("problem" in config) throw bad(path, `does not fit this release of bft (${config.problem})`);
   const secret = parseKeyFile(path, JSON.stringify(key));
   const keyringIn = (cluster: ClusterConfig) => keyringOf(cluster, clientPrincipal(clientId(id)), secret, path);
-  const keyring = keyringIn(config);
   const inUse = `another program uses ${path} (client ${name}); each program needs its own file: bft client add <name>`;
-  return { config, id, keyring, keyringIn, dir: null, usage, inUse, release: () => undefined };
+  return { config, id, keyringIn, dir: null, usage, inUse, release: () => undefined };
 }
 
-/** Reads a client file, whose encoding and permissions depend on the program that saved it. `isOpen` means that all users can read it. */
+/** `isOpen` means that all users can read the file. */
 function textOf(path: string): { readonly text: string; readonly isOpen: boolean } {
   try {
     using file = openFile(path);
-    // Refuse only access for all users, not for the file's group, because Kubernetes lets a group read secrets.
+    // Allow access for the file's group, because Kubernetes lets a group read secrets.
     const { mode, uid } = fstatSync(file.fd);
     const isOpen = process.platform !== "win32" && (mode & 0o007) !== 0 && !isMounted(path, uid);
     return { text: decodeText(readFileSync(file.fd)), isOpen };
@@ -98,8 +91,8 @@ function textOf(path: string): { readonly text: string; readonly isOpen: boolean
 }
 
 /**
- * True if the file seems to be a secret of Kubernetes or Docker. All users of the container can read such files, and can't change that,
- * because the files belong to root and are read-only. In Kubernetes, they are links into a folder whose name begins with two dots.
+ * True if the file seems to be a secret of Kubernetes or Docker, whose permissions the user can't change. Such files belong
+ * to root, are read-only, or are links into a folder whose name begins with two dots.
  */
 function isMounted(path: string, owner: number): boolean {
   if (owner === 0 && process.getuid?.() !== 0) return true;

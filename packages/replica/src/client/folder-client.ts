@@ -3,19 +3,19 @@ import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError } from "../errors.js";
+import { withResolvers } from "../promises.js";
 import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.js";
 import { NoQuorumError } from "./request-failures.js";
 
-/** While calls are open, we check at this interval whether another cluster has replaced the one in the folder. */
+/** How often open calls check whether the folder has another cluster. */
 const LOOK_EVERY_MS = 500;
 
 export class ReplacedError extends ClusterError {
-  /** The id of the new cluster. */
   readonly clusterId: string;
-  /** True if the old cluster might have received the request, and executed it. */
+  /** True if the old cluster might have executed the request. */
   readonly wasSent: boolean;
 
-  /** What happened. Unlike `message`, this doesn't say what to do next. */
+  /** `message` without the next step. */
   readonly what: string;
 
   constructor(dir: string, clusterId: string, wasSent: boolean) {
@@ -27,15 +27,13 @@ export class ReplacedError extends ClusterError {
   }
 }
 
-/** Returns whether a request that failed with this error might have taken effect, or might still do so. */
 export function mightTakeEffect(error: unknown): boolean {
   return error instanceof ReplacedError ? error.wasSent : error instanceof NoQuorumError && error.request !== null;
 }
 
 /**
- * A client for programs that run for a long time. If another cluster takes the place of the one in the folder, for example because a backup
- * was restored, all open calls fail with the code `replaced`. If no call is open, the next call fails. Later calls go to the new cluster.
- * The error warns the program that the new cluster might lack changes that the old cluster has confirmed.
+ * A client for programs that run for a long time. If somebody replaces the folder's cluster, for example from a backup, confirmed
+ * changes can be lost. So the open calls throw ReplacedError, or the next call if none is open. Later calls use the new cluster.
  */
 export class FolderClient
   implements Pick<ClusterClient, "submit" | "check" | "close" | "window" | "reachable" | "config" | "timesAhead">
@@ -83,19 +81,15 @@ export class FolderClient
     this.#client.check(operations);
   }
 
-  /** @throws ReplacedError, or the errors of `ClusterClient.submit` */
   async submit(operations: readonly string[], options?: SubmitOptions): Promise<SubmitOutcome> {
     const following = this.#follow();
     if (following !== null) await following;
-    let fail = (_: ReplacedError) => {};
-    const replaced = new Promise<never>((_, reject) => {
-      fail = reject;
-    });
-    this.#open.add(fail);
+    const replaced = withResolvers<never>();
+    this.#open.add(replaced.reject);
     try {
-      return await Promise.race([this.#client.submit(operations, options), replaced]);
+      return await Promise.race([this.#client.submit(operations, options), replaced.promise]);
     } finally {
-      this.#open.delete(fail);
+      this.#open.delete(replaced.reject);
     }
   }
 
@@ -109,7 +103,7 @@ export class FolderClient
 
   #follow(): Promise<void> | null {
     const version = configVersion(this.#dir);
-    // If the folder has no cluster at the moment, keep the client, because the old cluster might come back.
+    // If the folder has no cluster, keep the client, because the old cluster might come back.
     if (version !== null && version !== this.#version)
       this.#following ??= this.#read(version).finally(() => {
         this.#following = null;
@@ -119,14 +113,14 @@ export class FolderClient
 
   async #read(version: string): Promise<void> {
     const { clusterId, earlier } = await loadCluster(this.#dir);
-    // If the cluster has only changed its members, the client follows by itself.
+    // If only the members have changed, the client follows by itself.
     if (clusterId !== this.config.clusterId && !earlier.includes(this.config.clusterId)) {
       try {
         const next = await ClusterClient.open(this.#dir);
         void this.#client.close();
         [this.#client, this.#version] = [next, version];
       } finally {
-        // Fail the open calls even if we can't connect to the new cluster, because the old cluster won't answer.
+        // The old cluster won't answer, even if we can't connect to the new one.
         for (const fail of this.#open) fail(new ReplacedError(this.#dir, clusterId, true));
       }
       throw new ReplacedError(this.#dir, clusterId, false);
@@ -135,7 +129,7 @@ export class FolderClient
   }
 }
 
-/** Returns a text that changes whenever `cluster.json` is replaced. Returns null if the file doesn't exist. */
+/** Changes whenever `cluster.json` is replaced. */
 export function configVersion(dir: string): string | null {
   const found = statSync(new ClusterPaths(dir).config, { throwIfNoEntry: false });
   return found === undefined ? null : `${found.ino} ${found.mtimeMs}`;

@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { clientId, clientPrincipal } from "@bft/core";
 import type { Keyring } from "@bft/net";
-import { CLIENTS_MAX, type ClusterConfig, openKeyring } from "../cluster/config.js";
+import { CLIENTS_MAX, type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
@@ -11,50 +11,35 @@ import { type Lock, takeLock } from "../processes/lock.js";
 export interface ClientHome {
   readonly config: ClusterConfig;
   readonly id: number;
-  readonly keyring: Keyring;
-  /** Returns the keyring for a later cluster, in which the client has the same key. */
+  /** The client keeps its key when the members change. */
   keyringIn(config: ClusterConfig): Keyring;
-  /** The cluster's folder, in which the client records its requests. Null if the identity comes from a client file. */
+  /** Null if the identity comes from a client file. */
   readonly dir: string | null;
-  /** The error message for when another program, on any machine, uses the same identity. */
+  /** The error message if another program uses the same identity. */
   readonly inUse: string;
   release(): void;
 }
 
-/**
- * Borrows a free identity. @param except identities that programs on other machines use
- * @throws ClusterError `no-free-client`, or the errors of `loadCluster` and `openKeyring`
- */
+/** Borrows a free identity. Programs on other machines use those in `except`. */
 export async function homeInFolder(dir: string, lies: boolean, except: ReadonlySet<number>): Promise<ClientHome> {
   const config = await loadCluster(dir);
   const paths = new ClusterPaths(dir);
-  if (config.encryption === "tls" && !existsSync(paths.operatorKey))
+  if (isSpread(config) && !existsSync(paths.operatorKey))
     throw new ClusterError(
       "no-free-client",
       `${dir} is the folder of a replica's host, and has no client identity; use the operator's folder, or a file made there with: bft client add <name>`,
     );
-  const lease = (lies ? leaseLyingClient : leaseClient)(paths, config.clients.length, except);
-  try {
-    const keyringIn = (cluster: ClusterConfig) =>
-      openKeyring(cluster, clientPrincipal(clientId(lease.id)), paths.clientKey(lease.id));
-    const keyring = keyringIn(config);
-    const inUse = `programs on other machines use the client identities of this folder; give each its own file: bft client add <name>${dirFlag(dir)}`;
-    return { config, id: lease.id, keyring, keyringIn, dir, inUse, release: lease.release };
-  } catch (error) {
-    lease.release();
-    throw error;
-  }
+  const { id, release } = (lies ? leaseLyingClient : leaseClient)(paths, config.clients.length, except);
+  const keyringIn = (cluster: ClusterConfig) => openKeyring(cluster, clientPrincipal(clientId(id)), paths.clientKey(id));
+  const inUse = `programs on other machines use the client identities of this folder; give each its own file: bft client add <name>${dirFlag(dir)}`;
+  return { config, id, keyringIn, dir, inUse, release };
 }
 
 const NONE: ReadonlySet<number> = new Set();
 
 type ClientLease = Lock & { readonly id: number };
 
-/**
- * Reserves a client identity, because two processes with the same identity would get each other's replies.
- * @param except identities that are in use on other machines
- * @throws ClusterError `no-free-client`
- */
+/** Reserves an identity, because two processes with the same identity would get each other's replies. */
 export function leaseClient(paths: ClusterPaths, clients: number, except: ReadonlySet<number> = NONE): ClientLease {
   const ids = Array.from({ length: clients }, (_, id) => id).filter((id) => !except.has(id));
   return leaseFirst(paths, ids, whyNoClient(paths, clients));
@@ -67,13 +52,10 @@ export function whyNoClient({ dir }: ClusterPaths, clients: number): string {
   return `all ${clients} client identities of this cluster are in use; stop a program that uses one${other}`;
 }
 
-/**
- * Liars use only the upper half of the identities, because honest clients start with the lowest one.
- * @throws ClusterError `no-free-client`
- */
+/** Liars use only the upper half of the identities, because honest clients start with the lowest one. */
 export function leaseLyingClient(paths: ClusterPaths, clients: number, except: ReadonlySet<number> = NONE): ClientLease {
   const upper = Array.from({ length: Math.ceil(clients / 2) }, (_, index) => clients - 1 - index).filter((id) => !except.has(id));
-  // After a liar has used an identity, the identity might no longer work. Prefer identities that no liar has used.
+  // An identity might no longer work after a liar has used it.
   const fresh = upper.filter((id) => !existsSync(paths.clientLied(id)));
   const why = "all identities for lying clients are in use; wait until another lying client ends";
   const lease = leaseFirst(paths, [...fresh, ...upper], why);

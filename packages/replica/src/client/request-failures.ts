@@ -4,10 +4,7 @@ import { isRemote } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
 import { type RunningReplica, replicaProcess } from "../processes/process-file.js";
 
-/**
- * Returns null if the request is small enough. Otherwise, returns the reason why it is too large. In every protocol, a request
- * must fit into one batch.
- */
+/** A request must fit into one batch. */
 export function whyTooLarge(operations: readonly string[], limits: ClusterConfig["limits"]): string | null {
   const { operationBytesMax, batchOperationsMax, batchBytesMax } = limits;
   if (operations.length > batchOperationsMax)
@@ -23,7 +20,6 @@ export function whyTooLarge(operations: readonly string[], limits: ClusterConfig
 
 type State = RunningReplica["state"] | "down" | "elsewhere" | "remote";
 
-/** A replica is "busy" if it is running but can't be reached. */
 const WORDS: Readonly<Record<State, string>> = {
   down: "down",
   paused: "paused",
@@ -43,7 +39,6 @@ interface Unanswered {
   readonly request: NoQuorumError["request"];
 }
 
-/** Says why a request got no answer in time, and what to do next. */
 export function noQuorum({ dir, config, rules, unreachable, timeoutMs, request }: Unanswered): NoQuorumError {
   const seconds = `${Math.round(timeoutMs) / 1000} s`;
   const tooFew = whyTooFew(dir, config, unreachable);
@@ -61,7 +56,7 @@ export function noQuorum({ dir, config, rules, unreachable, timeoutMs, request }
   return new NoQuorumError(what, next(`follow it with: bft explain ${requestText(request)}`), request);
 }
 
-/** Returns null if enough replicas can answer. @param dir null if the client has no folder @param unreachable replicas to which the client has no connection */
+/** Returns null if enough replicas can answer. */
 export function whyTooFew(
   dir: string | null,
   { replicas: { length }, faults }: ClusterConfig,
@@ -82,10 +77,8 @@ export function whyTooFew(
   if (down.length === length) return { what, next: `start the cluster with: bft up${at}` };
   if (down.length > 0) {
     const first = down.slice(0, needed - reached);
-    return {
-      what,
-      next: `bring ${first.length === 1 ? "one" : `${first.length}`} back with: bft restart ${first.join(",")}${at}`,
-    };
+    const count = first.length === 1 ? "one" : first.length;
+    return { what, next: `bring ${count} back with: bft restart ${first.join(",")}${at}` };
   }
   if (unreachable.some((id) => stateOf(dir, id) === "elsewhere")) return { what, next: "use this command there" };
   const paused = unreachable.find((id) => stateOf(dir, id) === "paused");
@@ -112,7 +105,7 @@ export class NoQuorumError extends ClusterError {
   /** This request might still be executed. Null if none was sent. */
   readonly request: { readonly client: number; readonly timestamp: number } | null;
 
-  /** What happened. Unlike `message`, this doesn't say what to do next. */
+  /** `message` without the next step. */
   readonly what: string;
 
   constructor(what: string, next: string, request: NoQuorumError["request"]) {

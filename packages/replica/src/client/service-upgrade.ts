@@ -8,9 +8,8 @@ import type { BuiltService } from "../user-service/build.js";
 import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
 
 /**
- * Replaces the code of a running cluster's service, and keeps its data. If anything fails, the old code stays.
- * @returns the `version`, which is 1 after the first upgrade; the new code executes everything after `seq`
- * @throws ClusterError `bad-service` if the replicas refuse the code, `refused` for a built-in service, or the errors of `ClusterClient.submit`
+ * Replaces the code of a running service, and keeps its data. If anything fails, the old code stays. `version` is 1 after the
+ * first upgrade. The new code executes everything after `seq`.
  */
 export async function changeServiceCode(dir: string, built: BuiltService) {
   const config = await loadCluster(dir);
@@ -20,13 +19,13 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
       `the service ${config.service} is part of bft, so its code cannot change; to continue with your own, use bft backup, then bft restore --service`,
     );
   requireOperator(dir, config);
-  // `open` refuses the folder of a replica's host, because that folder lacks the operator's key.
+  // Open the client first, because `open` explains the problem if the folder lacks the operator's key.
   await using client = await ClusterClient.open(dir);
   const sign = operatorSigning(new ClusterPaths(dir), config);
   const digest = codeDigest(built.code);
   let last = await client.submit([CODE_VERSION_OPERATION]);
   const [before = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];
-  // An earlier attempt might have succeeded although its answer was lost. Then send nothing, because the data must not be migrated twice.
+  // An earlier attempt might have succeeded without an answer, and the data must not be migrated twice.
   const isDone = inUse === digest;
   const operations = isDone ? [] : codeOperations(Number(before), built.code, digest, sign);
   for (const operation of operations) {
@@ -39,8 +38,6 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
 
 function resultOf({ results: [result] }: SubmitOutcome): string | null {
   if (result?.ok) return result.value;
-  throw new ClusterError(
-    "bad-service",
-    `the replicas refused the new code, and keep the old one: ${result?.value ?? "no reason"}`,
-  );
+  const why = result?.value ?? "no reason";
+  throw new ClusterError("bad-service", `the replicas refused the new code, and keep the old one: ${why}`);
 }

@@ -5,7 +5,7 @@ import { ClusterError, dirFlag } from "../errors.js";
 import { openFile, textIfThere } from "../text.js";
 import { ClusterPaths } from "./paths.js";
 
-/** Lets the code in `dir` run with the user's rights, even if that code belongs to another user. `readCode` refuses such code otherwise. */
+/** Lets the code in `dir` run with the user's rights, even if that code belongs to another user. */
 export function allowCode(dir: string): void {
   const folder = realpathSync(dir);
   const list = allowedFolders();
@@ -14,13 +14,10 @@ export function allowCode(dir: string): void {
   writeFileSync(listFile(), `${[...list, folder].join("\n")}\n`);
 }
 
-/**
- * Reads a file with code that will run.
- * @throws ClusterError `refused` if the file belongs to another user and `allowCode` was not called for `dir`. Can also throw a system error.
- */
+/** Refuses a file of another user, unless `allowCode` was called for `dir`. */
 export function readCode(dir: string, file: string): Buffer {
   using opened = openFile(file);
-  // Check both owners, because `file` can be a link, or somebody might have replaced it since we opened it.
+  // Check both owners, because `file` can be a link, or might just have been replaced.
   const owner = [lstatSync(file), fstatSync(opened.fd)].map(({ uid }) => uid).find((uid) => !isTrusted(uid));
   if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened.fd);
   throw new ClusterError(
@@ -29,7 +26,7 @@ export function readCode(dir: string, file: string): Buffer {
   );
 }
 
-/** Trusts the current user, root, and the user who ran `sudo`. The last two can do anything anyway. */
+/** Root and the user who ran `sudo` can do anything anyway. */
 function isTrusted(uid: number): boolean {
   const self = process.getuid?.() ?? uid;
   return uid === 0 || uid === self || (self === 0 && `${uid}` === process.env["SUDO_UID"]);

@@ -20,6 +20,7 @@ import {
   Keyring,
   type Member,
   OPERATOR,
+  type PeerAddress,
   type PrincipalKey,
   PublicKeys,
   type PublicKeysOptions,
@@ -36,55 +37,48 @@ import { regionsSchema } from "./regions.js";
 export const CLIENTS_MAX = 1000;
 
 const positive = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
+const port = v.pipe(positive, v.maxValue(65_535));
 const hex32 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, "expected 64 hexadecimal digits"));
 
-/** Increase this whenever a file format changes. Otherwise, replicas treat unreadable old logs as lost. */
+/** Increase this whenever a file format changes. Otherwise, replicas treat old logs as lost. */
 export const CLUSTER_VERSION = 3;
-/** Earlier releases do not know `initial` and would begin with an empty state, so they must refuse such a cluster. */
+/** Earlier releases do not know `initial` and `start`, so they must refuse clusters that have these settings. */
 export const VERSION_WITH_INITIAL_STATE = 4;
-/** Earlier releases must also refuse a cluster that has a `start`. */
 export const VERSION_WITH_START = 5;
 const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START];
 
-/** Refuses unknown settings, which are usually misspelt. If we ignored them, `bft up` would delete them when it next writes the file. */
+/** Refuses unknown settings, which are usually misspelt. `bft up` would otherwise drop them silently. */
 function settings<Entries extends v.ObjectEntries>(entries: Entries) {
   return v.strictObject(entries, ({ expected, message }) =>
     expected === "never" ? `there is no such setting; known settings are ${Object.keys(entries).join(", ")}` : message,
   );
 }
 
-/** `cluster.json` contains everything public about a cluster. `bft up` writes it, and every process validates it. */
+/** `cluster.json` contains everything public about a cluster. */
 const clusterConfigSchema = settings({
   version: v.picklist(VERSIONS),
-  /** 16 random bytes in hex. Replicas refuse messages from other clusters. */
+  /** Replicas refuse messages from other clusters. */
   clusterId: v.pipe(v.string(), v.regex(/^[0-9a-f]{32}$/, "expected 32 hexadecimal digits")),
-  /** The name of a protocol, or the path to the user's own protocol file. The cluster runs a copy of that file, `protocol.js`. */
+  /** A name, or the path of the user's own protocol. The cluster runs a copy of that file, `protocol.js`. */
   protocol: v.pipe(
     v.string(),
     v.check((name) => isProtocol(name), `expected a protocol: ${ALL_PROTOCOL_NAMES.join(", ")}`),
   ),
   service: v.pipe(v.string(), v.nonEmpty()),
-  /** The user's own service. Its code is in `service.js`, next to `cluster.json`. Null for a built-in service. */
-  module: v.optional(
-    v.nullable(
-      settings({
-        /** SHA-256 of service.js. Replicas only run a file with this digest. */
-        digest: hex32,
-        /** The source files of service.js, starting with the module itself. Paths are relative to `cluster.json`. */
-        sources: v.array(settings({ path: v.string(), digest: hex32 })),
-      }),
-    ),
-    null,
-  ),
-  /** The digest of the state with which the cluster began (initial-state.ts). Null if it was empty. */
-  initial: v.optional(v.nullable(hex32), null),
-  /** The sequence number and the state with which the cluster began, if it continues an earlier cluster (docs/adr/0077). */
-  start: v.optional(v.nullable(settings({ seq: natural, stateDigest: hex32 })), null),
+  /**
+   * Null for a built-in service. Replicas run `service.js` only if it has this SHA-256 digest. `sources` begins with the
+   * user's module, and has paths relative to `cluster.json`.
+   */
+  module: v.nullish(settings({ digest: hex32, sources: v.array(settings({ path: v.string(), digest: hex32 })) }), null),
+  /** The digest of the state with which the cluster began. Null if that state was empty. */
+  initial: v.nullish(hex32, null),
+  /** When the members change, a new cluster continues the old one from this state (docs/adr/0077). */
+  start: v.nullish(settings({ seq: natural, stateDigest: hex32 }), null),
+  /** The ids of the clusters that this cluster continues, oldest first. */
   earlier: v.optional(v.array(v.string()), []),
-  /** f, the number of faulty replicas that the cluster tolerates. */
   faults: natural,
   replicas: v.pipe(
-    v.array(settings({ id: natural, host: v.string(), port: v.pipe(positive, v.maxValue(65_535)), publicKey: hex32 })),
+    v.array(settings({ id: natural, host: v.string(), port, publicKey: hex32 })),
     v.check((replicas) => replicas.every(({ id }, index) => id === index), "replica ids must be 0, 1, 2, … in order"),
   ),
   clients: v.pipe(
@@ -93,29 +87,25 @@ const clusterConfigSchema = settings({
   ),
   /** With `fast`, reads aren't ordered, but reads and writes both need a quorum of matching answers. */
   reads: v.picklist(["ordered", "fast"]),
-  /** `fsync`: records are on disk before any message that depends on them is sent. `buffered`: a power cut can lose records. */
+  /** `fsync`: records are on disk before messages that depend on them are sent. `buffered`: a power cut can lose records. */
   durability: v.picklist(["fsync", "buffered"]),
-  /** `full`: replicas record events and inputs, and clients record requests. `off`: nothing can be checked or explained later. */
+  /** With `off`, nothing can be checked or explained later. */
   trace: v.optional(v.picklist(["full", "off"]), "full"),
-  /**
-   * With `macs`, commits and replies carry MACs, and everything else is signed (docs/adr/0078). With `none`, messages are unsigned, and
-   * ANYONE CAN SPEAK FOR ANYONE. Only for measurements on loopback.
-   */
+  /** `macs`: commits and replies carry MACs (docs/adr/0078). `none`: ANYONE CAN SPEAK FOR ANYONE; only for measurements. */
   auth: v.optional(v.picklist(["signatures", "macs", "none"]), "signatures"),
-  /** `tls`: connections are encrypted (docs/adr/0074). Clusters on one machine don't need that. */
+  /** Only clusters on several machines use `tls` (docs/adr/0074). */
   encryption: v.optional(v.picklist(["tls", "none"]), "none"),
-  /** The public key of the operator, who can change the service's code and, if connections are encrypted, control all replicas. */
-  operator: v.optional(v.nullable(hex32), null),
-  /** `noble` is written in JavaScript. `native` libraries are about 20 times as fast, and give the same results. */
+  /** The operator's public key. The operator can change the service's code and, with `tls`, control all replicas. */
+  operator: v.nullish(hex32, null),
+  /** `noble` is written in JavaScript. `native` is about 20 times as fast. */
   crypto: v.optional(v.picklist(["native", "noble"]), "native"),
-  /** Delays messages as if the replicas were in these regions. Null means no delays. */
-  regions: v.optional(v.nullable(regionsSchema), null),
-  /** Replica i serves metrics on port basePort + i of the loopback interface. Null turns metrics off. */
-  metrics: v.optional(v.nullable(settings({ basePort: v.pipe(positive, v.maxValue(65_535)) })), null),
+  regions: v.nullish(regionsSchema, null),
+  /** Replica i serves metrics on the loopback port basePort + i. */
+  metrics: v.nullish(settings({ basePort: port }), null),
   timeouts: settings({
     /** If a request takes longer, a backup asks for a new view (§4.4). The timeout doubles with each failed view (§4.5.2). */
     viewChangeMs: positive,
-    /** Each replica reports its state at this interval. The other replicas then send it whatever it is missing. */
+    /** Each replica reports its state at this interval, and the others send whatever the replica lacks. */
     statusMs: positive,
     /** A client waits this long before it sends its request to all replicas (§4.1). */
     clientRetryMs: positive,
@@ -125,28 +115,28 @@ const clusterConfigSchema = settings({
     checkpointInterval: positive,
     batchOperationsMax: positive,
     batchBytesMax: positive,
-    /** Maximum number of batches in flight. At this limit, new requests wait for the next batch. */
+    /** Batches in flight. */
     pipelineDepth: positive,
     operationBytesMax: positive,
-    /** Maximum number of unanswered requests per client. */
+    /** Unanswered requests per client. */
     clientWindow: positive,
   }),
 });
 
 export type ClusterConfig = v.InferOutput<typeof clusterConfigSchema>;
 
-/** True if the replicas run on several machines. `bft init` creates such clusters, and only their connections are encrypted. */
+/** True if the replicas run on several machines. */
 export function isSpread({ encryption }: Pick<ClusterConfig, "encryption">): boolean {
   return encryption === "tls";
 }
 
-/** The settings that a new cluster takes over if it continues with the data of an old cluster. */
+/** The settings that a backup keeps. */
 export const keptSettingsSchema = v.object({
   ...v.pick(clusterConfigSchema, ["service", "module", "faults", "reads", "durability", "trace", "auth", "crypto"]).entries,
   ...v.pick(clusterConfigSchema, ["timeouts", "limits"]).entries,
   /** Any name is accepted, because the user's own protocol might not be loaded yet. */
   protocol: v.string(),
-  /** The number of client identities. It is kept because the state contains the clients' sessions. */
+  /** The number of client identities is kept, because the state contains the clients' sessions. */
   clients: v.pipe(natural, v.maxValue(CLIENTS_MAX)),
 });
 export type KeptSettings = v.InferOutput<typeof keptSettingsSchema>;
@@ -168,13 +158,12 @@ export function noService(name: string): string {
   return `unknown service ${name}; available services: ${[...SERVICES.keys()].join(", ")}`;
 }
 
-/** Returns the configuration's version if this release of bft can't use it. Otherwise, returns null. */
+/** Returns the configuration's version if this release can't use it. */
 export function otherVersion(json: unknown): number | null {
   const version = readAs(v.object({ version: v.number() }), json)?.version ?? CLUSTER_VERSION;
   return VERSIONS.includes(version) ? null : version;
 }
 
-/** People can edit the configuration by hand. If it is invalid, `problem` says why in one clause. */
 export function parseClusterConfig(json: unknown): ClusterConfig | { readonly problem: string } {
   const parsed = v.safeParse(clusterConfigSchema, json);
   if (!parsed.success) {
@@ -188,9 +177,7 @@ export function parseClusterConfig(json: unknown): ClusterConfig | { readonly pr
   const exposed = config.auth === "none" ? replicas.find(({ host }) => !isLoopback(host)) : undefined;
   // Without signatures, anyone who can reach the ports can pose as any member.
   if (exposed !== undefined)
-    return {
-      problem: `auth: none is allowed only on loopback addresses, but replica ${exposed.id} listens on ${exposed.host}`,
-    };
+    return { problem: `auth: none is allowed only on loopback addresses, but replica ${exposed.id} listens on ${exposed.host}` };
   if (module === null && !SERVICES.has(service)) return { problem: `service: ${noService(service)}` };
   const protocol = protocolNamed(config.protocol);
   const needed = protocol.replicasFor(faults);
@@ -223,24 +210,23 @@ export function metricsUrl({ metrics }: Pick<ClusterConfig, "metrics">, id: numb
   return metrics === null ? null : `http://${LOOPBACK}:${metrics.basePort + id}/metrics`;
 }
 
-/** @throws KeyFileError or TypeError, with a user-facing message */
 export function openKeyring(config: ClusterConfig, self: Member, keyFile: string): Keyring {
   return keyringOf(config, self, readKeyFile(keyFile), keyFile);
 }
 
-/** Returns a function that signs an order of the operator. @throws KeyFileError without the operator's key */
+/** Returns a function that signs as the operator. */
 export function operatorSigning({ operatorKey }: ClusterPaths, config: ClusterConfig): (order: string) => string {
   const keyring = openKeyring(config, OPERATOR, operatorKey);
   return (order) => toHex(keyring.sign("bft operator", Buffer.from(order)));
 }
 
-/** @throws ClusterError `refused` if the cluster has no operator. The next `bft up` gives such a cluster an operator. */
+/** Clusters of earlier releases have no operator until the next `bft up`. */
 export function requireOperator(dir: string, { operator }: ClusterConfig): void {
   const next = `first restart it: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`;
   if (operator === null) throw new ClusterError("refused", `this cluster comes from an earlier release of bft; ${next}`);
 }
 
-/** @param source where the key comes from, for messages @throws KeyFileError or TypeError, with a user-facing message */
+/** @param source where the key comes from, for messages */
 export function keyringOf(config: ClusterConfig, self: Member, { seed }: Pick<PrincipalKey, "seed">, source: string): Keyring {
   const options = publicOptions(config);
   const scheme = config.auth === "none" ? selectScheme("none") : options.scheme;
@@ -256,10 +242,7 @@ function publicKeyOf({ replicas, clients, operator }: ClusterConfig, { role, id 
   return (role === "replica" ? replicas : clients)[id]?.publicKey ?? null;
 }
 
-/**
- * The returned keys accept only real signatures, even if the cluster uses `auth: none`. An unsigned message therefore proves nothing.
- * @throws TypeError with a user-facing message
- */
+/** The keys accept only real signatures, even with `auth: none`. */
 export function publicKeysOf(config: ClusterConfig): PublicKeys {
   return new PublicKeys(publicOptions(config));
 }
@@ -271,6 +254,10 @@ function publicOptions({ clusterId, replicas, clients, operator, crypto }: Clust
     ...clients.map(({ id, publicKey }) => ({ principal: clientPrincipal(clientId(id)), publicKey: fromHex(publicKey) })),
   ];
   return { scheme: selectScheme(crypto === "noble" ? "noble" : "auto"), clusterId: fromHex(clusterId), keys };
+}
+
+export function peersOf({ replicas }: ClusterConfig): readonly PeerAddress[] {
+  return replicas.map(({ id, host, port }) => ({ id: replicaId(id), host, port }));
 }
 
 export function quorumsOf({ protocol, replicas, faults }: ClusterConfig): QuorumSystem {

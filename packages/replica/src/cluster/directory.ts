@@ -1,10 +1,10 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { basename, dirname } from "node:path";
+import { basename } from "node:path";
 import { isOwnModule } from "@bft/core";
 import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
 import { OPERATOR } from "@bft/net";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
-import { checkPorts, freePorts } from "../ports.js";
+import { freePorts, givenPorts } from "../ports.js";
 import { decodeText, jsonOf, jsonProblem, namesIn, numbersIn, TextError } from "../text.js";
 import { readCode } from "./code-in-folder.js";
 import { CLUSTER_VERSION, type ClusterConfig, otherVersion, parseClusterConfig } from "./config.js";
@@ -12,16 +12,12 @@ import { newClientKeys, newKey, publicPart, writeConfig, writeKeys } from "./fil
 import { defaultExportOf } from "./own-module.js";
 import { ClusterPaths, hasEnded, replicaKeyFiles } from "./paths.js";
 
-/**
- * True if `cluster.json` or its backup copy exists. If `cluster.json` is missing, the user can restore it from the copy. Also true
- * if a conversion from format 2 was interrupted.
- */
+/** Also true if only the copy of `cluster.json` is left, or if a conversion from format 2 was interrupted. */
 export function clusterExists(dir: string): boolean {
   const { config, copyOf, converted } = new ClusterPaths(dir);
   return [config, copyOf(config), new ClusterPaths(converted).config].some((path) => existsSync(path));
 }
 
-/** @throws ClusterError with the code `no-cluster`, `cluster-version` or `cluster-damaged` */
 export async function loadCluster(dir: string): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
   let text: string;
@@ -64,7 +60,6 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
   }
 }
 
-/** The cluster keeps a copy of the user's protocol, so that all replicas and commands run the same code. */
 function loadOwnProtocol(paths: ClusterPaths, json: unknown): void {
   const name = (json as { readonly protocol?: unknown } | null | undefined)?.protocol;
   if (typeof name !== "string" || !isOwnModule(name)) return;
@@ -72,20 +67,19 @@ function loadOwnProtocol(paths: ClusterPaths, json: unknown): void {
     addProtocol(name, defaultExportOf(readCode(paths.dir, paths.protocol).toString(), name) as OwnProtocol);
   } catch (error) {
     if (error instanceof ClusterError) throw error;
-    throw new ClusterError("cluster-damaged", `the protocol cannot be read from ${paths.protocol} (${reasonOf(error)})`, {
-      cause: error,
-    });
+    const why = `the protocol cannot be read from ${paths.protocol} (${reasonOf(error)})`;
+    throw new ClusterError("cluster-damaged", why, { cause: error });
   }
 }
 
-/** Returns a clause that says how to repair a file that replicas need at startup. */
+/** Returns a clause that says how to repair `file`. */
 export function remedyOf(dir: string, file: string, isWhole: (copy: Buffer) => boolean): string {
   const copy = intactCopy(dir, file, isWhole);
   if (copy !== null) return `restore its copy with: ${copy}`;
   return `it has no intact copy; ${withoutCopy(dir, file)}`;
 }
 
-/** Says how to replace a file that has no intact copy. On several machines, never suggests `--fresh`, which can delete the only copy of a key. */
+/** On several machines, never suggests `--fresh`, which can delete the only copy of a key. */
 function withoutCopy(dir: string, file: string): string {
   const paths = new ClusterPaths(dir);
   if (hasEnded(dir)) return `copy ${paths.dir} again from a backup, or from another machine of the cluster`;
@@ -93,25 +87,24 @@ function withoutCopy(dir: string, file: string): string {
   return `copy it again from a backup of the folder, or delete all data and start again with: bft up --fresh${dirFlag(dir)}`;
 }
 
-/** True if the keys show that the folder belongs to one of several machines. Works even if the configuration is damaged. */
+/** True if the folder belongs to one of several machines. Works even if the configuration is damaged. */
 export function isOfOneMachine(dir: string): boolean {
   return replicaKeyFiles(dir).length === (existsSync(new ClusterPaths(dir).operatorKey) ? 0 : 1);
 }
 
-/** Returns the command that restores the file, or null if the file has no intact copy. */
+/** Returns the command that restores the file from an intact copy. */
 function intactCopy(dir: string, file: string, isWhole: (copy: Buffer) => boolean): string | null {
   const paths = new ClusterPaths(dir);
-  const changes = namesIn(dirname(paths.earlier(1))).map(Number);
-  // The configuration of an earlier cluster also serves as a copy, because replicas can derive the later ones from it (`clusterAfter`).
-  const earlier =
-    file === paths.config ? changes.sort((a, b) => b - a).map((n) => new ClusterPaths(paths.earlier(n)).config) : [];
+  const numbers = file === paths.config ? numbersIn(namesIn(paths.allEarlier), /^(\d+)$/).reverse() : [];
+  // A configuration from before a change of the members also serves as a copy, because `clusterAfter` updates it.
+  const earlier = numbers.map((number) => new ClusterPaths(paths.earlier(number)).config);
   const copy = [paths.copyOf(file), ...earlier].find((path) => existsSync(path) && isWhole(readFileSync(path)));
   return copy === undefined ? null : `cp ${shellWord(copy)} ${shellWord(file)}`;
 }
 
 export type Settings<Name extends keyof ClusterConfig> = { readonly [Field in Name]?: ClusterConfig[Field] | undefined };
 
-/** Returns the settings in `names`, but leaves out any that are undefined. */
+/** Picks the settings in `names` that are not undefined. */
 export function given<Name extends keyof ClusterConfig>(settings: Settings<Name>, names: readonly Name[]) {
   const entries = names.flatMap((name) => (settings[name] === undefined ? [] : [[name, settings[name]]]));
   return Object.fromEntries(entries) as Partial<Pick<ClusterConfig, Name>>;
@@ -119,19 +112,15 @@ export function given<Name extends keyof ClusterConfig>(settings: Settings<Name>
 
 const CHANGEABLE = ["reads", "durability", "trace", "regions", "timeouts"] as const;
 
-/** Settings that can change while all replicas are down. A setting that is undefined here keeps its current value. */
+/** What can change while all replicas are down. Undefined keeps the current value. */
 export interface ClusterChanges extends Settings<(typeof CHANGEABLE)[number]> {
-  /** If the cluster has fewer client identities than this, the missing ones are added. */
+  /** The number of client identities can only grow. */
   readonly clients?: number | undefined;
   readonly basePort?: number | undefined;
-  /** Replica i serves metrics on this port + i. `auto` picks free ports, and `off` turns metrics off. */
+  /** The first port, or `auto` for free ports. */
   readonly metrics?: number | "auto" | "off" | undefined;
 }
 
-/**
- * @throws ClusterError `port-busy` if a port isn't free, or `refused` if a port is out of range or would serve both messages and
- * metrics
- */
 export async function changeCluster(dir: string, changes: ClusterChanges): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
   const old = await loadCluster(dir);
@@ -164,13 +153,8 @@ export async function chooseMetrics(
     const why = `port ${shared} cannot serve both a replica's messages and its metrics`;
     throw new ClusterError("refused", `${why}; choose other ports with ${wish === undefined ? "--port" : "--metrics"}`);
   }
-  if (wish !== undefined) await checkPorts(wish, ports.length, "--metrics");
+  if (wish !== undefined) await givenPorts(wish, ports.length, "--metrics");
   return metrics;
-}
-
-export async function givenPorts(basePort: number, count: number): Promise<readonly number[]> {
-  await checkPorts(basePort, count, "--port");
-  return Array.from({ length: count }, (_, i) => basePort + i);
 }
 
 /** True if the deletion or the creation of a cluster in `dir` was interrupted. */
@@ -183,16 +167,16 @@ export async function removeCluster(dir: string): Promise<void> {
   const paths = new ClusterPaths(dir);
   const replicas = replicasIn(dir);
   const sockets = [paths.lifeline, ...replicas.map((id) => paths.adminSocket(id))];
-  // Delete the configuration after its copy, but before the data. Otherwise, a half-deleted directory would look like a damaged cluster. Delete
-  // the keys after all files that a new cluster could mistake for its own, because `hasRemains` looks for the keys.
-  const folders = [paths.copyOf(paths.config), paths.lie("any"), paths.clientLease(0)].map(dirname);
-  const records = [dirname(paths.earlier(1)), paths.history, paths.evidence];
+  // Delete the configuration after its copy and before the data, or a crash would leave what looks like a damaged cluster.
+  // Delete the keys after the other files of the cluster, because `hasRemains` looks for the keys.
+  const folders = [paths.copies, paths.lies, paths.clients];
+  const records = [paths.allEarlier, paths.history, paths.evidence];
   const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];
   const files = [...folders, paths.converted, paths.config, ...records, ...code, paths.sockets, paths.keys];
   for (const path of [...files, ...sockets, ...replicas.map(paths.replica)]) rmSync(path, { recursive: true, force: true });
 }
 
-/** Returns the ids of all replicas that have a folder, in ascending order. Works even if the configuration is damaged. */
+/** The replicas that have a folder. Works even if the configuration is damaged. */
 export function replicasIn(dir: string): number[] {
   return numbersIn(readdirSync(dir), /^replica-(\d+)$/);
 }

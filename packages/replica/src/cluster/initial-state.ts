@@ -1,20 +1,11 @@
 import { DamageError, rootDigest, type Snapshot } from "@bft/core";
 import { sha256 } from "@bft/net";
-import { readState, writeState } from "../disk/state-file.js";
+import { readState } from "../disk/state-file.js";
 import { ClusterError } from "../errors.js";
 import type { ClusterConfig } from "./config.js";
 import { ClusterPaths } from "./paths.js";
 
-/** Writes the state with which a new cluster begins, and returns its digest for `cluster.json`. */
-export async function writeInitialState(paths: ClusterPaths, root: Snapshot): Promise<string> {
-  await writeState(paths.initialState, { seq: 0, root });
-  return rootDigest(root, sha256);
-}
-
-/**
- * Returns the state with which the cluster began. A replica needs it until its first checkpoint, and again if it loses its disk.
- * @throws ClusterError `cluster-damaged`
- */
+/** The state with which the cluster began. A replica needs it until its first checkpoint, and again after a lost disk. */
 export function initialState(dir: string, { initial }: Pick<ClusterConfig, "initial">): Snapshot {
   if (initial === null) return null;
   const { initialState: path } = new ClusterPaths(dir);

@@ -4,9 +4,8 @@ import { basename, dirname, join, resolve } from "node:path";
 import {
   isOwnModule,
   NEVER_VOTED,
-  type ProtocolName,
   replicaId,
-  replicaPrincipal,
+  rootDigest,
   SERVICES,
   type Snapshot,
   toHex,
@@ -14,11 +13,12 @@ import {
   windowOf,
 } from "@bft/core";
 import { addProtocol, DEFAULT_PROTOCOL, type OwnProtocol, protocolNamed } from "@bft/core/protocols";
-import { OPERATOR, type PrincipalKey } from "@bft/net";
-import { syncFolder } from "../disk/durable-log.js";
+import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeRecord } from "../disk/replica-record.js";
+import { writeState } from "../disk/state-file.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
-import { freePorts, LOOPBACK } from "../ports.js";
+import { freePorts, givenPorts, LOOPBACK } from "../ports.js";
+import { syncFolder } from "../text.js";
 import type { BuiltService } from "../user-service/build.js";
 import {
   CLUSTER_VERSION,
@@ -36,7 +36,6 @@ import {
   chooseMetrics,
   clusterExists,
   given,
-  givenPorts,
   hasRemains,
   loadCluster,
   removeCluster,
@@ -46,23 +45,22 @@ import {
   makeFolder,
   newClientKeys,
   newKey,
+  newReplicaKey,
   publicPart,
   refuseOpenFolder,
   writeConfig,
   writeKeys,
   writeWithCopy,
 } from "./files.js";
-import { writeInitialState } from "./initial-state.js";
 import { builtModule, defaultExportOf } from "./own-module.js";
 import { ClusterPaths } from "./paths.js";
 import { codeDigest, relativeTo } from "./service.js";
 
-/** Default number of client identities. Each connected client, such as `bft submit`, borrows one. */
+/** The minimum number of client identities. Each connected client borrows one. */
 const CLIENTS = 32;
 
 export const FAULTS_MAX = 10;
 
-/** The settings that a new cluster has unless it is given others. */
 const DEFAULTS = {
   protocol: DEFAULT_PROTOCOL,
   reads: "ordered",
@@ -80,11 +78,10 @@ export interface NewClusterOptions extends Settings<Chosen> {
   readonly dir: string;
   readonly faults: number;
   readonly service: string | (Pick<BuiltService, "name" | "code"> & { readonly sources: ServiceModule["sources"] });
-  /** The code of the user's own protocol. By default, it is built from the module that `protocol` names. */
+  /** By default, the code is built from the module that `protocol` names. */
   readonly protocolCode?: string | undefined;
-  /** The state with which all replicas begin, including the sessions of clients (`continuedAfter`). By default, it is empty. */
+  /** By default, replicas begin with an empty state. */
   readonly initial?: Snapshot;
-  /** The default of 32 is also the minimum. */
   readonly clients?: number | undefined;
 }
 
@@ -92,14 +89,10 @@ export interface CreateClusterOptions extends NewClusterOptions {
   /** Replica i listens on basePort + i. Null picks free ports. */
   readonly basePort: number | null;
   readonly metrics?: ClusterChanges["metrics"];
-  /**
-   * Whether to replace an existing cluster. The replicas of the existing cluster must be down. If an option is invalid, the
-   * existing cluster is kept.
-   */
+  /** Replaces an existing cluster, whose replicas must be down. If an option is invalid, the existing cluster is kept. */
   readonly fresh?: boolean;
 }
 
-/** @throws ClusterError `cluster-exists` if the directory contains a cluster and `fresh` is not set. */
 export async function createCluster(options: CreateClusterOptions): Promise<ClusterConfig> {
   const { dir, faults, basePort } = options;
   const exists = clusterExists(dir);
@@ -110,11 +103,11 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
     );
   const plan = planOf(options);
   const count = protocolNamed(plan.settings.protocol).replicasFor(faults);
-  refuseUnusable(plan, faults, count, options.clients);
+  refuseUnusable(plan, faults, count);
   const ports = basePort === null ? await freePorts(count) : await givenPorts(basePort, count);
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
-  const { config, keys } = withMembers(plan, faults, addresses, options.clients);
+  const { config, keys } = withMembers(plan, faults, addresses);
   if (exists || hasRemains(dir)) await removeCluster(dir);
   await writeFolder(dir, { ...config, metrics }, keys, plan);
   return loadCluster(dir);
@@ -123,36 +116,33 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
 export interface CreateHostFoldersOptions extends Omit<NewClusterOptions, "faults"> {
   readonly hosts: readonly ReplicaHost[];
   readonly faults?: number | undefined;
-  /** Can add files to the new folders, which are in the temporary folder `dir`. If `finish` throws, all new folders are deleted. */
+  /** Can add files to the new folders, which are still in the temporary folder `dir`. */
   readonly finish?: (dir: string, config: ClusterConfig) => void;
 }
 
 export interface ReplicaHost {
-  /** The name of the folder for this replica's host. */
+  /** The name of the host's folder. */
   readonly folder: string;
-  /** The address under which the other machines find the replica. */
   readonly host: string;
   readonly port: number;
 }
 
-/** The folder for the keys of the operator and the clients. */
 export const OPERATOR_FOLDER = "operator";
 
 /**
- * Creates a cluster whose replicas run on several machines. The new folder `dir` gets a cluster folder for the operator, and one for each
- * replica, with only that replica's key. After an error, all new folders are deleted.
- * @throws ClusterError `cluster-exists` if `dir` already exists
+ * Creates a cluster for several machines. `dir` gets a folder with the keys of the operator and the clients, and a folder
+ * with the key of each replica. After an error, all new folders are deleted.
  */
 export async function createHostFolders(options: CreateHostFoldersOptions): Promise<ClusterConfig> {
   const { hosts } = options;
   const dir = resolve(options.dir);
   if (existsSync(dir))
     throw new ClusterError("cluster-exists", `${options.dir} already exists; choose the name of a new folder with --dir`);
-  // The paths of the sources are relative to a cluster folder. All cluster folders are directly in `dir`, so the same paths fit all.
+  // All folders are directly in `dir`, so the same relative paths lead to the service's sources.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
-  const faults = faultsFor(plan.settings.protocol, hosts.length, options.faults);
-  refuseUnusable(plan, faults, hosts.length, options.clients);
-  const { config: plain, keys } = withMembers(plan, faults, hosts, options.clients);
+  const faults = faultsFor(plan, hosts.length, options.faults);
+  refuseUnusable(plan, faults, hosts.length);
+  const { config: plain, keys } = withMembers(plan, faults, hosts);
   const config = { ...plain, encryption: "tls" } as const;
   mkdirSync(dirname(dir), { recursive: true });
   const unfinished = mkdtempSync(join(dirname(dir), `.${basename(dir)}.new-`));
@@ -178,19 +168,18 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
 /** What all folders of a new cluster have in common. */
 type Plan = ReturnType<typeof planOf>;
 
-/** Writes nothing. @throws ClusterError `bad-service` or `bad-protocol` */
 function planOf(options: Omit<NewClusterOptions, "faults">) {
-  const { service, initial = null } = options;
+  const { service, initial = null, clients = CLIENTS } = options;
   const settings = { ...DEFAULTS, ...given(options, Object.keys(DEFAULTS) as Chosen[]), ...serviceFields(options) };
   const protocolCode = isOwnModule(settings.protocol) ? ownProtocolCode(settings.protocol, options.protocolCode) : null;
-  return { settings, serviceCode: typeof service === "string" ? null : service.code, protocolCode, initial };
+  const serviceCode = typeof service === "string" ? null : service.code;
+  return { settings, serviceCode, protocolCode, initial, clients: Math.max(CLIENTS, clients) };
 }
 
-/** Makes the keys and the configuration of a new cluster. */
-function withMembers(plan: Plan, faults: number, addresses: readonly Omit<ReplicaHost, "folder">[], clients = CLIENTS) {
+function withMembers(plan: Plan, faults: number, addresses: readonly Omit<ReplicaHost, "folder">[]) {
   const operator = newKey(OPERATOR);
-  const replicas = addresses.map(({ host, port }, id) => ({ id, host, port, key: newKey(replicaPrincipal(replicaId(id))) }));
-  const clientKeys = newClientKeys(0, Math.max(CLIENTS, clients));
+  const replicas = addresses.map(({ host, port }, id) => ({ id, host, port, key: newReplicaKey(id) }));
+  const clientKeys = newClientKeys(0, plan.clients);
   const { protocol, service, module, ...settings } = plan.settings;
   const config: ClusterConfig = {
     version: plan.initial === null ? CLUSTER_VERSION : VERSION_WITH_INITIAL_STATE,
@@ -212,37 +201,30 @@ function withMembers(plan: Plan, faults: number, addresses: readonly Omit<Replic
   return { config, keys: [operator, ...replicas.map(({ key }) => key), ...clientKeys] };
 }
 
-/** Writes a cluster's folder with these keys. */
-async function writeFolder(
-  dir: string,
-  config: ClusterConfig,
-  keys: readonly PrincipalKey[],
-  { initial, serviceCode, protocolCode }: Plan,
-): Promise<void> {
+async function writeFolder(dir: string, config: ClusterConfig, keys: readonly PrincipalKey[], plan: Plan): Promise<void> {
+  const { initial, serviceCode, protocolCode } = plan;
   const paths = new ClusterPaths(dir);
   makeFolder(paths.dir);
   refuseOpenFolder(paths.dir);
-  const digest = initial === null ? null : await writeInitialState(paths, initial);
-  // Mark the replicas as new, unless they run on several machines. There, they ask each other instead (core/src/disk/first-start.ts).
+  if (initial !== null) await writeState(paths.initialState, { seq: 0, root: initial });
+  // On several machines, the replicas ask each other whether they are new (core/src/disk/first-start.ts).
   for (const { id } of isSpread(config) ? [] : config.replicas) {
     const folder = paths.replica(id);
-    // Empty the folder, because it can still contain records if the deletion of an earlier cluster was interrupted.
     makeFolder(folder);
-    // Don't delete the folder itself, because it can be a mount point.
+    // An interrupted deletion can have left records. Keep the folder itself, because it can be a mount point.
     for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
     writeRecord(folder, NEVER_VOTED);
   }
   if (serviceCode !== null) writeWithCopy(paths, paths.service, serviceCode);
   if (protocolCode !== null) writeWithCopy(paths, paths.protocol, protocolCode);
   await writeKeys(paths, keys);
-  // Write the configuration last and in one step, so that a directory with a configuration is always complete.
-  writeConfig(paths, { ...config, initial: digest });
+  // The configuration comes last, so that a folder with a configuration is always complete.
+  writeConfig(paths, { ...config, initial: initial && rootDigest(initial, sha256) });
   syncFolder(paths.dir);
 }
 
-/** Returns f. @throws ClusterError `too-few-hosts` */
-function faultsFor(name: ProtocolName, hosts: number, wish: number | undefined): number {
-  const { title, replicasFor } = protocolNamed(name);
+function faultsFor({ settings }: Plan, hosts: number, wish: number | undefined): number {
+  const { title, replicasFor } = protocolNamed(settings.protocol);
   let most = 0;
   while (most < FAULTS_MAX && replicasFor(most + 1) <= hosts) most++;
   const faults = wish ?? most;
@@ -255,12 +237,12 @@ function faultsFor(name: ProtocolName, hosts: number, wish: number | undefined):
   );
 }
 
-/** Checks the settings, because a backup can contain wrong ones. @throws ClusterError `refused` if no replica could start with them */
-function refuseUnusable({ settings }: Plan, faults: number, replicas: number, clients = CLIENTS): void {
+/** A backup can contain settings with which no replica could start. */
+function refuseUnusable({ settings, clients }: Plan, faults: number, replicas: number): void {
   const { protocol, reads, timeouts, limits } = settings;
   const noReads = whyNotRead(protocol, reads);
   if (noReads !== null) throw new ClusterError("refused", noReads);
-  const members = { self: replicaId(0), replicas, faults, clients: Math.max(CLIENTS, clients) };
+  const members = { self: replicaId(0), replicas, faults, clients };
   try {
     windowOf({ ...members, viewChangeTimeoutMs: timeouts.viewChangeMs, statusIntervalMs: timeouts.statusMs, ...limits });
   } catch (error) {
@@ -268,7 +250,6 @@ function refuseUnusable({ settings }: Plan, faults: number, replicas: number, cl
   }
 }
 
-/** @throws ClusterError `bad-protocol` with the problem and its position */
 function ownProtocolCode(name: string, kept?: string): string {
   try {
     const code = kept ?? builtModule(name);

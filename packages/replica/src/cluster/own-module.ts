@@ -1,17 +1,17 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { createRequire, SourceMap } from "node:module";
-import { dirname, resolve } from "node:path";
+import { resolve } from "node:path";
 import { Script } from "node:vm";
 import type { BuildFailure } from "esbuild";
-import { requireUtf8File, TextError } from "../text.js";
+import { requireUtf8, TextError } from "../text.js";
 import type { ClusterPaths } from "./paths.js";
 
 const BUILD = { bundle: true, write: false, platform: "node", format: "cjs", target: "node20", logLevel: "silent" } as const;
 
-/** Loads esbuild only when it is needed, because it is slow to load. */
+/** esbuild is slow to load. */
 const esbuild = () => createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
 
-/** Bundles a user's module into one CommonJS script. @throws RangeError that says what is wrong, and where */
+/** Bundles a user's module into a CommonJS script. @throws RangeError that says what is wrong, and where */
 export function builtModule(name: string): string {
   try {
     requireUtf8File(resolve(name), name);
@@ -28,7 +28,17 @@ export function builtModule(name: string): string {
   }
 }
 
-/** Converts a position in `builtModule(name)` to a position in the user's files, such as `mine.js:12:7`. Returns null if there is none. */
+/** Call this before bundling a file, because the bundler silently replaces bytes that are not UTF-8. */
+export function requireUtf8File(path: string, shown = path): void {
+  if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return;
+  try {
+    requireUtf8(readFileSync(path));
+  } catch (error) {
+    throw error instanceof TextError ? new TextError(`${shown}: ${error.message}`) : error;
+  }
+}
+
+/** Converts a position in `builtModule(name)` to one in the user's files, such as `mine.js:12:7`. */
 export function placeInSource(name: string, line: number, column: number): string | null {
   const built = esbuild().buildSync({ ...BUILD, entryPoints: [resolve(name)], outfile: "built.js", sourcemap: "external" });
   const map = built.outputFiles.find((file) => file.path.endsWith(".map"));
@@ -36,14 +46,12 @@ export function placeInSource(name: string, line: number, column: number): strin
   return "originalSource" in found ? `${found.originalSource}:${found.originalLine + 1}:${found.originalColumn + 1}` : null;
 }
 
-/** Writes a lie to the cluster's folder, where replicas read it. @param code the result of `builtModule` @throws a system error */
 export function writeLie(paths: ClusterPaths, name: string, code: string): void {
-  const file = paths.lie(name);
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, code);
+  mkdirSync(paths.lies, { recursive: true });
+  writeFileSync(paths.lie(name), code);
 }
 
-/** @param code the result of `builtModule` @param name the path as the user typed it @throws RangeError if the module can't be loaded */
+/** Runs the result of `builtModule(name)`. @throws RangeError if the module can't be loaded */
 export function defaultExportOf(code: string, name: string): unknown {
   const module = { exports: {} as { readonly default?: unknown } };
   try {

@@ -5,10 +5,7 @@ const ROUND_TRIP_MS_MAX = 10_000;
 const REGIONS_MAX = 256;
 const roundTrip = v.pipe(v.number(), v.minValue(0), v.maxValue(ROUND_TRIP_MS_MAX));
 
-/**
- * The places over which replicas and clients are spread, and the round trips between them in milliseconds. The cluster runs on one machine,
- * and each message is delayed by the time that it would travel.
- */
+/** Delays messages on one machine as if the replicas and clients were spread over these regions. */
 export const regionsSchema = v.pipe(
   v.strictObject({ names: v.array(v.string()), roundTripMs: v.array(v.array(roundTrip)) }),
   v.check(
@@ -19,15 +16,12 @@ export const regionsSchema = v.pipe(
 );
 type Regions = v.InferOutput<typeof regionsSchema>;
 
-/**
- * Delays each message of replica `self` by its travel time. Messages to the same receiver keep their order. Clients' requests are not
- * delayed, so each answer to a client is delayed by the whole round trip.
- */
+/** Clients' requests are not delayed, so each answer to a client is delayed by the whole round trip. */
 export function withDistance({ names, roundTripMs }: Regions, self: number, filter: OutgoingFilter): OutgoingFilter {
   return (to, frame, deliver) => {
     const bothWays = roundTripMs[self % names.length]?.[to.id % names.length] ?? 0;
     const delayMs = Math.round(to.role === "client" ? bothWays : bothWays / 2);
-    // Timers with equal delays end in the order in which they began.
+    // Timers with equal delays fire in order, so messages keep their order.
     filter(to, frame, delayMs === 0 ? deliver : () => void setTimeout(deliver, delayMs));
   };
 }

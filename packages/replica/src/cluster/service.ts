@@ -14,14 +14,11 @@ import { ClusterPaths } from "./paths.js";
 
 type OnEngineError = ((message: string) => void) | undefined;
 
-/**
- * Returns the service with which the cluster began. If the state contains newer code, the service executes that instead.
- * @throws ClusterError `cluster-damaged` if the user's own service is missing or has changed
- */
+/** Returns the service with which the cluster began. If the state contains newer code, the service executes that instead. */
 export function serviceOf(dir: string, config: ClusterConfig, onEngineError?: OnEngineError): Service {
   const service = firstServiceOf(dir, config, onEngineError);
   const builder = builderOf(config, onEngineError);
-  // Built-in services get a builder too, because earlier releases could replace their code. Copy them, because all clusters share them.
+  // Earlier releases could replace the code of built-in services too. Copy those services, because all clusters share them.
   return config.module === null ? { ...service, builder } : Object.assign(service, { builder });
 }
 
@@ -54,7 +51,7 @@ export function firstServiceOf(
   return new UserService({ code: code.toString(), defaultName: name, onEngineError });
 }
 
-/** Returns undefined if the cluster has no operator. Such a cluster comes from an earlier release, and the next `bft up` adds an operator. */
+/** Clusters of earlier releases have no operator until the next `bft up`. */
 function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
@@ -65,14 +62,15 @@ function builderOf(config: ClusterConfig, onEngineError: OnEngineError): Service
     return known.verify("bft operator", OPERATOR, Buffer.from(text), Buffer.from(signature, "hex"));
   };
   return {
-    // The state can contain code that was signed for an earlier cluster. A command can't be replayed, because it names the version to replace.
+    // The state can have code that was signed before the members changed. A replay is impossible, because each command names
+    // the version that it replaces.
     isFromOperator: (command, signature) =>
       [config.clusterId, ...config.earlier].some((clusterId) => isSigned(clusterId, command, signature)),
     isOrderForNow: (order, signature) => isSigned(config.clusterId, order, signature),
     digestOf: codeDigest,
     serviceOf(version, code) {
       const service = versions.get(version) ?? builtFrom(code(), config.service, onEngineError);
-      // Keep only the most recently used versions. A replica needs older ones only while it replays its log.
+      // Keep only the most recently used versions.
       versions.delete(version);
       versions.set(version, service);
       const [oldest = ""] = versions.keys();
@@ -92,12 +90,12 @@ function builtFrom(code: string, defaultName: string, onEngineError: OnEngineErr
   try {
     return new UserService({ code, defaultName, onEngineError });
   } catch (error) {
-    // Don't pass on the JavaScript engine's error messages, because they can differ between replicas.
+    // Don't pass on messages of the JavaScript engine, because they can differ between replicas.
     throw new OperationError(error instanceof ModuleError ? `the module ${error.message}` : "the new code cannot be loaded");
   }
 }
 
-/** What `bft service upgrade` remembers, so that other commands know the operations and the source files of the service. */
+/** `bft service upgrade` writes this for other commands. */
 const inUseSchema = v.object({
   name: v.string(),
   code: v.string(),
@@ -114,7 +112,7 @@ export function noteServiceInUse(dir: string, { name, code, sources }: BuiltServ
   writeFileSync(new ClusterPaths(dir).serviceInUse, text, { mode: 0o600 });
 }
 
-/** Returns the service that the cluster executes at the moment. Use the result only for its description and its examples. */
+/** Returns the description of the service that the cluster executes at the moment. */
 export function serviceInUse(dir: string, config: ClusterConfig): Pick<Service, "name" | "usage" | "examples"> {
   const found = readInUse(dir);
   return found === null ? firstServiceOf(dir, config) : openUserService(found);
@@ -130,12 +128,11 @@ function readInUse(dir: string): v.InferOutput<typeof inUseSchema> | null {
   return existsSync(file) ? readJson(inUseSchema, readCode(dir, file).toString()) : null;
 }
 
-/** Returns the sources of the service that the cluster executes at the moment. */
 export function sourcesInUse(dir: string, module: ServiceModule | null): ServiceModule["sources"] {
   return readInUse(dir)?.sources ?? module?.sources ?? [];
 }
 
-/** Loads the bundler and the parser only here, because most commands don't need them. @throws ClusterError `bad-service` */
+/** Loads the bundler and the parser only now, because most commands don't need them. */
 export async function buildUserService(path: string): Promise<BuiltService> {
   const { build } = await import("../user-service/build.js");
   return build(path);

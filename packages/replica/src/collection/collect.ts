@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { type FileHandle, open, readFile, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -17,7 +17,7 @@ import { isPacked } from "../trace/packing.js";
 import { keepClock, type MeasuredClock, wallClockMs } from "../trace/replica-clock.js";
 import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "./offered-files.js";
 
-/** What to copy. `events` are the newest segments of the traces, which contain all events. `trace` also includes the packed ones. */
+/** `events` are the unpacked segments of a trace. `trace` also includes the packed ones. */
 export type Wanted = PlaceName | "events";
 
 export interface CollectOptions {
@@ -25,19 +25,16 @@ export interface CollectOptions {
   /** By default, all replicas. */
   readonly replicas?: readonly number[];
   readonly timeoutMs: number;
-  /** `arrived` counts the bytes that have been copied, and `all` the bytes to copy that are known so far. */
+  /** In bytes. `all` grows as more files become known. */
   readonly onProgress?: (arrived: number, all: number) => void;
 }
 
 /** A replica whose files could not be copied completely. `why` is one clause. */
-export interface MissingPart {
-  readonly replica: number;
-  readonly why: string;
-}
+export type MissingPart = Readonly<{ replica: number; why: string }>;
 
 /**
- * Copies new data from the replicas on other machines into `dir`, at the paths that a cluster on one machine uses. An interrupted copy
- * continues with the next call. A lying replica can affect only the copies of its own files, and only within the size limits.
+ * Copies new data from the replicas on other machines into `dir`. The next call continues an interrupted copy. A lying replica
+ * can affect only the copies of its own files.
  */
 export async function collect(
   dir: string,
@@ -67,16 +64,16 @@ export async function collect(
   return (await Promise.all(copied)).flat();
 }
 
-/** The suffix of a file that is not complete yet. Readers ignore such files. */
+/** Readers ignore files with this suffix. */
 const PART = ".part";
-/** To continue a partial copy, this many bytes at its end must match the replica's file. Otherwise, the replica has begun a new file. */
+/** A partial copy continues only if this many bytes at its end match the replica's file. */
 const OVERLAP = 256;
 /** This many bytes at the start of a segment include the time of its first event. */
 const BEGINNING = 2048;
-/** Several pieces are under way at once, because each needs a round trip. */
+/** Pieces that are under way at once. */
 const AT_ONCE = 4;
 const PIECE_MS = 20_000;
-/** A copy can need several attempts, because the replica packs and deletes segments meanwhile. */
+/** A copy can fail, because the replica packs and deletes segments meanwhile. */
 const ATTEMPTS = 3;
 const LOCK_LOOK_MS = 50;
 /** More files than a correct replica has in one folder. */
@@ -95,7 +92,6 @@ type Remote = OfferedFile & { readonly place: PlaceName; readonly skipped?: numb
 
 class ChangedError extends Error {}
 
-/** Copies the files of one replica. @throws ClusterError */
 export async function collectFrom(admin: AdminClient, options: CollectorOptions, wanted: readonly Wanted[]): Promise<void> {
   const { dir, config, replica, deadline, onBytes } = options;
   const paths = new ClusterPaths(dir);
@@ -106,7 +102,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   keepClock(paths, replica, await measureClock(admin));
   for (const each of wanted) await copyAll(each);
 
-  /** True if the replica's trace does not continue our copy of that trace. */
+  /** True if the replica's trace does not continue our copy. */
   async function hasBegunAnew(): Promise<boolean> {
     const folder = paths.trace(replica);
     const name = namesIn(folder)
@@ -116,7 +112,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     if (name === undefined) return false;
     const offered = await listed("trace");
     const same = offered.find((file) => file.name === name);
-    // If the replica lacks our newest segment, it has packed or deleted that segment. But if all its segments are older, it has begun anew.
+    // A replica that has merely packed or deleted the segment has later segments.
     if (same === undefined) return offered.length > 0 && offered.every((file) => file.name < name);
     const own = (await readFile(join(folder, name))).subarray(0, Math.min(same.bytes, BEGINNING));
     const there = await pieceOf(admin, same, 0, own.length).catch((error: unknown) => {
@@ -166,15 +162,15 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 
   /**
-   * Copies the newest segments first, because most commands need only those. Segments that aren't copied yet then look as if they were
-   * deleted to save space. Readers must never see an incomplete segment, except for the newest one.
+   * Copies the newest segments first. To readers, the missing ones then look as if they were deleted to save space. Readers
+   * expect only the newest segment to be incomplete, so the others get a temporary name.
    */
   async function copySegments(wanted: "events" | "trace" | "recording"): Promise<void> {
     const place = wanted === "events" ? "trace" : wanted;
     const folder = PLACES[place].folderOf(paths, replica);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const offered = await listed(place);
-    // Keep our copies if the replica offers no files. It might be unable to read them, and our copies might be the only ones.
+    // Keep our copies. The replica might be unable to read its files, and ours might be the only ones.
     if (offered.length === 0) return;
     const names = new Set(offered.map(({ name }) => name));
     for (const name of namesIn(folder)) if (!names.has(name.replace(PART, ""))) rmSync(join(folder, name), { force: true });
@@ -182,10 +178,9 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     const isNew = (file: Remote) => !isSame(join(folder, file.name), file);
     const newest = needed.find(({ name }) => /^\d+\.(?:jsonl|rec)$/.test(name));
     for (const { name } of needed.filter((file) => file !== newest && isNew(file)))
-      if (sizeOf(join(folder, name)) !== null) renameSync(join(folder, name), join(folder, name + PART));
+      if (existsSync(join(folder, name))) renameSync(join(folder, name), join(folder, name + PART));
     for (const file of needed.filter(isNew)) {
       const path = join(folder, file.name);
-      // The newest segment needs no temporary name, because readers expect it to be incomplete.
       const isOpen = file === newest;
       await copy(file, isOpen ? path : path + PART);
       if (!isOpen) renameSync(path + PART, path);
@@ -202,7 +197,6 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     if (!isSame(path, file)) await copy(file, path);
   }
 
-  /** Keeps only proofs that are valid, because anybody on the other machine might have written the files. */
   async function copyProofs(): Promise<void> {
     const known = new Set(namesIn(paths.evidence));
     const folder = new EvidenceFolder(paths.evidence, config);
@@ -217,7 +211,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 
   async function copy(file: Remote, path: string): Promise<void> {
-    const before = sizeOf(path) ?? 0;
+    const before = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
     await using handle = await open(path, before > 0 && before <= file.bytes ? "r+" : "w", 0o600);
     const kept = before <= file.bytes && (await continues(admin, file, handle, before)) ? before : 0;
     onBytes(0, file.bytes - kept);
@@ -227,7 +221,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
       refuseLate();
       for (; pieces.length < AT_ONCE && asked < file.bytes; asked += PIECE_BYTES_MAX) {
         const piece = pieceOf(admin, file, asked, Math.min(PIECE_BYTES_MAX, file.bytes - asked));
-        // Avoid an unhandled rejection: if an earlier piece fails, nobody awaits `piece`.
+        // Avoid an unhandled rejection if an earlier piece fails.
         piece.catch(() => undefined);
         pieces.push(piece);
       }
@@ -241,7 +235,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 }
 
-/** True if the replica's file seems to begin with the `bytes` bytes of our copy. Compares only the last `OVERLAP` of them. */
+/** True if the replica's file seems to begin with the `bytes` bytes of our copy. */
 async function continues(admin: AdminClient, file: Remote, handle: FileHandle, bytes: number): Promise<boolean> {
   const length = Math.min(bytes, OVERLAP);
   if (length === 0) return false;
@@ -263,14 +257,10 @@ async function pieceOf(admin: AdminClient, file: Remote, at: number, length: num
   return bytes;
 }
 
-/** Sorts by the number in the name. A kept state has the number of the segment that began after the state was kept. */
+/** The file `state-N` belongs before segment N. */
 function newestFirst(files: readonly OfferedFile[]): readonly OfferedFile[] {
   const numberOf = ({ name }: OfferedFile) => Number(/\d+/.exec(name)?.[0]);
   return files.toSorted((a, b) => numberOf(b) - numberOf(a));
-}
-
-function sizeOf(path: string): number | null {
-  return statSync(path, { throwIfNoEntry: false })?.size ?? null;
 }
 
 function isSame(path: string, { bytes, modifiedMs }: OfferedFile): boolean {
@@ -278,7 +268,6 @@ function isSame(path: string, { bytes, modifiedMs }: OfferedFile): boolean {
   return found?.size === bytes && Math.abs(found.mtimeMs - modifiedMs) < 1;
 }
 
-/** Compares the clock of the replica's traces with the wall clock of this machine. */
 async function measureClock(admin: AdminClient): Promise<MeasuredClock> {
   const asked = wallClockMs();
   const { clock } = await admin.ask("clock", {});

@@ -11,13 +11,13 @@ import { STATES_BYTES_MAX } from "../trace/segment-packer.js";
 
 interface Place {
   readonly folderOf: (paths: ClusterPaths, replica: number) => string;
-  /** The replica offers only files with these names, and the operator accepts no other names. */
+  /** The replica offers no other names, and the operator accepts no others. */
   readonly names: RegExp;
-  /** Limits what the operator copies from each replica (docs/cluster-directory.md). */
+  /** Per replica (docs/cluster-directory.md). */
   readonly bytesMax: number;
 }
 
-/** The files that a replica on another machine shows to its operator, by the name of their folder. */
+/** The files that a replica on another machine shows to its operator. */
 export const PLACES = {
   trace: {
     folderOf: (paths, replica) => paths.trace(replica),
@@ -57,10 +57,8 @@ export type Piece = v.InferOutput<typeof pieceSchema>;
 
 const compress = promisify(deflateRaw);
 
-/** How a replica answers the requests for its files. */
 export function offering(paths: ClusterPaths, replica: number) {
   return {
-    /** Never fails. */
     async files({ place }: Pick<Piece, "place">) {
       const folder = PLACES[place].folderOf(paths, replica);
       const present = await readdir(folder).catch(() => []);
@@ -74,7 +72,7 @@ export function offering(paths: ClusterPaths, replica: number) {
       return { files: (await Promise.all(found)).flat() };
     },
 
-    /** The piece is shorter than `length` if the file ends earlier. @throws RangeError or a system error */
+    /** The piece is shorter than `length` if the file ends earlier. */
     async piece({ place, name, from, length }: Piece) {
       if (!PLACES[place].names.test(name)) throw new RangeError(`${name} is not a file that replicas show`);
       await using file = await open(join(PLACES[place].folderOf(paths, replica), name));

@@ -1,59 +1,46 @@
 import { randomInt } from "node:crypto";
-import {
-  closeSync,
-  fdatasync,
-  fdatasyncSync,
-  fstatSync,
-  fsyncSync,
-  ftruncateSync,
-  openSync,
-  renameSync,
-  rmSync,
-  writeSync,
-} from "node:fs";
+import { closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { DamageError } from "@bft/core";
 import type { Work } from "@bft/net";
-import { openFile } from "../text.js";
+import { orNull } from "../errors.js";
+import { openFile, syncFolder } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 import { makesRoom } from "./ring.js";
 
-/** If syncs usually take less time than this, blocking is cheaper than using another thread. */
+/** If syncs usually take less time, blocking is cheaper than using another thread. */
 const FAST_SYNC_MS = 2;
-/** How much the latest sync counts in the average. A single slow sync says little, because the machine might just be busy. */
+/** The weight of the latest sync in the average. */
 const LATEST_SHARE = 1 / 8;
 
-/** Zeros that extend the file in advance. Later records overwrite them. */
+/** Zeros that extend the file in advance, because a sync is faster if the file's length has not changed. */
 const ROOM = new Uint8Array(256 << 10);
-/** If a group is larger than this, we don't extend the file with zeros first. */
+/** No zeros are written ahead of a larger group. */
 const WITH_ROOM_BYTES_MAX = 64 << 10;
-/** More bytes than this, such as a fetched state, are written in several groups, because each write blocks the replica. */
+/** Larger writes are split into several groups, because each write blocks the replica. */
 const GROUP_BYTES = 4 << 20;
 
 /** `fsync`: durable records are on disk. `buffered`: the operating system has them, but a power cut can lose them. */
 export type Durability = "fsync" | "buffered";
 
 /**
- * An append-only file of groups. Disks can write in any order, so a crash can tear any unsynced group. Each group's header says
- * where the unsynced part of the file began. Zeros can follow the last group, to reserve space for later groups.
+ * An append-only file of groups of records (group-file.ts). Disks can write in any order, so a crash can tear any unsynced
+ * group. Each group's header says where the unsynced part of the file began.
  */
 export class FileLog {
-  /** The folder of this log. If the disk is full, `makesRoom` deletes the replica's old traces and recordings. */
   readonly #folder: string;
   readonly #file: number;
   readonly #durability: Durability;
-  /** The number with which all groups after the first one start. */
   readonly #mark: number;
   #end: number;
-  /** Everything before this position is durable, as defined by `Durability`. */
+  /** Everything before this position is durable, as `Durability` defines it. */
   durableBytes: number;
   /** The file is at least this long. After `#end`, it contains only zeros. */
   #bytes: number;
   #hasFailed = false;
-  /** The average duration of a sync. */
-  #syncMs = 0;
+  #averageSyncMs = 0;
 
   private constructor(path: string, file: number, durability: Durability, mark: number) {
     this.#folder = dirname(path);
@@ -65,7 +52,7 @@ export class FileLog {
     this.#bytes = this.#end;
   }
 
-  /** Resolves when the records and the file's name are durable. With `fsync`, a crash can't leave half a file at `path`. */
+  /** With `fsync`, a crash can't leave half a file at `path`. */
   static async create(path: string, records: readonly Uint8Array[], durability: Durability): Promise<FileLog> {
     const unnamed = `${path}.new`;
     const log = new FileLog(path, openSync(unnamed, "w", 0o600), durability, randomInt(1, 2 ** 32));
@@ -73,7 +60,7 @@ export class FileLog {
       await log.append(records, true);
     } catch (error) {
       log.close();
-      // Free the space, because the disk might be full.
+      // The disk might be full.
       rmSync(unnamed);
       throw error;
     }
@@ -82,51 +69,42 @@ export class FileLog {
     return log;
   }
 
-  /** Call `readLog` first. It removes torn groups and the zeros at the end, and makes the rest durable. */
+  /** Call `readLog` first, which removes torn groups and the zeros at the end. */
   static open(path: string, durability: Durability): FileLog {
     using log = new GroupFile(path);
     return new FileLog(path, openSync(path, "r+"), durability, log.mark);
   }
 
-  /**
-   * The returned `Work` is done when the operating system has the records. If `sync` is true, the records are then also durable. After a
-   * crash, records can be missing only at the end of the log.
-   */
+  /** When the `Work` is done, the operating system has the records. With `sync`, the records are also durable. */
   append(records: readonly Uint8Array[], sync: boolean): Work {
     const mustSync = sync && this.#durability === "fsync";
     const parts = partsOf(records);
-    if (parts.length > 1 || (mustSync && this.#syncMs > FAST_SYNC_MS)) return this.#appendSlowly(parts, mustSync);
-    this.#orFail(() => {
+    if (parts.length > 1 || (mustSync && this.#averageSyncMs > FAST_SYNC_MS))
+      return this.#appendSlowly(parts, mustSync).catch((error) => this.#fail(error));
+    try {
       this.#writeGroup(records, mustSync);
       const began = performance.now();
       if (mustSync) fdatasyncSync(this.#file);
       this.#noteWritten(this.#end, mustSync, began);
-    });
+    } catch (error) {
+      this.#fail(error);
+    }
     return undefined;
   }
 
   async #appendSlowly(parts: readonly (readonly Uint8Array[])[], mustSync: boolean): Promise<void> {
     for (const part of parts) {
       if (part !== parts[0]) await setImmediate();
-      this.#orFail(() => this.#writeGroup(part, mustSync));
+      this.#writeGroup(part, mustSync);
     }
     const [end, began] = [this.#end, performance.now()];
-    try {
-      if (mustSync) await promisify(fdatasync)(this.#file);
-    } catch (error) {
-      this.#hasFailed = true;
-      throw error;
-    }
+    if (mustSync) await promisify(fdatasync)(this.#file);
     this.#noteWritten(end, mustSync, began);
   }
 
-  #orFail(work: () => void): void {
-    try {
-      work();
-    } catch (error) {
-      this.#hasFailed = true;
-      throw error;
-    }
+  #fail(error: unknown): never {
+    this.#hasFailed = true;
+    throw error;
   }
 
   #writeGroup(records: readonly Uint8Array[], mustSync: boolean): void {
@@ -136,13 +114,11 @@ export class FileLog {
     this.#end += group.length;
   }
 
-  /** @param began when the sync began, if there was one */
-  #noteWritten(end: number, hasSynced: boolean, began: number): void {
-    if (hasSynced) this.#syncMs += LATEST_SHARE * (performance.now() - began - this.#syncMs);
+  #noteWritten(end: number, hasSynced: boolean, syncBegan: number): void {
+    if (hasSynced) this.#averageSyncMs += LATEST_SHARE * (performance.now() - syncBegan - this.#averageSyncMs);
     if (hasSynced || this.#durability === "buffered") this.durableBytes = end;
   }
 
-  /** Extends the file with zeros. Syncing is faster if later records don't change the file's length. */
   #makeRoom(groupBytes: number): void {
     if (this.#end + groupBytes <= this.#bytes || groupBytes > WITH_ROOM_BYTES_MAX) return;
     const from = Math.max(this.#end, this.#bytes);
@@ -159,17 +135,10 @@ export class FileLog {
       }
   }
 
-  /**
-   * Syncs the file, and returns whether all records are durable now. After a failed write or sync, always returns false, because Linux
-   * reports a failure only once, so a later success proves nothing.
-   */
+  /** Returns whether all records are durable now. */
   sync(): boolean {
-    if (this.#hasFailed) return false;
-    try {
-      fdatasyncSync(this.#file);
-    } catch {
-      return false;
-    }
+    // Linux reports a failure only once, so a later success proves nothing.
+    if (this.#hasFailed || orNull(() => fdatasyncSync(this.#file)) === null) return false;
     this.durableBytes = this.#end;
     return true;
   }
@@ -193,7 +162,7 @@ function partsOf(records: readonly Uint8Array[]): readonly (readonly Uint8Array[
   return parts;
 }
 
-/** The records of a log. They stay on the disk, and are read again whenever somebody iterates over them. */
+/** Each iteration reads the records from the disk again. */
 export interface LogRecords extends Iterable<Buffer> {
   /** The size of the log when it was opened. */
   readonly bytes: number;
@@ -208,7 +177,7 @@ function* recordsIn(path: string, bytes: number): Generator<Buffer> {
   }
 }
 
-/** Cuts off a torn last write. @param durableBytes this many bytes are known to be durable @throws DamageError for any other damage */
+/** Cuts off a torn last write. At least `durableBytes` must be intact. @throws DamageError for any other damage */
 export function readLog(path: string, durableBytes = 0): { readonly records: LogRecords; readonly tornBytes: number } {
   using log = new GroupFile(path);
   let [count, goodBytes] = [0, 0];
@@ -223,22 +192,16 @@ export function readLog(path: string, durableBytes = 0): { readonly records: Log
     at += writeSync(file.fd, piece, 0, Math.min(piece.length, goodBytes - at), at);
   }
   ftruncateSync(file.fd, goodBytes);
-  // Sync, because the records might not be on disk yet if they were written in `buffered` mode.
+  // Records that were written in `buffered` mode might not be on disk yet.
   fdatasyncSync(file.fd);
   return { records: { bytes: goodBytes, count, [Symbol.iterator]: () => recordsIn(path, goodBytes) }, tornBytes };
 }
 
-/** Reads a log of an earlier release without changing it. @throws DamageError if a durable group is invalid */
+/** Reads a log of an earlier release without changing it. */
 export function readWholeLog(path: string): readonly Buffer[] {
   using log = new GroupFile(path);
   const groups = [...log.groups()];
   const goodBytes = groups.at(-1)?.end ?? 0;
   if (log.wasDurable(goodBytes)) throw new DamageError(`${basename(path)} is damaged at byte ${goodBytes}`);
   return groups.flatMap(({ records }) => records);
-}
-
-/** Makes the names of new files in a folder durable. */
-export function syncFolder(path: string): void {
-  using folder = openFile(path);
-  fsyncSync(folder.fd);
 }

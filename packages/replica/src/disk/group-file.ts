@@ -7,21 +7,15 @@ const MAGIC = 0x6266_7432;
 const HEADER_BYTES = 18;
 const CHECKED_FROM = 12;
 /**
- * The position of a 4-byte random number in the first group's header. All later groups start with this number, so a reader can
- * find the next group after a damaged one. Clients don't know the number, so they can't hide a fake group in an operation. If the
- * number is 0, all groups start with `MAGIC` instead.
+ * The first group's header has a random 4-byte mark here. All later groups start with the mark, so a reader can find the next
+ * group after a damaged one. Clients don't know the mark, so they can't hide a fake group in an operation. 0 stands for `MAGIC`.
  */
 const MARK_AT = 14;
-/** No group is larger, because Node.js cannot write more at a time. */
+/** Node.js cannot write more at a time. */
 const GROUP_BYTES_MAX = 2 ** 31 - 1;
-/** How much of a file is read at a time. */
 const PIECE_BYTES = 1 << 20;
 
-/**
- * Encodes records that are written together.
- * @param durableBytes how much of the file was already durable. For the first group, pass the random number with which all later groups
- * start (`MARK_AT`).
- */
+/** `durableBytes` is how much of the file is already durable. For the first group, pass the file's mark instead. */
 export function encodeGroup(records: readonly Uint8Array[], durableBytes: number, mark = MAGIC): Uint8Array {
   let length = HEADER_BYTES;
   for (const record of records) length += 4 + record.length;
@@ -39,23 +33,16 @@ export function encodeGroup(records: readonly Uint8Array[], durableBytes: number
   return group;
 }
 
-interface Group {
-  readonly body: Buffer;
-  readonly durableBytes: number;
-  /** The position after the group. */
-  readonly end: number;
-}
+type Group = Readonly<{ body: Buffer; durableBytes: number; end: number }>;
 
-/** Reads a file of groups piece by piece, because it can be larger than the memory. */
+/** Reads piece by piece, because the file can be larger than the memory. */
 export class GroupFile {
   readonly bytes: number;
-  /** The number with which all groups after the first one start. */
   readonly mark: number;
   readonly #file: number;
   #piece = Buffer.alloc(0);
   #pieceAt = 0;
 
-  /** @throws a system error */
   constructor(path: string) {
     this.#file = openSync(path, "r");
     this.bytes = fstatSync(this.#file).size;
@@ -67,7 +54,7 @@ export class GroupFile {
     closeSync(this.#file);
   }
 
-  /** Yields each complete group from the start of the file up to the first damaged one. */
+  /** Stops at the first damaged group. */
   *groups(): Generator<{ readonly records: readonly Buffer[]; readonly end: number }> {
     for (let group = this.#groupAt(0); group !== null; group = this.#groupAt(group.end)) {
       const { body, end } = group;

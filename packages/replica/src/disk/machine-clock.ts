@@ -4,10 +4,7 @@ import { orNull } from "../errors.js";
 
 let boot: string | null = null;
 
-/**
- * Returns an id that changes whenever the machine starts, or null if the id is unknown. Two clock times can be compared only if
- * both have the same id.
- */
+/** Changes whenever the machine starts, and is null if unknown. Times can be compared only if they have the same id. */
 export function bootId(): string | null {
   boot ??= orNull(() =>
     process.platform === "darwin"
@@ -17,7 +14,7 @@ export function bootId(): string | null {
   return boot;
 }
 
-/** Returns milliseconds on CLOCK_MONOTONIC. All processes on the machine share this clock. A reboot resets the clock. */
+/** Milliseconds on CLOCK_MONOTONIC, which all processes on the machine share. */
 export function traceNow(): number {
   return Math.round(Number(process.hrtime.bigint()) / 1000) / 1000;
 }

@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { basename, join } from "node:path";
 import {
   type Change,
   DamageError,
@@ -19,24 +19,23 @@ import { SIGNATURE_BYTES, sha256 } from "@bft/net";
 import { type ClusterConfig, isSpread, publicKeysOf, replicaConfigOf } from "../cluster/config.js";
 import { makeFolder } from "../cluster/files.js";
 import { initialState } from "../cluster/initial-state.js";
-import { ClusterPaths } from "../cluster/paths.js";
+import type { ClusterPaths } from "../cluster/paths.js";
 import { keysIn } from "../cluster/replica-keys.js";
 import { serviceOf } from "../cluster/service.js";
 import { ClusterError, orNull } from "../errors.js";
-import { earlierClusters } from "../succession/earlier-clusters.js";
-import { namesIn } from "../text.js";
-import { readWholeLog, syncFolder } from "./durable-log.js";
+import { clustersUpTo } from "../succession/earlier-clusters.js";
+import { namesIn, syncFolder } from "../text.js";
+import { readWholeLog } from "./durable-log.js";
 import { readRecord, recordPath, replaceRecord, writeRecord } from "./replica-record.js";
 import { createLog, readLogEnd, segmentPath, segmentsIn } from "./segmented-log.js";
 import { readState } from "./state-file.js";
 import { logFilesIn, Storage } from "./storage.js";
 
-/** The latest damaged log is moved to this folder, so that people can examine it. */
+/** The folder in which people can examine the latest damaged log. */
 const DAMAGED = "damaged";
 
 /** The files of a replica (docs/cluster-directory.md). */
 export class ReplicaDisk implements Disk {
-  /** The cluster of which the replica is or was a member. */
   cluster: ClusterConfig;
   readonly #paths: ClusterPaths;
   readonly #id: number;
@@ -86,19 +85,18 @@ export class ReplicaDisk implements Disk {
   }
 
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase> {
-    const { dir } = this.#paths;
-    const configs = [this.cluster, ...earlierClusters(dir, this.cluster).map(({ config }) => config)];
-    const config = configs.find(({ clusterId }) => clusterId === log.cluster);
-    // Stop if the log's cluster is unknown. Otherwise, all replicas in this folder would treat their intact logs as damaged.
+    const { dir, allEarlier } = this.#paths;
+    const config = clustersUpTo(dir, this.cluster).find(({ clusterId }) => clusterId === log.cluster);
+    // Stop here. After a DamageError, all replicas in this folder would set their intact logs aside.
     if (config === undefined)
       throw new ClusterError(
         "cluster-damaged",
-        `${dirname(new ClusterPaths(dir).earlier(1))} lacks the cluster ${log.cluster.slice(0, 8)}…, which the logs of the replicas still need; restore the folder`,
+        `${allEarlier} lacks the cluster ${log.cluster.slice(0, 8)}…, which the logs of the replicas still need; restore the folder`,
       );
     const ports = {
       hash: sha256,
       verify: publicKeysOf(config).verifyMessage,
-      // The replay signs the replica's votes again, but never sends them. So zeros are enough.
+      // The replay signs votes again, but never sends them.
       sign: () => new Uint8Array(SIGNATURE_BYTES),
     };
     const service = serviceOf(dir, config);
@@ -120,11 +118,11 @@ export class ReplicaDisk implements Disk {
 
   initialState(): SavedState["state"] {
     const { dir } = this.#paths;
-    const root = initialState(dir, earlierClusters(dir, this.cluster)[0]?.config ?? this.cluster);
+    const root = initialState(dir, clustersUpTo(dir, this.cluster)[0] ?? this.cluster);
     return root === null ? null : { seq: 0 as SeqNum, root };
   }
 
-  /** Call this before the replica joins. Reading a large state takes seconds, and the cluster would otherwise have to wait. */
+  /** Reading a large state takes seconds, so the result is cached. */
   copiedState(): SavedState["state"] {
     if (this.#copied !== undefined) return this.#copied;
     this.#copied = null;
@@ -151,7 +149,7 @@ export class ReplicaDisk implements Disk {
     return existsSync(this.logFolder(DAMAGED)) ? `; the old files are in ${basename(this.#folder)}/${DAMAGED}` : "";
   }
 
-  /** The size of the largest state that the replica has saved. */
+  /** The size of the largest saved state. */
   get stateBytes(): number {
     const sizes = this.logs().map((name) => statSync(join(this.logFolder(name), "state"), { throwIfNoEntry: false })?.size ?? 0);
     return Math.max(0, ...sizes);
@@ -174,11 +172,11 @@ export class ReplicaDisk implements Disk {
 }
 
 /**
- * Earlier releases had no `record.json`. The first log was in the replica's folder, and each later log in a folder `data-<id>`. Returns a
- * record that names these logs. Returns null if that release would have treated the replica as new, or its disk as lost.
+ * Earlier releases had no `record.json`. Their first log was in the replica's folder, and each later log in `data-<id>`.
+ * Returns null if such a release would have treated the replica as new, or its disk as lost.
  */
 function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConfig): ReplicaRecord | null {
-  // Only this release gives logs such names, so the replica had a record and has lost it.
+  // Only releases with a record give logs such names, so the record is lost.
   if (namesIn(folder).some(isLogName)) return null;
   const logs = [...cluster.earlier, cluster.clusterId]
     .map((clusterId, i): NamedLog => ({ cluster: clusterId, name: i === 0 ? "." : `data-${clusterId.slice(0, 8)}`, lost: false }))
@@ -187,11 +185,11 @@ function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConf
   if (last === undefined) return null;
   const isOwn = last.cluster === cluster.clusterId;
   if (isOwn && isSpread(cluster) && !hasVoted(join(folder, last.name))) return null;
-  // `heard` is unknown, because earlier releases didn't store from which replicas this replica had heard.
+  // Earlier releases did not store from which replicas they had heard.
   return { key: cluster.replicas[id]?.publicKey ?? "", logs, heard: null };
 }
 
-/** False if the log was never completely created. Earlier releases created `protocol.end` first, so a crash could leave only that file. */
+/** Earlier releases created `protocol.end` first, so a crash could leave only that file. */
 function hasBegun(log: string): boolean {
   if (!existsSync(log)) return false;
   const names = logFilesIn(log);
@@ -199,7 +197,7 @@ function hasBegun(log: string): boolean {
   return orNull(() => readLogEnd(log, "fsync").bytes) !== 0;
 }
 
-/** On several machines, an empty log doesn't count, because earlier releases created the log before they asked whether the replica was new. */
+/** An empty log doesn't count, because earlier releases created it before they asked whether the replica was new. */
 function hasVoted(log: string): boolean {
   if (existsSync(join(log, "known-to-be-new")) || existsSync(join(log, "state"))) return true;
   const segments = segmentsIn(log);

@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import type { ReplicaRecord } from "@bft/core";
 import * as v from "valibot";
-import { readJson, textIfThere } from "../text.js";
-import { syncFolder } from "./durable-log.js";
+import { readJson, syncFolder, textIfThere } from "../text.js";
 
 const schema = v.object({
   crc: v.number(),
@@ -15,7 +14,7 @@ const schema = v.object({
   }),
 });
 
-/** The record names a replica's key and logs (core/src/disk/record.ts). `folder` is the replica's folder. */
+/** The record names a replica's key and logs (core/src/disk/record.ts). */
 export function recordPath(folder: string): string {
   return join(folder, "record.json");
 }
@@ -25,7 +24,7 @@ export function readRecord(folder: string): ReplicaRecord | null {
   return file !== null && crc32(JSON.stringify(file.record)) === file.crc ? file.record : null;
 }
 
-/** Replaces the record atomically. Sync the folder afterwards, or a power failure can bring back the old record. */
+/** Sync the folder afterwards, or a power failure can bring back the old record. */
 export function replaceRecord(folder: string, record: ReplicaRecord): void {
   const unfinished = `${recordPath(folder)}.new`;
   writeFileSync(unfinished, JSON.stringify({ crc: crc32(JSON.stringify(record)), record }), { mode: 0o600, flush: true });

@@ -10,11 +10,11 @@ export type RingSegment = Readonly<{ number: number; path: string }>;
 export interface RingBounds {
   readonly segmentBytesMax: number;
   readonly totalBytesMax: number;
-  /** Without this limit, a replica that keeps restarting could fill the folder with files, because each process begins a new segment. */
+  /** Each process begins a new segment, so a replica that keeps restarting could fill the folder. */
   readonly segmentsMax: number;
 }
 
-/** In ascending order. Empty if the folder doesn't exist. If a segment exists both packed and unpacked, lists the packed one. */
+/** In ascending order. If a segment exists both packed and unpacked, lists the packed one. */
 export function ringSegments(folder: string): readonly RingSegment[] {
   const names = new Set(namesIn(folder));
   return [...names]
@@ -23,15 +23,14 @@ export function ringSegments(folder: string): readonly RingSegment[] {
     .sort((a, b) => a.number - b.number);
 }
 
-/** Returns undefined if the segment has just been packed, which replaces the file. */
+/** Undefined if the segment has just been packed. */
 function statOf(path: string): Stats | undefined {
   return statSync(path, { throwIfNoEntry: false });
 }
 
-/** If less than this is free, a new segment replaces older ones, because replicas need the space for their logs. */
+/** With less free space, a new segment replaces older ones, because the logs need the space. */
 const FREE_BYTES_MIN = 100_000_000;
 
-/** @param bytesNeeded the size of the next segment */
 function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void {
   const segments = ringSegments(folder).map(({ path }) => ({ path, bytes: statOf(path)?.size ?? 0 }));
   let total = segments.reduce((sum, { bytes }) => sum + bytes, 0);
@@ -48,8 +47,8 @@ function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void
 }
 
 /**
- * If the error says that the disk is full, deletes the oldest segment of the replica's trace and recording, and returns true. Otherwise, or
- * without such a segment, returns false. The latest segment of each folder stays, because deleting an open file frees nothing.
+ * If `error` says that the disk is full, deletes the oldest segment of the replica's trace or recording. Returns whether it has
+ * deleted one. The latest segments stay, because deleting an open file frees nothing.
  */
 export function makesRoom(dataFolder: string, error: unknown): boolean {
   if (!isDiskFull(error)) return false;
@@ -63,52 +62,49 @@ export function makesRoom(dataFolder: string, error: unknown): boolean {
 
 const writeInBackground = promisify(write);
 
-/** New items are collected for this long before they are written. */
 const FLUSH_MS = 100;
-/** If more bytes than this are waiting, they are written immediately. */
+/** If more bytes wait, they are written immediately. */
 const CHUNK_BYTES = 128 << 10;
-/** If more bytes than this are waiting, the disk is too slow and the writer stops. A recording begins with up to 32 MiB. */
+/** If more bytes wait, the writer gives up. A recording begins with up to 32 MiB. */
 const WAITING_BYTES_MAX = 48 << 20;
-/** At most this many items are encoded together, because the replica does nothing else meanwhile. */
+/** This limit keeps pauses short, because the replica does nothing else while it encodes items. */
 const ENCODED_TOGETHER_MAX = 64;
-/** A buffer that is larger than this is replaced by a small one once everything in it has been written. */
+/** A larger buffer is replaced once it is empty. */
 const BUFFER_BYTES_KEPT = 4 << 20;
 
-/** If a write takes less time than this, blocking is cheaper than using another thread. */
+/** If a write takes less time, blocking is cheaper than using another thread. */
 const FAST_WRITE_MS = 10;
-/** After a slow write, another thread does this many writes. Then we try a blocking write again. */
+/** After a slow write, another thread does this many writes. */
 const WRITES_AFTER_SLOW_WRITE = 64;
-/** Writes that are larger than this always go to another thread. */
 const BLOCKING_BYTES_MAX = 1 << 20;
 
 export interface RingWriterOptions {
   readonly folder: string;
   readonly extension: string;
   readonly bounds: RingBounds;
-  /** Returns the items at the beginning of a segment. `isFirst` is true for the first segment of this process. */
+  /** Returns the first items of a segment. `isFirst` is true for the first segment of this process. */
   readonly header: (segment: number, isFirst: boolean) => readonly Uint8Array[];
-  /** Called at most once, with the reason why the writer stopped. */
+  /** Called at most once. */
   readonly onStopped: (error: unknown) => void;
 }
 
-/** Writes an item into `buffer`, from position `at`. Returns the position after the item. */
-export type Encode = (buffer: Buffer, at: number) => number;
+/** Writes an item, and returns the position after it. */
+type Encode = (buffer: Buffer, at: number) => number;
 
 /** Successive items of one segment. They can be written once `needs` log records are durable. */
 type Group = { readonly segment: number; readonly needs: number; bytes: number };
 
 type Task = Readonly<{ needs: number; run: () => void }>;
 
-/** Collects items, and writes them a little later. Callers never wait long for the disk, and continue if it fails or is too slow. */
+/** Writes items a little later. Callers never wait long for the disk, and continue if it fails or is too slow. */
 export class RingWriter {
-  /** Number of log records so far. Each new item is written only after all log records before it are durable. */
+  /** The log records so far. An item is written only after all log records before it are durable. */
   recordsSeen = 0;
   recordsDurable = 0;
   readonly #options: RingWriterOptions;
   #tasks: Task[] = [];
-  /** How many bytes of memory the waiting tasks keep from being freed. */
   #taskBytes = 0;
-  /** The value that `recordsSeen` had when the running task was added. Null if no task is running. */
+  /** `needs` of the running task, or null. */
   #needs: number | null = null;
   #segment = 0;
   #segmentBytes = 0;
@@ -117,7 +113,6 @@ export class RingWriter {
   #waitingBytes = 0;
   #groups: Group[] = [];
   #file: { readonly segment: number; readonly file: number } | null = null;
-  /** While this is above 0, another thread does the writes. Each write reduces it by 1. */
   #asyncWrites = 0;
   #timer: NodeJS.Timeout | null = null;
   #writing: Promise<void> | null = null;
@@ -134,9 +129,8 @@ export class RingWriter {
   }
 
   /**
-   * Calls `run` a little later, in a batch with other tasks, because code runs many times faster if the processor has just run the same
-   * code. `run` can write items.
-   * @param bytes how much memory can be freed only after `run` has been called
+   * Calls `run` later, together with other tasks, because code runs many times faster while it is in the processor's caches.
+   * `bytes` is the memory that `run` holds until then.
    */
   protected later(bytes: number, run: () => void): void {
     if (this.#stopped) return;
@@ -157,7 +151,6 @@ export class RingWriter {
     this.#needs = null;
   }
 
-  /** @param bytesMax the item is not larger than this */
   protected write(bytesMax: number, encode: Encode): void {
     if (this.#tasks.length > 0) this.#catchUp();
     if (this.#stopped) return;
@@ -199,7 +192,7 @@ export class RingWriter {
     }
   }
 
-  /** Puts the item into the buffer, after the waiting items, and returns its size. */
+  /** Puts the item after the waiting items, and returns its size. */
   #encode(bytesMax: number, encode: Encode): number {
     const needed = this.#waitingBytes + bytesMax;
     if (needed > this.#buffer.length) {
@@ -256,7 +249,6 @@ export class RingWriter {
     if (performance.now() - began > FAST_WRITE_MS) this.#asyncWrites = WRITES_AFTER_SLOW_WRITE;
   }
 
-  /** Removes what has been written from the buffer. */
   #forget(bytes: number): void {
     const rest = this.#buffer.subarray(bytes, this.#waitingBytes);
     this.#waitingBytes = rest.length;
@@ -294,7 +286,6 @@ export class RingWriter {
     if (this.#timer !== null) clearTimeout(this.#timer);
     await this.#writing;
     this.#buffer = Buffer.alloc(0);
-    // Ignore errors, because nothing more will be written.
     orNull(() => this.#closeFile());
   }
 }

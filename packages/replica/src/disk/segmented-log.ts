@@ -5,8 +5,8 @@ import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
 import { DamageError } from "@bft/core";
 import { afterwards, type Work } from "@bft/net";
-import { numbersIn, readIfThere } from "../text.js";
-import { type Durability, FileLog, type LogRecords, readLog, syncFolder } from "./durable-log.js";
+import { numbersIn, readIfThere, syncFolder } from "../text.js";
+import { type Durability, FileLog, type LogRecords, readLog } from "./durable-log.js";
 import { encodeGroup } from "./group-file.js";
 import { bootId } from "./machine-clock.js";
 
@@ -20,7 +20,7 @@ function firstRecord(before: LogPlace): Uint8Array {
   return Buffer.from(JSON.stringify(before));
 }
 
-/** The records of several segments, without the first record of each. They stay on the disk until they are needed. */
+/** Leaves out the first record of each segment. */
 function joined(segments: readonly LogRecords[]): LogRecords {
   return {
     count: segments.reduce((sum, { count }) => sum + count - 1, 0),
@@ -34,16 +34,8 @@ function joined(segments: readonly LogRecords[]): LogRecords {
   };
 }
 
-interface OpenedLog {
-  readonly log: SegmentedLog;
-  readonly records: LogRecords;
-  readonly tornBytes: number;
-  /** True if the power might have failed, and destroyed records that were not synced. */
-  readonly powerFailed: boolean;
-}
-
 export function createLog(folder: string): void {
-  // Create `protocol.end` first, because a log without it counts as damaged.
+  // `protocol.end` comes first, because a log without it counts as damaged.
   const end = openSync(join(folder, LOG_END), "w", 0o600);
   writeLogEnd(end, { seq: 0, bytes: 0, boot: bootId() });
   fsyncSync(end);
@@ -71,10 +63,10 @@ export class SegmentedLog {
   }
 
   /**
-   * Checks the records since checkpoint `from`, and deletes older segments. @throws DamageError if the log is damaged. In that
-   * case, no segment is deleted.
+   * Checks the records since checkpoint `from`, and deletes older segments. With `powerFailed`, unsynced records might be lost.
+   * @throws DamageError before any segment is deleted
    */
-  static open(folder: string, from: number, durability: Durability): OpenedLog {
+  static open(folder: string, from: number, durability: Durability) {
     const segments = segmentsIn(folder);
     const last = segments.at(-1);
     if (last === undefined) throw new DamageError("its log is missing");
@@ -95,13 +87,12 @@ export class SegmentedLog {
       place = JSON.parse(`${before}`) as LogPlace;
     }
     for (const seq of segments) if (seq < from) rmSync(segmentPath(folder, seq));
-    // A crash can leave an unfinished segment behind.
     for (const name of readdirSync(folder)) if (name.endsWith(".log.new")) rmSync(join(folder, name));
-    // Sync the folder, because the previous process might have been killed before the name of its last segment was durable.
+    // The previous process might have been killed before the name of its last segment was durable.
     syncFolder(folder);
     const segment = FileLog.open(segmentPath(folder, last), durability);
     const log = new SegmentedLog(folder, durability, openSync(join(folder, LOG_END), "r+"), segment, last);
-    // The log is in use again, and a power failure could destroy records. So replace the mark `CLOSED` with the boot id.
+    // Replace `CLOSED` by the boot id, because a power failure can now destroy records again.
     if (end.boot === CLOSED) log.#moveEnd(true);
     const powerFailed = end.boot !== CLOSED && (end.boot === null || end.boot !== bootId());
     return { log, records: joined(read), tornBytes, powerFailed };
@@ -113,7 +104,7 @@ export class SegmentedLog {
     });
   }
 
-  /** Before you call this, sync all earlier records. Otherwise, a crash could lose those records but keep the new segment. */
+  /** First sync all earlier records. Otherwise, a crash could lose them but keep the new segment. */
   async begin(seq: number, records: readonly Uint8Array[]): Promise<void> {
     if (seq <= this.#seq) throw new RangeError(`checkpoint ${seq} cannot follow checkpoint ${this.#seq}`);
     const first = firstRecord({ seq: this.#seq, bytes: this.#segment.durableBytes });
@@ -144,27 +135,25 @@ export function segmentsIn(folder: string): number[] {
   return numbersIn(readdirSync(folder), /^protocol-(\d+)\.log$/);
 }
 
-/** A position in the log: `bytes` is the offset in the segment that follows the checkpoint at `seq`. */
-export type LogPlace = Readonly<{ seq: number; bytes: number }>;
+/** An offset in the segment that follows the checkpoint at `seq`. */
+type LogPlace = Readonly<{ seq: number; bytes: number }>;
 
 /**
- * This file says how far the log is known to be synced. Without it, lost records would look like an unfinished write. The file is
- * written after each sync of the log, but is not synced itself. After a power failure, the recorded position can be too early,
- * but never too late. The file contains a CRC-32 of all the bytes after it (4 bytes), a sequence number (6 bytes), an offset (6
- * bytes) and the machine's boot id (36 bytes), or `CLOSED`.
+ * This file says how far the log is synced. Without it, lost records would look like an unfinished write. The file itself is
+ * not synced, so after a power failure its position can be too early, but never too late.
+ * Layout: CRC-32 of the rest (4 bytes), sequence number (6), offset (6), and the machine's boot id or `CLOSED` (36).
  */
 const LOG_END = "protocol.end";
 const SEQ_AT = 4;
 const BYTES_AT = 10;
 const BOOT_AT = 16;
 const BYTES = BOOT_AT + 36;
-/** Replaces the boot id once the log is closed and everything in it is synced. */
+/** Means that everything in the log is synced. */
 const CLOSED = "closed";
 
-/** @param boot null if the machine has no boot id */
 type LogEnd = LogPlace & { readonly boot: string | null };
 
-/** Overwrites the file in place. The file is smaller than a disk sector, so a crash can't leave it partly written. */
+/** The file is smaller than a disk sector, so a crash can't leave it partly written. */
 export function writeLogEnd(file: number, { seq, bytes, boot }: LogEnd): void {
   const end = Buffer.alloc(BYTES);
   end.writeUIntBE(seq, SEQ_AT, 6);
@@ -174,13 +163,12 @@ export function writeLogEnd(file: number, { seq, bytes, boot }: LogEnd): void {
   writeSync(file, end, 0, BYTES, 0);
 }
 
-/** @param present the machine's boot id, or null if unknown @throws DamageError if the file is unusable */
 export function readLogEnd(folder: string, durability: Durability, present = bootId()): LogEnd {
   const file = readIfThere(join(folder, LOG_END));
   if (file?.length !== BYTES || crc32(file.subarray(SEQ_AT)) !== file.readUInt32BE(0))
     throw new DamageError(`${LOG_END} is missing or damaged`);
   const boot = file.toString("latin1", BOOT_AT).replaceAll("\0", "") || null;
-  // After a reboot, a buffered log might have lost records. This does not count as damage.
+  // After a reboot, a buffered log might have lost records, which is not damage.
   if (durability === "buffered" && boot !== present && boot !== CLOSED) return { seq: 0, bytes: 0, boot };
   return { seq: file.readUIntBE(SEQ_AT, 6), bytes: file.readUIntBE(BYTES_AT, 6), boot };
 }

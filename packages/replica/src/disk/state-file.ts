@@ -26,15 +26,14 @@ const DIGEST_LENGTH = 64;
 const BYTES_BETWEEN_SYNCS = 4 << 20;
 
 export interface WrittenState {
-  /** The sequence number of the last batch in the state. */
   readonly seq: number;
   readonly root: Snapshot;
-  /** Records that the file contains before the state. */
+  /** Records before the state. */
   readonly head?: readonly Uint8Array[];
   readonly signal?: AbortSignal;
 }
 
-/** Replaces the file atomically, and returns its size. @throws the system's error, or `signal.reason` */
+/** Replaces the file atomically, and returns its size. */
 export async function writeState(path: string, { seq, root, head = [], signal }: WrittenState): Promise<number> {
   const unnamed = `${path}.new`;
   const file = await open(unnamed, "w", 0o600);
@@ -58,7 +57,7 @@ export async function writeState(path: string, { seq, root, head = [], signal }:
     await append([Buffer.from(JSON.stringify({ seq, entries: sizeOf(root), ...(digests !== null && { digests }) }))]);
     await file.datasync();
   } catch (error) {
-    // Free the space, because the disk might be full.
+    // The disk might be full.
     rmSync(unnamed, { force: true });
     throw error;
   } finally {
@@ -70,10 +69,7 @@ export async function writeState(path: string, { seq, root, head = [], signal }:
   return bytes;
 }
 
-interface EncodedLeaf {
-  readonly leaf: Leaf;
-  readonly encoded: Uint8Array;
-}
+type EncodedLeaf = Readonly<{ leaf: Leaf; encoded: Uint8Array }>;
 
 function* leafGroups(root: Snapshot): Generator<readonly EncodedLeaf[]> {
   let group: EncodedLeaf[] = [];
@@ -96,23 +92,16 @@ export function* entryGroups(root: Snapshot): Generator<readonly Entry[]> {
     yield group.flatMap(({ leaf: { keys, values } }) => keys.map((key, i) => [key, values[i] as string] as const));
 }
 
-/** `digests` contains the digests of all leaves, from left to right. Earlier releases did not write them. */
+/** `digests` are those of all leaves, from left to right. Earlier releases did not write them. */
 const endSchema = v.object({ seq: natural, entries: natural, digests: v.optional(v.string(), "") });
 
-interface ReadState {
-  readonly seq: number;
-  readonly root: Snapshot;
-  /** Size of the file. */
-  readonly bytes: number;
-}
+/** `bytes` is the size of the file. */
+type ReadState = Readonly<{ seq: number; root: Snapshot; bytes: number }>;
 
 /** The first record of a group lists each leaf's first key and size. The other records are the encoded leaves. */
 const leavesSchema = v.object({ leaves: v.array(v.tuple([v.string(), natural])) });
 
-/**
- * Reads a state that this replica has saved. The replica trusts the tree and the digests in it, because building them again would
- * take many times as long as reading the file. @throws DamageError if the file is incomplete or damaged
- */
+/** Trusts the tree and the digests in the file, because building them again takes many times as long as reading. */
 export function readOwnState(path: string): ReadState | null {
   const stored: StoredLeaf[] = [];
   const state = readWith(path, 0, (_, about, encoded) => {
@@ -130,11 +119,7 @@ export function readOwnState(path: string): ReadState | null {
   return { seq, root, bytes };
 }
 
-/**
- * Reads a state from an untrusted file. Returns null if there is no file.
- * @param heads the number of records before the state
- * @throws DamageError if the file is incomplete or damaged
- */
+/** Reads an untrusted file, which has `heads` records before the state. @throws DamageError */
 export function readState(path: string, heads = 0): (ReadState & { readonly head: readonly Buffer[] }) | null {
   const state = readWith(path, heads, (root, _, encoded) => withEntries(root, encoded.flatMap(entriesIn).flat()));
   if (state !== null && sizeOf(state.root) !== state.entries) throw new DamageError("the saved state is incomplete");
@@ -143,7 +128,6 @@ export function readState(path: string, heads = 0): (ReadState & { readonly head
 
 type AddLeaves = (root: Snapshot, about: v.InferOutput<typeof leavesSchema>["leaves"], encoded: readonly Buffer[]) => Snapshot;
 
-/** Reads the file piece by piece, because it can be larger than the largest buffer. */
 function readWith(path: string, heads: number, addLeaves: AddLeaves) {
   if (!existsSync(path)) return null;
   using file = new GroupFile(path);
@@ -168,7 +152,6 @@ function readWith(path: string, heads: number, addLeaves: AddLeaves) {
   return { head, root, ...last, bytes: file.bytes };
 }
 
-/** @throws DamageError unless these bytes are a leaf */
 export function entriesIn(encoded: Uint8Array): readonly Entry[] {
   const node = decodeNode(encoded);
   if (!node.ok || node.message.kind !== "leaf") throw new DamageError("the saved state cannot be read");
@@ -176,7 +159,7 @@ export function entriesIn(encoded: Uint8Array): readonly Entry[] {
   return keys.map((key, i) => [key, values[i] as string]);
 }
 
-/** @param flat keys and values in turn, which is how earlier releases wrote the entries */
+/** `flat` has keys and values in turn, as earlier releases wrote them. */
 function withEntries(root: Snapshot, flat: readonly unknown[]): Snapshot {
   const keys: string[] = [];
   const values: string[] = [];

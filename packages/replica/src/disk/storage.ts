@@ -13,10 +13,11 @@ import {
   type SessionId,
 } from "@bft/core";
 import { afterwards, type DurableLog, type Work } from "@bft/net";
-import { type Durability, syncFolder } from "./durable-log.js";
+import { syncFolder } from "../text.js";
+import type { Durability } from "./durable-log.js";
 import { makesRoom } from "./ring.js";
 import { SegmentedLog, segmentPath, segmentsIn } from "./segmented-log.js";
-import { readOwnState, type WrittenState, writeState } from "./state-file.js";
+import { readOwnState, writeState } from "./state-file.js";
 
 const STATE = "state";
 const FETCHED_STATE = /^fetched-(\d+)$/;
@@ -25,17 +26,14 @@ export interface OpenedStorage<Recovered> {
   readonly storage: Storage;
   readonly saved: SavedState;
   readonly recovered: Recovered;
-  /** Size of the unfinished last write, which was removed. 0 if the last write was complete. */
+  /** The size of an unfinished last write, which was removed. */
   readonly tornBytes: number;
 }
 
-/**
- * The state is saved when the size of the new records reaches this fraction of the state's size. Large states are therefore saved
- * less often.
- */
+/** The state is saved when the new records reach this fraction of its size. */
 const SAVE_AT_PART = 1 / 8;
 const SAVE_AT_CHECKPOINTS = 64;
-/** After a restart, the replica must repeat everything that it executed since the last save. */
+/** A restart repeats everything that was executed since the last save. */
 const SAVE_AT_EXECUTED_MS = 2_000;
 
 export interface StorageOptions {
@@ -43,26 +41,26 @@ export interface StorageOptions {
   readonly durability: Durability;
   readonly executedMs: () => number;
   readonly onError: (error: unknown) => void;
-  /** Returns the state to start from if none was saved: this cluster's first state, or one from an earlier cluster. By default, the state is empty. */
+  /** Returns the state to start from if none was saved. By default, that state is empty. */
   readonly initial?: () => SavedState["state"];
-  /** The sequence number after which the cluster began. The logs of earlier releases can begin there. */
+  /** The sequence number at the last change of the members. The logs of earlier releases can begin there. */
   readonly start?: number;
-  /** The size of the last state that the replica saved in an earlier cluster. */
+  /** The size of the state that the replica saved before the members changed. Counts as `stateBytes` until the next save. */
   readonly earlierBytes?: number;
-  /** True if the replica has forgotten its own votes, and the log doesn't record that yet. `onLossWritten` is called once the log records the loss. */
+  /** True if the replica has forgotten its votes, and the log doesn't say so yet. */
   readonly lost?: boolean;
+  /** Called once the log says that the votes are forgotten. */
   readonly onLossWritten?: () => void;
-  /** Called whenever a state has been saved. */
   readonly onSaved?: () => void;
 }
 
-/** The folder of a replica's log. The core describes each change to the folder as a `LogChange`, and this class carries the change out. */
+/** The folder of a replica's log. Carries out the changes that core/src/disk/log.ts describes. */
 export class Storage implements DurableLog {
   readonly #options: StorageOptions;
   readonly #log: SegmentedLog;
   #mustWriteLoss: boolean;
   stateBytes: number;
-  /** Each save resets these three values. After a restart, `#recordBytes` includes the records that are already in the log. */
+  /** Each save resets these three values. */
   #recordBytes = 0;
   #checkpoints = 0;
   #executedMs = 0;
@@ -70,10 +68,7 @@ export class Storage implements DurableLog {
   readonly #closing = new AbortController();
   waitedMs = 0;
 
-  /**
-   * Calls `recover` with the saved data and the number of records.
-   * @throws DamageError if a file is damaged, the errors of `recover`, or a system error. The log is then closed, but not deleted.
-   */
+  /** @throws DamageError, a system error, or the errors of `recover` */
   static open<Recovered>(
     options: StorageOptions,
     recover: (saved: SavedState, records: number) => Recovered,
@@ -85,9 +80,10 @@ export class Storage implements DurableLog {
     const { log, records, tornBytes, powerFailed } = SegmentedLog.open(folder, state?.seq ?? first, durability);
     try {
       const begins = state === null ? initial() : { seq: state.seq as SeqNum, root: state.root };
-      const saved = { state: begins, records, lost, powerFailed, session: newSession() };
+      const session = randomInt(1, 2 ** 48 - 1) as SessionId;
+      const saved = { state: begins, records, lost, powerFailed, session };
       const storage = new Storage(options, state?.bytes ?? options.earlierBytes ?? 0, log);
-      // Count the records from before the restart, or the log of a replica that often restarts could grow forever.
+      // Count the old records too, or the log of a replica that often restarts could grow forever.
       storage.#recordBytes = records.bytes;
       return { storage, saved, recovered: recover(saved, records.count), tornBytes };
     } catch (error) {
@@ -168,20 +164,18 @@ export class Storage implements DurableLog {
   }
 
   async #saveState({ seq, root, isFetched }: Extract<LogChange, { kind: "save-state" }>): Promise<void> {
-    // The log can't rebuild a fetched state. So always write such a state: after the running save, and even if the replica stops.
+    // Let the running save finish first. Otherwise, its older state could replace the state fetched from other replicas.
     if (isFetched) await this.#saving;
+    const { folder, executedMs } = this.#options;
     this.#recordBytes = 0;
     this.#checkpoints = 0;
-    this.#executedMs = this.#options.executedMs();
-    const state: WrittenState = isFetched ? { seq, root } : { seq, root, signal: this.#closing.signal };
-    this.stateBytes = await this.#writeState(isFetched ? `fetched-${seq}` : STATE, state);
-  }
-
-  async #writeState(name: string, state: WrittenState): Promise<number> {
-    const { folder } = this.#options;
+    this.#executedMs = executedMs();
+    // The log can't rebuild a fetched state, so `close` must not abort that save.
+    const state = isFetched ? { seq, root } : { seq, root, signal: this.#closing.signal };
     for (;;)
       try {
-        return await writeState(join(folder, name), state);
+        this.stateBytes = await writeState(join(folder, isFetched ? `fetched-${seq}` : STATE), state);
+        return;
       } catch (error) {
         if (!makesRoom(folder, error)) throw error;
       }
@@ -193,7 +187,7 @@ function useFetched(folder: string, seq: number): undefined {
   syncFolder(folder);
 }
 
-/** Cleans up after a crash: installs a fetched state that the log already needs, and deletes other fetched or unfinished states. */
+/** After a crash, installs a fetched state that the log already needs, and deletes other fetched or unfinished states. */
 function finishSaving(folder: string): void {
   const segments = segmentsIn(folder);
   for (const name of readdirSync(folder)) {
@@ -203,11 +197,7 @@ function finishSaving(folder: string): void {
   }
 }
 
-function newSession(): SessionId {
-  return randomInt(1, 2 ** 48 - 1) as SessionId;
-}
-
-/** Returns only the files of a log, because earlier releases kept the first log in the replica's folder, among other files. */
+/** Leaves out unrelated files. Earlier releases put the first log directly into the replica's folder, which has such files. */
 export function logFilesIn(folder: string): readonly string[] {
   return readdirSync(folder).filter((name) =>
     /^(state|protocol\.end|known-to-be-new|fetched-\d+|protocol-\d+\.log)(\.new)?$/.test(name),

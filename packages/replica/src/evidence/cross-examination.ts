@@ -8,8 +8,8 @@ import { mergedByTime } from "../trace/merge.js";
 import type { FoundProof } from "./proofs.js";
 
 /**
- * Compares the messages in all recordings, because a liar can send a different message to each replica. Reads the messages in
- * chronological order, because `EvidenceBook` remembers only recent ones.
+ * Compares the messages in all recordings, because a liar can send a different message to each replica. The order is
+ * chronological, because `EvidenceBook` remembers only recent messages.
  */
 export function crossExamine(dir: string, config: ClusterConfig) {
   const paths = new ClusterPaths(dir);

@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
-import type { ClientMessage, SignedOf } from "@bft/core";
+import { type ClientMessage, type Ports, type SignedOf, toHex } from "@bft/core";
 import { type ProofRefusal, type ProofVerdict, type SignedBytes, verifyProof } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
 import { type PublicKeys, sha256 } from "@bft/net";
@@ -10,29 +10,23 @@ import { orNull } from "../errors.js";
 import { namesIn, natural, readJson, replaceFile } from "../text.js";
 import { beginningOf } from "../trace/packing.js";
 
-/** Enough for two frames of 8 MiB. Base64 turns three bytes into four. */
+/** Enough for two frames of 8 MiB in base64. */
 export const PROOF_BYTES_MAX = 24 << 20;
 
-/** We don't use Valibot's check for base64, because its regular expression overflows the stack on strings of several megabytes. */
+/** Valibot's own check for base64 overflows the stack on strings of several megabytes. */
 const base64 = v.pipe(
   v.string(),
   v.check((text) => Buffer.from(text, "base64").toString("base64") === text, "expected base64"),
   v.transform((text) => new Uint8Array(Buffer.from(text, "base64"))),
 );
-const signedBytes = v.object({
-  /** For human readers only. The check ignores this field. */
-  kind: v.string(),
-  payload: base64,
-  signature: base64,
-});
+const signedBytes = v.object({ kind: v.string(), payload: base64, signature: base64 });
 
-/** The JSON file of a proof (docs/evidence.md). Anyone with the cluster's public keys can check it. */
+/** The file of a proof (docs/evidence.md). `rule` and `kind` are only for people, and the check ignores them. */
 const proofFileSchema = v.object({
   version: v.literal(1),
   clusterId: v.string(),
   protocol: v.string(),
   accused: natural,
-  /** The rule that the two messages break when taken together. Only for human readers. */
   rule: v.string(),
   first: signedBytes,
   second: signedBytes,
@@ -60,23 +54,23 @@ export function proofText({ accused, rule, first, second }: FoundProof, { cluste
   return `${JSON.stringify(file, null, 2)}\n`;
 }
 
-/** The text can come from an untrusted source. @param keys slow to load, so load them once if you check many proofs */
+/** The text can be hostile. `keys` are slow to load, so pass them if you check many proofs. */
 export function verifyProofText(text: string, config: ClusterConfig, keys = publicKeysOf(config)): ProofFileVerdict {
   if (text.length > PROOF_BYTES_MAX) return { ok: false, reason: "too-large" };
   const proof = readJson(proofFileSchema, text);
   if (proof === null) return { ok: false, reason: "not-a-proof-file" };
   if (proof.clusterId !== config.clusterId || proof.protocol !== config.protocol) return { ok: false, reason: "other-cluster" };
-  return verifyProof(proof, {
-    protocol: protocolNamed(config.protocol),
-    replicas: config.replicas.length,
-    verify: keys.verifyMessage,
-  });
+  return verdictOn(proof, config, keys.verifyMessage);
 }
 
-/** Without this limit, a persistent liar could fill the disk. */
+export function verdictOn(pair: Omit<FoundProof, "rule">, config: ClusterConfig, verify: Ports["verify"]): ProofVerdict {
+  return verifyProof(pair, { protocol: protocolNamed(config.protocol), replicas: config.replicas.length, verify });
+}
+
+/** Without this limit, a liar could fill the disk. */
 const PROOFS_PER_REPLICA_MAX = 100;
 
-/** This many bytes at the start of a proof file include the cluster's id. */
+/** The cluster's id is within this many bytes of the start of a proof file. */
 const BEGINNING_BYTES = 200;
 
 const NAME = /^replica-\d{1,5}-[a-z-]+-[0-9a-f]{12}\.json$/;
@@ -87,10 +81,11 @@ export interface KeptProof extends Omit<Extract<ProofVerdict, { ok: true }>, "ok
   readonly foundAtMs: number;
 }
 
-/** The proofs found in one cluster, one per file. The same proof always gets the same file name. */
+/** One file per proof. The same proof always gets the same file name. */
 export class EvidenceFolder {
   readonly #folder: string;
   readonly #config: ClusterConfig;
+  /** The replicas against which the folder has the maximum number of proofs. */
   readonly #sufficient = new Set<number>();
 
   constructor(folder: string, config: ClusterConfig) {
@@ -98,10 +93,7 @@ export class EvidenceFolder {
     this.#config = config;
   }
 
-  /**
-   * Returns null if the folder already has the maximum number of proofs against the replica, or if the cluster doesn't sign its
-   * messages. @throws a system error
-   */
+  /** Returns the file. Returns null if there are enough proofs against the replica, or if messages are unsigned. */
   keep(proof: FoundProof): string | null {
     if (this.#config.auth === "none") return null;
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
@@ -110,12 +102,11 @@ export class EvidenceFolder {
     const file = join(this.#folder, name);
     if (names.includes(name)) return file;
     if (this.#isEnough(againstIn(names, proof.accused), proof.accused)) return null;
-    // Write atomically, because readers must never see half a proof, and other processes might write the same proof.
     replaceFile(file, proofText(proof, this.#config));
     return file;
   }
 
-  /** Counts only this cluster's proofs, because another replica might have had the id `accused` in an earlier cluster (docs/adr/0077). */
+  /** Counts only this cluster's proofs, because an id can pass to another replica when the members change (docs/adr/0077). */
   #isEnough(names: readonly string[], accused: number): boolean {
     if (this.#sufficient.has(accused)) return true;
     if (names.length < PROOFS_PER_REPLICA_MAX) return false;
@@ -125,7 +116,7 @@ export class EvidenceFolder {
     return isEnough;
   }
 
-  /** Keeps a proof from an untrusted source if it is valid. @param foundAtMs when it was found, for display */
+  /** Keeps a proof from an untrusted source if it is valid. */
   keepText(text: string, foundAtMs: number): void {
     const proof = verifyProofText(text, this.#config).ok ? readJson(proofFileSchema, text) : null;
     const file = proof === null ? null : this.keep(proof as FoundProof);
@@ -137,7 +128,7 @@ export class EvidenceFolder {
     return this.#names().flatMap((name) => this.#read(name, keys) ?? []);
   }
 
-  /** Looks for only one valid proof against each replica. Checking all proofs would delay a replica's start. */
+  /** Checks only one proof against each replica, because checking all would delay a replica's start. */
   convicted(): readonly number[] {
     const names = this.#names();
     if (names.length === 0) return [];
@@ -171,18 +162,14 @@ function againstIn(names: readonly string[], accused: number): readonly string[]
 
 /** The name doesn't depend on the order of the two messages. */
 function nameOf({ accused, rule, first, second }: FoundProof): string {
-  const both = [first, second].map(({ signature }) => Buffer.from(signature).toString("hex")).sort();
+  const both = [toHex(first.signature), toHex(second.signature)].sort();
   return `replica-${accused}-${rule}-${sha256(Buffer.from(both.join())).slice(0, 12)}.json`;
 }
 
-/**
- * A replica lies if it gives two different replies to the same request. To notice this, a client remembers each replica's replies
- * to this many recent requests. The limit is twice a client's default window. That is usually enough, because the two replies
- * arrive soon after each other.
- */
+/** A client remembers the replies to this many requests. That suffices, because contradictory replies arrive close together. */
 const REQUESTS_MAX = 128;
 
-/** Pass a client's verified messages to the returned function. It stores a proof if a replica gives contradictory answers. */
+/** The returned function takes a client's verified messages. It keeps a proof if a replica contradicts its own reply. */
 export function replyComparison(folder: string, config: ClusterConfig): (signed: SignedOf<ClientMessage>) => void {
   // Without signatures, an answer proves nothing to others.
   if (config.auth !== "signatures") return () => undefined;
@@ -190,7 +177,7 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
   /** Each replica's first reply to each request, by timestamp. Null once the replica has contradicted that reply. */
   const firstReplies = config.replicas.map(() => new Map<number, FoundProof["first"] | null>());
   return ({ kind, signer, message, payload, signature }) => {
-    // Correct answers to an unordered read can differ, so they prove nothing.
+    // Correct answers to an unordered read can differ.
     if (message.kind !== "reply" || signer.role !== "replica" || !message.ordered) return;
     const replies = firstReplies[signer.id];
     const first = replies?.get(message.timestamp);
@@ -203,14 +190,10 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
     }
     const pair = { accused: signer.id, first, second };
     // The client has already verified both signatures.
-    const verdict = verifyProof(pair, {
-      protocol: protocolNamed(config.protocol),
-      replicas: config.replicas.length,
-      verify: () => true,
-    });
+    const verdict = verdictOn(pair, config, () => true);
     if (!verdict.ok) return;
     replies.set(message.timestamp, null);
-    // Ignore errors, because the client can continue without the proof.
+    // The client can continue without the proof.
     orNull(() => evidence.keep({ ...pair, rule: verdict.rule }));
   };
 }

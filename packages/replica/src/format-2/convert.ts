@@ -3,19 +3,19 @@ import { join } from "node:path";
 import { continuedAfter, DamageError, type Service } from "@bft/core";
 import * as v from "valibot";
 import { type ClusterConfig, type KeptSettings, keptSettingsSchema } from "../cluster/config.js";
-import { givenPorts } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { firstServiceOf } from "../cluster/service.js";
-import { readWholeLog, syncFolder } from "../disk/durable-log.js";
+import { readWholeLog } from "../disk/durable-log.js";
 import { segmentPath, segmentsIn } from "../disk/segmented-log.js";
 import { ClusterError, orNull, reasonOf } from "../errors.js";
+import { givenPorts } from "../ports.js";
 import { lockHolder } from "../processes/lock.js";
 import { type Backup, restoreBackup } from "../succession/backup.js";
-import { jsonOf, textIfThere } from "../text.js";
+import { jsonOf, syncFolder, textIfThere } from "../text.js";
 import { readTables } from "./lmdb.js";
 import { ReplayedState } from "./log.js";
 
-/** The format of the first release. Its clusters cannot run any more, but a new cluster can continue with their data. */
+/** The format of the first release. */
 const FORMAT = 2;
 
 const configSchema = v.object({
@@ -27,15 +27,15 @@ const configSchema = v.object({
 });
 
 /**
- * If the folder contains a cluster of the first release, replaces it by a new one with the same data, settings and ports. Returns the
- * folder with the old files, or null if there was nothing to convert. All replicas must be down. @throws ClusterError
+ * Replaces a cluster of the first release by a new one with the same data, settings and ports. Returns the folder with the old
+ * files, or null if there was nothing to convert.
  */
 export async function convertFormat2(dir: string): Promise<string | null> {
   const paths = new ClusterPaths(dir);
   const { converted } = paths;
   if (!existsSync(paths.dir)) return null;
   const json = jsonOf(textIfThere(paths.config) ?? "");
-  // After a crash, the new cluster might already be complete. Then only the files have to be moved.
+  // After a crash, the new cluster might already be complete.
   if (!existsSync(new ClusterPaths(converted).config)) {
     const old = v.safeParse(configSchema, json);
     if (!old.success) return null;
@@ -53,7 +53,7 @@ export async function convertFormat2(dir: string): Promise<string | null> {
       metrics: metrics ? ((await portIfFree(metrics.basePort, replicas.length)) ?? "auto") : undefined,
     });
   }
-  // `moveAll` moves `cluster.json` last. So if `cluster.json` is gone, all old files have already been moved.
+  // `moveAll` moves `cluster.json` last, so all old files have been moved if that file is gone.
   const isMoved = !existsSync(paths.config);
   let number = 1;
   while (existsSync(new ClusterPaths(keptFolder(dir, number)).config)) number += 1;
@@ -67,12 +67,10 @@ export async function convertFormat2(dir: string): Promise<string | null> {
   return kept;
 }
 
-/** The old files stay in the cluster's folder, in format-2, or in format-2-2 and so on if earlier conversions used that name. */
 function keptFolder(dir: string, number: number): string {
   return join(new ClusterPaths(dir).dir, number > 1 ? `format-2-${number}` : "format-2");
 }
 
-/** If another program uses the old ports, the cluster gets new ones. */
 async function portIfFree(basePort: number | undefined, count: number): Promise<number | null> {
   const ports = basePort === undefined ? [] : await givenPorts(basePort, count).catch(() => []);
   return ports[0] ?? null;
@@ -87,7 +85,7 @@ function moveAll(from: string, to: string, isIncluded: (name: string) => boolean
   syncFolder(from);
 }
 
-/** Takes the state of the replica that executed most. It has all answered operations, because more than f replicas executed each of them. */
+/** Takes the state of the replica that executed most. More than f replicas executed each answered operation, so none is lost. */
 function readFormat2(dir: string, json: unknown): Backup {
   const { replicas, clients, ...rest } = json as ClusterConfig;
   const settings = v.safeParse(keptSettingsSchema, { ...rest, clients: clients.length });
@@ -116,7 +114,7 @@ function readFormat2(dir: string, json: unknown): Backup {
   };
 }
 
-/** Returns the state of a replica after everything that it executed, or null if it has lost its disk. @throws DamageError */
+/** Returns null if the replica has lost its disk. */
 function replay(folder: string, settings: KeptSettings, service: Service): ReplayedState | null {
   const segments = orNull(() => segmentsIn(folder)) ?? [];
   if (segments.length === 0) return null;
@@ -128,7 +126,7 @@ function replay(folder: string, settings: KeptSettings, service: Service): Repla
   return state;
 }
 
-/** In the keys of the database, this byte escapes the lowest control characters, including this byte itself. */
+/** In keys, this byte escapes the lowest control characters, and itself. */
 const ESCAPE = 4;
 
 function textOf(key: Buffer): string {

@@ -1,9 +1,6 @@
 import { DamageError } from "@bft/core";
 
-/**
- * Reads the LMDB files in which the first release kept its states. We don't use the LMDB library, because it would add a native module for
- * each system. The offsets follow version 3 of LMDB's data format.
- */
+/** The first release kept its states in LMDB files (data format 3). We read them ourselves, to avoid a native module. */
 const MAGIC = 0xbeef_c0de;
 const META = { magic: 24, pageBytes: 48, root: 136, txn: 152 } as const;
 const PAGE_HEADER = 24;
@@ -12,16 +9,16 @@ const BRANCH = 0x01;
 const LEAF = 0x02;
 /** The value is in pages of its own. */
 const BIG_DATA = 0x01;
-/** The value of a named table describes the table's tree. The number of its root page is at this offset. */
+/** The value of a named table has the number of the table's root page at this offset. */
 const SUB_ROOT = 40;
 const DEPTH_MAX = 64;
 
-/** Returns the entries of each named table, in order. @throws DamageError */
+/** Returns the entries of each named table, in order. */
 export function readTables(bytes: Buffer): ReadonlyMap<string, readonly (readonly [key: Buffer, value: Buffer])[]> {
   try {
     if (bytes.readUInt32LE(META.magic) !== MAGIC) throw new RangeError("not a database");
     const second = bytes.readUInt32LE(META.pageBytes);
-    // The first two pages each describe the database. Use the page with the later transaction.
+    // Each of the first two pages describes the database. The later transaction counts.
     const latest = bytes.readBigUInt64LE(META.txn) >= bytes.readBigUInt64LE(second + META.txn) ? 0 : second;
     const treeAt = (from: Buffer, root: number) => [...entries(bytes, from.readBigUInt64LE(root))];
     const tables = treeAt(bytes, latest + META.root);
@@ -31,7 +28,6 @@ export function readTables(bytes: Buffer): ReadonlyMap<string, readonly (readonl
   }
 }
 
-/** @throws RangeError if a page doesn't exist */
 function* entries(bytes: Buffer, root: bigint, depth = 0): Generator<readonly [key: Buffer, value: Buffer]> {
   // An empty tree has no root.
   if (root === 0xffff_ffff_ffff_ffffn) return;
@@ -52,7 +48,6 @@ function* entries(bytes: Buffer, root: bigint, depth = 0): Generator<readonly [k
   }
 }
 
-/** @throws RangeError if there are fewer bytes */
 function part(bytes: Buffer, from: number, length: number): Buffer {
   if (from + length > bytes.length) throw new RangeError("the file is too short");
   return bytes.subarray(from, from + length);

@@ -22,27 +22,27 @@ const integer = v.pipe(v.union([v.number(), v.bigint()]), v.transform(Number), n
 const bytes = v.instance(Uint8Array);
 const texts = v.array(v.string());
 const claim = v.looseTuple([integer, bytes]);
-/** A request's fields: its code, client, timestamp and operations, whether it is read-only, and `oldest` (see `Command`). */
+/** A request's fields: code, client, timestamp, operations, whether they only read, and `oldest`. */
 const request = v.looseTuple([v.literal(1), integer, integer, texts, v.boolean(), integer]);
 const commands = v.array(v.strictTuple([integer, integer, texts, integer]));
 
-/** A client's request, as the first release executed it. `oldest` is the oldest request for which the client still waited. */
+/** `oldest` is the oldest request for which the client still waited. */
 type Command = readonly [client: number, timestamp: number, operations: readonly string[], oldest: number];
 
-/** What a replica did to its state: it executed a batch, or replaced the state with the state of another replica. */
+/** A replica executed a batch, or installed the state of another replica. */
 type Change = Readonly<{ seq: number } & ({ commands: readonly Command[] } | { state: readonly Entry[] })>;
 
 /** @param installed the sequence number of the latest fetched state */
 type Read = (code: unknown, fields: readonly unknown[], installed: number) => Iterable<Change>;
 
-/** A replica that was far behind logged the fetched leaves of a state under the code `leaves`. The code `leaves + 1` completes that state. */
+/** Records with the code `leaves` contain parts of a fetched state. The code `leaves + 1` completes that state. */
 const LOGS: ReadonlyMap<string, { readonly leaves: number; readonly reader: () => Read }> = new Map([
   ["pbft", { leaves: 7, reader: () => readPbft }],
   ["multipaxos", { leaves: 5, reader: paxosReader }],
   ["raft", { leaves: 4, reader: raftReader }],
 ]);
 
-/** Returns the changes in a replica's log, in order. Some occur twice. @throws DamageError if a record cannot be read */
+/** Some changes occur twice. */
 function* changesIn(protocol: string, records: Iterable<Uint8Array>): Generator<Change> {
   const log = LOGS.get(protocol);
   if (log === undefined) throw new DamageError(`the protocol ${protocol} did not exist in its release`);
@@ -77,7 +77,7 @@ function paxosReader(): Read {
       if (ballot >= (accepted.get(seq)?.ballot ?? 0)) accepted.set(seq, { ballot, value });
     } else if (code === 3) {
       const [seq] = as(v.looseTuple([integer]), fields);
-      // The value can be missing, because a repeated record can be in a later segment than the value.
+      // The value can be missing, because a repeated record can be in a later segment.
       const value = accepted.get(seq)?.value;
       if (value !== undefined) yield { seq, commands: as(commands, decoded(value)) };
     } else if (code === 4) {
@@ -94,7 +94,7 @@ function raftReader(): Read {
     if (code === 2) {
       const [index, term, value, writtenIn] = as(v.looseTuple([integer, integer, bytes, integer]), fields);
       const at = log.findIndex((entry) => entry.index >= index);
-      // Skip a repeated record, because it could otherwise overwrite the newer entry that has replaced it.
+      // A repeated record must not overwrite the entry that has replaced it.
       if (index <= Math.max(executed, installed) || log[at]?.term === term || writtenIn < (log.at(-1)?.writtenIn ?? 0)) return;
       if (at >= 0) log.length = at;
       log.push({ index, term, value, writtenIn });
@@ -122,14 +122,11 @@ function as<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.I
   throw new DamageError(`a record cannot be read: ${result.issues[0].message}`);
 }
 
-/** The operations that the first release knew. It refused all others, so the replay must not execute them. */
+/** The first release refused all other operations, so the replay must not execute them. */
 const OPERATIONS: Readonly<Record<string, RegExp>> = { kv: /^(?:get|set|del|cas|scan)(?: |$)/ };
 
-/** Requests with a timestamp up to `floor` count as executed, and so do the timestamps in `replied`, which is sorted. */
-interface ClientRow {
-  floor: number;
-  replied: number[];
-}
+/** Timestamps up to `floor` count as executed, and so do those in `replied`, which is sorted. */
+type ClientRow = { floor: number; replied: number[] };
 
 /** Repeats what a replica of the first release executed. */
 export class ReplayedState {
@@ -147,7 +144,6 @@ export class ReplayedState {
     this.#load(state);
   }
 
-  /** @throws DamageError if a record cannot be read, or if earlier ones are missing */
   replay(records: Iterable<Uint8Array>): void {
     for (const change of changesIn(this.#settings.protocol, records)) {
       const { seq } = change;
@@ -159,7 +155,7 @@ export class ReplayedState {
     }
   }
 
-  /** Returns the service's data, and for each client the last timestamp, which is all that a new session needs. */
+  /** Returns the service's data, and the last timestamp of each client. */
   snapshot(): Snapshot {
     const tree = new MerkleStore(this.#store.snapshot());
     for (const [client, { floor, replied }] of this.#clients)

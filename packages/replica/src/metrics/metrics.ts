@@ -2,20 +2,16 @@ import { epochOf, viewInEpoch } from "@bft/core";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { ReplicaStatus } from "../admin/status.js";
 
-/** Counters start at 0 when the process starts. Except for processor time, they also start again when the members change. */
 export interface Observed extends ReplicaStatus {
   readonly viewChangesStarted: number;
   readonly viewsEntered: number;
-  /** Pairs of contradictory messages. A correct replica never signs both messages of a pair. */
   readonly evidenceFound: number;
   readonly processStartedAt: number;
   /** How late the timers have fired since the last scrape. */
   readonly loopLagSeconds: { readonly mean: number; readonly p99: number; readonly max: number };
-  /** The free bytes that the replica can use on its file system, and the size of the state when it was last saved. */
   readonly disk: Readonly<Record<"availableBytes" | "stateBytes", number>>;
 }
 
-/** Prometheus only knows numbers, so true becomes 1. */
 type Sample = readonly [...labels: string[], value: number | boolean];
 type Metric = readonly [help: string, read: (observed: Observed) => number | boolean | readonly Sample[], ...labels: string[]];
 
@@ -137,7 +133,7 @@ const TABLE: Readonly<Record<string, Metric>> = {
     ({ disk }) => disk.availableBytes,
   ],
   bft_state_bytes: ["Size of the replicated state when the replica last saved it", ({ disk }) => disk.stateBytes],
-  // These metrics have no `bft_` prefix, so that their names match the default metrics of prom-client.
+  // These names match the default metrics of prom-client.
   process_cpu_seconds_total: ["Processor time of the process, in user and system mode", ({ cpuMs }) => cpuMs / 1000],
   process_resident_memory_bytes: ["Resident memory of the process", ({ memory }) => memory.residentBytes],
   process_start_time_seconds: ["Start time of the process, since 1970", ({ processStartedAt }) => processStartedAt],
@@ -169,7 +165,7 @@ const DURATION = {
 
 export const METRICS = [...READ, { ...DURATION, type: "histogram", labels: [] }];
 
-/** Counts all clients together, because each label value creates a new series, and there can be hundreds of clients. */
+/** Counts all clients together, because each label value creates a new series. */
 function rejectionsByPeer(againstPeers: ReplicaStatus["againstPeers"]): Record<string, number> {
   const totals: Record<string, number> = {};
   for (const [peer, reasons] of Object.entries(againstPeers)) {
@@ -189,7 +185,6 @@ export function metricsPage(labels: MetricsLabels) {
     const made = new (type === "counter" ? Counter : Gauge)({ name, help, labelNames, registers: [registry] });
     return (observed: Observed) => {
       made.reset();
-      // `reset` sets a metric without labels to 0. If a metric has labels, `reset` removes all its samples.
       const found = read(observed);
       for (const sample of typeof found === "object" ? found : [[found]])
         made.labels(...sample.slice(0, -1).map(String)).inc(Number(sample.at(-1)));

@@ -6,18 +6,18 @@ import type { ReplicaStatus } from "../admin/status.js";
 import { addressText, bearerOf, isLoopback, listening, portBusy, tokenCheck } from "../ports.js";
 import { type MetricsLabels, metricsPage, type Observed } from "./metrics.js";
 
-/** These limits keep scrapers from slowing down the replica. */
+/** The limits keep scrapers from slowing down the replica. */
 const CONNECTIONS_MAX = 16;
-const PATIENCE_MS = 5000;
+const TIMEOUT_MS = 5000;
 const SERVER_OPTIONS = {
   maxHeaderSize: 8192,
-  headersTimeout: PATIENCE_MS,
-  requestTimeout: PATIENCE_MS,
-  keepAliveTimeout: PATIENCE_MS,
-  connectionsCheckingInterval: PATIENCE_MS,
+  headersTimeout: TIMEOUT_MS,
+  requestTimeout: TIMEOUT_MS,
+  keepAliveTimeout: TIMEOUT_MS,
+  connectionsCheckingInterval: TIMEOUT_MS,
 };
 const NS = 1e9;
-/** At most this many requests are timed at once. Otherwise, requests that this replica never executes would fill the memory. */
+/** At most this many requests are timed at once, because some are never executed. */
 const TIMED_MAX = 10_000;
 const LAG_EVERY_MS = 20;
 
@@ -26,9 +26,9 @@ export type MetricsServer = Awaited<ReturnType<typeof serveMetrics>>;
 export interface MetricsPlace {
   readonly host: string;
   readonly port: number;
-  /** Null if scrapers need no token. `host` must then be a loopback address. */
+  /** Can be null only if `host` is a loopback address. */
   readonly token: string | null;
-  /** What the user can do if the port is not free, as the end of a sentence. */
+  /** What the user can do if the port is not free. */
   readonly remedy: string;
 }
 
@@ -38,7 +38,7 @@ interface Measured {
   readonly whyWaiting: () => string | null;
 }
 
-/** Serves `GET /metrics` and `GET /health`. @throws ClusterError `port-busy` if the port is unavailable */
+/** Serves `GET /metrics` and `GET /health`. */
 export async function serveMetrics(
   { host, port, token, remedy }: MetricsPlace,
   labels: MetricsLabels,
@@ -57,7 +57,7 @@ export async function serveMetrics(
       if (!isToken(bearerOf(request.headers.authorization)))
         return refuse(response.setHeader("www-authenticate", "Bearer"), 401, why);
     } else if (!hosts.includes(request.headers.host ?? "")) {
-      // Refuse other host names. A hostile web page can make its own name point to this address.
+      // A hostile web page can make its own host name point to this address.
       return refuse(response, 403, `use ${url}`);
     }
     const path = request.url?.split("?")[0];
@@ -89,7 +89,7 @@ export async function serveMetrics(
   lag.enable();
   return {
     url,
-    /** Call this with each input before the replica handles it. */
+    /** Call this before the replica handles the input. */
     take(input: Input<MessageBase>): void {
       if (input.kind !== "message" || input.signed.kind !== "request") return;
       const request = requestText(input.signed.message as Request);

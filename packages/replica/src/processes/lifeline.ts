@@ -1,12 +1,11 @@
 import { ClusterPaths } from "../cluster/paths.js";
 import { connected, serveSocket } from "../ports.js";
 
-/** `bft up` keeps this socket open while it runs in the foreground. When the socket closes, the replicas stop. */
+/** `bft up` keeps this socket open while it runs in the foreground. When it closes, the replicas stop. */
 export async function openLifeline(dir: string): Promise<{ close(): Promise<void> }> {
   return serveSocket(new ClusterPaths(dir).lifeline, (socket) => socket.resume());
 }
 
-/** Resolves with null if there is no lifeline. */
 export async function holdLifeline(dir: string, onBroken: () => void): Promise<{ close(): void } | null> {
   const socket = await connected({ path: new ClusterPaths(dir).lifeline });
   if (socket === null) return null;

@@ -7,24 +7,22 @@ import { Worker } from "node:worker_threads";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { bootId } from "../disk/machine-clock.js";
-import { orNull, systemCode } from "../errors.js";
+import { ignoring, orNull } from "../errors.js";
 import { linkAt, openFile, readJson, textIfThere } from "../text.js";
 
 export const identitySchema = v.object({
   pid: v.number(),
-  /** The start time. Its format depends on the system, so use it only for comparisons. */
+  /** Systems reuse process ids, but not with the same start time. The format depends on the system. */
   started: v.string(),
-  /** Identifies the folder of the file, because people copy folders of running clusters. Missing in files of earlier releases. */
+  /** Identifies the file's folder, because people copy folders of running clusters. Missing in earlier releases. */
   folder: v.optional(v.string()),
-  /** Identifies the container and the boot in which `pid` is valid. Missing on macOS and in files of earlier releases. */
+  /** The container and the boot in which `pid` is valid. Missing on macOS and in earlier releases. */
   container: v.optional(v.string()),
   /** The name of a socket next to the file, for processes in other containers. */
   socket: v.optional(v.string()),
 });
-/** Operating systems reuse process ids. The combination of process id and start time is unique. */
 export type ProcessIdentity = v.InferOutput<typeof identitySchema>;
 
-/** Identifies the boot and the namespace of process ids. */
 const CONTAINER = containerOfSelf();
 
 type FoundProcess = Readonly<{ started: ProcessIdentity["started"]; paused: boolean }>;
@@ -39,7 +37,6 @@ export function lookUpProcess(pid: number): FoundProcess | null {
   return process.platform === "linux" ? lookUpLinux(pid) : lookUpByPs(pid);
 }
 
-/** @param path the file that will contain the identity */
 function selfIdentity(path: string): ProcessIdentity {
   const self = lookUpProcess(process.pid);
   if (self === null) throw new Error("the operating system does not know this process");
@@ -49,7 +46,7 @@ function selfIdentity(path: string): ProcessIdentity {
     : { ...identity, container: CONTAINER, socket: `${basename(path)}.${randomUUID().slice(0, 8)}.sock` };
 }
 
-/** Returns null if the process has ended, or if the file at `path` is only a copy of the one that the process wrote. */
+/** Returns null if the process has ended, or if `path` is only a copy of the file that the process wrote. */
 export function lookUpWriter(path: string, holder: ProcessIdentity): FoundProcess | null {
   const { pid, started, folder, socket } = holder;
   if (isElsewhere(holder)) {
@@ -61,7 +58,7 @@ export function lookUpWriter(path: string, holder: ProcessIdentity): FoundProces
   return found?.started === started ? found : null;
 }
 
-/** True if the process runs in another container, so that no signal can reach it. */
+/** True if the process runs in another container, where no signal can reach it. */
 export function isElsewhere({ container }: ProcessIdentity): boolean {
   return container !== undefined && container !== CONTAINER;
 }
@@ -78,11 +75,11 @@ function folderOf(path: string): string {
   return found === undefined ? "" : `${found.dev}:${found.ino}`;
 }
 
-/** Reads /proc/<pid>/stat. Field 3 is the state, field 22 the start time in clock ticks since boot (proc(5)). */
+/** Field 3 is the state, and field 22 the start time (proc(5)). */
 function lookUpLinux(pid: number): FoundProcess | null {
   const stat = textIfThere(`/proc/${pid}/stat`);
   if (stat === null) return null;
-  // The command's name is in parentheses and can contain anything, even spaces.
+  // The command's name is in parentheses, and can contain anything.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   const state = fields[0];
   if (state === "Z" || state === "X") return null;
@@ -91,7 +88,7 @@ function lookUpLinux(pid: number): FoundProcess | null {
 
 /** For macOS, which has no /proc. */
 export function lookUpByPs(pid: number): FoundProcess | null {
-  // ps uses the caller's language and time zone, so set both explicitly.
+  // The format of the start time depends on the language and the time zone.
   const env = { ...process.env, LC_ALL: "C", TZ: "UTC" };
   // ps exits with 1 if there is no such process.
   const line = orNull(() => execFileSync("ps", ["-o", "state=,lstart=", "-p", String(pid)], { encoding: "utf8", env })) ?? "";
@@ -99,17 +96,17 @@ export function lookUpByPs(pid: number): FoundProcess | null {
   return state === "" || state.startsWith("Z") ? null : { started: started.join(" "), paused: state.startsWith("T") };
 }
 
-/** Returns null if a running process holds the lock. @param more extra fields to write to the lock file */
+/** Returns null if a running process holds the lock. The lock file also gets the fields of `more`. */
 export function takeLock(path: string, more: object = {}): Lock | null {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   if (lockHolder(path) !== null) return null;
   const holder = selfIdentity(path);
-  // Open the socket first, because other containers would treat a lock without its socket as abandoned.
+  // Other containers would treat a lock without its socket as abandoned, so the socket comes first.
   const socket = holder.socket === undefined ? null : openProcessSocket(join(dirname(path), holder.socket));
   const text = JSON.stringify({ ...holder, ...more });
   let isHeld = true;
   const release = () => {
-    // Delete only our own lock. The folder might contain another cluster by now, with a lock of another process.
+    // Delete only our own lock, because the folder might contain another cluster by now.
     if (isHeld && textIfThere(path) === text) rmSync(path, { force: true });
     isHeld = false;
     socket?.close();
@@ -119,7 +116,7 @@ export function takeLock(path: string, more: object = {}): Lock | null {
   return null;
 }
 
-/** Returns null if there is no lock or only a copy of one, if its holder has ended, or if a power failure damaged the file. */
+/** Returns null if no running process holds the lock. */
 export function lockHolder(path: string): ProcessIdentity | null {
   return livingHolder(path, textIfThere(path) ?? "");
 }
@@ -130,8 +127,7 @@ function take(path: string, own: string): boolean {
   if (found === null) return create(path, own);
   if (livingHolder(path, found) !== null) return false;
   const { socket } = readJson(identitySchema, found) ?? {};
-  // If the lock's holder has ended, several processes might try to replace the lock file at the same time. A second lock ensures
-  // that only one process does so at a time.
+  // Several processes might try to replace the abandoned lock. A second lock lets only one do so at a time.
   const removal = `${path}.${sha256(Buffer.from(found)).slice(0, 16)}`;
   if (!take(removal, own)) return false;
   try {
@@ -143,20 +139,13 @@ function take(path: string, own: string): boolean {
   }
 }
 
-/**
- * Creates the file together with its content, so that no process ever sees an incomplete file. Returns false if the file already
- * exists.
- */
+/** Returns false if the file exists. No process ever sees an incomplete file. */
 function create(path: string, text: string): boolean {
   // Use a random name, because processes in different containers can have the same process id.
   const unnamed = `${path}.new-${randomUUID()}`;
   try {
     writeFileSync(unnamed, text, { mode: 0o600 });
-    linkSync(unnamed, path);
-    return true;
-  } catch (error) {
-    if (systemCode(error) === "EEXIST") return false;
-    throw error;
+    return ignoring(["EEXIST"], () => linkSync(unnamed, path)) !== null;
   } finally {
     rmSync(unnamed, { force: true });
   }
@@ -168,14 +157,14 @@ function livingHolder(path: string, text: string): ProcessIdentity | null {
 }
 
 /**
- * Opens a socket that shows other containers that this process is alive. They don't see our process id, but can connect to a socket in a
- * shared folder. The system accepts connections for a process until it ends, even while the process is paused or busy.
+ * Processes in other containers don't see our process id, so a socket shows them that we are alive. The system accepts
+ * connections even while this process is paused or busy.
  */
 function openProcessSocket(path: string): { close(): void } {
   if (openPaths.size === 0) process.once("exit", removeAll);
   openPaths.add(path);
   const server = createServer((socket) => socket.destroy()).unref();
-  // Ignore errors: if sockets don't work in this folder, no replica can run here anyway.
+  // If sockets don't work in this folder, no replica can run here anyway.
   server.on("error", () => undefined);
   // In a worker of `node:cluster`, `exclusive` keeps the socket in this process.
   throughFolder(path, (short) => server.listen({ path: short, exclusive: true }));
@@ -191,7 +180,7 @@ function openProcessSocket(path: string): { close(): void } {
 
 const openPaths = new Set<string>();
 
-/** Removes the sockets, because many programs that copy folders fail if they find a socket. */
+/** Runs at exit, because many programs that copy folders fail if they find a socket. */
 function removeAll(): void {
   for (const path of openPaths) rmSync(path, { force: true });
 }
@@ -214,7 +203,7 @@ const PROBE_TIMEOUT_MS = 10_000;
 
 let probe: { readonly worker: Worker; readonly answer: Int32Array } | null = null;
 
-/** Blocks until a worker has tried the socket. Otherwise, all callers would have to be asynchronous, just to support containers. */
+/** Blocks until a worker has tried the socket. Otherwise, all callers would have to be asynchronous. */
 function isProcessSocketOpen(path: string): boolean {
   if (!existsSync(path)) return false;
   if (probe === null) {
@@ -231,7 +220,7 @@ function isProcessSocketOpen(path: string): boolean {
   });
 }
 
-/** Calls `use` with a short alias of `path` in /proc, because socket paths can have only about 100 bytes. Works only on Linux. */
+/** Calls `use` with an alias of `path` in /proc, because socket paths can have only about 100 bytes. */
 function throughFolder<T>(path: string, use: (short: string) => T): T {
   using folder = openFile(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
   return use(`/proc/self/fd/${folder.fd}/${basename(path)}`);

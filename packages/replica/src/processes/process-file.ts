@@ -10,29 +10,26 @@ import { identitySchema, isElsewhere, lookUpWriter, type ProcessIdentity, takeLo
 const REPORT_EVERY_MS = 1000;
 
 const phaseSchema = v.variant("kind", [
-  /** Both numbers are 0 until the replica first reports its progress. */
+  /** Both numbers are 0 until the first report. */
   v.object({ kind: v.literal("starting"), replayed: natural, records: natural }),
   v.object({ kind: v.literal("serving") }),
-  /** The replica had to stop. `why` is one sentence. */
   v.object({ kind: v.literal("failed"), why: v.string() }),
 ]);
 const fileSchema = v.object({
   ...identitySchema.entries,
   phase: phaseSchema,
-  /** `EXECUTION_VERSION` of the replica's code. Files without this field come from version 1. */
+  /** `EXECUTION_VERSION` of the replica's code. */
   execution: v.optional(natural, 1),
-  /** The version of Node.js. Missing in files of earlier releases. */
   node: v.optional(v.string()),
   engine: v.optional(v.string()),
 });
 
 /**
- * Versions of Node.js with the same `ENGINE` give the user's code the same results. `\p{…}`, `toUpperCase` and `normalize` depend on the version of
- * Unicode, and functions such as `Math.pow` on the version of V8. The user's code can't use functions that depend on the locale, such as `Intl`.
+ * Versions of Node.js with the same `ENGINE` give the user's code the same results. Functions such as `toUpperCase` depend on
+ * the version of Unicode, and `Math.pow` on the version of V8.
  */
 export const ENGINE = `Unicode ${process.versions["unicode"] ?? "missing"}, V8 ${/^\d+\.\d+/.exec(process.versions.v8)?.[0]}`;
 
-/** The results of operations can depend on these. */
 const VERSIONS = { execution: EXECUTION_VERSION, node: process.version, engine: ENGINE };
 
 type Phase = v.InferOutput<typeof phaseSchema>;
@@ -42,7 +39,7 @@ export type ReplayProgress = Readonly<{ replayed: number; records: number }>;
 
 export type RunningReplica = NonNullable<ReturnType<typeof replicaProcess>>;
 
-/** `replay` is null unless the replica is replaying its log. If `elsewhere` is true, its process id belongs to another container. */
+/** Returns null if the replica doesn't run. If `elsewhere` is true, `pid` belongs to another container. */
 export function replicaProcess(dir: string, id: number) {
   const file = read(dir, id);
   const found = file === null ? null : lookUpWriter(new ClusterPaths(dir).process(id), file);
@@ -54,23 +51,22 @@ export function replicaProcess(dir: string, id: number) {
   return { ...process, state, replay, elsewhere: isElsewhere(file) } as const;
 }
 
-/** Returns the error that stopped the replica. Null if the replica reported none, for example because a user killed it. */
+/** Returns the error that stopped the replica, if it reported one. */
 export function whyStopped(dir: string, id: number): string | null {
   const phase = read(dir, id)?.phase;
   return phase?.kind === "failed" ? phase.why : null;
 }
 
-/** Returns null if there is no such file, or if another user's replica wrote it. */
+/** Returns null if the file is missing, or if another user's replica wrote it. */
 function read(dir: string, id: number): ProcessFile | null {
   return orNull(() => readJson(fileSchema, readFileSync(new ClusterPaths(dir).process(id), "utf8")));
 }
 
-/** This replica's own `process.json`. It locks the replica's folder and shows how far startup has progressed. */
+/** `process.json` locks the replica's folder, and shows the progress of the start. */
 export class OwnProcessFile {
   readonly #path: string;
   readonly #self: ProcessIdentity;
 
-  /** @throws ClusterError `refused` if another process is already running this replica */
   constructor(path: string) {
     this.#path = path;
     const phase: Phase = { kind: "starting", replayed: 0, records: 0 };
@@ -79,7 +75,7 @@ export class OwnProcessFile {
     this.#self = lock.holder;
   }
 
-  /** Returns the records of `log`. While the caller reads them, `process.json` shows how many of `count` have been replayed. */
+  /** While the caller reads the returned records, `process.json` shows the progress. */
   reporting(log: Iterable<Uint8Array>, count: number): Iterable<Uint8Array> {
     return { [Symbol.iterator]: () => this.#report(log, count) };
   }
@@ -89,7 +85,6 @@ export class OwnProcessFile {
     let replayed = 0;
     for (const record of log) {
       if (performance.now() - reportedAt > REPORT_EVERY_MS) {
-        // Ignore errors, because a replica with an unusable disk stops anyway.
         orNull(() => this.#write({ kind: "starting", replayed, records }));
         reportedAt = performance.now();
       }
@@ -118,10 +113,7 @@ export class OwnProcessFile {
   }
 }
 
-/**
- * All replicas must compute the same results. The results of the user's code also depend on the version of Node.js.
- * @throws ClusterError `refused` if results of this replica could differ from the results of the running replicas
- */
+/** Throws if this replica could compute other results than the running replicas. */
 export function refuseOtherResults(dir: string, id: number, config: ClusterConfig): void {
   for (const other of config.replicas) {
     const running = other.id === id ? null : replicaProcess(dir, other.id);
@@ -137,20 +129,17 @@ export function refuseOtherResults(dir: string, id: number, config: ClusterConfi
   }
 }
 
-/** Replicas compare these values when they connect, because all must compute the same results. Earlier releases compare only `execution`. */
+/** Replicas compare these values when they connect. Earlier releases compare only `execution`. */
 export function resultsDependOn(config: ClusterConfig): { readonly execution: number; readonly engine: string } {
   const isOwn = runsOwnCode(config);
-  return {
-    execution: EXECUTION_VERSION * 65_536 + (isOwn ? majorOf(process.version) : 0),
-    engine: isOwn ? ENGINE : "",
-  };
+  const nodeVersion = isOwn ? majorOf(process.version) : 0;
+  return { execution: EXECUTION_VERSION * 65_536 + nodeVersion, engine: isOwn ? ENGINE : "" };
 }
 
 function runsOwnCode({ module, protocol }: ClusterConfig): boolean {
   return module !== null || isOwnModule(protocol);
 }
 
-/** @param version such as `v22.1.0` */
 function majorOf(version: string): number {
   return Number(/\d+/.exec(version)?.[0]);
 }

@@ -8,10 +8,7 @@ import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { lookUpProcess } from "./lock.js";
 import { type ReplayProgress, type RunningReplica, refuseOtherResults, replicaProcess } from "./process-file.js";
 
-/**
- * Replaying a whole log can take hours. But if there is no progress for 2 minutes, the replica is stuck, because a single record
- * never takes that long.
- */
+/** Replaying a whole log can take hours, but no single record takes this long. */
 const STALLED_AFTER_MS = 120_000;
 const LOOK_EVERY_MS = 250;
 const KILLED_WITHIN_MS = 5000;
@@ -19,17 +16,16 @@ const KILLED_WITHIN_MS = 5000;
 export interface StartOptions {
   readonly dir: string;
   readonly id: number;
-  /** Arguments for `node` to start a replica process. We add `--dir` and `--id`. */
+  /** The arguments for `node`, without `--dir` and `--id`. */
   readonly command: readonly string[];
   readonly onReplay?: (progress: ReplayProgress) => void;
   readonly signal?: AbortSignal;
-  /** Startup fails after this much time without progress. Defaults to 2 minutes. */
   readonly stalledAfterMs?: number;
 }
 
 export interface StartedProcess {
   readonly pid: number;
-  /** If the replica has to fetch its state from the other replicas, this is the reason. Otherwise null. */
+  /** Why the replica has to fetch its state, or null. */
   readonly recovers: string | null;
 }
 
@@ -40,17 +36,12 @@ export async function reportStart(report: StartReport): Promise<void> {
   if (process.connected) await new Promise((resolve) => process.send?.(report, resolve));
 }
 
-/**
- * Resolves when the replica is ready to serve requests. @throws ClusterError `no-such-replica`, `refused` if it is already
- * running, or `start-failed`, and for the same reasons as `loadCluster`
- */
+/** Resolves when the replica is ready to serve requests. */
 export async function startReplica(options: StartOptions): Promise<StartedProcess> {
   const { dir, id } = options;
-  // The cluster could have been deleted or replaced while a dashboard was open.
   const config = await loadCluster(dir);
-  const { replicas } = config;
-  const last = replicas.length - 1;
-  if (replicas[id] === undefined && !existsSync(new ClusterPaths(dir).nextReplicaKey(id)))
+  const last = config.replicas.length - 1;
+  if (config.replicas[id] === undefined && !existsSync(new ClusterPaths(dir).nextReplicaKey(id)))
     throw new ClusterError("no-such-replica", `replica ${id} does not exist; this cluster has replicas 0 to ${last}`);
   const running = replicaHere(dir, id);
   if (running !== null) throw new ClusterError("refused", `replica ${id} is already running (process ${running.pid})`);
@@ -67,7 +58,7 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
   const paths = new ClusterPaths(dir);
   mkdirSync(paths.replica(id), { recursive: true, mode: 0o700 });
   const output = openSync(paths.textLog(id), "a", 0o600);
-  // Node.js would read these certificates at every start, which takes 50 ms. Replicas don't need them, because they verify no certificates.
+  // Reading these certificates takes 50 ms at every start, and replicas don't need them.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
   const child = spawn(process.execPath, [...command, "--dir", paths.dir, "--id", String(id)], {
     // Ctrl-C must not reach the replicas, because `bft up` shuts them down cleanly.
@@ -82,7 +73,7 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
   );
   const report = new Promise<StartReport | null>((resolve) => {
     child.once("message", (message) => resolve(message as StartReport));
-    // If the process cannot be started at all, there is only an `error` event.
+    // If the process cannot be started, there is only an `error` event.
     for (const end of ["disconnect", "error"]) child.once(end, () => resolve(null));
   });
   const watching = new AbortController();
@@ -94,7 +85,7 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
     return { pid: child.pid ?? 0, recovers: answer.recovers };
   } catch (error) {
     child.kill("SIGKILL");
-    // Don't wait forever. Even SIGKILL can't end a process that is waiting for a hung disk.
+    // Even SIGKILL can't end a process that waits for a hung disk.
     await Promise.race([ended, setTimeout(KILLED_WITHIN_MS, null, { ref: false })]);
     throw error;
   } finally {
@@ -126,22 +117,19 @@ const SHUTDOWN_TIMEOUT_MS = 6_000;
 const KILL_TIMEOUT_MS = 10_000;
 const POLL_MS = 10;
 
-/** @throws ClusterError `refused` if the replica runs in another container, because no signal can reach it */
+/** Throws if the replica runs in another container, where no signal can reach it. */
 export function replicaHere(dir: string, id: number): RunningReplica | null {
   const running = replicaProcess(dir, id);
   if (!running?.elsewhere) return running;
   throw new ClusterError("refused", `replica ${id} runs in another container; use this command there`);
 }
 
-/** Kills the replica without a clean shutdown. Returns false if it wasn't running. */
+/** Returns false if the replica wasn't running. */
 export function killReplica(dir: string, id: number): Promise<boolean> {
   return signalAndWait(dir, id, "SIGKILL", KILL_TIMEOUT_MS);
 }
 
-/**
- * Kills the replica if it doesn't shut down in time. Returns false if it wasn't running.
- * @param others whether the other replicas go on. If they do, a leader first lets one of them take over.
- */
+/** Kills the replica if it doesn't shut down in time. If the others go on, a leader first lets one of them take over. */
 export async function stopReplica(dir: string, id: number, others: "go-on" | "stop-too" = "go-on"): Promise<boolean> {
   const running = replicaHere(dir, id);
   if (running === null) return false;
@@ -157,7 +145,7 @@ export function signalReplica(dir: string, id: number, name: NodeJS.Signals): bo
   return running !== null;
 }
 
-/** Waits until the process is gone. After that, its port is free and its files no longer change. */
+/** Waits until the process is gone, so that its port is free and its files no longer change. */
 async function signalAndWait(dir: string, id: number, name: NodeJS.Signals, timeoutMs: number): Promise<boolean> {
   const running = replicaHere(dir, id);
   if (running === null) return false;

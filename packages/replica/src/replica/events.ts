@@ -1,10 +1,9 @@
 import { type Effect, type MessageBase, type Principal, principalName } from "@bft/core";
 import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
 
-/** If more events than this happen between two updates, a watcher misses the oldest ones. */
+/** A watcher that is further behind misses events. */
 const EVENTS_KEPT = 400;
 
-/** Keeps the latest events, and numbers them so that a watcher gets each event only once. */
 export class EventFeed {
   #events: ReplicaEvent[] = [];
   #end = 0;
@@ -44,19 +43,17 @@ export function eventOfEffect(effect: Effect<MessageBase>): ReplicaEvent["event"
     case "abstaining":
     case "votes-again":
       return effect;
-    case "evidence":
-      return {
-        kind: "evidence",
-        accused: effect.accused,
-        message: effect.first.kind,
-        seq: "seq" in effect.first.message ? (effect.first.message.seq as number) : null,
-      };
+    case "evidence": {
+      const { kind, message } = effect.first;
+      const seq = "seq" in message ? (message.seq as number) : null;
+      return { kind: "evidence", accused: effect.accused, message: kind, seq };
+    }
     default:
       return null;
   }
 }
 
-/** For each peer and reason, reports only the 1st, 10th, 100th, … refusal. Otherwise, a flood of refusals would hide other events. */
+/** Reports only the 1st, 10th, 100th, … refusal, so that a flood doesn't hide other events. */
 export function eventOfRefusal(peer: Principal | null, reason: string, count: number): ReplicaEvent["event"] | null {
   const from = peer === null ? "an unknown peer" : principalName(peer);
   return Number.isInteger(Math.log10(count)) ? { kind: "refused", from, reason, count } : null;
@@ -64,12 +61,11 @@ export function eventOfRefusal(peer: Principal | null, reason: string, count: nu
 
 type OnExecuted = (batch: ExecutedBatch) => void;
 
-/** The latest batches are kept up to this size. */
 const CHARACTERS_MAX = 4 << 20;
 
 /**
- * Tells followers what the replica executes. Followers lose their connections when the members change (docs/adr/0077). So once there has
- * been a follower, the feed keeps the latest batches for followers that reconnect.
+ * Tells subscribers what the replica executes. Subscribers must reconnect when the members change (docs/adr/0077). So once it has
+ * had a subscriber, the feed keeps the latest batches.
  */
 export class ExecutedFeed {
   readonly #followers = new Set<OnExecuted>();
@@ -92,7 +88,7 @@ export class ExecutedFeed {
     if (old > 0) this.#recent = this.#recent.slice(old);
   }
 
-  /** Returns a function that stops the calls. @param since the sequence number of the last batch that the follower has received, or null */
+  /** First repeats the batches after `since`. Returns a function that ends the subscription. */
   follow(onExecuted: OnExecuted, since: number | null): () => void {
     this.#isWanted = true;
     if (since !== null) for (const { batch } of this.#recent) if (batch.seq > since) onExecuted(batch);

@@ -10,12 +10,11 @@ const ANSWER_TIMEOUT_MS = 2_000;
 
 /** A replica without records asks the others whether it is new (core/src/disk/first-start.ts). */
 export class FirstStart {
-  /** Until this replica knows whether it is new, it gives this answer to other replicas that ask whether they are new. */
+  /** What this replica answers meanwhile, if other replicas ask whether they are new. */
   answer: number = ASKS_TOO;
-  /** The result of the latest attempt to ask each other replica. Until the replica starts, its status shows these entries as its links. */
+  /** The result of the latest attempt to ask each replica. */
   readonly links = new Map<number, LinkStatus>();
 
-  /** Asks until the answers suffice. */
   async isNew({ cluster, keyring }: ReplicaParts, others: readonly PeerAddress[]): Promise<boolean> {
     const dialling = { keyring, encryption: cluster.encryption, ...resultsDependOn(cluster), timeoutMs: ANSWER_TIMEOUT_MS };
     const answers = new Map<number, number>();

@@ -2,13 +2,10 @@ import { type Effect, type Machine, type MessageBase, NO_OPERATION, rootDigest, 
 import { sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 
-/** A state is held only this long, because a snapshot keeps every old value in memory that has changed since. */
+/** A snapshot keeps old values in memory, so it must not be held for long. */
 const HELD_MS = 60_000;
 
-/**
- * `bft backup` submits a request that changes nothing. All correct replicas have the same state after that request, and hold that state for
- * a while.
- */
+/** `bft backup` submits a no-op. All correct replicas have the same state after it, and hold that state for a while. */
 export class HeldState {
   readonly #machine: Machine<MessageBase>;
   #held: { readonly seq: number; readonly root: Snapshot } | null = null;
@@ -21,7 +18,7 @@ export class HeldState {
   /** Call this before the machine's next step. */
   note(effect: Effect<MessageBase>): void {
     if (effect.kind !== "executed" || !effect.requests.some(({ operations }) => operations[0] === NO_OPERATION)) return;
-    // A replica that catches up can execute several batches in one step. Its state is then already a later one.
+    // A replica that catches up can execute several batches in one step, and then has a later state.
     if (this.#machine.inspect().lastExecuted === effect.seq) this.#hold(effect.seq);
   }
 
@@ -33,13 +30,12 @@ export class HeldState {
     }, HELD_MS).unref();
   }
 
-  /** Returns the digest of the state after `seq`, or null if that state is neither held nor current. If it is current, starts to hold it. */
+  /** Returns null if the state after `seq` is neither held nor current. */
   digest(seq: number): string | null {
     if (this.#held?.seq !== seq && this.#machine.inspect().lastExecuted === seq) this.#hold(seq);
     return this.#held?.seq === seq ? rootDigest(this.#held.root, sha256) : null;
   }
 
-  /** @throws RangeError if this replica doesn't hold the state after `seq`, or a system error */
   async save(seq: number, path: string): Promise<void> {
     if (this.#held?.seq !== seq) throw new RangeError(`this replica does not have the state after ${seq} any more`);
     await writeState(path, this.#held);

@@ -5,7 +5,7 @@ import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 
 type LinkFaultEvent = Extract<ReplicaEvent["event"], { kind: "link-fault" }>;
 
-/** The faults on one replica's outgoing links. They are set through the admin socket and last until the process ends. */
+/** The faults on a replica's outgoing links. */
 export class LinkControl extends LinkFaults {
   readonly #self: number;
   readonly #others: readonly ReplicaId[];
@@ -18,11 +18,10 @@ export class LinkControl extends LinkFaults {
     this.#report = report;
   }
 
-  /** Applies the whole change or none of it. @throws RangeError with a user-facing message */
+  /** Applies the whole change or none of it. */
   apply(change: LinkChange): void {
-    for (const id of change.towards) {
+    for (const id of change.towards)
       if (!this.#others.some((other) => other === id)) throw new RangeError(`replica ${this.#self} has no link to replica ${id}`);
-    }
     const changed = this.#others.filter((id) => {
       const before = this.faultOf(id);
       this.set(id, changedFault(before ?? SOUND_LINK, id, change));

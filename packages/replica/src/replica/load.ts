@@ -3,7 +3,6 @@ import { getHeapStatistics } from "node:v8";
 import type { Service } from "@bft/core";
 import type { ReplicaStatus } from "../admin/status.js";
 
-/** Wraps `service`, and reports how many milliseconds each operation took. */
 export function timedService(service: Service, onExecuted: (ms: number) => void): Service {
   const { builder } = service;
   const versions = new WeakMap<Service, Service>();
@@ -33,12 +32,11 @@ export function timedService(service: Service, onExecuted: (ms: number) => void)
 
 const ALMOST_FULL = 0.75;
 
-/** Warns before Node.js ends the process for a full heap. Measures only after full garbage collections, so that garbage doesn't count. */
+/** Warns before the heap is full. Measures only after full garbage collections, so that garbage doesn't count. */
 export class HeapWatch {
   readonly #heapLimitBytes: number;
   isAlmostFull = false;
 
-  /** Calls `onAlmostFull` whenever the heap becomes almost full. */
   constructor(onAlmostFull: () => void, limitBytes = getHeapStatistics().heap_size_limit) {
     this.#heapLimitBytes = limitBytes;
     const observer = new PerformanceObserver((list) => {

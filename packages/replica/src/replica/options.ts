@@ -1,5 +1,5 @@
 import type { Beginning, Identity, MessageBase, NamedLog, Ports, ReplicaConfig, ReplicaId, Service, Snapshot } from "@bft/core";
-import type { Behaviour, EndedCluster, Keyring, PeerAddress } from "@bft/net";
+import type { Behaviour, Keyring, PeerAddress } from "@bft/net";
 import type { Logger } from "pino";
 import type { ReplicaEvent } from "../admin/status.js";
 import type { ClusterConfig } from "../cluster/config.js";
@@ -12,18 +12,18 @@ import type { HeapWatch } from "./load.js";
 export interface BehaviourContext {
   readonly protocol: string;
   readonly config: ReplicaConfig;
-  /** Contains only this replica's key, so a liar can't forge the signatures of other replicas. */
+  /** Has only this replica's key, so a liar can't forge signatures. */
   readonly ports: Ports;
   readonly service: Service;
   readonly state: Snapshot;
-  /** All replicas that lie together, including this replica, in ascending order of id. */
+  /** All replicas that lie together, including this one, in ascending order. */
   readonly accomplices: readonly ReplicaId[];
 }
 
 export interface ReplicaProcessOptions {
   readonly dir: string;
   readonly id: number;
-  /** The caller supplies the behaviours, because this package has none. @throws Error with a user-facing message */
+  /** The caller supplies the lies, because this package has none. */
   readonly behaviour: (name: string, context: BehaviourContext) => Behaviour<MessageBase>;
   readonly local?: LocalSettings | undefined;
   readonly onEvent?: ((event: ReplicaEvent["event"]) => void) | undefined;
@@ -31,32 +31,29 @@ export interface ReplicaProcessOptions {
 
 /** Settings that apply only to the machine of this replica. */
 export interface LocalSettings {
-  /** By default, the replica listens on all addresses. If its address in `cluster.json` is a loopback address, it listens only there. */
+  /** By default, the replica listens on all addresses, unless it has a loopback address in `cluster.json`. */
   readonly listen?: { readonly host: string | null; readonly port: number } | undefined;
-  /** Addresses at which this machine finds other replicas, if the addresses in `cluster.json` don't work from this machine. */
+  /** For replicas whose addresses in `cluster.json` don't work from this machine. */
   readonly peers?: ReadonlyMap<number, Omit<PeerAddress, "id">> | undefined;
   readonly metrics?: MetricsPlace | undefined;
 }
 
-/** The log that the replica's record names. */
-export type ReplicaLog = NamedLog & { readonly identity: Identity; readonly disk: ReplicaDisk };
-
-export interface ReplicaParts {
-  readonly cluster: ClusterConfig;
-  /** The earlier clusters of which this replica was a member. */
-  readonly ended: readonly EndedCluster[];
-  /** Null if the replica only asks the others whether it is new. */
-  readonly log: ReplicaLog | null;
+/** What a process keeps when the members change. */
+export interface ProcessParts extends ReplicaProcessOptions {
   readonly paths: ClusterPaths;
-  readonly keyring: Keyring;
+  readonly disk: ReplicaDisk;
+  readonly identity: Identity;
   readonly own: OwnProcessFile;
   readonly text: Logger;
   readonly heap: HeapWatch;
 }
 
-/** How the cluster has ended (docs/adr/0077). */
-export interface Succeeded {
-  readonly beginning: Beginning;
-  /** The message that proves `beginning`. */
-  readonly proof: Uint8Array;
+export interface ReplicaParts extends ProcessParts {
+  readonly cluster: ClusterConfig;
+  readonly keyring: Keyring;
+  /** Null if the replica only asks the others whether it is new. */
+  readonly log: NamedLog | null;
 }
+
+/** How the next cluster begins, and the message that proves it (docs/adr/0077). */
+export type Succeeded = Readonly<{ beginning: Beginning; proof: Uint8Array }>;

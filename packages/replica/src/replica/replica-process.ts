@@ -8,6 +8,7 @@ import {
   heritageOf,
   type Machine,
   type MessageBase,
+  type NamedLog,
   NOTHING_SAVED,
   type ReplicaId,
   replicaId,
@@ -20,7 +21,7 @@ import { type Acquaintances, type DurableLog, Host, type LinkStatus, type PeerAd
 import type { Asked } from "../admin/protocol.js";
 import { type AdminHandlers, serveAdmin } from "../admin/server.js";
 import type { ReplicaStatus } from "../admin/status.js";
-import { type ClusterConfig, isSpread, metricsPorts, replicaConfigOf } from "../cluster/config.js";
+import { type ClusterConfig, isSpread, metricsPorts, peersOf, replicaConfigOf } from "../cluster/config.js";
 import { writeLie } from "../cluster/own-module.js";
 import { withDistance } from "../cluster/regions.js";
 import { serviceOf } from "../cluster/service.js";
@@ -30,17 +31,16 @@ import { isDiskFull, reasonOf, systemCode } from "../errors.js";
 import type { MetricsServer } from "../metrics/server.js";
 import { isLoopback, LOOPBACK, serveSocket } from "../ports.js";
 import { resultsDependOn } from "../processes/process-file.js";
-import type { StartedProcess } from "../processes/start-and-stop.js";
-import { beginningAfter } from "../succession/earlier-clusters.js";
+import { withResolvers } from "../promises.js";
+import { answersOf, beginningAfter } from "../succession/earlier-clusters.js";
 import { type AuditTrail, auditTrail } from "./audit-trail.js";
 import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
 import { FirstStart } from "./first-start.js";
 import { HeldState } from "./held-state.js";
 import { faultText, LinkControl } from "./link-control.js";
 import { timedService } from "./load.js";
-import type { ReplicaLog, ReplicaParts, ReplicaProcessOptions, Succeeded } from "./options.js";
+import type { ReplicaParts, Succeeded } from "./options.js";
 
-/** A replica that only asks the others whether it is new has nothing to write. */
 const NO_LOG: DurableLog = {
   append() {
     throw new TypeError("this replica does not know yet whether it may vote");
@@ -48,19 +48,19 @@ const NO_LOG: DurableLog = {
 };
 
 const HAND_OVER_POLL_MS = 10;
-/** If a leader still leads this long after it began to hand over, it stops anyway. */
+/** A leader stops after this time even if it still leads, because a user's own protocol might never hand over. */
 const HAND_OVER_MS_MAX = 250;
-/** A replica that no longer leads waits at most this long for a new leader before it stops. */
+/** How long a replica that stops waits for a new leader. */
 const TAKE_OVER_MS_MAX = 2_000;
 
-/** Call `listen`, then `start`. */
+/** Call `listen`, then `start`. When the members change, a new instance takes over (run-replica.ts). */
 export class ReplicaProcess {
-  readonly recovers: StartedProcess["recovers"];
+  /** Why the replica has to fetch its state, or null. */
+  readonly recovers: string | null;
   /** Resolves after `close` with the error that stopped the replica, or with null. */
-  readonly ended: Promise<string | null>;
+  readonly ended = withResolvers<string | null>();
   /** Resolves if another cluster continues. The caller must then close this replica. */
-  readonly succeeded: Promise<Succeeded>;
-  #succeed: (succeeded: Succeeded) => void = () => undefined;
+  readonly succeeded = withResolvers<Succeeded>();
   readonly #parts: ReplicaParts;
   readonly #machine: Machine<MessageBase>;
   readonly #host: Host<MessageBase>;
@@ -81,23 +81,14 @@ export class ReplicaProcess {
   #hasStarted = false;
   #ending = false;
   #failure: string | null = null;
-  #end: (failure: string | null) => void = () => undefined;
-  readonly #options: ReplicaProcessOptions;
 
-  constructor(options: ReplicaProcessOptions, parts: ReplicaParts) {
-    const { id, behaviour } = options;
-    const { cluster, paths, keyring, own, text } = parts;
-    this.#options = options;
-    this.ended = new Promise((resolve) => {
-      this.#end = resolve;
-    });
-    this.succeeded = new Promise((resolve) => {
-      this.#succeed = resolve;
-    });
+  constructor(parts: ReplicaParts) {
+    const { id, cluster, paths, keyring, log, own, text } = parts;
     this.#parts = parts;
     const config = replicaConfigOf(cluster, id);
     const protocol = protocolNamed(cluster.protocol);
     const ports = portsOf(keyring);
+    const ended = answersOf(paths, cluster, id);
     const service = timedService(
       serviceOf(paths.dir, cluster, (message) => text.warn({ error: message }, "the service threw an error")),
       (ms) => {
@@ -106,17 +97,17 @@ export class ReplicaProcess {
     );
     const recover = (found: SavedState, records: number) =>
       protocol.replica(config, ports, service, { ...found, records: own.reporting(found.records, records) });
-    const opened = parts.log === null ? null : Storage.open(this.#storageOptions(parts.log), recover);
+    const opened = log === null ? null : Storage.open(this.#storageOptions(log), recover);
     const saved = opened?.saved ?? NOTHING_SAVED;
     const machine = opened?.recovered ?? recover(saved, 0);
     const tornBytes = opened?.tornBytes ?? 0;
     if (tornBytes > 0) text.warn({ tornBytes }, "discarded the last write, because it was incomplete");
-    const damage = parts.log === null ? null : whyLost(parts.log);
+    const damage = whyLost(parts);
     if (damage !== null) this.#report({ kind: "damaged", why: damage });
     this.#storage = opened?.storage ?? null;
     this.#machine = machine;
     this.#held = new HeldState(machine);
-    this.#auditTrail = auditTrail(parts, { config, protocol, ports, machine, saved });
+    this.#auditTrail = auditTrail(parts, machine, saved);
     const { lastExecuted, abstaining } = machine.inspect();
     text.info({ lastExecuted }, "recovered");
     this.recovers = damage ?? (abstaining === null ? null : "it lost its log earlier, so it must join again before it votes");
@@ -134,9 +125,11 @@ export class ReplicaProcess {
       encryption: cluster.encryption,
       ...resultsDependOn(cluster),
       faults: cluster.faults,
-      ended: parts.ended,
-      ...(isSpread(cluster) && { acquaintances: this.#acquaintances(parts.log) }),
-      ...(cluster.encryption === "tls" && { onOperator: (socket) => serveAdmin(socket, this.#handlers) }),
+      ended,
+      ...(isSpread(cluster) && {
+        acquaintances: this.#acquaintances(),
+        onOperator: (socket) => serveAdmin(socket, this.#handlers),
+      }),
       onFatal: (error) => this.#onFatal(error),
       observer: {
         ...this.#auditTrail.observer,
@@ -156,7 +149,7 @@ export class ReplicaProcess {
       const accomplices = accomplicesOf(id, others, config.replicas);
       if (name !== null && code !== null) writeLie(paths, name, code);
       const context = { protocol: protocol.name, config, ports, service, state: machine.state(), accomplices };
-      const lie = name === null ? null : behaviour(name, context);
+      const lie = name === null ? null : parts.behaviour(name, context);
       this.#auditTrail.trace.behaviourChanged(name);
       this.#host.setBehaviour(lie);
       this.#lie = name === null ? null : { behaviour: name, accomplices: others, code: null };
@@ -181,7 +174,7 @@ export class ReplicaProcess {
       link: ({ change }) => this.#linkControl.apply(change),
       state: async ({ seq, save }, { socket }) => {
         if (save) await this.#held.save(seq, paths.heldState(id));
-        // If the caller has disconnected, it can no longer ask us to delete the file. So delete the file now.
+        // A caller that has disconnected can no longer ask us to delete the file.
         if (save && socket.destroyed) forgetState();
         return { digest: this.#held.digest(seq) };
       },
@@ -191,39 +184,40 @@ export class ReplicaProcess {
         const proof = Buffer.from(asked.proof, "base64");
         const beginning = beginningAfter(cluster, proof);
         if (beginning === null) throw new Error("this does not prove how the cluster has continued");
-        this.#succeed({ beginning, proof });
+        this.succeeded.resolve({ beginning, proof });
       },
     };
   }
 
-  #storageOptions(log: ReplicaLog): StorageOptions {
-    const { cluster } = this.#parts;
-    const { identity, disk, name, lost } = log;
+  #storageOptions(log: NamedLog): StorageOptions {
+    const { cluster, identity, disk } = this.#parts;
     return {
-      folder: disk.logFolder(name),
+      folder: disk.logFolder(log.name),
       durability: cluster.durability,
       executedMs: () => this.#executedMs,
       onError: (error) => this.#onFatal(error),
       initial: () => identity.beginningOf(log),
       start: cluster.start?.seq ?? 0,
       earlierBytes: disk.stateBytes,
-      lost,
+      lost: log.lost,
       onLossWritten: () => identity.update(withLossInLog),
       onSaved: () => identity.forgetEarlierLogs(),
     };
   }
 
   /** Lets other replicas find out that they have lost their disks (core/src/disk/first-start.ts). */
-  #acquaintances(log: ReplicaLog | null): Acquaintances {
-    const { replicas, start } = this.#parts.cluster;
-    const keys = replicas.map(({ publicKey }) => publicKey);
+  #acquaintances(): Acquaintances {
+    const { cluster, identity, log } = this.#parts;
+    const keys = cluster.replicas.map(({ publicKey }) => publicKey);
     const keyOf = (id: ReplicaId) => keys[id] ?? "";
     return {
-      note: (id) => log?.identity.update((record) => withHeard(record, keyOf(id), keys)),
+      note: (id) => {
+        if (log !== null) identity.update((record) => withHeard(record, keyOf(id), keys));
+      },
       answerTo: (id, asks) => {
         if (log === null) return asks ? this.#firstStart.answer : 0;
-        const executed = this.#machine.inspect().lastExecuted - (start?.seq ?? 0);
-        return answerTo(keyOf(id), log.identity.record, executed);
+        const executed = this.#machine.inspect().lastExecuted - (cluster.start?.seq ?? 0);
+        return answerTo(keyOf(id), identity.record, executed);
       },
     };
   }
@@ -233,25 +227,26 @@ export class ReplicaProcess {
   }
 
   get listensAt(): { readonly host: string | null; readonly port: number; readonly metrics: string | null } {
-    const { host, port } = this.#parts.cluster.replicas[this.#options.id] as ClusterConfig["replicas"][number];
-    const { listen = { host: isLoopback(host) ? host : null, port } } = this.#options.local ?? {};
+    const { id, cluster, local } = this.#parts;
+    const { host, port } = cluster.replicas[id] as ClusterConfig["replicas"][number];
+    const listen = local?.listen ?? { host: isLoopback(host) ? host : null, port };
     return { ...listen, metrics: this.#metrics?.url ?? null };
   }
 
-  /** Answers other processes, but does not take part in the protocol yet. @throws ClusterError `port-busy` */
+  /** Answers other processes, but does not take part in the protocol yet. */
   async listen(): Promise<void> {
-    const { cluster, paths, own } = this.#parts;
+    const { id, cluster, paths, own, local } = this.#parts;
     const { host, port } = this.listensAt;
     await this.#host.listen(host, port);
-    this.#admin = await serveSocket(paths.adminSocket(this.#options.id), (socket) => serveAdmin(socket, this.#handlers));
-    const metricsPort = metricsPorts(cluster)[this.#options.id];
+    this.#admin = await serveSocket(paths.adminSocket(id), (socket) => serveAdmin(socket, this.#handlers));
+    const metricsPort = metricsPorts(cluster)[id];
     const remedy = "run bft down, then use free ports with: bft up --metrics auto";
     const ofCluster = metricsPort === undefined ? null : { host: LOOPBACK, port: metricsPort, token: null, remedy };
-    const metrics = this.#options.local?.metrics ?? ofCluster;
+    const metrics = local?.metrics ?? ofCluster;
     if (metrics !== null) {
-      // Load this code only if the replica has metrics.
+      // Load this code only if it is needed.
       const { serveMetrics } = await import("../metrics/server.js");
-      const labels = { cluster: cluster.clusterId, replica: String(this.#options.id) };
+      const labels = { cluster: cluster.clusterId, replica: String(id) };
       this.#metrics = await serveMetrics(metrics, labels, {
         status: () => this.#status(),
         disk: async () => {
@@ -264,9 +259,9 @@ export class ReplicaProcess {
     own.serves();
   }
 
-  /** Call this instead of `start` if nobody knows yet whether this replica is new. */
+  /** Call this instead of `start` if the replica has no log. */
   isNew(): Promise<boolean> {
-    const others = this.peers().filter(({ id }) => id !== this.#options.id);
+    const others = this.peers().filter(({ id }) => id !== this.#parts.id);
     return this.#firstStart.isNew(this.#parts, others);
   }
 
@@ -276,13 +271,11 @@ export class ReplicaProcess {
     this.#parts.text.info("serving requests");
   }
 
-  /** Where this machine finds all replicas. */
   peers(): readonly PeerAddress[] {
-    const { replicas } = this.#parts.cluster;
-    return replicas.map(({ id, host, port }) => ({ id: replicaId(id), host, port, ...this.#options.local?.peers?.get(id) }));
+    return peersOf(this.cluster).map((peer) => ({ ...peer, ...this.#parts.local?.peers?.get(peer.id) }));
   }
 
-  /** Returns why the replica cannot help to answer requests at the moment, as a clause about "it". Null if it can. */
+  /** Returns why the replica cannot help to answer requests, or null. */
   whyWaiting(): string | null {
     if (!this.#hasStarted) {
       const silent = this.links().flatMap(({ replica, connected }) => (connected ? [] : replica));
@@ -302,7 +295,7 @@ export class ReplicaProcess {
     return heritageOf(this.#machine);
   }
 
-  /** Takes over the link faults, the lie and the feed of executed batches from `before`, which ran this replica in the previous cluster. */
+  /** `before` ran this replica before the members changed. */
   takeOver(before: ReplicaProcess): void {
     this.#executed = before.#executed;
     this.#linkControl.copy(before.#linkControl);
@@ -313,16 +306,15 @@ export class ReplicaProcess {
     return this.#hasStarted ? this.#host.stats().links : [...this.#firstStart.links.values()];
   }
 
-  /** Call this before a planned stop. Resolves once another replica leads, so that no client has to wait for a timeout. */
+  /** Resolves once another replica leads, so that a planned stop causes no timeout. */
   async handOver(): Promise<void> {
     if (!this.#hasStarted) return;
     this.#host.handOver();
     for (let waitedMs = 0; waitedMs < TAKE_OVER_MS_MAX; ) {
-      // Wait at least once, even if this replica doesn't lead. If leaders take turns, every replica first announces that it stops.
+      // Wait at least once. If leaders take turns, even a replica that doesn't lead announces that it stops.
       await setTimeout(HAND_OVER_POLL_MS);
       waitedMs += HAND_OVER_POLL_MS;
       const { isPrimary, primary, viewChange } = this.#machine.inspect();
-      // A leader doesn't wait long, because a user's own protocol might never hand over.
       const isDone = isPrimary ? waitedMs >= HAND_OVER_MS_MAX : primary !== null && viewChange === null;
       if (isDone || this.#ending || this.whyWaiting() !== null) return;
     }
@@ -338,7 +330,7 @@ export class ReplicaProcess {
     await this.#admin?.close();
     await this.#metrics?.close();
     await this.#storage?.close();
-    this.#end(this.#failure);
+    this.ended.resolve(this.#failure);
   }
 
   /** Stops the replica after a bug or a disk failure, because it might break the protocol if it continued. */
@@ -347,13 +339,13 @@ export class ReplicaProcess {
     this.#failure = whyDown(error);
     this.#parts.own.failed(this.#failure);
     process.exitCode = 1;
-    // An error with a system code has an external cause, such as a full disk. Any other error is a bug.
+    // An error without a system code is a bug.
     if (systemCode(error) === null) this.#auditTrail.trace.failed(reasonOf(error));
     void this.close("a fatal error");
   }
 
   #onEffect(effect: Effect<MessageBase>): void {
-    // Ignore evidence if messages are unsigned, because nobody can then prove who sent them.
+    // Unsigned messages prove nothing.
     if (effect.kind === "evidence" && this.#parts.cluster.auth === "none") return;
     this.#metrics?.note(effect);
     this.#held.note(effect);
@@ -365,7 +357,7 @@ export class ReplicaProcess {
     }
     if (effect.kind === "succeeded") {
       const { seq, stateDigest, order, proof } = effect;
-      this.#succeed({ beginning: { seq, stateDigest, order }, proof: proof.payload });
+      this.succeeded.resolve({ beginning: { seq, stateDigest, order }, proof: proof.payload });
     }
     this.#report(eventOfEffect(effect));
   }
@@ -373,25 +365,25 @@ export class ReplicaProcess {
   #report(event: Parameters<EventFeed["add"]>[0] | null): void {
     if (event === null) return;
     this.#events.add(event);
-    this.#options.onEvent?.(event);
+    this.#parts.onEvent?.(event);
     if (event.kind !== "executed") this.#parts.text.info(event, event.kind);
   }
 
   #status(): ReplicaStatus {
-    const { cluster, keyring } = this.#parts;
+    const { id, cluster, keyring, log, heap } = this.#parts;
     const { links: _links, writes: _, ...stats } = this.#host.stats();
     const { user, system } = process.cpuUsage();
     return {
-      id: this.#options.id,
+      id,
       pid: process.pid,
       protocol: cluster.protocol,
       service: cluster.service,
       behaviour: this.#lie?.behaviour ?? null,
-      asks: this.#parts.log === null,
+      asks: log === null,
       canChangeMembers: true,
       refusesForGood: true,
       uptimeMs: Math.round(process.uptime() * 1000),
-      memory: this.#parts.heap.memory,
+      memory: heap.memory,
       cpuMs: (user + system) / 1000,
       diskMs: this.#storage?.waitedMs ?? 0,
       signatures: cluster.auth === "none" ? { made: 0, checked: 0 } : { ...keyring.signatures },
@@ -405,9 +397,8 @@ export class ReplicaProcess {
   }
 }
 
-/** Returns why the replica has to fetch its state, or null. */
-function whyLost({ lost, identity, disk }: ReplicaLog): string | null {
-  const why = lost ? identity.whyLost : null;
+function whyLost({ log, identity, disk }: ReplicaParts): string | null {
+  const why = log?.lost ? identity.whyLost : null;
   return why === null ? null : `${why}${disk.aside}; the replica fetches its state from the others`;
 }
 
@@ -415,7 +406,6 @@ export function whyDown(error: unknown): string {
   return isDiskFull(error) ? "its disk is full; free some space, then restart it" : reasonOf(error);
 }
 
-/** @throws RangeError if a replica in `others` doesn't exist */
 function accomplicesOf(self: number, others: readonly number[], replicas: number): readonly ReplicaId[] {
   const unknown = others.find((id) => id < 0 || id >= replicas);
   if (unknown !== undefined) throw new RangeError(`replica ${unknown} does not exist, so it cannot be an accomplice`);

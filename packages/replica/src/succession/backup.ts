@@ -29,10 +29,10 @@ import { entryGroups, readState, writeState } from "../disk/state-file.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { readJson, textIfThere } from "../text.js";
 
-/** Everything that a new cluster needs to continue with the data of another cluster. Contains no keys. */
+/** What a new cluster needs to continue with the data of another. Contains no keys. */
 export interface Backup {
   readonly settings: KeptSettings;
-  /** The code of the user's own service and protocol. Null if they are built in. */
+  /** Null if built in. */
   readonly serviceCode: string | null;
   readonly protocolCode: string | null;
   readonly state: Snapshot;
@@ -40,23 +40,19 @@ export interface Backup {
 
 const ATTEMPTS = 10;
 const FOLLOW_MS = 500;
-/** The maximum length of a client's answer in the replicated state. */
+/** The limit for a client's answer in the replicated state. */
 const REPLY_LENGTH_MAX = 1 << 20;
 const COPY_ANSWER_MS = 20_000;
-/** A replica needs time to write a large state. */
 const SAVE_TIMEOUT_MS = 600_000;
 const NEXT_SOURCE_MS = 10_000;
 
-/** Takes a backup of a running cluster. It contains every operation that was answered before the call. @throws ClusterError */
+/** The backup contains every operation that was answered before the call. */
 export async function takeBackup(dir: string): Promise<Backup> {
   const config = await loadCluster(dir);
   return saveState(dir, config, (saved) => backupIn(dir, config, saved));
 }
 
-/**
- * Takes a backup of what replica `id` has executed, without asking the other replicas. Use it if too many replicas are lost for good. The backup can
- * lack operations that the cluster has answered. @throws ClusterError
- */
+/** Asks only replica `id`, in case too many others are lost for good. The backup can lack answered operations. */
 export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
   const config = await loadCluster(dir);
   using admin = await AdminClient.connect(dir, id);
@@ -69,7 +65,6 @@ export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
   throw new ClusterError("no-answer", `replica ${id} is busy, or runs an earlier release of bft; restart it, and try again`);
 }
 
-/** Returns null if `file` is missing, or if its state doesn't match `digest`. */
 function backupIn(dir: string, config: ClusterConfig, { file, seq, digest }: SavedByReplica): Backup | null {
   const state = readState(file);
   if (state === null || rootDigest(state.root, sha256) !== digest) return null;
@@ -85,7 +80,7 @@ function backupIn(dir: string, config: ClusterConfig, { file, seq, digest }: Sav
   };
 }
 
-/** Copies the current state of a running cluster to the file `to`. The content is unchecked, so the reader must check it. @throws ClusterError */
+/** Copies the state of a running cluster to the file `to`. The reader must check the content. */
 export async function copyState(dir: string, to: string): Promise<void> {
   await saveState(dir, await loadCluster(dir), ({ file }) => {
     copyFileSync(file, to);
@@ -93,18 +88,14 @@ export async function copyState(dir: string, to: string): Promise<void> {
   });
 }
 
-interface SavedByReplica {
-  readonly file: string;
-  readonly seq: number;
-  readonly digest: string;
-}
+type SavedByReplica = Readonly<{ file: string; seq: number; digest: string }>;
 
-/** Has a replica save a state with all operations answered so far. If `use` returns null, tries another replica. @throws ClusterError */
+/** Has a replica save a state with all operations answered so far. If `use` returns null, tries another replica. */
 async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: SavedByReplica) => T | null): Promise<T> {
   await using client = await ClusterClient.open(dir);
   const failures: unknown[] = [];
   for (let attempt = 0, seq = 0; attempt < ATTEMPTS; attempt++) {
-    // Followers execute the no-op later than their leader. So every second attempt waits, and asks for the same state again.
+    // Followers execute the no-op later than their leader, so every second attempt asks for the same state again.
     if (attempt % 2 === 0) ({ seq } = await client.submit([NO_OPERATION]));
     else await setTimeout(FOLLOW_MS);
     const { digest, holders } = await agreedState(dir, config, seq);
@@ -115,12 +106,11 @@ async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: Sav
   throw failures.at(-1) ?? new ClusterError("no-answer", busy);
 }
 
-/** `holders` is empty if too few replicas hold the state after `seq`. @throws ClusterError `diverged` if replicas have different states */
+/** `holders` is empty if too few replicas hold the state after `seq`. */
 async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   const { liars } = rulesForClients(config);
   const holders = new Map<string, number[]>();
   const answers = config.replicas.map(async ({ id }) => {
-    // `ask` has a time limit, so a paused replica can't block the backup.
     const { digest } = await AdminClient.use(dir, id, (admin) => admin.ask("state", { seq, save: false }));
     const ids = [...(holders.get(digest ?? "") ?? []), id];
     if (digest !== null) holders.set(digest, ids);
@@ -128,16 +118,15 @@ async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   });
   // If no replica can lie, all must agree. Otherwise, f+1 equal states include that of a correct replica.
   await Promise.any(answers).catch(() => undefined);
-  if (liars === 0 && holders.size > 1)
-    throw new ClusterError(
-      "diverged",
-      `the replicas have different states, so nobody knows which one is right; see: bft check${dirFlag(dir)}`,
-    );
+  if (liars === 0 && holders.size > 1) {
+    const why = "the replicas have different states, so nobody knows which one is right";
+    throw new ClusterError("diverged", `${why}; see: bft check${dirFlag(dir)}`);
+  }
   const [digest = "", ids = []] = [...holders].find(([, each]) => each.length > liars) ?? [];
   return { digest, holders: ids };
 }
 
-/** Tries the replicas in turn, because any of them can fail, hang or send a wrong file. Returns null if none succeeds. */
+/** Tries the replicas in turn, because any of them can fail, hang or send a wrong file. */
 async function useFirst<T>(
   ids: readonly number[],
   failures: unknown[],
@@ -162,7 +151,6 @@ async function useFirst<T>(
   }
 }
 
-/** Lets one replica save the state that it holds. */
 async function useStateOf<T>(
   dir: string,
   config: ClusterConfig,
@@ -188,13 +176,13 @@ async function useStateOf<T>(
 
 const headSchema = v.object({ backup: v.literal(1), settings: keptSettingsSchema });
 
-/** Writes a state file that begins with the settings, the service's code and the protocol's code. @throws a system error */
+/** A backup is a state file that begins with the settings and the code. */
 export async function writeBackup(path: string, { settings, serviceCode, protocolCode, state }: Backup): Promise<number> {
   const head = [JSON.stringify({ backup: 1, settings }), serviceCode ?? "", protocolCode ?? ""].map((text) => Buffer.from(text));
   return writeState(path, { head, seq: 0, root: state });
 }
 
-/** Reads a backup from an untrusted file. @throws ClusterError `bad-backup` */
+/** The file is untrusted. */
 export function readBackup(path: string): Backup {
   const bad = (why: string) => new ClusterError("bad-backup", `${path} ${why}`);
   if (!existsSync(path)) throw bad("does not exist");
@@ -226,23 +214,17 @@ function hasValidEntries(state: Snapshot): boolean {
 }
 
 interface RestoreOptions extends Pick<CreateClusterOptions, "dir" | "basePort" | "metrics"> {
-  /** A service that continues with the data of the old one. By default, the old one continues. */
+  /** By default, the old service continues. */
   readonly service?: CreateClusterOptions["service"] | undefined;
 }
 
-/**
- * Creates a new cluster that continues with the data of `backup`. The new cluster has a new id and new keys. So no replica can contradict what it
- * signed before, and no old request can execute again. @throws ClusterError
- */
+/** The new cluster has a new id and new keys, so no replica can contradict itself, and no old request can execute again. */
 export async function restoreBackup(backup: Backup, options: RestoreOptions): Promise<ClusterConfig> {
   const kept = continuing(backup, options.dir);
   return createCluster({ ...kept, ...options, service: options.service ?? kept.service });
 }
 
-/**
- * Returns the options with which a new cluster continues with the data.
- * @param dir the cluster's folder, to which the paths of the service's sources are relative
- */
+/** Returns the options for a new cluster with this data. The paths of the service's sources are relative to `dir`. */
 export function continuing({ settings, serviceCode, protocolCode, state }: Backup, dir: string): Omit<NewClusterOptions, "dir"> {
   const { module, service: name } = settings;
   const sources = module?.sources.map(({ path, digest }) => ({ path: resolve(dir, path), digest })) ?? [];

@@ -1,33 +1,30 @@
 import { rmSync } from "node:fs";
-import { isOwnModule, listed, NEVER_VOTED, NO_OPERATION, replicaId, replicaPrincipal, toHex, whyNoSuccession } from "@bft/core";
+import { isOwnModule, listed, NEVER_VOTED, NO_OPERATION, toHex, whyNoSuccession } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type PrincipalKey, writeKeyFile } from "@bft/net";
+import type { PrincipalKey } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
 import { type ClusterConfig, metricsPorts, quorumsOf, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
-import { makeFolder, newKey } from "../cluster/files.js";
+import { makeFolder, newReplicaKey, replaceKey } from "../cluster/files.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { keysIn, renameKeys } from "../cluster/replica-keys.js";
-import { syncFolder } from "../disk/durable-log.js";
+import { keysIn, nextKeyIn, renameKeys } from "../cluster/replica-keys.js";
 import { writeRecord } from "../disk/replica-record.js";
 import { ClusterError } from "../errors.js";
 import { freePorts, LOOPBACK } from "../ports.js";
-import { namesIn, numbersIn } from "../text.js";
+import { namesIn, numbersIn, syncFolder } from "../text.js";
 import { copyState } from "./backup.js";
 import { hasBeenMember, latestCluster } from "./earlier-clusters.js";
-import { type MemberAddress, orderFor, whoStays } from "./next-cluster.js";
+import { type MemberAddress, type NextMembers, orderFor, whoStays } from "./next-cluster.js";
 
-/** What the operator wants to change about the members of a cluster. */
 export type MemberChange = Readonly<
   | { kind: "replace"; replicas: readonly number[] }
-  /** The cluster then tolerates `faults` faulty replicas. By default, `count` is the smallest number of replicas for that. */
+  /** By default, `count` is the smallest number of replicas that tolerates `faults`. */
   | { kind: "resize"; faults: number; count?: number }
 >;
 
 /**
- * Splits `change` into steps. If the old replicas alone are no quorum of the larger cluster, that cluster would stop until the new replicas
- * have the state. So the cluster first adds some replicas, and raises f only after they have caught up. A cluster that shrinks lowers f by
- * 1 in each step, because enough replicas with the data must stay.
+ * Splits `change` into steps. A growing cluster first adds replicas and raises f later, so that the replicas with the state
+ * are always a quorum. A shrinking cluster lowers f by 1 per step, because enough replicas with the state must stay.
  */
 export function stepsTo(config: ClusterConfig, change: MemberChange): readonly MemberChange[] {
   if (change.kind === "replace") return [change];
@@ -45,25 +42,19 @@ export function stepsTo(config: ClusterConfig, change: MemberChange): readonly M
   return [...steps, change];
 }
 
-export interface PlannedChange {
-  readonly faults: number;
-  readonly replicas: readonly MemberAddress[];
-  readonly stay: readonly number[];
-  readonly leader: number;
+export interface PlannedChange extends NextMembers {
   /** The keys of the new replicas. */
   readonly keys: readonly PrincipalKey[];
-  readonly endedClients?: readonly number[];
 }
 
 interface Present {
   readonly leader: number | null;
-  /** The replicas that answer. */
   readonly up: readonly number[];
-  /** The hosts of the new replicas, in order, and the keys that some of them already have. */
+  /** The hosts of the new replicas, in order. Some already have a key. */
   readonly hosts?: readonly (Readonly<{ host: string; port: number }> & { readonly key: PrincipalKey | null })[];
 }
 
-/** Changes nothing yet. @throws ClusterError `refused` if the change is impossible, or could lose data */
+/** Changes nothing yet. Throws if the change is impossible, or could lose data. */
 export async function planChange(
   dir: string,
   config: ClusterConfig,
@@ -86,7 +77,7 @@ export async function planChange(
   const added = ids.filter(isNew);
   if (hosts !== undefined && hosts.length !== added.length)
     throw refuse(`${added.length} new replicas need as many hosts, not ${hosts.length}`);
-  const keys = added.map((id, i) => hosts?.[i]?.key ?? unusedKey(dir, config, id) ?? newKey(replicaPrincipal(replicaId(id))));
+  const keys = added.map((id, i) => hosts?.[i]?.key ?? unusedKey(dir, config, id) ?? newReplicaKey(id));
   const places = hosts ?? (await placesHere(config, added));
   const replicas = ids.map((id): MemberAddress => {
     const at = added.indexOf(id);
@@ -95,20 +86,20 @@ export async function planChange(
     return { host, port, publicKey: key === undefined ? (config.replicas[id]?.publicKey ?? "") : toHex(key.publicKey) };
   });
   const stay = whoStays(config.replicas, replicas);
-  // Keep the current leader, because it is known to work. If that leader leaves, any replica that stays can lead first.
+  // Keep the leader if possible, because it is known to work.
   const leader = stay.find((id) => id === leaderNow) ?? stay[0] ?? 0;
   const why = whyNoSuccession(quorumsOf(config), { replicas: count, faults, stay, leader, about: "" });
   if (why !== null) throw refuse(why);
-  // More than f of the replicas that stay must be up. Otherwise, this cluster would end, but the next one could not begin (`isEnough`).
+  // If too few of the staying replicas are up, this cluster would end, but the next one could not begin (`isEnough`).
   const silent = stay.filter((id) => !up.includes(id));
   if (stay.length - silent.length <= faults)
     throw refuse(
       `${faults + 1} of the replicas that stay must be up, and there is no answer from ${silent.length === 1 ? "replica" : "replicas"} ${listed(silent)}; first start or replace what is down`,
     );
-  return { faults, replicas, stay, leader, keys };
+  return { faults, replicas, leader, keys };
 }
 
-/** On one machine, a replica takes over the port of the one that it replaces. */
+/** On one machine, a replica takes over the port of its predecessor. */
 async function placesHere(config: ClusterConfig, added: readonly number[]) {
   const missing = added.filter((id) => config.replicas[id] === undefined).length;
   const withMetrics = added.flatMap((id) => (config.metrics === null ? [] : config.metrics.basePort + id));
@@ -117,18 +108,15 @@ async function placesHere(config: ClusterConfig, added: readonly number[]) {
   return added.map((id) => ({ host: LOOPBACK, port: config.replicas[id]?.port ?? ports[id - config.replicas.length] ?? 0 }));
 }
 
-/**
- * Returns the key that an interrupted command has left for this new replica. The order might still take effect, so nobody may replace this
- * key by another one.
- */
+/** Returns the key that an interrupted change has left. The key must be reused, because that change can still take effect. */
 function unusedKey(dir: string, config: ClusterConfig, id: number): PrincipalKey | null {
   const paths = new ClusterPaths(dir);
   renameKeys(paths, config);
-  const key = keysIn(paths, id).find(({ path }) => path === paths.nextReplicaKey(id));
+  const key = nextKeyIn(paths, id);
   return key === undefined || hasBeenMember(dir, config, key) ? null : key;
 }
 
-/** Writes the keys of the new replicas. Replicas with new ids also get a record and a copy of the state. @throws ClusterError */
+/** Writes the keys of the new replicas. Replicas with new ids also get a record and a copy of the state. */
 export async function prepareNewcomers(dir: string, config: ClusterConfig, { keys }: PlannedChange): Promise<void> {
   const paths = new ClusterPaths(dir);
   for (const key of keys) {
@@ -141,7 +129,7 @@ export async function prepareNewcomers(dir: string, config: ClusterConfig, { key
     if (config.replicas[id] === undefined) {
       if (there.some((each) => each !== left && !hasBeenMember(dir, config, each)))
         throw new ClusterError("refused", "an interrupted command has just changed the members after all; try again");
-      // Delete the key and the record of a removed replica that had this id. If `left` exists, an interrupted command has already done that.
+      // A removed replica might have had this id. If `left` exists, an interrupted command has already cleaned up.
       if (left === undefined) {
         rmSync(paths.replicaKey(id), { force: true });
         writeRecord(folder, NEVER_VOTED);
@@ -149,8 +137,7 @@ export async function prepareNewcomers(dir: string, config: ClusterConfig, { key
       await copyState(dir, paths.copiedState(id));
     }
     if (left !== undefined && toHex(left.publicKey) === toHex(key.publicKey)) continue;
-    rmSync(file, { force: true });
-    writeKeyFile(file, key);
+    replaceKey(file, key);
     syncFolder(paths.keys);
   }
 }
@@ -162,7 +149,7 @@ export function forgetNewcomers(dir: string, { keys }: Pick<PlannedChange, "keys
     for (const file of [paths.nextReplicaKey(principal.id), paths.copiedState(principal.id)]) rmSync(file, { force: true });
 }
 
-/** Returns the cluster that runs now. The folder then contains its configuration, too. @throws ClusterError if the cluster doesn't answer */
+/** Returns the cluster that runs now, and brings `cluster.json` up to date. */
 export async function presentCluster(dir: string): Promise<ClusterConfig> {
   await using client = await ClusterClient.open(dir);
   await client.submit([NO_OPERATION]);
@@ -170,16 +157,16 @@ export async function presentCluster(dir: string): Promise<ClusterConfig> {
 }
 
 /**
- * Returns the cluster that runs now. If a change of the members was interrupted after it was ordered, that cluster differs from `config`, and can
- * have replicas that nobody has started. If the change was never ordered, deletes its keys. @throws ClusterError if the cluster doesn't answer
+ * Returns the cluster that runs now. An interrupted change of the members might have taken effect, and added replicas that
+ * nobody has started. If the change was never ordered, deletes its keys.
  */
 export async function afterInterruptedChange(dir: string, config: ClusterConfig): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
   renameKeys(paths, config);
   const ids = numbersIn(namesIn(paths.keys), /^next-replica-(\d+)\.json$/);
-  const keys = ids.flatMap((id) => keysIn(paths, id).filter(({ path }) => path === paths.nextReplicaKey(id)));
+  const keys = ids.flatMap((id) => nextKeyIn(paths, id) ?? []);
   if (keys.length === 0) {
-    // Read cluster.json again. If somebody had restored an old copy, the replicas have just replaced that copy.
+    // Read `cluster.json` again, because the replicas might just have replaced an old copy.
     const now = latestCluster(dir, await loadCluster(dir));
     return now.clusterId === config.clusterId ? config : now;
   }
@@ -191,10 +178,7 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
 
 const CHANGE_TIMEOUT_MS = 60_000;
 
-/**
- * Orders the change, and returns the configuration of the cluster that continues. Also writes that configuration to `dir`.
- * @throws ClusterError `refused` if the replicas refuse the order, which changes nothing, or the errors of `ClusterClient.submit`
- */
+/** Returns the configuration of the next cluster, which is then also in `dir`. */
 export async function orderChange(dir: string, config: ClusterConfig, plan: PlannedChange): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
   await using client = await ClusterClient.open(dir);

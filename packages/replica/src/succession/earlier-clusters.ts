@@ -8,29 +8,25 @@ import { remedyOf } from "../cluster/directory.js";
 import { makeFolder, writeConfig } from "../cluster/files.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/replica-keys.js";
-import { syncFolder } from "../disk/durable-log.js";
 import { ClusterError } from "../errors.js";
-import { jsonOf, namesIn, readIfThere, readJson, textIfThere } from "../text.js";
+import { jsonOf, namesIn, readIfThere, readJson, syncFolder, textIfThere } from "../text.js";
 import { keepRecords } from "./kept-records.js";
 import { nextCluster } from "./next-cluster.js";
 
-/** A cluster that has ended, and the message that proves how it continues. */
+/** A cluster that ended when its members changed, and the message that proves how it continues. */
 export interface EarlierCluster {
   readonly config: ClusterConfig;
   readonly proof: Uint8Array;
 }
 
-/**
- * Writes the cluster `next` into `dir`. All processes of the cluster write the same files, so several can call this function, and a crash
- * in the middle is harmless. The files of the replicas stay where they are.
- */
+/** Writes the cluster `next` into `dir`. All processes write the same files, so repeated or interrupted calls are harmless. */
 export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: ClusterConfig): void {
   const paths = new ClusterPaths(dir);
   const folder = paths.earlier(next.earlier.length);
   if (clusterIdIn(new ClusterPaths(folder)) !== config.clusterId) writeEarlier(paths, folder, { config, proof });
-  // Skip this step if another process has already adopted `next`, because the folder can then contain records of the new replicas.
+  // Skip this step if another process has already adopted `next`, because the records can then be those of new replicas.
   if (clusterIdIn(paths) === config.clusterId) keepRecords(paths, config, next);
-  // Mark revoked clients as taken. If `dir` is an older copy of the operator's folder, its programs would otherwise use the revoked keys.
+  // If `dir` is an older copy of the operator's folder, its programs must not use the keys of revoked clients.
   for (const client of next.clients) {
     const { id, publicKey } = client;
     if (publicKey === config.clients[id]?.publicKey || !existsSync(paths.clientKey(id)) || clientKeyIn(paths, client)) continue;
@@ -42,30 +38,29 @@ export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: 
   renameKeys(paths, next);
 }
 
-/**
- * Returns the cluster that continues `config`, according to the proof in `dir`, and writes it to `cluster.json`. This is needed if somebody has
- * restored an old copy of `cluster.json`. @throws ClusterError `cluster-damaged`
- */
+/** Replaces an outdated `cluster.json`, which somebody has restored, by the configuration of the next cluster. */
 export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig {
   const paths = new ClusterPaths(dir);
+  const next = writeNext(paths, config);
+  if (next !== null) return next;
+  throw new ClusterError("cluster-damaged", `${paths.config} is older than the data of the replicas; restore a newer copy of it`);
+}
+
+/** Follows all proofs in `dir`, because a replica that is behind might have written an old configuration again. */
+export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig {
+  const next = writeNext(new ClusterPaths(dir), config);
+  return next === null ? config : latestCluster(dir, next);
+}
+
+/** Returns null if the folder has no proof that `config` has ended. */
+function writeNext(paths: ClusterPaths, config: ClusterConfig): ClusterConfig | null {
   const beginning = beginningAfter(config, proofOfEnd(paths.earlier(config.earlier.length + 1)));
-  if (beginning === null)
-    throw new ClusterError(
-      "cluster-damaged",
-      `${paths.config} is older than the data of the replicas; restore a newer copy of it`,
-    );
-  const next = nextCluster(config, beginning);
-  writeConfig(paths, next);
+  const next = beginning && nextCluster(config, beginning);
+  if (next !== null) writeConfig(paths, next);
   return next;
 }
 
-/** Follows the proofs in `dir` to the latest cluster, because a replica that is behind might have written an earlier configuration again. */
-export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig {
-  const proof = proofOfEnd(new ClusterPaths(dir).earlier(config.earlier.length + 1));
-  return beginningAfter(config, proof) === null ? config : latestCluster(dir, clusterAfter(dir, config));
-}
-
-/** Returns how the next cluster begins, or null if `proof` is not valid. */
+/** Returns null if `proof` is not valid. */
 export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginning | null {
   const decoded = successionCodec.decode(proof);
   if (!decoded.ok || decoded.message.kind !== "successor") return null;
@@ -73,19 +68,16 @@ export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginn
   return provenBeginning({ ports, system: quorumsOf(config) }, decoded.message);
 }
 
-/**
- * Updates the hosts' folders that `bft init` has written next to the operator's folder. After a lost disk, people copy such a folder to its
- * host again, so the folder must name the present members.
- */
+/** Updates the hosts' folders next to the operator's folder, because people copy those folders again after a lost disk. */
 export function adoptInHostFolders(dir: string, now: ClusterConfig): void {
   const clusters = earlierClusters(dir, now);
   const home = dirname(new ClusterPaths(dir).dir);
   for (const name of namesIn(home)) {
-    const folder = join(home, name);
-    if (!existsSync(new ClusterPaths(folder).config)) continue;
-    const at = clusters.findIndex(({ config }) => config.clusterId === clusterIdIn(new ClusterPaths(folder)));
-    if (at < 0 || existsSync(new ClusterPaths(folder).operatorKey)) continue;
-    for (const [i, ended] of clusters.entries()) if (i >= at) adoptNext(folder, ended, clusters[i + 1]?.config ?? now);
+    const host = new ClusterPaths(join(home, name));
+    if (!existsSync(host.config)) continue;
+    const at = clusters.findIndex(({ config }) => config.clusterId === clusterIdIn(host));
+    if (at < 0 || existsSync(host.operatorKey)) continue;
+    for (const [i, ended] of clusters.entries()) if (i >= at) adoptNext(host.dir, ended, clusters[i + 1]?.config ?? now);
   }
 }
 
@@ -93,19 +85,19 @@ function clusterIdIn({ config }: ClusterPaths): string | null {
   return readJson(v.object({ clusterId: v.string() }), textIfThere(config) ?? "")?.clusterId ?? null;
 }
 
-/** Commands such as `bft check` also work in an earlier cluster's folder, because that folder has links to its members' records. */
+/** Commands such as `bft check` also work in `folder`, because it links to the replicas' records. */
 function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: EarlierCluster): void {
   makeFolder(dirname(folder));
   const unfinished = `${folder}.new-${process.pid}`;
   rmSync(unfinished, { recursive: true, force: true });
   const before = new ClusterPaths(unfinished);
   makeFolder(before.dir);
-  // A host has only the records of its own replica. Don't link to missing records there, because `scp -r` fails on broken links.
+  // A host has only its own replica's records, and `scp -r` fails on broken links.
   const isHost = isSpread(config) && !existsSync(paths.operatorKey);
   const link = (to: string, from: string) => {
     if (isHost && !existsSync(to)) return;
     mkdirSync(dirname(from), { recursive: true, mode: 0o700 });
-    // Relative links stay valid when `unfinished` is renamed, because the folder stays at the same depth.
+    // Relative links stay valid when `unfinished` is renamed.
     symlinkSync(relative(dirname(from), to), from);
   };
   link(paths.history, before.history);
@@ -119,7 +111,7 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   writeFileSync(before.proofOfEnd, proof, { mode: 0o600, flush: true });
   writeConfig(before, config);
   syncFolder(before.dir);
-  // If `bft up --fresh` of an earlier release was interrupted, the folder of a deleted cluster can still be here.
+  // An interrupted `bft up --fresh` of an earlier release can have left the folder of a deleted cluster.
   if (![null, config.clusterId].includes(clusterIdIn(new ClusterPaths(folder)))) rmSync(folder, { recursive: true });
   if (!renameIfThere(unfinished, folder)) rmSync(unfinished, { recursive: true, force: true });
   syncFolder(dirname(folder));
@@ -127,12 +119,12 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
 
 const isWhole = (copy: Buffer) => !("problem" in parseClusterConfig(jsonOf(copy.toString())));
 
-/** Returns the earlier clusters that the given cluster continues, oldest first. @throws ClusterError `cluster-damaged` */
+/** The clusters that the given cluster continues, oldest first. */
 export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "earlier">): readonly EarlierCluster[] {
   const paths = new ClusterPaths(dir);
   return earlier.flatMap((clusterId, index) => {
     const folder = paths.earlier(index + 1);
-    // A host doesn't have the folders of the clusters that ended before it joined.
+    // A host lacks the clusters that ended before it joined.
     if (!existsSync(folder)) return [];
     const { config: file } = new ClusterPaths(folder);
     const config = parseClusterConfig(jsonOf(textIfThere(file) ?? ""));
@@ -142,19 +134,22 @@ export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "e
   });
 }
 
-/** Returns the earlier clusters of which this replica was a member. Another replica might have had the same id before. */
+/** The earlier clusters of which this replica was a member. Another replica might have had the same id before. */
 export function earlierClustersOf(dir: string, cluster: ClusterConfig, id: number): readonly EarlierCluster[] {
   const isMember = ({ config }: EarlierCluster) => config.replicas[id]?.publicKey === cluster.replicas[id]?.publicKey;
   return earlierClusters(dir, cluster).filter(isMember);
 }
 
-/** True if a replica of this cluster, or of an earlier one, has used the key. */
-export function hasBeenMember(dir: string, cluster: ClusterConfig, { publicKey }: Pick<PrincipalKey, "publicKey">): boolean {
-  const clusters = [cluster, ...earlierClusters(dir, cluster).map(({ config }) => config)];
-  return clusters.some(({ replicas }) => replicas.some((each) => each.publicKey === toHex(publicKey)));
+/** Oldest first. */
+export function clustersUpTo(dir: string, last: ClusterConfig): readonly ClusterConfig[] {
+  return [...earlierClusters(dir, last).map(({ config }) => config), last];
 }
 
-/** For each earlier cluster of which replica `id` was a member, returns its answer to peers that still connect to that cluster. */
+export function hasBeenMember(dir: string, cluster: ClusterConfig, { publicKey }: Pick<PrincipalKey, "publicKey">): boolean {
+  return clustersUpTo(dir, cluster).some(({ replicas }) => replicas.some((each) => each.publicKey === toHex(publicKey)));
+}
+
+/** What replica `id` answers to peers that still connect to a cluster that has ended. */
 export function answersOf(paths: ClusterPaths, cluster: ClusterConfig, id: number): readonly EndedCluster[] {
   const signer = replicaPrincipal(replicaId(id));
   return earlierClustersOf(paths.dir, cluster, id).map(({ config, proof }) => {
@@ -164,7 +159,7 @@ export function answersOf(paths: ClusterPaths, cluster: ClusterConfig, id: numbe
   });
 }
 
-/** Returns the message that proves how the cluster in this folder ended, or no bytes if that message is missing. */
+/** Returns no bytes if the proof is missing. */
 export function proofOfEnd(dir: string): Uint8Array {
   return readIfThere(new ClusterPaths(dir).proofOfEnd) ?? new Uint8Array();
 }

@@ -1,13 +1,12 @@
 import { existsSync, renameSync, rmSync, symlinkSync } from "node:fs";
-import { dirname, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { type ClusterConfig, isSpread } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { linkAt } from "../text.js";
 
 /**
- * On several machines, the operator's folder has copies of the replicas' records. Moves the copies of each leaving replica to a separate
- * folder, and updates the links in the folders of earlier clusters. Otherwise, the next replica with the same id would overwrite the
- * copies. It is harmless to repeat this call after a crash.
+ * The operator's folder has copies of the replicas' records. Moves the copies of each leaving replica aside, because the next
+ * replica with the same id would overwrite them. The call can be repeated after a crash.
  */
 export function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConfig): void {
   if (!isSpread(last) || !existsSync(paths.operatorKey)) return;
@@ -18,10 +17,10 @@ export function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: Clus
   }
 }
 
-/** We keep the copies of at most this many lost disks per replica, because a liar could claim to lose its disk again and again. */
+/** Without this limit, a liar could fill our disk: it could claim to lose its disk again and again. */
 const LOST_DISKS_MAX = 4;
 
-/** Call this if a replica has lost its disk and has begun new records. Moves the operator's copies of the old records aside. */
+/** Moves the operator's copies aside after a replica has lost its disk. */
 export function keepLostRecords(paths: ClusterPaths, config: ClusterConfig, id: number): void {
   const names = Array.from({ length: LOST_DISKS_MAX }, (_, index) => `${paths.replica(id)}-lost-${index + 1}`);
   const free = names.find((name) => !existsSync(name));
@@ -31,18 +30,18 @@ export function keepLostRecords(paths: ClusterPaths, config: ClusterConfig, id: 
 function moveRecords(paths: ClusterPaths, { earlier }: ClusterConfig, id: number, to: string): void {
   for (const index of earlier.keys()) {
     const before = new ClusterPaths(paths.earlier(index + 1));
-    redirect(before.trace(id), paths.trace(id), paths.replica(id), to);
-    redirect(before.recording(id), paths.recording(id), paths.replica(id), to);
+    redirect(before.trace(id), paths.trace(id), to);
+    redirect(before.recording(id), paths.recording(id), to);
   }
   renameSync(paths.replica(id), to);
 }
 
-/** If `link` leads to `target`, which is in the folder `from`, changes `link` to lead to the same place in the folder `to`. */
-function redirect(link: string, target: string, from: string, to: string): void {
+/** If `link` leads to `target`, makes it lead to the same name in the folder `to`. */
+function redirect(link: string, target: string, to: string): void {
   const linkTo = (path: string) => relative(dirname(link), path);
   if (linkAt(link) !== linkTo(target)) return;
   const unfinished = `${link}.new-${process.pid}`;
   rmSync(unfinished, { force: true });
-  symlinkSync(linkTo(`${to}/${relative(from, target)}`), unfinished);
+  symlinkSync(linkTo(join(to, basename(target))), unfinished);
   renameSync(unfinished, link);
 }

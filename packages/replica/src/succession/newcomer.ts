@@ -1,11 +1,11 @@
 import { existsSync, rmSync } from "node:fs";
-import { listed, NO_OPERATION, toHex } from "@bft/core";
+import { listed, NO_OPERATION } from "@bft/core";
 import { ClusterClient } from "../client/cluster-client.js";
 import { NoQuorumError } from "../client/request-failures.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { writeConfig } from "../cluster/files.js";
 import type { ClusterPaths } from "../cluster/paths.js";
-import { keysIn, renameKeys } from "../cluster/replica-keys.js";
+import { renameKeys, replicaKeyIn } from "../cluster/replica-keys.js";
 import { ClusterError } from "../errors.js";
 import { addressText } from "../ports.js";
 
@@ -13,30 +13,25 @@ const WAIT_MS = 24 * 3_600_000;
 const CALL_EVERY_MS = 5_000;
 
 /**
- * A new replica starts, with a copy of the state, before the members change. Until the change, it is only a client. So the cluster depends
- * on the new replica only once it is ready, and the replica fetches only what has changed since the copy.
+ * A new replica starts with a copy of the state, and is only a client until the members change. So the cluster depends on the
+ * replica only once it is ready. The replica submits no-ops to tell the operator that it is ready.
  */
 export class Newcomer {
-  /** Resolves with the cluster of which this replica is a member, or with null after `close`. Rejects if that takes longer than a day. */
+  /** Resolves with the cluster that has this replica as a member, or with null after `close`. */
   readonly joined: Promise<ClusterConfig | null>;
   readonly #client: ClusterClient;
   #isClosed = false;
-  /** Repeats the no-op that says that this replica is ready, because the operator might start to listen later. */
-  readonly #calling = setInterval(() => {
-    this.#client.submit([NO_OPERATION]).catch(() => undefined);
-  }, CALL_EVERY_MS);
+  /** Repeats the no-op, because the operator might start to listen later. */
+  readonly #calling = setInterval(() => this.#client.submit([NO_OPERATION]).catch(() => undefined), CALL_EVERY_MS);
 
-  /**
-   * Resolves when the replica is ready. Its client submits a no-op to tell the operator. Can throw ClusterError.
-   * @param onAnswer called with the cluster that has answered the no-op
-   */
+  /** `onAnswer` gets the cluster that has answered the first no-op. */
   static async open(paths: ClusterPaths, id: number, onAnswer: (cluster: ClusterConfig) => void): Promise<Newcomer> {
     const file = paths.newcomersClient(id);
     const client = existsSync(file) ? await ClusterClient.openFile(file) : await ClusterClient.open(paths.dir);
     await client.submit([NO_OPERATION]).then(
       () => onAnswer(client.config),
-      // Ignore the error if this replica is already a member, because the change has revoked its client.
-      (error) => isMember(paths, id, client.config) || Promise.reject(whyNotReady(error, id, client)),
+      // Ignore the error if the replica is already a member, because the change has then revoked its client.
+      (error) => replicaKeyIn(paths, client.config, id) ?? Promise.reject(whyNotReady(error, id, client)),
     );
     return new Newcomer(paths, id, client);
   }
@@ -49,15 +44,14 @@ export class Newcomer {
   async #join(paths: ClusterPaths, id: number): Promise<ClusterConfig | null> {
     let cluster = this.#client.config;
     // A cluster can grow in several steps.
-    while (!isMember(paths, id, cluster)) {
+    while (replicaKeyIn(paths, cluster, id) === undefined) {
       cluster = await this.#client.nextCluster(cluster.clusterId, WAIT_MS);
       if (this.#isClosed) return null;
     }
     await this.close();
-    // On one machine, other processes of the cluster write the same files, which is harmless.
     writeConfig(paths, cluster);
     renameKeys(paths, cluster);
-    // The change has revoked the replica's client, so its file is useless.
+    // The change has revoked the replica's client.
     rmSync(paths.newcomersClient(id), { force: true });
     return cluster;
   }
@@ -69,7 +63,6 @@ export class Newcomer {
   }
 }
 
-/** If no replica can be reached, replaces the client's general error with one that says what a new replica needs. */
 function whyNotReady(error: unknown, id: number, { reachable, config: { replicas } }: ClusterClient): unknown {
   if (!(error instanceof NoQuorumError) || reachable > 0) return error;
   const places = listed(replicas.map(addressText));
@@ -77,9 +70,4 @@ function whyNotReady(error: unknown, id: number, { reachable, config: { replicas
     "start-failed",
     `replica ${id} is new, and reaches none of the replicas that could let it in; check that they run, and that this machine can reach ${places}; then start it again`,
   );
-}
-
-/** True if this folder has the key that the cluster lists for replica `id`. */
-function isMember(paths: ClusterPaths, id: number, { replicas }: ClusterConfig): boolean {
-  return keysIn(paths, id).some(({ publicKey }) => toHex(publicKey) === replicas[id]?.publicKey);
 }

@@ -9,46 +9,37 @@ import { natural, readJson } from "../text.js";
 
 export type MemberAddress = Pick<ClusterConfig["replicas"][number], "host" | "port" | "publicKey">;
 
-/** What the operator's order tells the hosts. The next cluster takes everything else over from the one that ends. */
+/** The part of the operator's order that the core doesn't read. */
 const aboutSchema = v.object({
   ends: v.string(),
   replicas: v.array(v.object({ host: v.string(), port: v.number(), publicKey: v.string() })),
-  /** New keys for the clients that the change revokes. Only the operator has the secret keys. Earlier releases ignore this field. */
+  /** New keys for revoked clients. Earlier releases ignore this field. */
   clients: v.optional(v.array(v.object({ id: natural, publicKey: v.string() })), []),
 });
 
-/** Returns the operation that lets the cluster continue with these members. @throws KeyFileError without the operator's key */
-export function orderFor(
-  paths: ClusterPaths,
-  config: ClusterConfig,
-  next: Pick<Succession, "faults" | "leader"> &
-    Readonly<{ replicas: readonly MemberAddress[]; endedClients?: readonly number[] }>,
-): string {
-  const sign = operatorSigning(paths, config);
-  const about: v.InferInput<typeof aboutSchema> = {
-    ends: config.clusterId,
-    replicas: next.replicas.map(({ host, port, publicKey }) => ({ host, port, publicKey })),
-    clients: next.endedClients?.map((id) => publicPart(nextClientKeyIn(paths, id))),
-  };
-  const succession = {
-    replicas: next.replicas.length,
-    faults: next.faults,
-    stay: whoStays(config.replicas, next.replicas),
-    leader: next.leader,
-    about: JSON.stringify(about),
-  };
-  return successionOperation(succession, sign);
+export interface NextMembers extends Pick<Succession, "faults" | "leader"> {
+  readonly replicas: readonly MemberAddress[];
+  readonly endedClients?: readonly number[];
 }
 
-/** Returns the ids of the replicas that are in both clusters. They keep their ids. */
+/** Returns the signed operation that changes the members. */
+export function orderFor(paths: ClusterPaths, config: ClusterConfig, next: NextMembers): string {
+  const sign = operatorSigning(paths, config);
+  const { faults, leader, replicas } = next;
+  const about: v.InferInput<typeof aboutSchema> = {
+    ends: config.clusterId,
+    replicas: replicas.map(({ host, port, publicKey }) => ({ host, port, publicKey })),
+    clients: next.endedClients?.map((id) => publicPart(nextClientKeyIn(paths, id))),
+  };
+  const stay = whoStays(config.replicas, replicas);
+  return successionOperation({ replicas: replicas.length, faults, stay, leader, about: JSON.stringify(about) }, sign);
+}
+
 export function whoStays(old: readonly MemberAddress[], next: readonly MemberAddress[]): readonly number[] {
   return old.flatMap(({ publicKey }, id) => (next[id]?.publicKey === publicKey ? [id] : []));
 }
 
-/**
- * Returns the configuration of the cluster that continues after this order. All hosts compute the same configuration.
- * @throws TypeError if the order is unreadable, or the configuration is invalid
- */
+/** All hosts compute the same configuration from the operator's order. */
 export function nextCluster(config: ClusterConfig, { seq, stateDigest, order }: Beginning): ClusterConfig {
   const succession = readSuccession(order);
   const about = succession === null ? null : readJson(aboutSchema, succession.about);

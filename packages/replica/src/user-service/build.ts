@@ -6,8 +6,9 @@ import { sha256 } from "@bft/net";
 import { type Identifier, type Literal, type Program, parse } from "acorn";
 import { type BuildFailure, build as esbuild, type Plugin, stop } from "esbuild";
 import MagicString from "magic-string";
+import { requireUtf8File } from "../cluster/own-module.js";
 import { ClusterError, reasonOf } from "../errors.js";
-import { requireUtf8File, TextError } from "../text.js";
+import { TextError } from "../text.js";
 import { type Finding, FORBIDDEN_MARKS, findForbidden, forbiddenSentence, HOST } from "./forbidden.js";
 import { instrument } from "./instrument.js";
 import { ModuleError, UserService } from "./user-service.js";
@@ -15,33 +16,27 @@ import { ModuleError, UserService } from "./user-service.js";
 export type BuiltService = Awaited<ReturnType<typeof build>>;
 type Bundle = Awaited<ReturnType<typeof bundle>>;
 
-/** @throws ClusterError `bad-service` with a message that says what is wrong and where */
+/** @throws ClusterError `bad-service` that says what is wrong, and where */
 export async function build(path: string) {
   const file = resolve(path);
   const shown = shownPath(file);
   if (!statSync(file, { throwIfNoEntry: false })?.isFile())
     throw bad(`there is no file ${shown || path}; give the path of a service's module`);
-  requireText(file);
-  const made = await bundle(file);
-  made.files.forEach(requireText);
-  const code = scriptOf(made, shown);
+  const requireText = (source: string) => requireUtf8File(source, shownPath(source));
   try {
+    requireText(file);
+    const made = await bundle(file);
+    made.files.forEach(requireText);
+    const code = scriptOf(made, shown);
     const { name, usage } = new UserService({ code, defaultName: basename(file, extname(file)) });
     return { name, usage, code, sources: made.files.map((source) => ({ path: source, digest: sha256(readFileSync(source)) })) };
   } catch (error) {
+    if (error instanceof TextError) throw bad(error.message);
     throw error instanceof ModuleError ? bad(`${shown} ${error.message}`) : error;
   }
 }
 
-function requireText(file: string): void {
-  try {
-    requireUtf8File(file, shownPath(file));
-  } catch (error) {
-    throw error instanceof TextError ? bad(error.message) : error;
-  }
-}
-
-/** Marks the forbidden globals (forbidden.ts). The source map's paths are relative to the module's folder. */
+/** The source map's paths are relative to the module's folder. */
 async function bundle(file: string) {
   const folder = dirname(file);
   try {
@@ -75,12 +70,12 @@ async function bundle(file: string) {
     const place = location && `${shownPath(resolve(folder, location.file))}:${location.line}:${location.column + 1}`;
     throw bad(`${place ?? shownPath(file)}: ${text}`);
   } finally {
-    // Stop esbuild's child process, which would otherwise run until our process ends.
+    // esbuild's child process would otherwise run until our process ends.
     await stop();
   }
 }
 
-/** Refuses Node's own modules, because they give access to files, the network and the clock. */
+/** Node's own modules give access to files, the network and the clock. */
 const refuseNode: Plugin = {
   name: "refuse-node",
   setup(plugin) {
@@ -97,8 +92,7 @@ function scriptOf(made: Bundle, shown: string): string {
   const text = new MagicString(made.code);
   for (const finding of findForbidden(program, text)) {
     const { place, library } = placeOf(made, finding);
-    // Except for `eval`, forbidden globals are allowed in library code, because that code might never run. If it does run, the
-    // realm throws an error.
+    // Library code can mention forbidden globals, because it might never run. If it does run, the realm throws.
     if (finding.always || !library) throw bad(`${place}: ${finding.sentence}`);
   }
   const meter = unusedName("$meter", made.code);

@@ -56,11 +56,11 @@ const NAMES = new Map(Object.entries(FORBIDDEN_MARKS).map(([name, mark]) => [mar
 export interface Finding {
   readonly start: number;
   readonly sentence: string;
-  /** True for asynchronous code and `eval`. Both are forbidden even in library code that never runs. */
+  /** True if even libraries must not contain this. */
   readonly always: boolean;
 }
 
-/** Also restores the names of the marked globals. `typeof x` is allowed, because it only checks whether x exists. */
+/** Also restores the names of the marked globals. `typeof x` is allowed. */
 export function findForbidden(program: Program, text: MagicString): readonly Finding[] {
   const findings: Finding[] = [];
   fullAncestor(program, (each, _state, ancestors) => {

@@ -3,13 +3,13 @@ import { full } from "acorn-walk";
 import type MagicString from "magic-string";
 import { CALL_DEPTH_MAX } from "./meter.js";
 
-/** Makes loops, functions, `catch` and spreads call the meter. @param meter a name that the program doesn't use */
+/** Makes loops, functions, `catch` and spreads call the meter. `meter` must be a name that the program doesn't use. */
 export function instrument(text: MagicString, program: Program, meter: string): void {
   const step = `if(--${meter}.fuel<0)${meter}.stop();`;
   const enter = `try{if(--${meter}.fuel<0||++${meter}.depth>${CALL_DEPTH_MAX})${meter}.stop();`;
   const leave = `}finally{${meter}.depth--}`;
 
-  /** Adds text around a node. Call this for inner nodes first, so that the added text nests correctly. */
+  /** Call this for inner nodes first, so that the added text nests correctly. */
   function around({ start, end }: AnyNode, before: string, after: string): void {
     text.prependRight(start, before);
     text.appendLeft(end, after);
@@ -22,8 +22,7 @@ export function instrument(text: MagicString, program: Program, meter: string): 
 
   function call({ body, generator }: FunctionNode): void {
     if (body.type !== "BlockStatement") return around(body, `{${enter}return `, `${leave}}`);
-    // A generator's body runs inside calls to `next`, which already count the call depth (realm.ts). So the body itself counts
-    // only steps.
+    // The calls to a generator's `next` already count the depth (realm.ts).
     text.appendLeft(body.start + 1, generator ? step : enter);
     if (!generator) text.appendLeft(body.end - 1, leave);
   }

@@ -5,12 +5,12 @@ export const CALL_DEPTH_MAX = 1_000;
 /** A built-in function processes this many elements per step. */
 const ELEMENTS_PER_STEP = 10;
 
-/** Ends an operation. A service that catches this error is stopped again immediately. */
+/** A service that catches this error is stopped again immediately. */
 class Stop extends Error {}
 
 const TOO_DEEP = `the operation nested more than ${grouped(CALL_DEPTH_MAX)} function calls`;
 
-/** For speed, instrumented code (instrument.ts) changes `fuel` and `depth` itself. When either reaches its limit, `stop` is called. */
+/** For speed, instrumented code (instrument.ts) changes `fuel` and `depth` itself, and calls `stop` at a limit. */
 export class Meter {
   /** Number of steps left. Negative after the operation has been stopped. */
   fuel = 0;
@@ -27,7 +27,7 @@ export class Meter {
     this.#hostError = null;
   }
 
-  /** Charges for the steps that were used. Returns why the operation was stopped, or null. @throws the error passed to `fail` */
+  /** Charges for the steps that were used. Returns why the operation was stopped, or null. */
   end(thrown: unknown): OperationError | null {
     if (this.#hostError !== null) throw this.#hostError.error;
     if (this.#why === null && isStackOverflow(thrown)) this.#end(new OperationError(TOO_DEEP), 0);
@@ -57,10 +57,7 @@ export class Meter {
     return this.stop();
   }
 
-  /**
-   * A service must not be able to react to a stack overflow, because the engine's stack limit can differ between replicas. An
-   * overflow therefore uses up all steps.
-   */
+  /** A service must not catch a stack overflow, because the engine's stack limit can differ between replicas. */
   caught(error: unknown): void {
     if (this.#why !== null) throw new Stop();
     if (!isStackOverflow(error)) return;
@@ -77,7 +74,6 @@ export class Meter {
     }
   }
 
-  /** Charges for each element of a list or set, or each character of a string. */
   chargeElements(value: unknown, costOfEach = 1): void {
     this.charge(Math.floor((sizeOf(value) * costOfEach) / ELEMENTS_PER_STEP));
   }
@@ -93,8 +89,7 @@ function isStackOverflow(error: unknown): boolean {
     const { name, message } = error as Error;
     return name === "RangeError" && message === "Maximum call stack size exceeded";
   } catch {
-    // Reading `name` or `message` fails if `error` is null or has a getter that throws. In both cases, `error` isn't a stack
-    // overflow.
+    // `error` is null, or has a getter that throws.
     return false;
   }
 }

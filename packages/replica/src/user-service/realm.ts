@@ -32,7 +32,7 @@ const COSTS: readonly (readonly [owner: string, basis: Basis, names: string])[] 
   ["Object", "argument", "fromEntries"],
 ];
 
-/** The prototype chains of the objects in `hidden` contain objects that have no global name, such as the prototypes of iterators. */
+/** `hidden` leads to objects without a global name, such as the prototypes of iterators. */
 const INTRINSICS = `({
   global: globalThis, Object, Array, Error, Math, Function,
   hidden: [
@@ -63,18 +63,17 @@ interface Intrinsics {
   readonly withheld: readonly (readonly [object, string])[];
 }
 
-/** Contains nothing that could differ between replicas. Protects against users' mistakes, but not against malicious code. */
+/** Contains nothing that could differ between replicas. Protects against mistakes, but not against malicious code. */
 export class Realm {
   readonly #context: ReturnType<typeof createContext>;
   readonly #intrinsics: Intrinsics;
 
-  /** @throws RangeError if this version of Node is too old. */
   constructor(meter: Meter) {
     if (constants.DONT_CONTEXTIFY === undefined)
       throw new RangeError(`your own service needs Node 20.19, 22.8 or later; this is ${process.version}`);
     // If a regular expression backtracks too much, the engine switches to a linear-time algorithm with the same result.
     setFlagsFromString("--enable-experimental-regexp-engine-on-excessive-backtracks");
-    // Don't run code from strings, because its steps would not be counted.
+    // The steps of code from strings would not be counted.
     this.#context = createContext(constants.DONT_CONTEXTIFY, { codeGeneration: { strings: false, wasm: false } });
     this.#intrinsics = this.run(new Script(INTRINSICS)) as Intrinsics;
     this.#forbid();
@@ -86,12 +85,11 @@ export class Realm {
     return script.runInContext(this.#context);
   }
 
-  /** Call this before each operation. Otherwise, `RegExp.$1` and similar properties show an earlier match. */
+  /** Call this before each operation, or `RegExp.$1` shows an earlier match. */
   forgetMatch(): void {
     this.#intrinsics.forgetMatch();
   }
 
-  /** Creates an error that the service can catch. */
   error(message: string): Error {
     return new this.#intrinsics.Error(message);
   }
@@ -104,7 +102,7 @@ export class Realm {
     return Object.freeze(Object.assign(new this.#intrinsics.Object(), properties));
   }
 
-  /** Makes our function look like one from the service's realm. The service can't change it or reach our realm through it. */
+  /** Keeps the service from changing our function, and from reaching our realm through it. */
   adopt<T extends object>(ours: T): T {
     return Object.freeze(Object.setPrototypeOf(ours, this.#intrinsics.Function.prototype) as T);
   }
@@ -117,11 +115,10 @@ export class Realm {
     for (const [name, why] of FORBIDDEN_IN_REALM) define(global, name, this.#thrower(forbiddenSentence(name, why)));
     define(math, "random", this.#thrower(forbiddenSentence("Math.random")));
     for (const [owner, name] of withheld) define(owner, name, this.#thrower(forbiddenSentence(name)));
-    // Errors must not have a stack trace, because its depth can differ between replicas.
+    // Errors get no stack trace, because its depth can differ between replicas.
     Object.defineProperty(errors, "stackTraceLimit", { value: 0, writable: false, configurable: false });
   }
 
-  /** Any use of the returned object throws an error. */
   #thrower(sentence: string): object {
     const refuse = (): never => {
       throw this.error(sentence);
@@ -152,30 +149,27 @@ export class Realm {
     }
   }
 
-  /** Freezes all existing objects, so that a service can't keep state in them between operations. */
+  /** Freezes all objects, so that a service can't keep state in them. */
   #close(): void {
     const { global, hidden } = this.#intrinsics;
     const found = reachableFrom([global, ...hidden]);
     for (const object of found) {
-      // Use the descriptor, because reading `object.prototype` could run a getter.
+      // Reading `object.prototype` could run a getter.
       const prototype: unknown = Object.getOwnPropertyDescriptor(object, "prototype")?.value;
       if (typeof object === "function" && isObject(prototype)) this.#allowOverrides(prototype);
     }
     for (const object of found) Object.freeze(object);
   }
 
-  /**
-   * Lets a service override inherited properties, for example with `error.name = "Full"`. If an inherited property is frozen and
-   * has no setter, such an assignment fails.
-   */
+  /** Adds setters, because an assignment such as `error.name = "Full"` fails if the inherited property is frozen. */
   #allowOverrides(prototype: object): void {
-    // Use the realm's own function, so that any errors it throws also belong to the realm.
+    // Use the realm's own function, so that its errors belong to the realm.
     const { defineProperty } = this.#intrinsics.Object;
     for (const name of Object.getOwnPropertyNames(prototype)) {
       const property = Object.getOwnPropertyDescriptor(prototype, name);
       if (!property?.writable || !property.configurable) continue;
       const { value, enumerable = false } = property;
-      // A setter here would disable the engine's fast paths for lists in all realms, including our own.
+      // A setter here would disable the engine's fast paths for lists in all realms.
       if (name === "constructor" && /Array|RegExp/.test((value as { readonly name: string }).name)) continue;
       const { get, set } = {
         get: () => value as unknown,
@@ -189,8 +183,7 @@ export class Realm {
 }
 
 function charged(name: string, native: Method, basis: Basis, meter: Meter): Method {
-  // Sorting visits each element more than once, so each element costs more. If the service passes no comparison function, nothing
-  // else counts this work.
+  // Sorting visits each element several times. Without a comparison function, nothing else counts that work.
   const costOfEach = /sort/i.test(name) ? 10 : 1;
   const { [name]: metered } = {
     [name](this: unknown, ...args: unknown[]): unknown {
@@ -204,17 +197,12 @@ function charged(name: string, native: Method, basis: Basis, meter: Meter): Meth
 }
 
 function reachableFrom(roots: readonly unknown[]): ReadonlySet<object> {
-  const found = new Set<object>();
-  const waiting = [...roots];
-  while (waiting.length > 0) {
-    const next = waiting.pop();
-    if (!isObject(next) || found.has(next)) continue;
-    found.add(next);
-    waiting.push(Object.getPrototypeOf(next));
-    for (const key of Reflect.ownKeys(next)) {
-      const { value, get, set } = Object.getOwnPropertyDescriptor(next, key) ?? {};
-      waiting.push(value, get, set);
-    }
+  const found = new Set(roots.filter(isObject));
+  // The loop also visits the objects that it adds.
+  for (const object of found) {
+    const properties = Reflect.ownKeys(object).map((key) => Object.getOwnPropertyDescriptor(object, key));
+    const linked: unknown[] = properties.flatMap((property) => [property?.value, property?.get, property?.set]);
+    for (const next of [Object.getPrototypeOf(object), ...linked]) if (isObject(next)) found.add(next);
   }
   return found;
 }

@@ -25,10 +25,10 @@ export class ModuleError extends Error {
 }
 
 interface UserServiceOptions {
-  /** The code from build.ts: a function that takes the meter and returns the module's exports. */
+  /** From build.ts: a function that takes the meter and returns the module's exports. */
   readonly code: string;
   readonly defaultName: string;
-  /** Receives the engine's error messages. They differ between versions, so they can't be part of a result. */
+  /** The engine's messages differ between versions, so they can't be part of a result. */
   readonly onEngineError?: ((message: string) => void) | undefined;
 }
 
@@ -42,7 +42,7 @@ const NAME = /^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,39}$/u;
 const USAGE_LENGTH_MAX = 400;
 const EXAMPLES_MAX = 1000;
 
-/** Evaluates the module again for each operation, so variables don't keep their values. State belongs in the store. */
+/** Evaluates the module again for each operation, so that only the store keeps state. */
 export class UserService implements Service {
   readonly name: string;
   readonly usage: string;
@@ -53,7 +53,6 @@ export class UserService implements Service {
   readonly #onEngineError: (message: string) => void;
   #view: { readonly of: Store; readonly view: object } | null = null;
 
-  /** @throws ModuleError if the code isn't a service. */
   constructor({ code, defaultName, onEngineError }: UserServiceOptions) {
     this.#onEngineError = onEngineError ?? (() => undefined);
     this.#realm = new Realm(this.#meter);
@@ -64,7 +63,6 @@ export class UserService implements Service {
     this.examples = examples;
   }
 
-  /** @throws OperationError if the service fails, or the original error if the store is damaged. */
   execute(store: Store, operation: string, { client, seq, steps }: OperationContext): OperationResult {
     const outcome = this.#metered(steps, (): OperationResult => {
       const { self, execute } = moduleOf(this.#evaluate(this.#meter));
@@ -75,7 +73,6 @@ export class UserService implements Service {
     throw outcome.failure;
   }
 
-  /** A module can export a function `migrate(store)`, or have it in its default export. */
   migrate(store: Store, steps: StepBudget): void {
     const outcome = this.#metered(steps, () => {
       const exports = this.#evaluate(this.#meter);
@@ -133,13 +130,12 @@ export class UserService implements Service {
       }
       return name === "Error" ? message : `${name}: ${message}`;
     } catch {
-      // Even reading an error can run the service's code, which can fail.
+      // Reading an error can run the service's code.
       return "the service threw something that is not an error";
     }
   }
 }
 
-/** A module's examples are either a named export or a property of its default export. @throws ModuleError */
 function examplesIn(exports: unknown, self: unknown): readonly string[] {
   const given = [exports, self].map((each) => (isRecord(each) ? each["examples"] : undefined)).find((each) => each !== undefined);
   if (given === undefined) return [];
@@ -151,7 +147,6 @@ function examplesIn(exports: unknown, self: unknown): readonly string[] {
   return examples;
 }
 
-/** @throws ModuleError */
 function moduleOf(exports: unknown): Module {
   const self = isRecord(exports) && "default" in exports ? exports["default"] : exports;
   if (typeof self === "function") return { self, execute: self as Module["execute"] };
@@ -165,7 +160,6 @@ function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null;
 }
 
-/** Each call costs steps and returns objects from the service's realm. */
 function storeView(store: Store, realm: Realm, meter: Meter): object {
   function called<T>(call: () => T): T {
     meter.charge(STORE_CALL_STEPS);
@@ -199,7 +193,7 @@ function storeView(store: Store, realm: Realm, meter: Meter): object {
   });
 }
 
-/** Converting the result can run the service's code, because values can have getters. */
+/** Can run the service's code, because values can have getters. */
 function resultOf(returned: unknown): OperationResult {
   const text = textOf(returned);
   if (text !== undefined) return succeeded(text);

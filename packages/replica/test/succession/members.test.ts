@@ -21,7 +21,7 @@ import { clientsElsewhere } from "../../src/client/file.js";
 import { homeInFolder } from "../../src/client/home.js";
 import { makeFolder, writeConfig } from "../../src/cluster/files.js";
 import { adoptNext, earlierClusters } from "../../src/succession/earlier-clusters.js";
-import { nextCluster, orderFor } from "../../src/succession/next-cluster.js";
+import { nextCluster, orderFor, whoStays } from "../../src/succession/next-cluster.js";
 import { keepClock, measuredClock } from "../../src/trace/replica-clock.js";
 
 let dir: string;
@@ -66,8 +66,8 @@ describe("the next cluster", () => {
     expect(changed.map(({ id }) => id)).to.deep.equal([1]);
     for (const folder of [dir, copy]) adoptNext(folder, { config, proof: new Uint8Array() }, nextCluster(config, beginning));
     expect([...clientsElsewhere(dir)]).to.deep.equal([]);
-    const { id, keyring, release } = await homeInFolder(dir, false, new Set([0]));
-    expect([id, keyring.self]).to.deep.equal([1, clientPrincipal(clientId(1))]);
+    const { id, config: now, keyringIn, release } = await homeInFolder(dir, false, new Set([0]));
+    expect([id, keyringIn(now).self]).to.deep.equal([1, clientPrincipal(clientId(1))]);
     release();
     expect([...clientsElsewhere(copy)], "a copy of the folder does not have the new key").to.deep.equal([["ended 1", 1]]);
     expect(clientsToEnd(copy, [])).to.deep.equal([1]);
@@ -78,8 +78,8 @@ describe("the next cluster", () => {
     const present = { leader: 1, up: [1, 2] };
     const growing = await planChange(`${dir}-raft`, three, { kind: "resize", faults: 2 }, present).catch(reasonOf);
     expect(growing).to.match(/^3 of the replicas that stay must be up, and there is no answer from replica 0;/);
-    const { stay } = await planChange(`${dir}-raft`, three, { kind: "replace", replicas: [0] }, present);
-    expect(stay).to.deep.equal([1, 2]);
+    const { replicas } = await planChange(`${dir}-raft`, three, { kind: "replace", replicas: [0] }, present);
+    expect(whoStays(three.replicas, replicas)).to.deep.equal([1, 2]);
   });
 
   it("does not begin if the order was signed for another cluster", async () => {
