@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { ASKS_TOO, verdictOn } from "@bft/core";
-import { askWhetherNew, type LinkStatus, type PeerAddress } from "@bft/net";
+import { ASKS_TOO, answerTo, type Machine, type MessageBase, verdictOn, withHeard } from "@bft/core";
+import { type Acquaintances, askWhetherNew, type LinkStatus, type PeerAddress } from "@bft/net";
 import { quorumsOf } from "../cluster/config.js";
 import { resultsDependOn } from "../processes/process-file.js";
 import type { ReplicaParts } from "./options.js";
@@ -11,9 +11,20 @@ const ANSWER_TIMEOUT_MS = 2_000;
 /** A replica without records asks the others whether it is new (core/src/disk/first-start.ts). */
 export class FirstStart {
   /** What this replica answers meanwhile, if other replicas ask whether they are new. */
-  answer: number = ASKS_TOO;
+  #answer: number = ASKS_TOO;
   /** The result of the latest attempt to ask each replica. */
   readonly links = new Map<number, LinkStatus>();
+
+  /** Lets other replicas find out that they have lost their disks. */
+  acquaintances({ cluster, identity, log }: ReplicaParts, machine: Machine<MessageBase>): Acquaintances {
+    if (log === null) return { note: () => undefined, answerTo: (_, asks) => (asks ? this.#answer : 0) };
+    const keys = cluster.replicas.map(({ publicKey }) => publicKey);
+    const executed = () => machine.inspect().lastExecuted - (cluster.start?.seq ?? 0);
+    return {
+      note: (id) => identity.update((record) => withHeard(record, keys[id] ?? "", keys)),
+      answerTo: (id) => answerTo(keys[id] ?? "", identity.record, executed()),
+    };
+  }
 
   async isNew({ cluster, keyring }: ReplicaParts, others: readonly PeerAddress[]): Promise<boolean> {
     const dialling = { keyring, encryption: cluster.encryption, ...resultsDependOn(cluster), timeoutMs: ANSWER_TIMEOUT_MS };
@@ -29,7 +40,7 @@ export class FirstStart {
         if (typeof answer === "number") answers.set(replica.id, answer);
         const verdict = verdictOn([...answers.values()], quorumsOf(cluster));
         isNew ??= verdict.isNew;
-        this.answer = verdict.answer;
+        this.#answer = verdict.answer;
         if (isNew === null) await sleep(ASK_EVERY_MS);
       }
       return isNew;

@@ -2,7 +2,6 @@ import { rmSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import {
-  answerTo,
   type Effect,
   type Heritage,
   heritageOf,
@@ -13,11 +12,10 @@ import {
   type ReplicaId,
   replicaId,
   type SavedState,
-  withHeard,
   withLossInLog,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Acquaintances, type DurableLog, Host, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
+import { type DurableLog, Host, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
 import type { Asked } from "../admin/protocol.js";
 import { type AdminHandlers, serveAdmin } from "../admin/server.js";
 import type { ReplicaStatus } from "../admin/status.js";
@@ -127,7 +125,7 @@ export class ReplicaProcess {
       faults: cluster.faults,
       ended,
       ...(isSpread(cluster) && {
-        acquaintances: this.#acquaintances(),
+        acquaintances: this.#firstStart.acquaintances(parts, machine),
         onOperator: (socket) => serveAdmin(socket, this.#handlers),
       }),
       onFatal: (error) => this.#onFatal(error),
@@ -202,23 +200,6 @@ export class ReplicaProcess {
       lost: log.lost,
       onLossWritten: () => identity.update(withLossInLog),
       onSaved: () => identity.forgetEarlierLogs(),
-    };
-  }
-
-  /** Lets other replicas find out that they have lost their disks (core/src/disk/first-start.ts). */
-  #acquaintances(): Acquaintances {
-    const { cluster, identity, log } = this.#parts;
-    const keys = cluster.replicas.map(({ publicKey }) => publicKey);
-    const keyOf = (id: ReplicaId) => keys[id] ?? "";
-    return {
-      note: (id) => {
-        if (log !== null) identity.update((record) => withHeard(record, keyOf(id), keys));
-      },
-      answerTo: (id, asks) => {
-        if (log === null) return asks ? this.#firstStart.answer : 0;
-        const executed = this.#machine.inspect().lastExecuted - (cluster.start?.seq ?? 0);
-        return answerTo(keyOf(id), identity.record, executed);
-      },
     };
   }
 
