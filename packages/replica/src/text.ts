@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import { randomBytes } from "node:crypto";
 import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, readlinkSync, renameSync, writeFileSync } from "node:fs";
 import * as v from "valibot";
 import { ignoring, orNull } from "./errors.js";
@@ -129,9 +130,14 @@ export function syncFolder(path: string): void {
   fsyncSync(folder.fd);
 }
 
+/** A temporary name for `path`. A process id would not be unique, because several containers can share a folder. */
+export function unfinishedName(path: string): string {
+  return `${path}.new-${randomBytes(8).toString("hex")}`;
+}
+
 /** Readers see either the old file or the whole new one. Several processes can replace the same file at the same time. */
 export function replaceFile(path: string, text: string, flush = false): void {
-  const unfinished = `${path}.new-${process.pid}`;
+  const unfinished = unfinishedName(path);
   writeFileSync(unfinished, text, { mode: 0o600, flush });
   renameSync(unfinished, path);
 }

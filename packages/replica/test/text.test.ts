@@ -1,5 +1,8 @@
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "chai";
-import { decodeText, LineDecoder, TextError } from "../src/text.js";
+import { decodeText, LineDecoder, replaceFile, TextError } from "../src/text.js";
+import { Folders } from "./support/folders.js";
 
 const UTF_8_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
 const TEXT = "set city Zürich\r\nget city\n";
@@ -49,5 +52,19 @@ describe("text from people", () => {
   it("can use the line breaks of any system", () => {
     for (const end of ["\n", "\r\n", "\r"])
       expect(linesOf(Buffer.from(["a", "", "b\u2028c", "d"].join(end)), 1)).to.deep.equal(["a", "", "b\u2028c", "d"]);
+  });
+});
+
+describe("replacing a file", () => {
+  const folders = new Folders();
+  after(() => folders.remove());
+
+  it("does not disturb a process in another container that has the same process id", () => {
+    const folder = folders.make();
+    const theirs = `file.new-${process.pid}`;
+    writeFileSync(join(folder, theirs), "theirs");
+    replaceFile(join(folder, "file"), "ours");
+    const files = readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]);
+    expect(Object.fromEntries(files)).to.deep.equal({ file: "ours", [theirs]: "theirs" });
   });
 });

@@ -9,7 +9,7 @@ import { makeFolder, writeConfig } from "../cluster/files.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/replica-keys.js";
 import { ClusterError } from "../errors.js";
-import { jsonOf, namesIn, readIfThere, readJson, syncFolder, textIfThere } from "../text.js";
+import { jsonOf, namesIn, readIfThere, readJson, syncFolder, textIfThere, unfinishedName } from "../text.js";
 import { keepRecords } from "./kept-records.js";
 import { nextCluster } from "./next-cluster.js";
 
@@ -88,8 +88,7 @@ function clusterIdIn({ config }: ClusterPaths): string | null {
 /** Commands such as `bft check` also work in `folder`, because it links to the replicas' records. */
 function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: EarlierCluster): void {
   makeFolder(dirname(folder));
-  const unfinished = `${folder}.new-${process.pid}`;
-  rmSync(unfinished, { recursive: true, force: true });
+  const unfinished = unfinishedName(folder);
   const before = new ClusterPaths(unfinished);
   makeFolder(before.dir);
   // A host has only its own replica's records, and `scp -r` fails on broken links.
