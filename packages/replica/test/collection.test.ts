@@ -22,6 +22,7 @@ import { ClusterPaths } from "../src/cluster/paths.js";
 import { collectFrom, type Wanted } from "../src/collection/collect.js";
 import { type OfferedFile, offering } from "../src/collection/offered-files.js";
 import { serveSocket } from "../src/ports.js";
+import { takeLock } from "../src/processes/lock.js";
 import { pack } from "../src/trace/packing.js";
 import { Folders } from "./support/folders.js";
 
@@ -144,6 +145,17 @@ describe("copying a replica's files from another machine", () => {
     const kept = readdirSync(own.dir).filter((name) => name.includes("-lost-"));
     expect(kept.sort(), "a liar cannot fill the disk").to.deep.equal([1, 2, 3, 4].map((count) => `replica-2-lost-${count}`));
     expect(filesIn(join(own.dir, "replica-2-lost-1", "trace"))).to.deep.equal(old);
+  });
+
+  it("does not move the old copies aside while another command copies", async () => {
+    write("000000.jsonl", "a\n", 1_000);
+    await copy(["trace"]);
+    write("000000.jsonl", "b\n", 2_000);
+    const lock = takeLock(own.collecting(REPLICA));
+    expect(await copy(["trace"], 0).catch((error: Error) => error.message)).to.match(/^there was no time/);
+    lock?.release();
+    expect(readdirSync(own.dir)).to.deep.equal(["replica-2"]);
+    expect(filesIn(own.trace(REPLICA))).to.deep.equal({ "000000.jsonl": "a\n" });
   });
 
   describe("a lying replica", () => {

@@ -64,6 +64,8 @@ export class ClusterPaths extends Folder {
   readonly heldState = (id: number): string => join(this.replica(id), "backup");
   readonly trace = (id: number): string => join(this.replica(id), "trace");
   readonly recording = (id: number): string => join(this.replica(id), "recording");
+  /** The lock for copying a replica's files. It is outside the replica's folder, because its holder can rename that folder. */
+  readonly collecting = (id: number): string => `${this.replica(id)}.collecting.json`;
   /** The clock of the replica's machine (replica-clock.ts). */
   readonly clock = (id: number): string => join(this.replica(id), "clock.json");
   readonly textLog = (id: number): string => join(this.replica(id), "replica.log");

@@ -95,10 +95,11 @@ class ChangedError extends Error {}
 export async function collectFrom(admin: AdminClient, options: CollectorOptions, wanted: readonly Wanted[]): Promise<void> {
   const { dir, config, replica, deadline, onBytes } = options;
   const paths = new ClusterPaths(dir);
+  // Without the lock, two commands would delete or move each other's files.
+  using _lock = await lock();
   const overwrites = wanted.some((each) => each === "events" || each === "trace" || each === "recording");
   if (overwrites && (await hasBegunAnew())) keepLostRecords(paths, config, replica);
-  // Without the lock, two commands would delete each other's files.
-  using _lock = await lock();
+  mkdirSync(paths.replica(replica), { recursive: true, mode: 0o700 });
   keepClock(paths, replica, await measureClock(admin));
   for (const each of wanted) await copyAll(each);
 
@@ -124,7 +125,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
 
   async function lock() {
     for (;;) {
-      const lock = takeLock(join(paths.replica(replica), "collecting.json"));
+      const lock = takeLock(paths.collecting(replica));
       if (lock !== null) return lock;
       refuseLate();
       await setTimeout(LOCK_LOOK_MS);
