@@ -6,7 +6,7 @@ import type { SeedOutcome } from "./sim/hunt.js";
 import type { WorkerSeed } from "./sim/pool.js";
 import { type PinTexts, pinsOf } from "./sim/subject.js";
 
-/** A worker thread of `bft sim run`. It runs each seed that it receives, and sends back the outcome. */
+/** A worker thread of `bft sim run`. */
 watchProgramsWith(fileURLToPath(new URL("watchdog.js", import.meta.url)));
 const pins = await pinsOf(workerData as PinTexts);
 

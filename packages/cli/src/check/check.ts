@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { provenBeginning, replicaId, successionCodec, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
@@ -8,12 +9,12 @@ import type { ClusterModel } from "../cluster/model/model.js";
 import { lookAt } from "../status/status.js";
 import { replicasNamed } from "../terminal/text.js";
 import { checkClients } from "./history.js";
-import { type CheckLine, type CheckReport, line, orUnknown, reportOf } from "./lines.js";
+import { type CheckLine, type CheckReport, line, orUnknown, reportOf, violated } from "./lines.js";
 import { livenessOf, stateLine, unlessLinksFail } from "./live.js";
 import { judgedNow } from "./suspects.js";
 import { checkTrace } from "./trace.js";
 
-/** Replicas write their traces several times per second, so the traces are up to date after this time. */
+/** After this time, the replicas' traces are up to date. */
 export const SETTLE_MS = 500;
 const POLL_MS = 100;
 
@@ -43,19 +44,18 @@ function sinceOf({ beginning }: ClusterTrace): CheckReport["since"] {
   return { seq: beginning.seq, time: beginning.at === null ? null : new Date(beginning.at).toISOString() };
 }
 
-/** If no request was answered, returns a clause that says so, because every rule about requests then holds trivially. */
+/** If no request was answered, every rule about requests holds trivially. The summary must say so. */
 function nothingJudged(history: readonly TraceEvent[], executedTo: number): string {
   if (history.some(({ kind }) => kind === "answered")) return "";
   if (history.length > 0) return ", but no request has been answered yet";
   return executedTo <= 0 ? ", but there has been no request yet" : "";
 }
 
-/** First waits until the traces are up to date. Then polls until liveness holds or cannot be judged, or until time runs out. */
 async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: number) {
   const began = performance.now();
   const waited = () => performance.now() - began;
   for (;;) {
-    await new Promise((resolve) => setTimeout(resolve, waited() < SETTLE_MS ? SETTLE_MS : POLL_MS));
+    await setTimeout(waited() < SETTLE_MS ? SETTLE_MS : POLL_MS);
     const model = await lookAt(cluster);
     const line = livenessOf(first, model, waited());
     if (line.verdict !== "violated" || waited() > withinMs)
@@ -63,7 +63,7 @@ async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: nu
   }
 }
 
-/** Checks a cluster that has ended. Its replicas no longer answer, so this uses the last state's digest, which a quorum signed (docs/adr/0077). */
+/** The replicas of a cluster that has ended no longer answer. But a quorum signed the last state's digest (docs/adr/0077). */
 async function endLines(cluster: Cluster): Promise<readonly CheckLine[]> {
   const { dir, config } = cluster;
   const { protocol, replicas, faults, auth } = config;
@@ -80,7 +80,7 @@ async function endLines(cluster: Cluster): Promise<readonly CheckLine[]> {
   const state = line("state", `the states of ${replicasNamed(signers)} at the end, ${after}`);
   const other = "the next cluster did not begin with the state with which this one ended";
   return [
-    why !== null || isContinued ? orUnknown(state, why) : { ...state, verdict: "violated", why: other },
+    why !== null || isContinued ? orUnknown(state, why) : violated(state, other),
     orUnknown(line("liveness", `this cluster ended ${after}, and another one continues`), why),
   ];
 }

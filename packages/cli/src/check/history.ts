@@ -5,7 +5,7 @@ import { type Beginning, checkHistory, type ExecutedOrder, type History, history
 import type { Cluster } from "../cluster/cluster.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { counted } from "../terminal/text.js";
-import { type CheckLine, doubted, line, orUnknown, reportOf } from "./lines.js";
+import { type CheckLine, doubted, line, orUnknown, reportOf, violated } from "./lines.js";
 
 const NAME = "linearizability";
 const ENDED = "the client histories are full, so later requests are not checked; to continue in a new cluster: bft backup saved";
@@ -30,7 +30,7 @@ export function checkClients(
   try {
     checked = order.explains(history, service, before) ? line(NAME, looked) : lineOf(history, service, before.root);
   } catch (error) {
-    // A kept state can come from another machine and be malformed, so an error with such a state makes the verdict unknown.
+    // A kept state can come from another machine, and be malformed.
     if (before.seq === 0) throw error;
     const state = `the kept state after sequence number ${before.seq}`;
     return orUnknown(line(NAME, looked), `${state} cannot be used (${reasonOf(error)})`);
@@ -42,7 +42,6 @@ export function checkClients(
   return isProven ? found : doubted(found, ONE_STATE);
 }
 
-/** Returns the state before the requests in the traces, or says why it is not known. */
 function stateBefore(
   { first }: ExecutedOrder,
   trace: Pick<ClusterTrace, "histories" | "stateAfter">,
@@ -85,7 +84,7 @@ export async function checkHistoryFile(path: string) {
 function lineOf(history: History, service: Service, initial: Snapshot = null): CheckLine {
   const checked = line(NAME, lookedAt(history));
   const result = checkHistory(history, { service, initial, budget: STEPS_MAX });
-  if (result.verdict === "violated") return { ...checked, verdict: "violated", why: result.explanation };
+  if (result.verdict === "violated") return violated(checked, result.explanation);
   if (result.verdict === "linearizable") return checked;
   return orUnknown(checked, `the search for a valid order of ${result.part} gave up after ${result.steps} steps`);
 }

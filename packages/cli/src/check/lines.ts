@@ -9,7 +9,7 @@ export interface CheckLine {
   readonly verdict: CheckVerdict;
   /** What was examined, for example `5 requests from 2 clients`. */
   readonly looked: string;
-  /** What was violated, or what is missing if the verdict is unknown. Null if the rule holds. */
+  /** What was violated, or what is missing. Null if the rule holds. */
   readonly why: string | null;
   readonly replicas: readonly number[];
   readonly seq: number | null;
@@ -22,10 +22,7 @@ export interface CheckReport {
   /** Replicas that lied at some point. They are not judged. */
   readonly liars: readonly number[];
   readonly checks: readonly CheckLine[];
-  /**
-   * If older traces are gone, the check judged only sequence numbers from `seq` on. `time` is null if the machine has restarted
-   * since then. The whole field is null if no trace is gone.
-   */
+  /** Null unless older traces are gone. The check then begins at `seq`. `time` is null if the machine has restarted since. */
   readonly since: { readonly seq: number; readonly time: string | null } | null;
   /** The time before the last change of the members, which the check did not judge. */
   readonly before: Before | null;
@@ -33,6 +30,10 @@ export interface CheckReport {
 
 export function line(name: string, looked: string): CheckLine {
   return { name, verdict: "holds", looked, why: null, replicas: [], seq: null };
+}
+
+export function violated(checked: CheckLine, why: string, where: Partial<Pick<CheckLine, "replicas" | "seq">> = {}): CheckLine {
+  return { ...checked, verdict: "violated", why, ...where };
 }
 
 export function orUnknown(checked: CheckLine, why: string | null): CheckLine {
@@ -53,8 +54,8 @@ export function reportOf(
 ): CheckReport {
   const named = (verdict: CheckVerdict) => checks.filter((each) => each.verdict === verdict).map(({ name }) => name);
   const rest = { liars, checks, since, before };
-  const [violated, unknown, holds] = [named("violated"), named("unknown"), named("holds")];
-  if (violated.length > 0) return { verdict: "violated", summary: `violated: ${violated.join(", ")}`, ...rest };
+  const [broken, unknown, holds] = [named("violated"), named("unknown"), named("holds")];
+  if (broken.length > 0) return { verdict: "violated", summary: `violated: ${broken.join(", ")}`, ...rest };
   const held = `nothing is violated, ${holds.length} of ${checks.length} checks hold`;
   if (unknown.length > 0) return { verdict: "unknown", summary: `unknown: ${unknown.join(", ")}; ${held}`, ...rest };
   return { verdict: "holds", summary: checks.length === 1 ? "holds" : `holds: all ${checks.length} checks`, ...rest };

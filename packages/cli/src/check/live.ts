@@ -4,7 +4,7 @@ import { type ClusterModel, isHonest, isLying, type Observation, type Reporter, 
 import { coreOf } from "../cluster/model/quorum.js";
 import { stateConflict } from "../cluster/model/slots.js";
 import { replicasNamed, timeSpan } from "../terminal/text.js";
-import { type CheckLine, line, orUnknown } from "./lines.js";
+import { type CheckLine, line, orUnknown, violated } from "./lines.js";
 
 const REPAIR = "some links are faulty; repair them with: bft heal";
 
@@ -20,26 +20,24 @@ export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: num
     return orUnknown(looked(voters, areHidden ? "answer here" : "take part"), `at least ${quorum} are needed; see: bft status`);
   const core = coreOf(now);
   const checked = core.length === 0 ? looked(voters, "are up") : looked(core, "take part");
-  const violated = (what: string, replicas = core): CheckLine => {
-    return { ...checked, verdict: "violated", why: `after ${timeSpan(waitedMs)}, ${what}`, replicas: ids(replicas) };
-  };
+  const late = (what: string, replicas = core) =>
+    violated(checked, `after ${timeSpan(waitedMs)}, ${what}`, { replicas: ids(replicas) });
   const stuck = waitingIn(core.length === 0 ? voters : core, first);
-  const isStuck = () => violated(`requests are waiting at ${replicasNamed(ids(stuck))}, but nothing is executed`, stuck);
+  const isStuck = () => late(`requests are waiting at ${replicasNamed(ids(stuck))}, but nothing is executed`, stuck);
   if (core.length === 0) return stuck.length > 0 ? isStuck() : orUnknown(checked, REPAIR);
   const inView = inOneView(core);
   const view = `${words.view} ${viewName(inView[0]?.status.machine.view ?? 0)}`;
-  if (inView.length < quorum)
-    return violated(`fewer than ${quorum} of ${replicasNamed(ids(core))} are in the same ${words.view}`);
+  if (inView.length < quorum) return late(`fewer than ${quorum} of ${replicasNamed(ids(core))} are in the same ${words.view}`);
   if (trustsLeader(protocol)) {
     const liar = now.replicas.find((replica) => isLying(replica) && replica.status.machine.isPrimary);
     if (liar !== undefined) return orUnknown(checked, `the leader, replica ${liar.id}, lies, so nothing is guaranteed`);
-    if (!inView.some(({ status }) => status.machine.isPrimary)) return violated(`${view} has no leader`);
+    if (!inView.some(({ status }) => status.machine.isPrimary)) return late(`${view} has no leader`);
   }
   if (stuck.length > 0) return isStuck();
   return { ...checked, looked: `${checked.looked}, ${inView.length} in ${view}, no request is stuck` };
 }
 
-/** Changes `violated` to `unknown` while links are faulty, because no protocol promises progress then. */
+/** No protocol promises progress while links are faulty. */
 export function unlessLinksFail(checked: CheckLine, { replicas, facts }: ClusterModel): CheckLine {
   const affected = replicas.filter(votes).filter(({ status }) => status.links.some(({ fault }) => fault !== null));
   // If the replicas run on several machines, up to f of them could lie about having link faults.
@@ -52,12 +50,10 @@ export function stateLine({ replicas }: ClusterModel, liars: readonly number[]):
   const judged = replicas.filter(isHonest).filter(({ id }) => !liars.includes(id));
   const checked = line("state", `the last checkpoints of ${judged.length === 0 ? "no replica" : replicasNamed(ids(judged))}`);
   const conflict = stateConflict(judged);
-  if (conflict !== null) {
-    const { seq, replicas: two } = conflict;
-    const why = `replicas ${two.join(" and ")} have different states after sequence number ${seq}`;
-    return { ...checked, verdict: "violated", why, replicas: two, seq };
-  }
-  return orUnknown(checked, judged.length > 1 ? null : "fewer than two replicas can be compared");
+  if (conflict === null) return orUnknown(checked, judged.length > 1 ? null : "fewer than two replicas can be compared");
+  const { seq, replicas: two } = conflict;
+  const why = `replicas ${two.join(" and ")} have different states after sequence number ${seq}`;
+  return violated(checked, why, { replicas: two, seq });
 }
 
 function inOneView(core: readonly Reporter[]): readonly Reporter[] {

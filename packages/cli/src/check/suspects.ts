@@ -8,8 +8,8 @@ function* groupsOf(ids: readonly number[], size: number): Generator<readonly num
 }
 
 /**
- * Returns all groups of hosts that could lie, smallest first. A host can write anything into its own records. So on several machines, a rule
- * counts as broken only if it stays broken whichever group's records are left out. @param faulty hosts that are known to be faulty
+ * A host can write anything into its own records. So on several machines, a rule counts as broken only if it stays broken
+ * without the records of any group of possible liars. Returns these groups, smallest first. `faulty` hosts count towards f.
  */
 export function suspectsIn(replicas: number, faults: number, faulty: readonly number[]) {
   const ids = Array.from({ length: replicas }, (_, id) => id);
@@ -17,13 +17,12 @@ export function suspectsIn(replicas: number, faults: number, faulty: readonly nu
   return groups.filter((hosts) => new Set([...hosts, ...faulty]).size <= faults);
 }
 
-/** Changes `violated` to `unknown`, for a violation that follows only from what `hosts` say about themselves. */
+/** For a violation that follows only from what `hosts` say about themselves. */
 export function unlessTheyLie(checked: CheckLine, hosts: readonly number[]): CheckLine {
   const but = `this follows only from the reports of ${replicasNamed(hosts)}, which are a lie or show a fault there`;
   return checked.verdict === "violated" ? { ...doubted(checked, but), replicas: hosts } : checked;
 }
 
-/** Judges what the replicas report now. */
 export function judgedNow(model: ClusterModel, judge: (model: ClusterModel) => CheckLine): CheckLine {
   const checked = judge(model);
   if (checked.verdict !== "violated" || !model.facts.isSpread) return checked;

@@ -2,13 +2,13 @@ import { groupBy, noOp, type ProtocolName, type TraceEvent } from "@bft/core";
 import { isHosted, trustsLeader } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
-import { Checks, ExecutedOrder, type Violation } from "@bft/sim";
+import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/sim";
 import { missingTexts } from "../cluster/collect.js";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { reasonOf } from "../command-line/errors.js";
 import { sum } from "../command-line/median.js";
 import { counted, replicasNamed } from "../terminal/text.js";
-import { type CheckLine, doubted, line, orUnknown } from "./lines.js";
+import { type CheckLine, doubted, line, orUnknown, violated } from "./lines.js";
 import { suspectsIn, unlessTheyLie } from "./suspects.js";
 
 /** Passes each event of the trace to the checkers and to `observe`. @param isShort stop at the first violation */
@@ -16,7 +16,7 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
   const checks = new Checks(factsOf(trace, config));
   const found: (Violation | null)[] = [];
   const history: TraceEvent[] = [];
-  /** Requests that no client history contains, if the machines have different clocks. The times of these requests cannot be compared. */
+  /** Requests that no client history contains. If the machines have different clocks, their times cannot be compared. */
   const timeless: TraceEvent[] = [];
   const recorded = trace.hasOneClock ? null : new Set(trace.histories.events);
   const order = new ExecutedOrder();
@@ -30,14 +30,13 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
       found.push(checks.observe(event));
       if (event.kind === "executed" && isConfirmed(event, config, reports)) order.add(event);
       if (isShort && found.at(-1) !== null) break;
-      // Omit `client-behaves`, because it would remove the lying client's requests from the history. The checker needs these
-      // requests, because other clients can see their effects.
+      // Omit `client-behaves`, so that the history keeps a lying client's requests. Other clients can see their effects.
       if (event.kind === "invoked" || event.kind === "fell-back" || event.kind === "answered")
         (recorded === null || recorded.has(event) ? history : timeless).push(event);
     }
     found.push(checks.finish(last));
   } catch (error) {
-    // The checkers accept every trace that bft writes. So if they throw an error, the trace file was probably edited.
+    // The checkers accept every trace that bft writes. So the file was probably edited.
     unreadable = `the event after ${last} ms is not valid (${reasonOf(error)}), so later events were not checked`;
   }
   return {
@@ -49,7 +48,7 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
   };
 }
 
-/** A host can write anything into its own records. So if the replicas run on several machines, more than f must report the same requests. */
+/** A host can write anything into its own records. So on several machines, more than f must report the same requests. */
 function isConfirmed(
   { replica, seq, requests }: Extract<TraceEvent, { readonly kind: "executed" }>,
   config: ClusterConfig,
@@ -63,7 +62,7 @@ function isConfirmed(
   return reporters.size > config.faults;
 }
 
-/** Finds a group of hosts without whose records no rule is broken (suspects.ts), and returns that judgement. Returns null if there is no such group. */
+/** Looks for a group of hosts without whose records no rule is broken (suspects.ts). */
 function judgedWithout(trace: ClusterTrace, config: ClusterConfig) {
   for (const hosts of isSpread(config) ? suspectsIn(config.replicas.length, config.faults, trace.liars) : []) {
     const rest = trace.without(hosts);
@@ -122,11 +121,11 @@ export function checkTrace(
   };
 }
 
-/** These rules compare the times of events at different replicas. All other rules need only the order of events at each replica. */
+/** Only these rules compare the times of events at different replicas. */
 const COMPARES_TIMES = ["lost-disk"];
 const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";
 
-function factsOf(trace: ClusterTrace, config: ClusterConfig): ConstructorParameters<typeof Checks>[0] {
+function factsOf(trace: ClusterTrace, config: ClusterConfig): ClusterFacts {
   const { protocol, replicas, faults, clients, limits } = config;
   return {
     ...limits,
@@ -177,7 +176,6 @@ export class TraceTally {
   }
 }
 
-/** Says for each rule what was examined. */
 function rulesOf(tally: TraceTally, protocol: ProtocolName): Readonly<Record<string, string>> {
   const count = (thing: string, ...kinds: readonly string[]) => counted(tally.of(...kinds), thing);
   const executions = `${count("execution", "executed")} of ${counted(tally.seqs.size, "sequence number")}`;
@@ -208,10 +206,7 @@ function rulesOf(tally: TraceTally, protocol: ProtocolName): Readonly<Record<str
   };
 }
 
-/**
- * A rule that `rulesOf` does not list has a line only if it is broken.
- * @param silent replicas whose newest records are missing
- */
+/** A rule that `rulesOf` does not list has a line only if it is broken. The newest records of `silent` replicas are missing. */
 export function ruleLines(
   tally: TraceTally,
   violations: readonly Violation[],
@@ -232,6 +227,6 @@ export function ruleLines(
       const why = `there is proof that replica ${accused} lied, but its records are missing, so it is not known whether it was told to`;
       return { ...checked, verdict: "unknown", why, replicas: [accused], seq };
     }
-    return { ...checked, verdict: "violated", why: `${what}${more}`, replicas, seq };
+    return violated(checked, `${what}${more}`, { replicas, seq });
   });
 }

@@ -20,24 +20,24 @@ type Flags = {
   readonly replicas: number | undefined;
 } & Pick<PinFlags, "protocol" | "f">;
 
-/** What the search does not distinguish. Its arguments are in docs/explore.md. */
+/** docs/explore.md says why the search can merge these. */
 const MERGED =
   "merged: messages that nobody can tell apart, orders of votes that make no difference, and states that can do no more than earlier ones";
 
-/** If the time is not enough for everything, the rest goes to random runs, which can be much longer. */
+/** The share of the time for the complete search. If that is not enough, the rest goes to random runs. */
 const FOR_EVERYTHING = 0.7;
 
-/** Runs `bft sim explore`. Returns the exit code. @throws CliError */
+/** Returns the exit code. @throws CliError */
 export async function exploreAll(flags: Flags, output: Output): Promise<number> {
   const { protocol, f, replicas, liars, budget, out, views, timeouts = views } = flags;
   const given = { f: 1, ...(await pinsOf(pinTextsOf({ protocol, f }))) };
-  // The replicas trust their configuration, so they expect fewer liars than there are if the cluster is too small.
+  // If the cluster is too small, the replicas expect fewer liars than there are.
   const pins = replicas === undefined ? given : { ...given, replicas, f: faultsOf(given.protocol ?? DEFAULT_PROTOCOL, replicas) };
   const signals = catchSignals();
   const line = new ProgressLine();
   const began = performance.now();
   const elapsed = () => performance.now() - began;
-  /** The latest progress, or if the time is not enough, the one with the most views that are complete. */
+  /** The progress with the most complete views. */
   let reached: Progress = { views: 0, states: 0, replicaStates: 0, depth: 0, unconfirmed: 0, liars: [] };
   let [found, randomRuns]: [Plan | null, number] = [null, 0];
   try {

@@ -5,7 +5,6 @@ function pinFlag(summary: string, helpValue: string) {
   return Flags.string({ summary, helpValue, helpGroup: "SIMULATION" });
 }
 
-/** Flags that set options of a simulated run. The seed determines all other options. */
 export const pinFlags = {
   f: pinFlag("number of faulty replicas that the cluster tolerates", "<0-5>"),
   protocol: pinFlag(

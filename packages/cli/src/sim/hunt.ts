@@ -5,7 +5,7 @@ export interface SeedOutcome extends SimulationReport {
   readonly seed: number;
   /** The earlier seed from which this one copies most options, or null. */
   readonly like: number | null;
-  /** What a user's program did differently when the seed ran again, or null. Only the first seed and those that fail run again. */
+  /** What a user's program did differently when the seed ran again. Only the first seed and those that fail run again. */
   readonly different: string | null;
 }
 
@@ -25,7 +25,7 @@ export interface HuntProgress {
   readonly done: number;
   readonly totals: HuntTotals;
   readonly violations: readonly SeedViolation[];
-  /** If the first seed passed, what a user's program did differently when it ran again, or null. */
+  /** What a user's program did differently when the first seed passed and ran again. */
   readonly different: string | null;
 }
 
@@ -35,17 +35,13 @@ export interface HuntOptions {
   readonly keepGoing: boolean;
   readonly steering: Steering;
   readonly runners: readonly SeedRunner[];
-  /** If this resolves, no more seeds are started, and running ones are abandoned. */
+  /** If this resolves, running seeds are abandoned. */
   readonly stop: Promise<unknown>;
   readonly onProgress: (progress: HuntProgress) => void;
 }
 
-/**
- * Evaluates the results in seed order, so the number of runners does not change the outcome. If the hunt is stopped, the result
- * includes every finished seed. @throws the first error of a runner, in seed order
- */
+/** Counts the results in seed order, so the number of runners does not change the outcome. @throws the first error of a runner */
 export async function hunt({ from, seeds, keepGoing, steering, runners, stop, onProgress }: HuntOptions): Promise<HuntProgress> {
-  /** The results that have not been counted yet, by seed. */
   const waiting = new Map<number, SeedOutcome | Error>();
   const signals = new EventEmitter().setMaxListeners(0);
   let [next, end, counted] = [from, from + seeds, from];

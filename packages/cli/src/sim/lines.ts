@@ -58,14 +58,14 @@ export interface HuntEnd extends HuntCounts {
   readonly missing: string | null;
 }
 
-/** Compares the reasons for which replicas refused messages with all possible reasons. `never` lists the reasons that did not occur. */
+/** `never` lists the reasons to refuse a message that did not occur. */
 export function coverageOf(situations: ReadonlySet<string>, protocol: string) {
   const seen = new Set([...situations].map(reasonIn));
   const reasons = Object.keys(protocolNamed(protocol).explanations.reasons);
   return { situations: situations.size, reasons: reasons.length, never: reasons.filter((reason) => !seen.has(reason)) };
 }
 
-/** Reasons that never occurred are listed only if there are at most this many, because short searches miss most. --json lists them all. */
+/** Longer lists of reasons that never occurred are only in --json, because short searches miss most reasons. */
 const NEVER_SHOWN = 5;
 
 export function huntLines(end: HuntEnd): readonly Line[] {
@@ -86,7 +86,7 @@ export function huntLines(end: HuntEnd): readonly Line[] {
   return [
     [verdict, span(missing === null ? ` in ${range}${left}` : `: in ${range}, ${missing}${left}`)],
     [span(`${[speed, ...amounts(totals)].join(", ")}; results: ${folder}`, "dim")],
-    // Omit the line about refusals for users' programs, because they don't say why they ignore a message.
+    // Users' programs don't say why they ignore a message.
     ...(reasons === 0 ? [] : [[span(`${refused}, for ${reasons - never.length} of ${reasons} reasons${unseen}`, "dim")]]),
     ...(totals.undecided === 0 ? [] : [[span(undecided, "warn")]]),
   ];
@@ -108,12 +108,12 @@ export function violationLines(found: FoundViolation): readonly Line[] {
   ];
 }
 
-/** Reports a seed that passed, but behaved differently when it ran again. */
+/** For a seed that passed, but behaved differently when it ran again. */
 export function differenceLine(seed: number, different: string): Line {
   return [span(`seed ${seed}: `, "strong"), span(printable(different), "warn")];
 }
 
-/** Returns a warning if a requested event, such as a lie, never happened. Without that event, the runs prove nothing. */
+/** Returns a warning if a requested event, such as a lie, never happened. The runs then prove nothing. */
 export function neverHappened(pins: Pins, happened: Pick<SimulationStats, "lies" | "clientLies" | "crashes">): string | null {
   const { protocol = DEFAULT_PROTOCOL, liars, behaviour = ANY, crashes = 0 } = pins;
   const retry = "try other seeds with --from or --seeds";
@@ -129,7 +129,6 @@ export function neverHappened(pins: Pins, happened: Pick<SimulationStats, "lies"
   return happened.crashes === 0 && crashes > 0 ? `no replica crashed; ${retry}` : null;
 }
 
-/** @param missing the sentence from `neverHappened`, or null */
 export function verdictLine(violation: Violation | null, undecided = false, missing: string | null = null): Line {
   if (violation === null && missing !== null) return [span("unknown", "warn"), span(`: ${missing}`)];
   if (violation === null && undecided)
@@ -166,11 +165,9 @@ export function planLine(plan: Plan): Line {
   return [span("  options  ", "dim"), span(parts.join(", "))];
 }
 
-/** Omits views and state transfers for a user's program, because the simulator cannot see them. */
-export function statsLine(
-  { simulatedMs, delivered, executed, answered, view, crashes, transfers, lies }: SimulationStats,
-  isOfProgram = false,
-): Line {
+/** The simulator can't see the views and state transfers of a user's program. */
+export function statsLine(stats: SimulationStats, isOfProgram = false): Line {
+  const { simulatedMs, delivered, executed, answered, view, crashes, transfers, lies } = stats;
   const parts = [
     `${timeSpan(simulatedMs)} simulated`,
     counted(delivered, "message"),

@@ -6,7 +6,7 @@ import { type PinTexts, pinFlagsText, withLike } from "./subject.js";
 
 export type WorkerSeed = Pick<SeedOutcome, "seed" | "like"> & { readonly isRepeated: boolean };
 
-/** Starts a thread for each job. A thread runs one seed at a time, and ends at the first error. */
+/** A thread runs one seed at a time, and ends at the first error. */
 export function startWorkers(file: string, jobs: number, pins: PinTexts) {
   const workers = Array.from({ length: jobs }, () => new Worker(file, { workerData: pins }));
   return {

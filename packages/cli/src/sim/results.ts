@@ -2,7 +2,7 @@ import { mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "../command-line/output.js";
 
-/** A new folder for the results of one run. The link `latest` next to it points to the newest folder. */
+/** A new folder for the results of one run. The link `latest` points to the newest folder. */
 export class ResultsFolder {
   readonly path: string;
 
@@ -26,7 +26,6 @@ export class ResultsFolder {
   }
 }
 
-/** Creates the folder `base`. If `base` already exists, creates `base-2`, and so on. */
 function newFolder(out: string, base: string): string {
   for (let number = 1; ; number++) {
     const folder = path.join(out, number === 1 ? base : `${base}-${number}`);
@@ -39,7 +38,7 @@ function newFolder(out: string, base: string): string {
   }
 }
 
-/** Returns the local time as sortable text, such as `2026-01-31T14-05-09`. */
+/** The local time, such as `2026-01-31T14-05-09`. */
 function stamp(now: Date): string {
   const local = new Date(now.getTime() - now.getTimezoneOffset() * 60_000);
   return local.toISOString().slice(0, 19).replaceAll(":", "-");

@@ -8,15 +8,14 @@ import { behaviourNamed } from "../faults/behaviours.js";
 
 const SHORT = ["f", "protocol", "service", "liars", "behaviour"] as const;
 
-/** The flags as the user typed them, such as `--f 2 --set drop=0.3`. */
 export type PinFlags = { readonly [Name in (typeof SHORT)[number]]?: string | undefined } & {
   readonly set?: readonly string[] | undefined;
 };
 
-/** The names of the pinned options, with their values as text. Worker threads and suggested commands use this form. */
+/** The pinned options with their values as text, for worker threads and suggested commands. */
 export type PinTexts = readonly (readonly [name: string, text: string])[];
 
-/** Returns the texts in the order of `PLAN_OPTIONS`. @throws CliError if an option does not exist or is given twice */
+/** In the order of `PLAN_OPTIONS`. @throws CliError if an option does not exist or is given twice */
 export function pinTextsOf(flags: PinFlags): PinTexts {
   const texts = new Map<string, string>();
   const short = SHORT.flatMap((name) => (flags[name] === undefined ? [] : `${name}=${flags[name]}`));
@@ -30,7 +29,7 @@ export function pinTextsOf(flags: PinFlags): PinTexts {
   return [...texts].sort(([a], [b]) => position(a) - position(b));
 }
 
-/** Converts the texts to values. Also loads the service if it is the user's own module, and starts the protocol if it is a program. @throws CliError if a value is not valid for its option */
+/** Also loads a user's own service, and starts a protocol that is a program. @throws CliError if a value is invalid */
 export async function pinsOf(texts: PinTexts): Promise<Pins> {
   allowOwnModules();
   const { service, protocol = DEFAULT_PROTOCOL } = Object.fromEntries(texts);
@@ -56,7 +55,6 @@ export function withLike(texts: PinTexts, like: number | null): PinTexts {
   return like === null ? texts : [...texts, ["like", String(like)]];
 }
 
-/** Returns the options as flags, with a space before each one. */
 export function pinFlagsText(texts: PinTexts): string {
   const flags = texts.map(([name, text]) =>
     SHORT.some((short) => short === name) ? ` --${name} ${shellWord(text)}` : ` --set ${shellWord(`${name}=${text}`)}`,
@@ -64,12 +62,12 @@ export function pinFlagsText(texts: PinTexts): string {
   return flags.join("");
 }
 
-/** Larger files are not read. No transcript is this long. */
+/** No transcript is this long. */
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 const COMPLETE = "a transcript already contains its seed and all options; omit either the file or the other flags";
 
-/** Returns the run to replay or shrink: a seed's plan or a transcript. @throws CliError if the arguments do not select a run, or the file cannot be read */
+/** The run to replay or shrink: a seed's plan or a transcript. @throws CliError */
 export async function subjectOf(file: string | undefined, { seed, ...flags }: PinFlags & { seed?: number | undefined }) {
   const texts = pinTextsOf(flags);
   if (file === undefined) {
@@ -95,7 +93,7 @@ export function planOf(seed: number, pins: Pins): Plan {
   return explaining(`seed ${seed}`, () => drawPlan(seed, pins));
 }
 
-/** Calls `act`, which creates or runs the plan called `name`. @throws CliError if the plan is impossible */
+/** `act` creates or runs the plan called `name`. @throws CliError if the plan is impossible */
 export function explaining<T>(name: string, act: () => T): T {
   return asMisuse(act, `${name}: `);
 }

@@ -49,7 +49,7 @@ function describe(request: ExecutedRequest | undefined): string {
   return `request ${client}/${timestamp} [${list(operations)}] with the results [${outcomes(results)}]`;
 }
 
-/** The explanation is empty if the votes are unknown. In a user's program, we don't know which messages are votes. */
+/** There is no explanation if the votes are unknown, as in a user's program. */
 const UNKNOWN_VOTES = "";
 
 function explainConflict(knowledge: Knowledge, one: Executed, other: Executed): string {
@@ -94,7 +94,7 @@ export function intersection(knowledge: Knowledge, first: readonly number[], sec
   return `${meet}: ${size} ${size === 1 ? "replica lies" : "replicas lie"}, but ${bound}.`;
 }
 
-/** Returns the replicas whose commits reached `replica`. With less than a quorum, `replica` must have used a proof, so returns all signers. */
+/** The signers of the commits that reached `replica`. With fewer than a quorum, `replica` used a proof, so all signers count. */
 function committersFor(knowledge: Knowledge, { replica, view, seq, digest }: Executed): readonly number[] {
   const { quorum } = knowledge.clusterIn(view);
   const ballot = knowledge.votes.ballot("commit", view, seq, digest);

@@ -4,7 +4,7 @@ import { ascending, getOrCreate, LatestMap } from "../collections.js";
 export interface Violation {
   readonly checker: string;
   readonly at: number;
-  /** Describes the violation in full sentences. For example: `replica 2 executed sequence number 9 after 7, but 8 was next.` */
+  /** Full sentences, such as `replica 2 executed sequence number 9 after 7, but 8 was next.` */
   readonly what: string;
   /** The correct replicas that break the rule or contradict each other. */
   readonly replicas: readonly number[];
@@ -20,29 +20,28 @@ export interface ClusterFacts {
   readonly checkpointInterval: number;
   readonly clientWindow: number;
   readonly batchOperationsMax: number;
-  /** Replicas that lie from the start. "behaves" events add other liars later. Checkers don't judge liars. */
+  /** Replicas that lie from the start. Checkers don't judge liars. */
   readonly liars: readonly number[];
   /** True if nothing goes wrong in this run. Any view change is then unnecessary. */
   readonly calm: boolean;
-  /** Limits a client's waiting time. Null if this run has no limit. */
+  /** Null if this run doesn't limit a client's waiting time. */
   readonly timing: Timing | null;
   /** The digest of the null request, which fills gaps in a new-view (§4.4). */
   readonly nullDigest: string;
   /** True if the trace contains everything since the first start of the cluster and its clients. */
   readonly historyComplete: boolean;
-  /** True if the order of events is exact. In a live trace, it is exact only within each process. */
+  /** In a live trace, the order of events is exact only within each process. */
   readonly exactOrder: boolean;
-  /** If true, a correct replica can stay behind for ever, as long as the clients get their answers. */
+  /** If true, a correct replica can stay behind, as long as the clients get their answers. */
   readonly answersOnly?: boolean;
 }
 
-/** These values determine how long liars can delay a request if messages arrive in time. */
+/** Determines how long liars can delay a request if messages arrive in time. */
 export interface Timing {
-  /** f: this many primaries in a row can lie. */
   readonly faults: number;
   readonly viewChangeTimeoutMs: number;
   readonly statusIntervalMs: number;
-  /** After this time, a client sends its request to every replica instead of only the primary. */
+  /** After this time, a client sends its request to every replica. */
   readonly clientRetryMs: number;
   /** The longest time from a batch's proposal until its replies reach the clients. */
   readonly batchMs: number;
@@ -61,12 +60,11 @@ export interface Checker {
   finish(at: number): Violation | null;
 }
 
-/** `checkerOf` adds the checker's name, and the event's time if `at` is missing. */
+/** By default, `at` is the event's time. */
 export interface Finding extends Omit<Violation, "checker" | "at"> {
   readonly at?: number;
 }
 
-/** For example: `replica 2 voted for both replica 0 and replica 1 in term 3.` */
 export function finding(replica: number, did: string, seq: number | null = null): Finding {
   return { what: `replica ${replica} ${did}.`, replicas: [replica], seq };
 }
@@ -95,12 +93,12 @@ export function checkerOf(
   };
 }
 
-/** Maps at least the latest 10,000 sequence numbers to values. A correct replica's window has at most 1,024. */
+/** Keeps at least the latest 10,000 sequence numbers. A correct replica's window has at most 1,024. */
 export function slotMap<T>(): LatestMap<number, T> {
   return new LatestMap(20_000, 10_000);
 }
 
-/** Keeps the latest 10,000 values of each client, by timestamp. A correct client never has that many outstanding requests. */
+/** Keeps each client's latest 10,000 timestamps. A correct client never has that many outstanding requests. */
 export class RequestMap<T> {
   readonly #clients = new Map<number, LatestMap<number, T>>();
 
@@ -118,7 +116,6 @@ export class RequestMap<T> {
   }
 }
 
-/** For example `{0,1,2}`. */
 export function setOf(ids: readonly number[]): string {
   return `{${ascending(ids).join(",")}}`;
 }
@@ -128,7 +125,6 @@ export function named(one: string, ids: readonly number[]): string {
   return `${one}${ids.length === 1 ? "" : "s"} ${listed(ascending(ids))}`;
 }
 
-/** Returns the first digits of a digest. They are enough to tell two digests apart. */
 export function short(digest: string): string {
   return digest.length > 12 ? `${digest.slice(0, 8)}…` : digest;
 }

@@ -20,15 +20,14 @@ const EVEN_OF_LIARS = kinds("broke", "behaves", "client-behaves", "client-restar
  */
 export class Checks {
   readonly #knowledge: Knowledge;
-  /** The simplest rules come first, because only the first broken rule is reported. Add each new rule to cli/src/check/trace.ts, too. */
+  /** Simple rules come first, because only the first broken rule is reported. A new rule also needs cli/src/check/trace.ts. */
   readonly #checkers: readonly Checker[];
   readonly #byKind = new Map<EventKind, Checker[]>();
-  /** Each replica's events since it last sent a message. A crash can undo them, because their records might not be on disk yet. */
+  /** Each replica's events since it last sent a message. A crash can still undo them. */
   readonly #held = new Map<number, TraceEvent[]>();
   /** The highest sequence number in each replica's replies. In the trace, a reply comes before its `executed` event. */
   readonly #replied = new Map<number, number>();
 
-  /** @param further additional rules that apply only to this run */
   constructor(facts: ClusterFacts, further: readonly ((knowledge: Knowledge) => Checker)[] = []) {
     const knowledge = new Knowledge(facts);
     const { checkers, bounds } = simProtocolNamed(facts.protocol);
@@ -46,22 +45,22 @@ export class Checks {
       for (const kind of checker.interests) getOrCreate(this.#byKind, kind, () => []).push(checker);
   }
 
-  /** Returns the first rule that this event breaks, or null. Can still be called after a violation. */
+  /** Returns the first rule that this event breaks. Can still be called after a violation. */
   observe(event: TraceEvent): Violation | null {
     const { kind } = event;
     if (kind === "sent" || kind === "replied") return this.#onLeft(event);
-    // Show the event of a new replica even if its id belongs to a liar, because that liar was the previous replica with this id.
+    // A new replica is correct, even if the previous replica with its id was a liar.
     const isNew = kind === "cluster-entered" && event.isNew;
     if ("replica" in event) {
       if (ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null)) this.#held.delete(event.replica);
-      // After a power failure, the replica can repeat an execution that it has already replied to, and a crash can undo that repetition.
+      // After a power failure, a replica repeats executions to which it has already replied. A crash can undo these repetitions.
       if (isNew || kind === "disk-lost" || kind === "power-lost") this.#replied.delete(event.replica);
       if (CAN_BE_UNDONE.has(kind) && (this.#knowledge.lies(event.replica) || this.#holds(event))) return null;
     }
     return isNew || EVEN_OF_LIARS.has(kind) ? this.#show(event) : this.#showOfCorrect(event);
   }
 
-  /** If `event` isn't durable yet, or other events of its replica are held back, holds `event` back and returns true. */
+  /** Holds `event` back if it isn't durable yet, or if earlier events of its replica are held back. */
   #holds(event: Extract<TraceEvent, { readonly replica: number }>): boolean {
     const isDurable = event.kind === "executed" && event.seq <= (this.#replied.get(event.replica) ?? 0);
     if (isDurable && !this.#held.has(event.replica)) return false;
@@ -69,9 +68,8 @@ export class Checks {
     return true;
   }
 
-  /** Call this once, at the end of the trace. */
   finish(at: number): Violation | null {
-    // No crash has undone the events that are still held back, so the checkers must see them too.
+    // No crash has undone the events that are still held back.
     const held = [...this.#held.values()].flat().map((event) => this.#show(event));
     return firstOf([...held, ...this.#checkers.map((checker) => checker.finish(at))]);
   }

@@ -7,12 +7,12 @@ import { votesIn } from "./votes.js";
 const text = new TextEncoder();
 const LOSSES_MAX = 1_000;
 
-/** A correct replica can break these rules if it fetches a wrong state from liars. All other rules hold even with a wrong state. */
+/** A correct replica can break these rules if it fetches a wrong state, which takes more than f liars. */
 const REST_ON_AGREEMENT: ReadonlySet<Rule> = new Set(["two-checkpoints", "two-replies"]);
 
 /** No rule of `bft evidence` convicts a correct replica. After a disk loss, some rules don't apply to it (docs/evidence.md). */
 export function evidence(knowledge: Knowledge): Checker {
-  /** Numbers the signers. A signature is valid for only one cluster, so a replica counts as a new signer in each cluster. */
+  /** A signature is valid for only one cluster, so a replica counts as a new signer in each cluster. */
   const signerOf = (replica: number, losses = 0) =>
     replica + WIRE_LIMITS.replicasMax * (losses + LOSSES_MAX * knowledge.startOf(replica));
   const lost = new Map<number, number>();
@@ -22,7 +22,6 @@ export function evidence(knowledge: Knowledge): Checker {
 
   function judge(signed: Deposition<string>): Finding | null {
     const found = contradiction(signed);
-    // With too many liars, a correct replica can fetch a wrong state. In that case, rules that rely on agreement don't count.
     if (found === null || (knowledge.tooManyLiars && REST_ON_AGREEMENT.has(found.rule))) return null;
     const { rule, view, seq, first, second } = found;
     const place = [...(seq === null ? [] : [`sequence number ${seq}`]), ...(view === null ? [] : [`view ${view}`])].join(", ");
@@ -46,13 +45,13 @@ export function evidence(knowledge: Knowledge): Checker {
     sent({ replica, id, statement }) {
       if (knowledge.lies(replica)) return null;
       const signed = statement.kind === "new-view" ? [statement, ...votesIn(statement)] : [statement];
-      // The message's id stands in for its payload, because the evidence book only compares payloads, and equal messages have equal ids.
+      // The id can stand in for the payload, because the evidence book only compares payloads.
       return signed.map((each, index) =>
         judge({ signer: replica, statement: each, reply: null, payload: text.encode(`${id} ${index}`), tag: each.kind }),
       );
     },
     replied({ replica, id, client, timestamp, seq, ordered, results }) {
-      // If replicas trust each other, replies prove nothing, because a single liar can make a correct replica send contradictory replies.
+      // If replicas trust each other, a single liar can make a correct replica send contradictory replies.
       if (knowledge.lies(replica) || !knowledge.toleratesLies) return null;
       const reply = { client: client as ClientId, timestamp: timestamp as Timestamp, seq: seq as SeqNum, ordered, results };
       const statement = { kind: "other", message: "reply" } as const;

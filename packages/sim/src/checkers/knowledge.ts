@@ -6,12 +6,13 @@ import { Acceptances, Votes, votesIn } from "./votes.js";
 
 type Size = Pick<ClusterFacts, "replicas" | "faults">;
 
-/** Sequence numbers continue from one cluster of a run to the next, and views grow (core/src/replication/succession.ts). */
+/** Each change of the members begins a new cluster, with higher sequence numbers and views than the previous cluster. */
 interface Cluster extends Size {
-  /** The correct quorum, such as 2f+1 if n = 3f+1. A broken protocol might use another one. */
+  /** The correct size of a quorum. A broken protocol might use another size. */
   readonly quorum: number;
-  /** The last sequence number of the previous cluster, and the first epoch of this cluster. */
+  /** The last sequence number of the previous cluster. */
   readonly start: number;
+  /** The cluster's first epoch. An epoch is a range of views (core/src/replication/epochs.ts). */
   readonly epoch: number;
   readonly liars: Set<number>;
 }
@@ -19,20 +20,17 @@ interface Cluster extends Size {
 /** What all checkers need to know: the liars and every vote. Call `note` with each event before the checkers see it. */
 export class Knowledge {
   readonly facts: ClusterFacts;
-  /** False if this protocol's replicas trust each other. Even one liar is then too many. */
+  /** If false, even one liar is too many. */
   readonly toleratesLies: boolean;
-  /** The protocol's own word for a view, such as "term". */
   readonly viewWord: string;
   readonly votes: Votes;
   readonly acceptances: Acceptances;
   readonly #lyingClients = new Set<number>();
-  /** Liars that are not members of the latest cluster. They might still send messages to replicas that are behind. */
+  /** Liars that have left the cluster. They might still send messages to replicas that are behind. */
   readonly #formerLiars = new Set<number>();
   /** The latest cluster comes first. */
   #clusters: readonly Cluster[];
-  /** For each replica, the sequence number at which its current cluster began. */
   readonly #starts = new Map<number, number>();
-  /** Maps a sequence number to the epoch that began after it. */
   readonly #epochs = new Map<number, number>();
   #highestExecuted = 0;
 
@@ -63,22 +61,19 @@ export class Knowledge {
     return this.cluster.liars;
   }
 
-  /** True if a replica has ever lied, even if another one has replaced it since. */
   get hadLiars(): boolean {
     return this.#clusters.some(({ liars }) => liars.size > 0);
   }
 
-  /** The cluster in which replicas vote in this view. */
   clusterIn(view: number): Cluster {
     return this.#clusters.find(({ epoch }) => epoch <= epochOf(view)) ?? this.cluster;
   }
 
-  /** True if the cluster of `view` has ended. If a new replica has taken over an id, the trace lacks the old replica's messages. */
+  /** If the cluster of `view` has ended, the trace can lack the messages of replicas that were replaced. */
   hasEnded(view: number): boolean {
     return this.clusterIn(view) !== this.cluster;
   }
 
-  /** The cluster that decides this sequence number. */
   clusterAt(seq: number): Cluster {
     return this.#clusters.find(({ start }) => start < seq) ?? this.cluster;
   }
@@ -100,7 +95,7 @@ export class Knowledge {
     return this.#lyingClients.has(client);
   }
 
-  /** True if there are more liars than the cluster tolerates. Safety can then fail even if no correct replica breaks a rule. */
+  /** With too many liars, safety can fail even if no correct replica breaks a rule. */
   get tooManyLiars(): boolean {
     return this.#clusters.some(({ liars, faults }) => liars.size > (this.toleratesLies ? faults : 0));
   }
@@ -131,7 +126,7 @@ export class Knowledge {
         this.#epochs.set(event.seq, event.epoch);
         return;
       case "disk-lost":
-        // Without its disk, the replica starts again in the first cluster that it knows.
+        // A replica that loses its disk can forget changes of the members. It then reports again which cluster it is in.
         this.#starts.delete(event.replica);
         return;
       case "cluster-entered":
@@ -176,7 +171,10 @@ export class Knowledge {
   }
 }
 
-/** If there are too many liars, reports the first violation only at the end, because other checkers might find a worse one. */
+/**
+ * Like `checkerOf`. But if there are too many liars, the checker keeps its first violation until the end of the run.
+ * So the run continues, and other checkers can find a more serious violation.
+ */
 export function deferred(knowledge: Knowledge, ...rule: Parameters<typeof checkerOf>): Checker {
   const checker = checkerOf(...rule);
   let first: Violation | null = null;

@@ -1,41 +1,35 @@
 import { tellsViews } from "@bft/core/protocols";
-import { getOrCreate } from "../collections.js";
+import { ascending, getOrCreate } from "../collections.js";
 import { type Checker, checkerOf, type EventOf, type Finding, list } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
 type Invoked = EventOf<"invoked">;
 
-/** How long a replica may lag behind the fastest one. Some lag must be allowed, because a lying client can keep the cluster busy forever. */
-const LAG_MS_MAX = 1_000;
-/** Slow links need a longer lag. So the lag can also be this share of the time limit, which grows with the delays (plan/random-plan.ts). */
+const LAG_MS = 1_000;
 const LAG_SHARE = 1 / 200;
 
-/** How far a replica may be behind at the end of a run. @param withinMs the time limit for the whole recovery */
+/**
+ * How far a replica may be behind at the end, if the whole recovery may take `withinMs`. Some lag must be allowed, because a lying
+ * client can keep the cluster busy forever. Slow links need a longer lag, and they also have a longer `withinMs`.
+ */
 export function lagMsOf(withinMs: number): number {
-  return Math.min(withinMs / 8, Math.max(LAG_MS_MAX, withinMs * LAG_SHARE));
+  return Math.min(withinMs / 8, Math.max(LAG_MS, withinMs * LAG_SHARE));
 }
 
-/**
- * A client can submit the next request only after earlier ones have been answered. So if batches are small and slow, some requests are still
- * new at the end. A request needs an answer only if it was submitted within this share of the time limit.
- */
+/** A request needs an answer only if it was submitted within this share of the time limit. Clients keep submitting more. */
 const OLD_SHARE = 3 / 4;
 
 const NEW_REPLICA = { up: true, view: 0, executed: 0, abstaining: false };
 
-/**
- * Within a time limit after the network heals, the correct replicas that still run (the core) catch up, and all correct clients
- * get their answers (§4.5.2, TOCS '02 §4.3.2).
- */
+/** Soon after the faults end, the running correct replicas catch up, and correct clients get their answers (§4.5.2, TOCS '02 §4.3.2). */
 export function liveness(knowledge: Knowledge): Checker {
   const open = new Map<number, Map<number, Invoked>>();
   const states = new Map<number, typeof NEW_REPLICA>();
   let healed: EventOf<"healed"> | null = null;
-  /** The replicas that have joined since the beginning. */
   const joined = new Set<number>();
   let cause = "the network healed";
-  let lagMs = LAG_MS_MAX;
-  /** The highest executed sequence number: now (`latest`), at the time `since` (`recent`), and at least `lagMs` before that (`due`). */
+  let lagMs = LAG_MS;
+  /** The highest executed sequence number: now (`latest`), at the time `since` (`recent`), and `lagMs` or more before (`due`). */
   const highest = { latest: 0, recent: 0, due: 0, since: 0 };
 
   function execute(at: number, replica: number, seq: number): void {
@@ -63,7 +57,7 @@ export function liveness(knowledge: Knowledge): Checker {
     if (healed === null) return null;
     const { replicas, start } = knowledge.cluster;
     const members = new Set([...healed.core, ...joined]);
-    const core = [...members].filter((id) => id < replicas && !knowledge.lies(id)).sort((a, b) => a - b);
+    const core = ascending(members).filter((id) => id < replicas && !knowledge.lies(id));
     // A smaller core cannot decide anything without the liars, so the protocol promises no progress (§3).
     if (core.length < knowledge.quorum) return null;
     const report = (what: string, replicas: readonly number[], seq: number | null = null) => {
@@ -103,7 +97,7 @@ export function liveness(knowledge: Knowledge): Checker {
       "client-behaves": ({ client }) => void open.delete(client),
       "client-restarted": ({ client }) => void open.delete(client),
       healed: (event) => {
-        // In the healed network, more replicas can fail, one after the other (Trial in plan/plan.ts).
+        // After the faults end, further replicas can crash, one after the other (`Trial` in plan/plan.ts).
         if (healed !== null) cause = "the last crash";
         healed = event;
         lagMs = lagMsOf(event.withinMs);

@@ -3,8 +3,8 @@ import { type Checker, checkerOf, finding } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
 /**
- * A replica that lost its disk votes only in epochs that began after the loss (docs/adr/0024). Otherwise, it could contradict itself.
- * A replica that never lost its disk never abstains.
+ * A replica that lost its disk could contradict its forgotten votes. So it votes only in epochs, or ranges of views, that began
+ * after the loss (docs/adr/0024). A replica that never lost its disk never abstains.
  */
 export function lostDisk(knowledge: Knowledge): Checker {
   let latest = 0;
@@ -28,7 +28,7 @@ export function lostDisk(knowledge: Knowledge): Checker {
     },
     "never-heard-of": ({ replica }) => void lost.delete(replica),
     abstaining({ replica, until }) {
-      // Traces of earlier versions have no epochs. In those versions, the replica voted again above the sequence number `until`.
+      // Earlier releases have no epochs. There, the replica votes again above the sequence number `until`.
       if (until !== null) lost.delete(replica);
       if (ever.has(replica) || knowledge.lies(replica) || !knowledge.knowsWhatCameBefore) return null;
       return finding(replica, "does not vote, although it has lost nothing");
@@ -43,7 +43,6 @@ export function lostDisk(knowledge: Knowledge): Checker {
   });
 }
 
-/** The view of a vote, or null if the statement is no vote. */
 function viewOf(statement: Statement): number | null {
   if (statement.kind === "view-change") return statement.newView;
   return "view" in statement && statement.kind !== "chosen" ? statement.view : null;

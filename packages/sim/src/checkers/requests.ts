@@ -8,7 +8,7 @@ type Executed = EventOf<"executed">;
 /** Replicas execute exactly what a correct client asked for, under the client's own timestamp (§4.1). */
 export function validity(knowledge: Knowledge): Checker {
   const invoked = new RequestMap<readonly string[]>();
-  /** Requests whose execution comes before their submission in the trace. That is possible if the order of events isn't exact. */
+  /** Requests whose execution comes before their submission in a trace without an exact order. */
   const early = new RequestMap<{ readonly request: ExecutedRequest; readonly event: Executed }>();
 
   function ask(client: number, timestamp: number, operations: readonly string[]): Finding | null {
@@ -80,7 +80,6 @@ export function exactlyOnce(): Checker {
 export function finalRefusals(): Checker {
   /** For each version of the code, the sequence number after which a refusal is final. */
   const finals = new Map<string, number>();
-  /** At which sequence number each order was refused. */
   const refused = new Map<string, number>();
 
   function judge(order: string, { ok }: OperationResult, { replica, seq }: Executed): Finding | null {
@@ -101,7 +100,7 @@ export function finalRefusals(): Checker {
   });
 }
 
-/** The results of a request, according to a correct replica. If `replica` is null, these are the results that the client accepted. */
+/** The results of a request according to a correct replica, or according to the client if `replica` is null. */
 interface Claim {
   readonly replica: number | null;
   readonly seq: number;
@@ -112,7 +111,7 @@ interface Entry {
   /** Null if the trace doesn't show the client's request. */
   readOnly: boolean | null;
   executed: Claim | null;
-  /** The different replies of correct replicas. A read can have several, because the replicas' states can differ. */
+  /** A read can have several different replies, because the replicas' states can differ. */
   readonly replies: Claim[];
   /** The reply that the client accepted, if the trace has not yet shown an execution. */
   accepted: Claim | null;

@@ -43,7 +43,7 @@ export function monotone(knowledge: Knowledge): Checker {
 
   return checkerOf("monotone", {
     started({ replica, abstaining, view, lowWaterMark, lastExecuted }) {
-      // Forget the marks of a replica that abstains, or that lacks its cluster's first state and so has never voted in that cluster.
+      // A replica that lacks its cluster's first state has never voted in that cluster.
       if (abstaining || lastExecuted < knowledge.startOf(replica)) known.delete(replica);
       return [raise(replica, "view", view), raise(replica, "low", lowWaterMark), raise(replica, "executed", lastExecuted)];
     },
@@ -52,7 +52,7 @@ export function monotone(knowledge: Knowledge): Checker {
       if (isNew) known.delete(replica);
     },
     "power-lost"({ replica }) {
-      // A power failure can delete a replica's latest records of executed batches. The replica then executes these batches again.
+      // After a power failure, a replica can lack the records of its latest executions, and repeats them.
       marksOf(replica).executed = marksOf(replica).low;
     },
     executed: ({ replica, seq }) => raise(replica, "executed", seq),
@@ -61,7 +61,7 @@ export function monotone(knowledge: Knowledge): Checker {
     "view-change-started": ({ replica, view }) => raise(replica, "view", view),
     "view-entered": ({ replica, view }) => raise(replica, "view", view),
     sent({ replica, statement }) {
-      // Take the view from the sent message too, because a crash might have prevented the `view-change-started` event.
+      // A crash might have prevented the `view-change-started` event.
       if (statement.kind === "view-change") marksOf(replica).view = Math.max(marksOf(replica).view, statement.newView);
     },
   });
@@ -72,7 +72,7 @@ export function checkpointEquality(knowledge: Knowledge): Checker {
   const firsts = slotMap<{ readonly replica: number; readonly stateDigest: string }>();
 
   function compare(replica: number, seq: number, stateDigest: string, verb: string): Finding | null {
-    // A cluster's first state differs from the previous cluster's last state at the same `seq`, so it gets its own key, `seq + 0.5`.
+    // A cluster's first state differs from the previous cluster's last state at the same `seq`. So it gets a key of its own.
     const isFirst = seq > 0 && seq === knowledge.startOf(replica);
     const first = getOrCreate(firsts, isFirst ? seq + 0.5 : seq, () => ({ replica, stateDigest }));
     if (first.stateDigest === stateDigest) return null;
@@ -97,22 +97,17 @@ const WORDS: Partial<Record<keyof Retained, string>> = { viewChanges: "view-chan
 /** A replica's memory stays within fixed bounds, whatever peers and clients send (§4.3). */
 export function boundedMemory(knowledge: Knowledge, boundsWith: (leadersMax: number) => Retained): Checker {
   const wanted = new Set<number>();
-  let bounds = boundsWith(knowledge.knowsWhatCameBefore ? 1 : Number.POSITIVE_INFINITY);
   return checkerOf("bounded-memory", {
-    "view-change-started"({ view }) {
-      if (knowledge.knowsWhatCameBefore) bounds = boundsWith(1 + wanted.add(view).size);
-    },
-    "cluster-entered"() {
-      bounds = boundsWith(knowledge.knowsWhatCameBefore ? 1 + wanted.size : Number.POSITIVE_INFINITY);
-    },
+    "view-change-started": ({ view }) => void wanted.add(view),
     retained({ replica, retained }) {
+      const bounds = boundsWith(knowledge.knowsWhatCameBefore ? 1 + wanted.size : Number.POSITIVE_INFINITY);
       const over = (Object.keys(bounds) as (keyof Retained)[]).find((each) => retained[each] > bounds[each]);
       return over ? finding(replica, `keeps ${retained[over]} ${WORDS[over] ?? over}, but the limit is ${bounds[over]}`) : null;
     },
   });
 }
 
-/** No input makes our code throw an error. This also applies to the code that creates the lies. */
+/** No input makes our code throw an error, not even the code of a liar. */
 export function broke(knowledge: Knowledge): Checker {
   return checkerOf("broke", {
     broke({ replica, error }) {
@@ -137,9 +132,8 @@ export function failed(knowledge: Knowledge): Checker {
 }
 
 /**
- * A replica never refuses a correct replica's message for a reason that proves a fault (core/src/replication/explanations.ts). If there
- * are liars, this rule is not checked, because liars can relay the messages of others. It is not checked in live traces either, where the
- * sender is unproven: a replica drops many messages before it checks their signatures.
+ * A replica never refuses a correct replica's message for a reason that proves a fault (core/src/replication/explanations.ts).
+ * The rule needs the true sender. So it is off if liars can relay messages, and in live traces, which report unverified senders.
  */
 export function refusals(knowledge: Knowledge): Checker {
   const { facts } = knowledge;
@@ -149,7 +143,7 @@ export function refusals(knowledge: Knowledge): Checker {
     dropped({ replica, from, message, reason }) {
       const why = reasons[reason];
       if (why?.kind !== "fault" || !from.startsWith("replica") || knowledge.hadLiars) return null;
-      // All messages of a hosted protocol have the same kind.
+      // In a protocol with certificates, all messages have the kind `own`.
       const kind = message === "own" ? "" : ` (${message})`;
       return finding(replica, `refused a message of the correct ${from}${kind}, because ${why.words}`);
     },

@@ -1,8 +1,8 @@
-import { getOrCreate } from "../collections.js";
+import { getOrCreate, range } from "../collections.js";
 import { type Checker, checkerOf, type Finding, finding, list, type Timing } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
-/** The longest time from a request to its answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout. */
+/** From a request to its answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout. */
 export function longestWaitMs(timing: Timing, viewChanges: number): number {
   const { faults, viewChangeTimeoutMs, statusIntervalMs, clientRetryMs, serviceMs } = timing;
   let wait = clientRetryMs + serviceMs;
@@ -17,11 +17,10 @@ export function longestWaitMs(timing: Timing, viewChanges: number): number {
   return wait;
 }
 
-/** Fairness: if messages arrive in time, answers do too, whatever f liars and the other clients do (docs/maintainers/patience.md). */
+/** Fairness: if messages arrive in time, answers do too, whatever f liars and the other clients do. */
 export function boundedWait(knowledge: Knowledge): Checker {
   const { timing } = knowledge.facts;
   if (timing === null) return checkerOf("bounded-wait", {});
-  /** Keyed by client and timestamp, oldest first. */
   const open = new Map<string, { readonly at: number; readonly deadline: number; readonly operations: readonly string[] }>();
   const viewChanges = new Map<number, number>();
 
@@ -64,14 +63,14 @@ export function needlessViewChange(knowledge: Knowledge): Checker {
   const { facts, viewWord } = knowledge;
   if (!facts.calm && facts.timing === null) return checkerOf("needless-view-change", {});
   let crashed = false;
-  /** True once all replicas have followed the same leader. View changes before that time are allowed. */
+  /** View changes are allowed until all replicas have followed the same leader. */
   let settled = knowledge.leaderOf(0) !== null;
   const followers = new Map<number, Set<number>>();
   const views = new Map<number, number>();
 
-  /** True if a liar has led any view up to `until`. That liar might have left a replica so far behind that another view change is necessary. */
+  /** A liar that has led a view might have left a replica so far behind that another view change is necessary. */
   const liarHasLed = (until: number) =>
-    [...Array(Math.min(until + 1, facts.replicas)).keys()].some((i) => knowledge.lies(knowledge.primaryOf(until - i)));
+    range(Math.min(until + 1, facts.replicas)).some((i) => knowledge.lies(knowledge.primaryOf(until - i)));
 
   return checkerOf("needless-view-change", {
     crashed() {

@@ -5,7 +5,7 @@ import { slotMap } from "./checker.js";
 export type VoteKind = "pre-prepare" | "prepare" | "commit";
 export type VoteStatement = Extract<Statement, { readonly kind: VoteKind }>;
 
-/** The votes in `statement`. The pre-prepares in a new-view (O in §4.4) count as votes, and so do proposals in Multi-Paxos and Raft. */
+/** The pre-prepares in a new-view (O in §4.4) count as votes, and so do proposals in Multi-Paxos and Raft. */
 export function votesIn(statement: Statement): readonly VoteStatement[] {
   switch (statement.kind) {
     case "pre-prepare":
@@ -21,7 +21,7 @@ export function votesIn(statement: Statement): readonly VoteStatement[] {
   }
 }
 
-/** True if `view` is before `other` and in the same epoch. The votes of one epoch decide nothing in another (docs/adr/0024). */
+/** An epoch is a range of views. The votes of one epoch decide nothing in another (docs/adr/0024). */
 export function isEarlier(view: number, other: number): boolean {
   return view < other && epochOf(view) === epochOf(other);
 }
@@ -34,7 +34,7 @@ export interface Ballot {
   readonly receivers: (Set<number> | null)[];
 }
 
-/** The ballots in one view and slot. If a phase has two ballots, a voter or the primary lied. */
+/** If a phase has two ballots, a voter or the primary lied. */
 export type ViewVotes = Readonly<Record<VoteKind, Ballot[]>>;
 
 /** Limits what liars can add: the views per slot, and the digests per phase. */
@@ -85,13 +85,12 @@ export class Votes {
   }
 }
 
-/** The signers that sent their vote to `receiver`. Includes `receiver` itself if it voted. */
+/** Includes `receiver` itself if it voted. */
 export function signersSeenBy(ballot: Ballot | null, receiver: number): readonly number[] {
   if (ballot === null) return [];
   return ballot.signers.filter((signer, index) => signer === receiver || (ballot.receivers[index]?.has(receiver) ?? true));
 }
 
-/** Acknowledgements are kept for this many ballots or terms. */
 const VIEWS_MAX = 1_000;
 
 /** What a replica acknowledged in one view: `seqs` in Multi-Paxos, and everything up to `upTo` in Raft. */
@@ -100,10 +99,8 @@ interface Acknowledged {
   upTo: number;
 }
 
-/** The acknowledgements of proposals in Multi-Paxos and Raft. In Raft, an acknowledgement covers the log up to an index. */
 export class Acceptances {
   readonly #votes: Votes;
-  /** Keyed by view, then by replica. */
   readonly #acknowledged = new LatestMap<number, Map<number, Acknowledged>>(VIEWS_MAX);
   /** The first sequence number that each view's leader proposed. A Raft leader inherits all earlier entries (§5.3). */
   readonly #firstProposed = new LatestMap<number, number>(VIEWS_MAX);
@@ -138,15 +135,12 @@ export class Acceptances {
     return ascending(new Set(found));
   }
 
-  /** True if a quorum accepted `seq` in a single view. The view's leader counts as one of the replicas that accepted it. */
+  /** True if a quorum, including the leader, accepted `seq` in a single view. */
   hasQuorum(seq: number, quorum: number, leaderOf: (view: number) => number | null): boolean {
     return [...this.#acknowledged.keys()].some((view) => this.#countStored(view, leaderOf(view), seq) >= quorum);
   }
 
-  /**
-   * Returns the proposal for `seq` that was chosen before `view`, but not before `epoch`. The leader of `view` must propose the same
-   * value.
-   */
+  /** The proposal for `seq` that was chosen before `view`, but not before `epoch`. The leader of `view` must repeat it. */
   chosenBefore(seq: number, view: number, { quorum, epoch }: { readonly quorum: number; readonly epoch: number }) {
     for (const [earlier, { "pre-prepare": proposals }] of this.#votes.views(seq)) {
       if (earlier >= view || epochOf(earlier) < epoch) continue;
@@ -158,7 +152,6 @@ export class Acceptances {
     return null;
   }
 
-  /** Counts the replicas that accepted `seq` in this view, and the leader if it is known. */
   #countStored(view: number, leader: number | null, seq: number): number {
     return new Set([...this.#storing(view, seq), ...(leader === null ? [] : [leader])]).size;
   }

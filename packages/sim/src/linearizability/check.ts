@@ -1,6 +1,6 @@
 import type { OperationResult, Service } from "@bft/core";
 import { factsOf, type ServiceFacts } from "./facts.js";
-import { type Answered, flawOf, type History, type HistoryOperation } from "./history.js";
+import { type Answered, clipped, flawOf, type History, type HistoryOperation } from "./history.js";
 import { type Model, modelOf, type State } from "./model.js";
 import { smallestOffending, until } from "./offending.js";
 import { type Part, partsOf } from "./partition.js";
@@ -10,20 +10,18 @@ export type LinearizabilityVerdict =
   | { readonly verdict: "linearizable"; readonly parts: number; readonly steps: number }
   | {
       readonly verdict: "violated";
-      /** For example `key x`. */
       readonly part: string;
-      /** A minimal set of requests that violates linearizability. Answers that arrived after the violation are omitted. */
+      /** A minimal set of requests that violates linearizability. Later answers are omitted. */
       readonly offending: History;
       readonly explanation: string;
     }
   | { readonly verdict: "unknown"; readonly part: string; readonly steps: number };
 
 export interface CheckOptions {
-  /** The sequential specification. */
   readonly service: Service;
-  /** The state before the first request. By default, it is empty. */
+  /** By default, the state before the first request is empty. */
   readonly initial?: State;
-  /** Maximum number of operations to try, such as `STEPS_MAX`. The search for a minimal example gets another such budget. */
+  /** How many operations the search may try. The search for a minimal example gets another such budget. */
   readonly budget: number;
 }
 
@@ -39,7 +37,7 @@ export function checkHistory(history: History, { service, initial = null, budget
     return { verdict: "violated", part: "the history itself", offending, explanation };
   }
   const known = factsOf(service);
-  // With an initial state, turn off the shortcuts that depend on who wrote a value, because the state might already contain that value.
+  // The initial state might already contain any value. So turn off the shortcuts that depend on who wrote a value.
   const facts = initial === null ? known : { ...known, exchange: () => null, alike: (each: History) => each };
   const model = modelOf(service, initial);
   const parts = partsOf(history, facts);
@@ -58,11 +56,11 @@ export function checkHistory(history: History, { service, initial = null, budget
   return { verdict: "linearizable", parts: parts.length, steps };
 }
 
-/** The budget of the first, short search. This many steps per request are almost always enough. */
+/** The budget of the first, short search. It is almost always enough. */
 const STEPS_PER_REQUEST = 100;
 const GUESS_SHARE = 0.1;
 
-/** Tries a short search first. If that gives up, guesses which pending requests took effect, and only then searches with the full budget. */
+/** Tries a short search, then a guess of which pending requests took effect, and only then the full search. */
 function decide(model: Model, history: History, facts: ServiceFacts, budget: Budget): Found {
   const limited = (steps: number, purpose: "verdict" | "guess") => {
     const own = { left: Math.min(steps, budget.left) };
@@ -91,7 +89,6 @@ function violated(part: Part, model: Model, facts: ServiceFacts, steps: number):
   const right = furthest === null ? null : furthest.ordered.length > 0 ? answerAfter(furthest) : rightAnswer(furthest.stuck);
   return { verdict: "violated", part: part.name, offending, explanation: explain(part.name, offending, furthest, right) };
 
-  /** The correct answer to `stuck` after the requests in `ordered`. The explanation shows that order, so the answer must match it. */
   function answerAfter({ ordered, stuck }: Furthest): readonly OperationResult[] {
     let state = model.initial;
     for (const request of ordered) {
@@ -101,7 +98,7 @@ function violated(part: Part, model: Model, facts: ServiceFacts, steps: number):
     return model.run(state, stuck).results;
   }
 
-  /** The correct answer to the request `wrong` after all earlier requests. Null if that answer can't be determined. */
+  /** The correct answer to `wrong` after all earlier requests, or null if it can't be determined. */
   function rightAnswer(wrong: Answered): readonly OperationResult[] | null {
     const before = until(part.operations, wrong.returned).filter((request) => request !== wrong);
     const rest = search(model, before, plain, budget);
@@ -112,7 +109,7 @@ function violated(part: Part, model: Model, facts: ServiceFacts, steps: number):
 const REQUESTS_SHOWN = 8;
 const OPERATIONS_SHOWN = 4;
 
-/** `furthest` contains the longest valid order, and `right` the correct answer to the request after it. Null means unknown. */
+/** `right` is the correct answer to `furthest.stuck`. Null means unknown. */
 function explain(part: string, offending: History, furthest: Furthest | null, right: readonly OperationResult[] | null): string {
   const where = part === "everything" ? "" : ` on ${part}`;
   const claim =
@@ -128,7 +125,6 @@ function explain(part: string, offending: History, furthest: Furthest | null, ri
   return `${claim} The longest valid order is ${hidden}${shown}. Next, ${nameOf(stuck)} must take effect, but it ${got}`;
 }
 
-/** For example `client 3's request 17 ("get x")`. */
 function nameOf({ client, id, operations }: HistoryOperation): string {
   return `client ${client}'s request ${id} (${listText(operations, quoted)})`;
 }
@@ -146,5 +142,5 @@ function listText<T>(items: readonly T[], textOf: (item: T) => string): string {
 }
 
 function quoted(text: string): string {
-  return JSON.stringify(text.length > 60 ? `${text.slice(0, 60).toWellFormed()}…` : text);
+  return JSON.stringify(clipped(text, 60));
 }

@@ -10,19 +10,18 @@ export interface ServiceFacts {
   touches(operation: string): Touched | null;
   /** True if an operation with this result never changes anything. Null stands for any result. */
   changesNothing(operation: string, result: OperationResult | null): boolean;
-  /** What the request needs from earlier requests, and what it leaves for later ones. Null if that is unknown. */
   exchange(request: HistoryOperation): Exchange | null;
-  /** Replaces requests with equivalent ones, to make more of them identical. Keeps the order of the list. */
+  /** Replaces requests with equivalent ones, to make more of them identical. Keeps their order. */
   alike(history: History): History;
 }
 
+/** What a request needs from earlier requests, and what it leaves for later ones. */
 export interface Exchange {
   /** Facts that must be true for the request to get its answer. */
   readonly needs: readonly Fact[];
   /** The request's answer and effect depend only on these facts and on the values of the keys in `usesValuesOf`. */
   readonly uses: readonly Fact[];
   readonly usesValuesOf: readonly string[];
-  /** If true, assume that the request depends on every key. */
   readonly usesEverything: boolean;
   /** All facts that the request can establish. */
   readonly leaves: readonly Fact[];
@@ -45,7 +44,7 @@ export interface Touched {
 
 const NOTHING: Touched = { keys: [], prefixes: [] };
 
-/** For services that aren't built in. We only know that a refused operation changes nothing. */
+/** We only know that a refused operation changes nothing. */
 const UNKNOWN_SERVICE: ServiceFacts = {
   anonymous: false,
   touches: () => null,
@@ -54,7 +53,6 @@ const UNKNOWN_SERVICE: ServiceFacts = {
   alike: (history) => history,
 };
 
-/** True if a request with these results never changes anything. */
 export function isEffectless(facts: ServiceFacts, { operations, results }: HistoryOperation): boolean {
   return operations.every((operation, i) => facts.changesNothing(operation, results?.[i] ?? null));
 }
@@ -65,7 +63,7 @@ const counterFacts: ServiceFacts = {
   changesNothing: (operation, result) => operation === "get" || result?.ok === false,
 };
 
-/** The number of accounts that an operation names, keyed by its word and its number of arguments. The service refuses all other operations. */
+/** How many accounts an operation names, by its word and its number of arguments. */
 const ACCOUNTS: Readonly<Record<string, number>> = { "open/2": 1, "balance/1": 1, "transfer/3": 2 };
 
 const bankFacts: ServiceFacts = {
@@ -87,7 +85,7 @@ export function factsOf(service: Service): ServiceFacts {
   return withIdempotency(known ?? UNKNOWN_SERVICE);
 }
 
-/** One key that stands for all idempotency keys. These can't be checked separately, because a new key can displace an old key. */
+/** Stands for all idempotency keys. They can't be checked separately, because a new key can displace an old key. */
 const MEMORY = "\0once";
 
 /** A request with an idempotency key might have no effect, depending on earlier requests. */
@@ -139,7 +137,7 @@ function changesNothing(operation: string, result: OperationResult | null): bool
   return read.word !== "set";
 }
 
-/** A value doesn't matter if no request reads or compares it. So all writes of such values to one key are replaced by the same write. */
+/** A value doesn't matter if no request reads or compares it. So all writes of such values to one key become the same write. */
 function alike(history: History): History {
   const used = usesIn(history.map(exchange));
   if (used.everything) return history;
@@ -151,7 +149,7 @@ function alike(history: History): History {
   return history.map((request) => ({ ...request, operations: request.operations.map(rewritten) }));
 }
 
-/** Collects what the answers to several requests depend on. Null stands for a request about which nothing is known. */
+/** What the answers to several requests depend on. Null stands for an unknown request. */
 export function usesIn(exchanges: readonly (Exchange | null)[]) {
   return {
     everything: exchanges.some((each) => each === null || each.usesEverything),
@@ -183,7 +181,7 @@ function exchangeOf({ operations, results }: HistoryOperation): Exchange {
     const { key } = read;
     const use = (value: string | null) => {
       uses.push({ key, value });
-      // The value need not come from an earlier request if this request has no answer, or has already used `key` in an earlier operation.
+      // The value need not come from an earlier request if this request has no answer, or has already used `key` itself.
       if (result !== null && !met.has(key)) needs.push({ key, value });
     };
     switch (read.word) {
@@ -235,14 +233,13 @@ function readKv(operation: string) {
 /** For each key with a deadline, kv keeps another entry with this prefix. `purge` and `sweep` read these entries. */
 const LISTED = "  ";
 
-/** The operations that only `bft gateway` needs. We read just enough of each one to split a history by key. */
+/** The operations of `bft gateway`. We read just enough of each to split a history by key. */
 const ON_ONE_KEY = ["incr", "add", "sum", "append", "overwrite", "length", "range", "deadline"];
 /** If the result is null, these operations changed nothing. */
 const WITH_DEADLINE = ["put", "expire", "prolong"];
 const ON_ALL_KEYS = ["keys", "clear", "empty"];
 const ONLY_READ = ["length", "range", "deadline", "keys"];
 
-/** Returns null if the operation is not one of the gateway's. */
 function touchedByGateway(operation: string): Touched | null {
   const [word = "", key = ""] = operation.split(" ", 2);
   if (ON_ONE_KEY.includes(word)) return { keys: [key], prefixes: [] };

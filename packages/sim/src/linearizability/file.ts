@@ -1,5 +1,6 @@
 import type { OperationResult } from "@bft/core";
-import { flawOf, type History, type HistoryOperation } from "./history.js";
+import { isObject } from "../collections.js";
+import { clipped, flawOf, type History, type HistoryOperation } from "./history.js";
 
 /** A history file (docs/history-format.md). */
 export interface HistoryFile {
@@ -7,29 +8,18 @@ export interface HistoryFile {
   readonly history: History;
 }
 
-export type ParsedHistory =
-  | { readonly ok: true; readonly file: HistoryFile }
-  /** One sentence with the place, the expected value and the actual one. */
-  | { readonly ok: false; readonly error: string };
+export type ParsedHistory = { readonly ok: true; readonly file: HistoryFile } | { readonly ok: false; readonly error: string };
 
 const VERSION = 1;
 const FIELDS = ["client", "id", "operations", "readOnly", "invoked", "returned", "results"];
-const RESULT_FIELDS = ["ok", "value"];
 /** In UTF-16 code units. */
 const TEXT_LENGTH_MAX = 64 * 1024 * 1024;
 const ENTRIES_MAX = 200_000;
 const OPERATIONS_MAX = 10_000;
 
-export function formatHistory({ service, history }: HistoryFile): string {
-  const lines = history.map((operation) => `    ${JSON.stringify(operation, [...FIELDS, ...RESULT_FIELDS])}`);
-  const list = lines.length === 0 ? "[]" : `[\n${lines.join(",\n")}\n  ]`;
-  return `{\n  "version": ${VERSION},\n  "service": ${JSON.stringify(service)},\n  "operations": ${list}\n}\n`;
-}
-
-/** An error whose text is written for users. */
 class FormatError extends Error {}
 
-/** Reads a history file from an untrusted source. Never throws. */
+/** The text is untrusted. Never throws. */
 export function parseHistory(text: string): ParsedHistory {
   if (text.length > TEXT_LENGTH_MAX)
     return { ok: false, error: `the file has ${text.length} characters, but a history can have at most ${TEXT_LENGTH_MAX}` };
@@ -68,19 +58,18 @@ function readOperation(value: unknown, at: string): HistoryOperation {
 }
 
 function readResult(from: unknown, at: string): OperationResult {
-  const { ok, value } = fieldsOf(from, at, RESULT_FIELDS);
+  const { ok, value } = fieldsOf(from, at, ["ok", "value"]);
   return { ok: flagOf(ok, `${at}: ok`), value: value === null ? null : textOf(value, `${at}: value`) };
 }
 
-/** The value must be an object with exactly these fields. */
 function fieldsOf(value: unknown, at: string, names: readonly string[]): Readonly<Record<string, unknown>> {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) throw expected(at, "an object", value);
+  if (!isObject(value)) throw expected(at, "an object", value);
   const unknown = Object.keys(value).find((name) => !names.includes(name));
   if (unknown !== undefined)
     throw new FormatError(`${at} has an unknown field ${shown(unknown)}; the fields are ${names.join(", ")}`);
   const missing = names.find((name) => !Object.hasOwn(value, name));
   if (missing !== undefined) throw new FormatError(`${at} has no field ${missing}`);
-  return value as Readonly<Record<string, unknown>>;
+  return value;
 }
 
 function listOf<T>(value: unknown, at: string, countMax: number, read: (value: unknown, at: string) => T): readonly T[] {
@@ -108,7 +97,6 @@ function expected(at: string, what: string, got: unknown): FormatError {
 
 function shown(value: unknown): string {
   if (Array.isArray(value)) return "a list";
-  if (typeof value === "object" && value !== null) return "an object";
-  const text = JSON.stringify(value) ?? "nothing";
-  return text.length > 60 ? `${text.slice(0, 60).toWellFormed()}…` : text;
+  if (isObject(value)) return "an object";
+  return clipped(JSON.stringify(value) ?? "nothing", 60);
 }

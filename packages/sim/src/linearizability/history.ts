@@ -6,17 +6,17 @@ export interface HistoryOperation {
   /** Unique among the client's requests. In a trace, this is the request's timestamp. */
   readonly id: number;
   readonly operations: readonly string[];
-  /** True if the client submitted the request as read-only. Replicas might refuse writes in such a request (TOCS '02 §5.1.3). */
+  /** Replicas might refuse writes in a read-only request (TOCS '02 §5.1.3). */
   readonly readOnly: boolean;
   /** In any unit, but on the same clock for all clients. */
   readonly invoked: number;
-  /** The time of the answer. If it is null, the request might have taken effect at any time since `invoked`, or never. */
+  /** If null, the request might have taken effect at any time since `invoked`, or never. */
   readonly returned: number | null;
   /** One result for each operation, or null if `returned` is null. */
   readonly results: readonly OperationResult[] | null;
 }
 
-/** The requests and answers that the clients of one run saw. The list doesn't have to be sorted. The service was empty before the run. */
+/** What the clients of one run saw, in any order. */
 export type History = readonly HistoryOperation[];
 
 export type Answered = HistoryOperation & { readonly returned: number; readonly results: readonly OperationResult[] };
@@ -35,7 +35,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   const open = new Map<string, Open>();
   const liars = new Set<number>();
   const reflected = new Set<Open>();
-  /** The time of the first answer with a sequence number above `after`. A request that begins later must not see an older state, so it stays. */
+  /** When a client first saw a state beyond `after`. Requests that begin later are kept, because they must not see older states. */
   let firstLater = Number.POSITIVE_INFINITY;
   let place = 0;
   for (const event of events) {
@@ -51,8 +51,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
         break;
       }
       case "fell-back": {
-        // The client repeated a read with a new timestamp, and replicas execute it under that timestamp. For the client's user, it is still
-        // the same request (TOCS '02 §5.1.3).
+        // The client repeats a read with a new timestamp. For the client's user, it is still the same request (TOCS '02 §5.1.3).
         const request = open.get(`${event.client} ${event.from}`);
         open.delete(`${event.client} ${event.from}`);
         if (request === undefined) break;
@@ -76,7 +75,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   return requests.filter((request) => !liars.has(request.client) && !(reflected.has(request) && request.invoked < firstLater));
 }
 
-/** Returns the first error in the history, or null. For example: `returned: 3 is earlier than invoked, 5`. */
+/** The first error in the history, such as `returned: 3 is earlier than invoked, 5`. */
 export function flawOf(history: History): { readonly index: number; readonly what: string } | null {
   const seen = new Map<string, number>();
   for (const [index, operation] of history.entries()) {
@@ -97,4 +96,8 @@ function flawIn({ operations, invoked, returned, results }: HistoryOperation): s
   if (results !== null && results.length !== operations.length)
     return `results: expected one for each of the ${operations.length} operations, got ${results.length}`;
   return null;
+}
+
+export function clipped(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax).toWellFormed()}…` : text;
 }

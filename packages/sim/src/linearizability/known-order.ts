@@ -4,10 +4,7 @@ import { type Model, modelOf, type State } from "./model.js";
 
 type Executed = Extract<TraceEvent, { readonly kind: "executed" }>;
 
-/** A request that a replica executed. */
-export interface OrderedRequest extends Pick<ExecutedRequest, "client" | "timestamp" | "operations"> {
-  readonly seq: number;
-}
+type OrderedRequest = Pick<ExecutedRequest, "client" | "timestamp" | "operations"> & { readonly seq: number };
 
 /** The state after `seq`. */
 export interface Beginning {
@@ -15,45 +12,35 @@ export interface Beginning {
   readonly root: State;
 }
 
-/** The order in which the replicas executed the requests. The order need not be trusted: if it is wrong, `explains` returns false. */
+/** The order in which the replicas executed the requests. It need not be trusted: if it is wrong, `explains` returns false. */
 export class ExecutedOrder {
   readonly #batches = new Map<number, readonly OrderedRequest[]>();
   #last = 0;
 
   add({ seq, requests }: Executed): void {
     if (this.#batches.has(seq)) return;
-    this.#batches.set(
-      seq,
-      requests.flatMap(({ client, timestamp, operations }) =>
-        isSuccession(operations) ? [] : [{ seq, client, timestamp, operations }],
-      ),
+    const ordered = requests.flatMap(({ client, timestamp, operations }) =>
+      isSuccession(operations) ? [] : [{ seq, client, timestamp, operations }],
     );
+    this.#batches.set(seq, ordered);
     this.#last = Math.max(this.#last, seq);
   }
 
-  /**
-   * The first sequence number after the last gap, or null if nothing was executed. If the beginning of the traces is gone, there
-   * can be gaps, because replicas that were behind executed old batches late.
-   */
+  /** The first sequence number after the last gap, or null if nothing was executed. Traces have gaps if their beginning is gone. */
   get first(): number | null {
     let first = this.#last;
     while (this.#batches.has(first - 1)) first -= 1;
     return first === 0 ? null : first;
   }
 
-  /**
-   * True if this order explains every answer. The check takes linear time. If the result is false, another order might explain the answers,
-   * so a search has to decide.
-   */
+  /** True if this order explains every answer. Takes linear time. If false, a search might still find another order. */
   explains(history: History, service: Service, { seq, root }: Beginning = { seq: 0, root: null }): boolean {
     return explains(this.after(seq), history, modelOf(service, root));
   }
 
-  /** The requests after `seq`, up to the first gap. */
   after(seq: number): readonly OrderedRequest[] {
     const executed: OrderedRequest[] = [];
-    for (let next = seq + 1, batch = this.#batches.get(next); batch !== undefined; batch = this.#batches.get(++next))
-      executed.push(...batch);
+    for (let next = seq + 1; this.#batches.has(next); next++) executed.push(...(this.#batches.get(next) ?? []));
     return executed;
   }
 }
@@ -61,18 +48,18 @@ export class ExecutedOrder {
 function explains(executed: readonly OrderedRequest[], history: History, model: Model): boolean {
   const order = operationsOf(executed, history);
   if (order === null) return false;
-  /** For each position, the earliest answer at or after it. A request that begins after that answer must be ordered after this position. */
+  /** For each position, the earliest answer at or after it. A request that begins later must come after this position. */
   const earliestAnswer = new Float64Array(executed.length + 1).fill(Number.POSITIVE_INFINITY);
   for (let position = executed.length - 1; position >= 0; position--)
     earliestAnswer[position] = Math.min(earliestAnswer[position + 1] as number, order.operations[position]?.returned ?? Infinity);
 
   const reads = order.reads.toSorted((a, b) => a.invoked - b.invoked);
   let begun = 0;
-  /** The reads that can take effect now, because all ordered requests that were answered before they began have run. Earliest answer first. */
+  /** The reads that can take effect now, because every ordered request that must precede them has run. Earliest answer first. */
   let waiting: readonly Answered[] = [];
   let state: State = model.initial;
 
-  /** Orders every waiting read whose answer is correct in the current state, unless another read that was answered before it began still waits. */
+  /** Orders each waiting read whose answer is correct now, unless a read that must precede it still waits. */
   const placeReads = (position: number, seq: number) => {
     const from = begun;
     while (begun < reads.length && (reads[begun] as Answered).invoked <= (earliestAnswer[position] as number)) begun += 1;
@@ -99,8 +86,8 @@ function explains(executed: readonly OrderedRequest[], history: History, model: 
 }
 
 /**
- * Matches each executed request with its entry in `history`, or with null if `history` doesn't cover that client. Answered requests without
- * a match must be reads, which need no place in the order (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
+ * Finds each executed request in `history`, or null if `history` doesn't cover the client. Other answered requests must be reads,
+ * which replicas don't order (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
  */
 function operationsOf(executed: readonly OrderedRequest[], history: History) {
   const clients = new Set(history.map(({ client }) => client));

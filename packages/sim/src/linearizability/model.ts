@@ -13,16 +13,15 @@ import {
 import { sameResults } from "../collections.js";
 import type { HistoryOperation } from "./history.js";
 
-/** A service's complete state at one moment. Null is the empty state. Old states are cheap, because states share the parts that are identical. */
+/** Null is the empty state. Old states are cheap, because states share their identical parts. */
 export type State = Snapshot;
 
 /** A history has no sequence numbers, so we cannot check a service whose answers depend on them. */
 type Request = Pick<HistoryOperation, "client" | "operations"> & { readonly seq?: number };
 
-/** The sequential specification: how a request changes the state, and which answers are correct. */
 export type Model = ReturnType<typeof modelOf>;
 
-/** The specification of a service is the service itself: an answer is correct if the service gives the same one in the same state. */
+/** The sequential specification is the service itself: an answer is correct if the service gives it in the same state. */
 export function modelOf(service: Service, initial: State = null) {
   const store = new MerkleStore();
   const ordered = new PrefixStore(store, "s/");
@@ -41,7 +40,7 @@ export function modelOf(service: Service, initial: State = null) {
     /** Returns the new state, or "illegal" if the request's answer is wrong in this state. */
     step(before: State, request: Request & Pick<HistoryOperation, "readOnly" | "results">): State | "illegal" {
       const { readOnly } = request;
-      // bft itself asks for the version of the code. Don't compare that answer, because its wording differs between releases.
+      // The answer with the code's version differs between releases.
       const results = request.operations[0] === CODE_VERSION_OPERATION ? null : request.results;
       // Replicas try to answer a read-only request from their current state. If that fails, it becomes an ordinary request.
       if (readOnly && results !== null && sameResults(run(before, request, true).results, results)) return before;

@@ -1,9 +1,10 @@
+import { ascending } from "../collections.js";
 import { type Fact, factName, isEffectless, type ServiceFacts, usesIn } from "./facts.js";
 import { answered, type History, type HistoryOperation } from "./history.js";
 
 /**
- * Reduces a history to a minimal part that still has no valid order. It cuts off everything after the first violation, and then
- * removes requests whose effects no remaining request can have seen. Neither step makes a correct history look wrong.
+ * Reduces a history to a minimal part without a valid order. Cuts off everything after the first violation, and then removes
+ * requests whose effects no remaining request can have seen. Neither step makes a correct history look wrong.
  */
 export function smallestOffending(history: History, facts: ServiceFacts, fails: (history: History) => boolean): History {
   const beginning = firstFailing(history, fails);
@@ -18,10 +19,9 @@ export function smallestOffending(history: History, facts: ServiceFacts, fails: 
   return kept;
 }
 
-/** Returns the shortest prefix of `history` that fails. A binary search works, because every prefix of a correct history is correct, too. */
+/** The shortest prefix that fails. A binary search works, because every prefix of a correct history is correct. */
 function firstFailing(history: History, fails: (history: History) => boolean): History {
-  const answers = history.filter(answered).map(({ returned }) => returned);
-  answers.sort((a, b) => a - b);
+  const answers = ascending(history.filter(answered).map(({ returned }) => returned));
   let [low, high] = [0, answers.length - 1];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -32,7 +32,7 @@ function firstFailing(history: History, fails: (history: History) => boolean): H
   return high < answers.length - 1 && fails(beginning) ? beginning : history;
 }
 
-/** Returns the part of the history that the clients had seen by time `at`. */
+/** What the clients had seen by the time `at`. */
 export function until(history: History, at: number): History {
   return history
     .filter(({ invoked }) => invoked <= at)
@@ -54,7 +54,7 @@ function thinned(history: History, facts: ServiceFacts, fails: (history: History
   return kept;
 }
 
-/** Removes each `chosen` request, unless a remaining request uses its effects. This keeps a correct history correct. */
+/** Removes each `chosen` request, unless a remaining request uses its effects. */
 function without(history: History, chosen: History, facts: ServiceFacts): History {
   const removed = new Set(chosen.filter((request) => facts.exchange(request) !== null || isEffectless(facts, request)));
   // If a request has to stay, the requests whose effects it uses must stay too.

@@ -1,23 +1,21 @@
 import { getOrCreate } from "../collections.js";
 import type { ServiceFacts, Touched } from "./facts.js";
-import type { History, HistoryOperation } from "./history.js";
+import { clipped, type History, type HistoryOperation } from "./history.js";
 
 /** Requests that have to be ordered together. A history is linearizable if and only if all its parts are (Herlihy & Wing '90). */
 export interface Part {
-  /** For example `key x`, `keys x, y and 3 more`, or `everything`. */
   readonly name: string;
   readonly operations: History;
 }
 
-/** Splits a history into its parts, smallest first. */
+/** Smallest first. */
 export function partsOf(history: History, facts: ServiceFacts): readonly Part[] {
   const touched = history.map((request) => touchedBy(request, facts)).filter((each) => each !== null);
-  // If a request can touch any key, the history cannot be split.
   if (touched.length < history.length) return [{ name: "everything", operations: history }];
   const prefixes = new Set(touched.flatMap((each) => each.prefixes));
   const keys = touched.map((each) => [...each.keys, ...each.prefixes]);
   const groups = new KeyGroups(keys);
-  // Sorting puts each prefix right before the keys that begin with it. The prefix and those keys belong to one group.
+  // Sorting puts each prefix right before the keys that begin with it.
   const sorted = [...new Set(keys.flat())].sort();
   let prefix: string | null = null;
   for (const key of sorted)
@@ -38,7 +36,7 @@ export function partsOf(history: History, facts: ServiceFacts): readonly Part[] 
 
 function nameOfKeys(keys: readonly string[]): string {
   if (keys.length === 0) return "no key";
-  const shown = keys.slice(0, 3).map((key) => (key.length > 40 ? `${key.slice(0, 40).toWellFormed()}…` : key || '""'));
+  const shown = keys.slice(0, 3).map((key) => clipped(key, 40) || '""');
   const more = keys.length > 3 ? ` and ${keys.length - 3} more` : "";
   return `${keys.length === 1 ? "key" : "keys"} ${shown.join(", ")}${more}`;
 }
@@ -50,8 +48,8 @@ function touchedBy({ operations }: HistoryOperation, facts: ServiceFacts): Touch
 }
 
 /**
- * A pending request can affect an answer only if both requests touch the same group of keys. Returns a function that names the
- * groups that a request touches. That function returns null if the request, or any pending request, can touch any key.
+ * A pending request can affect an answer only if both requests touch the same group of keys. The returned function names the
+ * groups that a request touches. Null means any key.
  */
 export function groupsBy(pending: History, facts: ServiceFacts): (request: HistoryOperation) => readonly string[] | null {
   const keysOf = (request: HistoryOperation) => {
@@ -64,7 +62,7 @@ export function groupsBy(pending: History, facts: ServiceFacts): (request: Histo
   return (request) => keysOf(request)?.flatMap((key) => groups.of(key) ?? []) ?? null;
 }
 
-/** Disjoint groups of keys that can be merged (union-find). */
+/** Union-find. */
 class KeyGroups {
   readonly #parents = new Map<string, string>();
 
@@ -76,7 +74,6 @@ class KeyGroups {
     for (const key of keys) this.#parents.set(this.of(key) ?? key, this.of(keys[0] as string) ?? key);
   }
 
-  /** Returns the key that represents this key's group, or undefined if the key is in no group. */
   of(key: string): string | undefined {
     let at = key;
     for (;;) {

@@ -59,7 +59,7 @@ export function prunerOf(model: Model, timeline: Timeline, facts: ServiceFacts, 
   }
 
   return {
-    /** Call this before the first move. Returns true if an answer needs a value that no request can write in time. */
+    /** Call this before the first move. */
     mustFail: () => [...factUses.values()].some((use) => use.fact.value !== null && comesTooLate(use)),
     /** True if the latest move overwrote a value that is still needed, and no request can write it again in time. */
     mustFailAfter: (move: number, before: State, after: State) =>
@@ -68,7 +68,6 @@ export function prunerOf(model: Model, timeline: Timeline, facts: ServiceFacts, 
         const use = factUses.get(factName({ key, value }));
         return use !== undefined && comesTooLate(use) && model.valueAt(after, key) !== value;
       }),
-    /** Must be called after a move is taken back. */
     undone(move: number): void {
       for (const { list, index } of places[move] ?? []) list.ordered = Math.min(list.ordered, index);
     },

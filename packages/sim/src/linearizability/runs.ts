@@ -2,23 +2,19 @@ import type { OperationResult } from "@bft/core";
 import type { Answered, HistoryOperation } from "./history.js";
 import type { Model, State } from "./model.js";
 
-/** Pending requests in the order in which they take effect, and the state after them. */
 export interface Run {
   readonly moves: readonly number[];
   readonly state: State;
 }
 
 /** Identical pending requests, of which `count` can take effect now. */
-export interface PendingKind {
+interface PendingKind {
   readonly move: number;
   readonly request: HistoryOperation;
   readonly count: number;
 }
 
-/**
- * Yields sequences of pending requests after which `wanted` gets its recorded answer. Each request in a sequence must bring the
- * model's answer closer to the recorded one, so this function can miss some sequences.
- */
+/** Yields sequences of pending requests after which `wanted` gets its answer. Each request must get closer to that answer. */
 export function* runsTo(
   wanted: Answered,
   before: State,
@@ -34,7 +30,7 @@ export function* runsTo(
     budget.left -= request.operations.length;
     return model.run(state, request).state;
   };
-  // Try first the requests that get closest to the answer. If the answer is a sum, small requests can then add the remainder.
+  // Try the closest requests first. If the answer is a sum, small requests can then add the remainder.
   const ranked = kinds
     .map((kind) => ({ kind, missing: missingIn(after(before, kind)) }))
     .sort((a, b) => a.missing - b.missing)
@@ -61,7 +57,6 @@ export function* runsTo(
   }
 }
 
-/** Returns 0 if the results are equal. Otherwise, a larger number means that more is missing. */
 function distance(results: readonly OperationResult[], wanted: readonly OperationResult[]): number {
   return wanted.reduce((sum, each, i) => sum + between(results[i], each), 0);
 }
@@ -78,7 +73,7 @@ function between(result: OperationResult | undefined, { ok, value: wanted }: Ope
   return 1 + parts.filter((part) => !wants.has(part)).length + wantedParts.filter((part) => !has.has(part)).length;
 }
 
-/** The lines of a list, such as the answer to `scan`, or the items of a JSON array, such as the answer to `multi`. */
+/** The lines of an answer to `scan`, or the items of a JSON array, as in an answer to `multi`. */
 function partsOf(text: string | null): readonly string[] {
   return text === null || text === "" ? [] : text.split(text.startsWith("[") ? "," : "\n");
 }

@@ -8,7 +8,7 @@ import { prunerOf } from "./pruner.js";
 import { type Run, runsTo } from "./runs.js";
 import { timelineOf } from "./timeline.js";
 
-/** Number of operations that a search can still try. The problem is NP-complete, so some searches would take forever. */
+/** How many operations a search can still try. The problem is NP-complete, so some searches would take forever. */
 export interface Budget {
   left: number;
 }
@@ -19,19 +19,18 @@ export type Found =
   | { readonly kind: "no-order"; readonly furthest: Furthest | null }
   | { readonly kind: "gave-up" };
 
-/** The best attempt of a failed search. */
 export interface Furthest {
   /** An order in which all answers are correct. It can include pending requests. */
   readonly ordered: readonly HistoryOperation[];
-  /** The remaining request with the earliest answer. It had to come next, but its answer is wrong here. */
+  /** The remaining request with the earliest answer. It must come next, but its answer is wrong here. */
   readonly stuck: Answered;
 }
 
-/** The pending request that was ordered last. The next request must reveal the effect of this pending request. */
+/** A pending request has no answer. If it is ordered, the next request must reveal its effect. */
 interface Unobserved {
   readonly kind: number;
   readonly before: State;
-  /** How many pending requests were ordered in a row, including the last one, and which groups of keys they touch. */
+  /** How many pending requests were ordered in a row, and which groups of keys they touch. */
   readonly length: number;
   readonly groups: readonly string[];
 }
@@ -42,9 +41,9 @@ interface Position {
 }
 
 interface Step extends Position {
-  /** The moves of this step, in order: first the chosen moves, then all requests that have no effect and could come next. */
+  /** First the chosen moves, then all requests without an effect that could come next. */
   readonly made: readonly number[];
-  /** The highest move number of all answered requests that have been ordered so far, or -1 if there are none. */
+  /** The highest move of an answered request so far, or -1. */
   readonly highest: number;
   moves: readonly number[];
   tried: number;
@@ -64,8 +63,7 @@ type Purpose = "verdict" | "guess" | "explanation";
  * - A request without an effect is ordered as soon as its answer is correct.
  * - A pending request is ordered only if the next request reveals the pending request's effect.
  * - If several pending requests are identical, the oldest one is ordered first.
- * - At first, the search never orders two pending requests in a row. If it finds no order, it allows two in a row, then three,
- *   and so on, as long as a longer run could help.
+ * - At first, the search never orders two pending requests in a row. If that fails, it allows two, then three, and so on.
  */
 export function search(model: Model, history: History, facts: ServiceFacts, budget: Budget, purpose: Purpose = "verdict"): Found {
   const timeline = timelineOf(history, facts);
@@ -80,7 +78,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   const previous = Int32Array.from({ length: end + 1 }, (_, i) => (i + end) % (end + 1));
   let ordered = 0;
   const path: Step[] = [];
-  /** Positions from which no order leads to the end. The search turns back if it reaches one again. */
+  /** Positions from which no order leads to the end. */
   const dead = new Map<string, Position[]>();
   /** The maximum number of consecutive pending requests, and whether an attempt needed more. */
   let lengthMax = 1;
@@ -134,7 +132,6 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
 
   /** Returns what the next request must reveal, or null if this pending request is useless here. */
   function unobservedAfter({ state, unobserved }: Step, kind: number, after: State): Unobserved | null {
-    // A request that does not change the state cannot affect the answers to other requests.
     if (sameEntries(state, after)) return null;
     const own = groupsOf(requests[kind] as HistoryOperation) ?? [];
     const groups = [...new Set([...own, ...(unobserved?.groups ?? [])])];
@@ -152,8 +149,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     const without = apply(before, move);
     if (without === "illegal") return true;
     if (sameEntries(without, after)) return false;
-    // If two requests have the same effect in either order, try only one order. An answered request goes before a pending one. Of
-    // two pending requests, the one with the lower number goes first.
+    // If both orders have the same effect, try only the one in which the lower move goes first.
     if (move >= kind) return true;
     const swapped = apply(without, kind);
     return swapped === "illegal" || !sameEntries(swapped, after);
@@ -161,7 +157,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
 
   function enter(state: State, last: Unobserved | null, chosen: readonly number[], highestBefore: number): void {
     const taken = takeEffectless(state);
-    // If requests were taken, their answers became correct only through the pending request `last`. So its effect has been observed.
+    // The answers of the taken requests became correct only through `last`. So its effect has been observed.
     const unobserved = taken.length > 0 ? null : last;
     const highest = taken.reduce((a, b) => Math.max(a, b), highestBefore);
     const step: Step = { state, unobserved, made: [...chosen, ...taken], highest, moves: [], tried: 0, runs: null };
@@ -172,7 +168,6 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     else step.moves = moves();
   }
 
-  /** Adds to the order every request that can come next, has a correct answer and has no effect. */
   function takeEffectless(state: State): readonly number[] {
     const taken: number[] = [];
     for (let before = -1; before !== taken.length; ) {
@@ -186,7 +181,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     return taken;
   }
 
-  /** Returns the answered requests that can come next: those invoked before the earliest remaining answer. */
+  /** The answered requests that can come next: those invoked before the earliest remaining answer. */
   function open(): number[] {
     const found: number[] = [];
     let firstAnswer = Number.POSITIVE_INFINITY;
@@ -198,7 +193,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     return found;
   }
 
-  /** Returns the answered requests that can come next, earliest answer first, and then the pending ones. A guess adds runs instead. */
+  /** The open requests, earliest answer first, and then the pending ones. A guess tries runs instead of pending requests. */
   function moves(): readonly number[] {
     const ready = open().sort((a, b) => (returned[a] as number) - (returned[b] as number));
     const chosen = ready.filter((request) => !effectless[request]);
@@ -218,7 +213,6 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     return next.done === true ? null : next.value;
   }
 
-  /** Yields runs of pending requests after which another request gets its answer. */
   function* runsFrom(state: State): Generator<Run> {
     const ready = open();
     const firstAnswer = Math.min(...ready.map((request) => returned[request] as number));
@@ -254,7 +248,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     previous[next[move] as number] = move;
   }
 
-  /** Returns a key for the set of moves so far. To keep it short, it lists the answered requests below `highest` that are not ordered yet. */
+  /** Identifies the set of moves so far. To be short, the key lists the unordered requests below `highest`. */
   function keyFor(highest: number): string {
     let key = String(highest);
     for (let at = next[end] as number; at < highest; at = next[at] as number) key += `,${at}`;
@@ -278,7 +272,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   }
 }
 
-/** True if a known dead end applies to the current position: `now` must rule out every continuation that `dead` rules out. */
+/** True if `now` rules out every continuation that the dead end rules out. */
 function covers(dead: Unobserved | null, now: Unobserved | null): boolean {
   if (dead === null) return true;
   // A longer run of pending requests rules out more continuations. So does a run that touches more groups of keys.

@@ -5,8 +5,8 @@ import { answered, type History, type HistoryOperation } from "./history.js";
 export type Timeline = Readonly<ReturnType<typeof timelineOf>>;
 
 /**
- * One part of a history, prepared for a search. Each move of the search chooses the next request. The moves are numbered: first
- * the answered requests in order of invocation, then the kinds of pending requests. Identical pending requests are of one kind.
+ * Numbers the moves of a search, each of which chooses the next request: first the answered requests in order of invocation,
+ * then the kinds of pending requests, which have no answer. Identical pending requests are of one kind.
  */
 export function timelineOf(history: History, facts: ServiceFacts) {
   const alike = new Map(facts.alike(history).map((request, i) => [history[i], request]));
@@ -14,7 +14,7 @@ export function timelineOf(history: History, facts: ServiceFacts) {
   const known = history.filter(answered).sort((a, b) => a.invoked - b.invoked);
   const kinds = new Map<string, HistoryOperation[]>();
   for (const original of history) {
-    // A pending request that changes nothing can be ignored, because no answer shows whether it was executed.
+    // No answer shows whether a pending request without an effect was executed.
     if (answered(original) || isEffectless(facts, original)) continue;
     const { client, operations } = asModelled(original);
     const kind = JSON.stringify(facts.anonymous ? operations : [client, ...operations]);
@@ -23,16 +23,13 @@ export function timelineOf(history: History, facts: ServiceFacts) {
   const pending = [...kinds.values()].map((requests) => requests.sort((a, b) => a.invoked - b.invoked));
   const originals = [...known, ...pending.map(([first]) => first as HistoryOperation)];
   return {
-    /** The request for each possible move, with equivalent values merged (`ServiceFacts.alike`). */
+    /** The request of each move, after `ServiceFacts.alike`. */
     requests: originals.map(asModelled),
-    /** The same requests, as their clients submitted them. */
     originals,
-    /** The times at which the answered requests were invoked and answered. */
     invoked: known.map(({ invoked }) => invoked),
     returned: known.map(({ returned }) => returned),
-    /** For each answered request, true if a correct answer means that the request had no effect. */
     effectless: known.map((request) => isEffectless(facts, request)),
-    /** For each kind of pending request, all requests of this kind, in order of invocation. */
+    /** The requests of each kind, in order of invocation. */
     pending,
   };
 }

@@ -1,4 +1,4 @@
-import { formatHistory, type HistoryFile, parseHistory } from "@bft/sim";
+import { type HistoryFile, parseHistory } from "@bft/sim";
 import { expect } from "chai";
 import fc from "fast-check";
 
@@ -20,7 +20,7 @@ function errorOf(text: string): string {
 }
 
 describe("`parseHistory`", () => {
-  it("reads back a history that `formatHistory` wrote", () => {
+  it("reads any valid history", () => {
     const result = fc.record({ ok: fc.boolean(), value: fc.option(fc.string()) });
     const entry = fc.record({
       client: fc.nat(),
@@ -39,7 +39,10 @@ describe("`parseHistory`", () => {
           results: lasts === null ? null : rest.operations.map(() => result),
         }));
         const written: HistoryFile = { service, history };
-        expect(parseHistory(formatHistory(written))).to.deep.equal({ ok: true, file: written });
+        expect(parseHistory(JSON.stringify({ version: 1, service, operations: history }))).to.deep.equal({
+          ok: true,
+          file: written,
+        });
       }),
       { numRuns: 200, seed: 1 },
     );
