@@ -8,16 +8,13 @@ export function getOrCreate<K, V>(map: { get(key: K): V | undefined; set(key: K,
   return value;
 }
 
-/** A map that keeps only the latest entries, to limit its memory. */
+/** Keeps only the latest entries. `dropped` is the highest key that the map has dropped. */
 export class LatestMap<K extends number | string, V> extends Map<K, V> {
   dropped: K | null = null;
   readonly #max: number;
   readonly #kept: number;
 
-  /**
-   * @param max maximum number of entries; at least 1
-   * @param kept number of entries that remain when there are more than `max`. Dropping many at once is much faster.
-   */
+  /** If the map exceeds `max` entries, it keeps the latest `kept`. Dropping many at once is much faster. */
   constructor(max: number, kept = max) {
     super();
     this.#max = max;
@@ -38,7 +35,6 @@ export class LatestMap<K extends number | string, V> extends Map<K, V> {
   }
 }
 
-/** The numbers from 0 to `count` - 1. */
 export function range(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index);
 }
@@ -64,7 +60,6 @@ export function sameResults(a: readonly OperationResult[], b: readonly Operation
   return a.length === b.length && a.every(({ ok, value }, index) => ok === b[index]?.ok && value === b[index]?.value);
 }
 
-/** One function for each kind of `T`. */
 export type ByKind<T extends { readonly kind: string }, Others extends unknown[] = [], Result = string> = {
   readonly [K in T["kind"]]: (
     one: T extends { readonly kind: infer Kinds } ? (K extends Kinds ? T : never) : never,

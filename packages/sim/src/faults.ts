@@ -7,23 +7,23 @@ export type LinkImpairment = Readonly<Record<"delayMs" | "jitterMs" | "drop" | "
 export const SOUND: LinkImpairment = { delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 export const CUT: LinkImpairment = { ...SOUND, drop: 1 };
 
-/** A fault in a cluster, or the repair of a fault. `R` stands for one or more replicas. */
+/** A fault, or the repair of a fault. `R` stands for one or more replicas. */
 export type Fault<R = readonly number[]> = Readonly<
   | { kind: "kill"; replicas: R }
   /** A paused process keeps its memory and its connections, but sends nothing. */
   | { kind: "restart" | "pause" | "resume"; replicas: R }
-  /** If `behaviour` is null, the replicas become honest again. */
+  /** A `behaviour` of null makes the replicas honest again. */
   | { kind: "byzantine"; replicas: R; behaviour: string | null }
-  /** No messages pass between the groups. With `oneWay`, only messages from the first group to the second are lost. */
+  /** With `oneWay`, only messages from the first group to the second are lost. */
   | { kind: "partition"; groups: readonly R[]; oneWay?: boolean }
-  /** If `impairment` is null, the link works again. */
+  /** An `impairment` of null repairs the link. */
   | { kind: "link"; from: R; to: R; oneWay?: boolean; impairment: LinkImpairment | null }
   | { kind: "heal" }
 >;
 
 export const FAULT_WORDS = ["kill", "restart", "pause", "resume", "byzantine", "partition", "link", "heal"] as const;
 
-/** A value, or one sentence that says why the text is invalid. */
+/** `error` is one sentence that says why the text is invalid. */
 export type Parsed<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
 
 export function accept<T>(value: T): Parsed<T> {
@@ -39,9 +39,8 @@ export function parseEach<T>(texts: readonly string[], parse: (text: string) => 
   return all.find((each) => !each.ok) ?? accept(all.flatMap((each) => (each.ok ? [each.value] : [])));
 }
 
-/** A syntax that names replicas. `IDS` allows only ids, but scenarios also allow `primary` or `one backup`. */
+/** A syntax that names replicas. In scenarios, `split` must keep words such as `one backup` together. */
 export interface ReplicaWords<R> {
-  /** Splits text at spaces, but keeps a description such as `one backup` together. */
   split(text: string): readonly string[];
   parse(text: string): Parsed<R>;
 }
@@ -60,7 +59,6 @@ export const IDS_OR_NONE: typeof IDS = { ...IDS, parse: (text) => (text === "non
 /** The name of a built-in lie, or the path of a file that defines a lie. */
 const LIE = /^[a-z][a-z0-9-]{0,99}$|^\S{0,200}(\/\S{1,200}|\.[cm]?[jt]s)$/;
 
-/** Doesn't check whether the replicas and the lie exist, because only the cluster knows that. */
 export function parseFault(text: string): Parsed<Fault> {
   return parseFaultWith(text, IDS);
 }
@@ -149,7 +147,6 @@ function parseShare(text: string): Parsed<number> {
 
 const UNITS_MS = new Map(Object.entries({ ms: 1, s: 1000, m: 60_000, h: 3_600_000 }));
 
-/** Parses a time such as `500ms`, `10s`, `1.5m` or `1h` into whole milliseconds. The limit is one day. */
 export function parseDuration(text: string): Parsed<number> {
   const example = "use a value such as 500ms, 10s or 1m";
   const [, digits = "", unit = ""] = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/i.exec(text.trim()) ?? [];
@@ -166,7 +163,7 @@ function shown(text: string): string {
   return quoted(text.slice(0, 40));
 }
 
-/** `parseFault` can read the result, unless a list of replicas is empty (see `IDS_OR_NONE`). */
+/** The inverse of `parseFault`. */
 export function faultText(fault: Fault): string {
   const oneWay = "oneWay" in fault && fault.oneWay ? " --one-way" : "";
   switch (fault.kind) {
@@ -191,7 +188,7 @@ function impairmentText(impairment: LinkImpairment | null): string {
   return options.join(" ") || "--drop 0";
 }
 
-/** Adds a group with all replicas that `groups` doesn't name. A one-way partition with two groups needs no such group. */
+/** Adds a group with the remaining replicas, unless a one-way partition already has two groups. */
 export function allGroups(groups: readonly (readonly number[])[], replicas: number, oneWay = false) {
   const rest = without(range(replicas), ...groups.flat());
   return rest.length === 0 || (oneWay && groups.length > 1) ? groups : [...groups, rest];

@@ -1,13 +1,12 @@
-/** A seeded random number generator (mulberry32): the same seed always gives the same sequence. */
+/** The generator mulberry32. The same seed always gives the same sequence. */
 export class Random {
   #state: number;
 
-  /** Each seed has many independent sequences. `stream` selects one of them. */
+  /** Each seed has many independent sequences, one for each `stream`. */
   constructor(seed: number, stream = "") {
     this.#state = stream === "" ? seed >>> 0 : mixed(seed >>> 0, stream);
   }
 
-  /** Returns a number x with 0 <= x < 1. */
   next(): number {
     this.#state = (this.#state + 0x6d2b79f5) | 0;
     let t = Math.imul(this.#state ^ (this.#state >>> 15), 1 | this.#state);
@@ -23,12 +22,11 @@ export class Random {
     return this.next() < probability;
   }
 
-  /** `items` must not be empty. */
   pick<T>(items: readonly T[]): T {
     return items[this.below(items.length)] as T;
   }
 
-  /** Returns `count` different items in random order, or all items if there are fewer. */
+  /** `count` different items in random order, or all items if there are fewer. */
   sample<T>(items: readonly T[], count: number): T[] {
     const rest = [...items];
     const chosen: T[] = [];
@@ -37,7 +35,7 @@ export class Random {
   }
 }
 
-/** Hashes the name of the stream with FNV-1a, to make the streams of a seed independent. */
+/** FNV-1a. */
 function mixed(seed: number, stream: string): number {
   let hash = seed ^ 0x811c9dc5;
   for (let i = 0; i < stream.length; i++) hash = Math.imul(hash ^ stream.charCodeAt(i), 0x01000193);

@@ -1,9 +1,6 @@
 import { allGroups, CUT, type Fault, type LinkImpairment, SOUND } from "../faults.js";
-import type { Action, Deed } from "./plan.js";
+import type { Action, Deed, Ids } from "./plan.js";
 
-/** Functions that build deeds. Random plans, the stages of `bft grade` and users' faults all use them to say what happens. */
-
-type Ids = readonly number[];
 export type Deeds = readonly (Deed | readonly Deed[])[];
 
 export function at(time: number, ...deeds: Deeds): Action[] {
@@ -14,23 +11,20 @@ export function ask(client: number, ...operations: readonly string[]): Deed {
   return { kind: "submit", client, operations, readOnly: false };
 }
 
-/** The replica is killed after `effects` more effects, or at once. Up to `torn` records that no message has followed are lost. */
 export const kill = (replica: number, effects = 0, torn = 0): Deed => ({ kind: "crash", replica, effects, torn });
 export const killAll = (replicas: Ids) => replicas.map((replica) => kill(replica));
 export const powerCut = (replica: number, effects: number, torn: number): Deed => ({ kind: "power-cut", replica, effects, torn });
 export const restart = (replica: number): Deed => ({ kind: "restart", replica });
 export const pause = (replica: number): Deed => ({ kind: "pause", replica });
 export const resume = (replica: number): Deed => ({ kind: "resume", replica });
-/** The replica lies without accomplices. */
 export const lie = (replica: number, behaviour: string): Deed => ({ kind: "behave", replica, behaviour, accomplices: [replica] });
 
 export const cut = (from: Ids, to: Ids): Deed => ({ kind: "cut", from, to });
 export const part = (one: Ids, other: Ids) => [cut(one, other), cut(other, one)];
 export const cutClient = (client: number, ...replicas: Ids): Deed => ({ kind: "cut-client", client, replicas });
 export const clog = (from: Ids, to: Ids): Deed => ({ kind: "clog", from, to });
-/** Messages between `one` and `other` wait until the links are mended. */
 export const delay = (one: Ids, other: Ids) => [clog(one, other), clog(other, one)];
-/** Messages from `from` to `to` take `delayMs` longer. This also reopens a link that was cut. */
+/** Also reopens a link that was cut. */
 export const lag = (from: Ids, to: Ids, delayMs: number): Deed => ({
   kind: "impair",
   from,

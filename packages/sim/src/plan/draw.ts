@@ -4,13 +4,11 @@ import { simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import { ask, at, deedsOf, MEND } from "./deeds.js";
 import type { OptionName, Pins } from "./option-list.js";
-import { CALM, drawOptions } from "./options.js";
+import { CALM, drawOptions, NO_STOPS } from "./options.js";
 import type { Action, Plan } from "./plan.js";
 import { HEALED_WITHIN_MS, randomPlan } from "./random-plan.js";
 import { viewsPlan } from "./views.js";
 
-const NO_STOPS = { crashes: 0, "power-cuts": 0, wipes: 0, mishaps: 0 };
-/** In a fuzzing run, links still fail now and then, but no replica stops. */
 const FUZZING: Pins = { ...NO_STOPS, slow: 0, clogs: 0, "client-cuts": 0, skew: 0, "lying-clients": 0 };
 
 /** In `twins` mode, seed 1 is the first scenario. @throws RangeError if the pinned options are invalid or incompatible */
@@ -23,7 +21,7 @@ export function drawPlan(seed: number, { like, ...given }: Pins): Plan {
     case "random":
       return randomPlan(seed, pins);
     case "twins":
-      // The scenarios are made for PBFT with four replicas. A protocol with 2f+1 replicas doesn't tolerate even a single twin.
+      // The scenarios need four replicas. A protocol with 2f+1 replicas doesn't tolerate even a single twin.
       if (protocol !== DEFAULT_PROTOCOL)
         throw new RangeError(`mode=twins supports only ${DEFAULT_PROTOCOL}, not ${protocol}; omit mode or protocol`);
       return { ...twinsPlan(seed - 1, rounds), seed };
@@ -37,22 +35,9 @@ export function drawPlan(seed: number, { like, ...given }: Pins): Plan {
   }
 }
 
-/** These options are copied together or not at all. Otherwise, there could be too many liars, or no honest client. */
-const TOGETHER: ReadonlySet<OptionName> = new Set([
-  "scene",
-  "protocol",
-  "service",
-  "f",
-  "replicas",
-  "clients",
-  "liars",
-  "lying-clients",
-  "wipes",
-  "checkpoint",
-  "pipeline",
-  "delay-ms",
-  "timeout-ms",
-]);
+/** These options are always copied together. Otherwise, there could be too many liars, or no honest client. */
+const CAST: OptionName[] = ["scene", "protocol", "service", "f", "replicas", "clients", "liars", "lying-clients", "wipes"];
+const TOGETHER: ReadonlySet<OptionName> = new Set([...CAST, "checkpoint", "pipeline", "delay-ms", "timeout-ms"]);
 
 function optionsLike(seed: number, other: number, pins: Pins): Pins {
   const random = new Random(seed, "alike");
@@ -63,13 +48,12 @@ function optionsLike(seed: number, other: number, pins: Pins): Pins {
 }
 
 const REPLICAS = 4;
-/** Duration of each partition: a little longer than the view-change timeout of one second. */
+/** A little longer than the view-change timeout. */
 const ROUND_MS = 1_500;
 const REQUESTS_PER_ROUND = 4;
-/** Number of ways to split the four replicas and the copy into two groups. One of the groups can be empty. */
+/** The ways to split the four replicas and the copy into two groups. One group can be empty. */
 const SPLITS = 2 ** REPLICAS;
 
-/** Each scenario picks one twin, and one split for each round. */
 export function twinsScenarios(rounds: number): number {
   if (!Number.isSafeInteger(rounds) || rounds < 1 || rounds > 6)
     throw new RangeError(`a Twins scenario must have 1 to 6 rounds, got ${rounds}`);
@@ -96,7 +80,7 @@ export function twinsPlan(index: number, rounds: number): Plan {
   };
 }
 
-/** Splits the processes by the bits of `choice`. The twin's copy always stays in the same group. Otherwise, each split would occur twice. */
+/** Splits by the bits of `choice`. The twin's copy always stays in the same group. Otherwise, each split would occur twice. */
 function split(round: number, choice: number): Action[] {
   const away = range(REPLICAS + 1).filter((process) => ((choice >> process) & 1) === 1);
   return at(round * ROUND_MS, away.length === 0 ? MEND : deedsOf({ kind: "partition", groups: [away] }, REPLICAS + 1));

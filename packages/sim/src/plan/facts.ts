@@ -7,13 +7,11 @@ import { HICCUP_SHARE, lyingReplicas, type Plan } from "./plan.js";
 export function factsOf(plan: Plan): ClusterFacts {
   const { protocol, replicas, faults, clients, network, settings } = plan;
   return {
+    ...settings,
     protocol,
     replicas,
     faults,
     clients,
-    checkpointInterval: settings.checkpointInterval,
-    clientWindow: settings.clientWindow,
-    batchOperationsMax: settings.batchOperationsMax,
     liars: lyingReplicas(plan),
     calm:
       isTimely(plan, onlyHiccups(plan)) &&
@@ -63,7 +61,7 @@ function isTimely(plan: Plan, noFaults = plan.actions.every(({ kind }) => kind =
 /** Every batch takes three message delays between replicas, and its replies take one more. */
 const BATCH_DELAYS = 4;
 
-/** Returns how long the cluster needs at most for all requests that can be open at the same time. */
+/** The longest time that the cluster needs for all requests that can be open at once. */
 function workMsOf({ replicas, clients, lyingClients, network, settings }: Plan): number {
   const { clientWindow, batchOperationsMax, pipelineDepth } = settings;
   // A lying client can send each replica a full window of different requests. Most requests have at most three operations.

@@ -4,7 +4,10 @@ import { ALL_PROTOCOL_NAMES, isProtocol } from "@bft/core/protocols";
 const SCENE_NAMES = ["none", "old-values", "slow-digest", "wide-window", "slow-links", "small-messages", "starvation"] as const;
 export type SceneName = (typeof SCENE_NAMES)[number];
 
-/** The seed decides each of these options, unless the user pins it. */
+const integer = (min: number, max: number) => numberIn("an integer", /^\d{1,9}$/, min, max);
+const fraction = numberIn("a number", /^\d*\.?\d+$/, 0, 1);
+
+/** Unless the user pins an option, the seed decides it (options.ts). The runs with `like` depend on the order of this list. */
 const OPTIONS = {
   mode: [
     "kind of simulation that a seed describes: random, twins, views, fuzz-small or fuzz-any",
@@ -91,24 +94,18 @@ export type Pins = Partial<PlanOptions>;
 
 export type OptionInfo = (typeof PLAN_OPTIONS)[number];
 
-/** `parse` throws a RangeError if the text is not a valid value for the option. The error message is a full sentence. */
+/** `parse` throws a RangeError with a full sentence. */
 export const PLAN_OPTIONS = (Object.keys(OPTIONS) as OptionName[]).map((name) => {
   const [summary, parse] = OPTIONS[name];
   return { name, summary, parse: (text: string) => parse(text, name) };
 });
 
-function integer(min: number, max: number) {
+function numberIn(what: string, pattern: RegExp, min: number, max: number) {
   return (text: string, name: string): number => {
-    const value = /^\d{1,9}$/.test(text) ? Number(text) : Number.NaN;
-    if (!(value >= min && value <= max)) throw new RangeError(`${name} must be an integer from ${min} to ${max}, got "${text}"`);
+    const value = pattern.test(text) ? Number(text) : Number.NaN;
+    if (!(value >= min && value <= max)) throw new RangeError(`${name} must be ${what} from ${min} to ${max}, got "${text}"`);
     return value;
   };
-}
-
-function fraction(text: string, name: string): number {
-  const value = /^\d*\.?\d+$/.test(text) ? Number(text) : Number.NaN;
-  if (!(value >= 0 && value <= 1)) throw new RangeError(`${name} must be a number from 0 to 1, got "${text}"`);
-  return value;
 }
 
 function flag(text: string, name: string): boolean {

@@ -1,33 +1,24 @@
 import { isOwnModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
+import { range } from "../collections.js";
 import { Random } from "../random.js";
-import type { OptionName, Pins, PlanOptions, SceneName } from "./option-list.js";
+import { type OptionName, type Pins, PLAN_OPTIONS, type PlanOptions, type SceneName } from "./option-list.js";
 
-/** The scenes that work with every protocol. All other scenes are made for PBFT. */
+/** All other scenes are made for PBFT. */
 const SCENES_FOR_ALL = ["slow-links", "small-messages"] as const;
 
 export const ANY = "any";
 
-const CORRECT_PROCESSES = {
-  liars: 0,
-  "lying-clients": 0,
-  crashes: 0,
-  ambushes: 0,
-  "power-cuts": 0,
-  wipes: 0,
-  "client-restarts": 0,
-  changes: 0,
-  mishaps: 0,
-  trials: 0,
-};
+export const NO_STOPS = { crashes: 0, "power-cuts": 0, wipes: 0, mishaps: 0 };
+const NO_LIES = { liars: 0, "lying-clients": 0 };
+const CORRECT_PROCESSES = { ...NO_LIES, ...NO_STOPS, ambushes: 0, "client-restarts": 0, changes: 0, trials: 0 };
 const GOOD_LINKS = { cuts: 0, clogs: 0, losses: 0, hiccups: 0, "client-cuts": 0, drop: 0, duplicate: 0, echo: 0, late: 0 };
 export const CALM: Pins = { ...CORRECT_PROCESSES, ...GOOD_LINKS, slow: 0, skew: 0 };
 
-/** In half of the quiet runs, links fail for a moment several times, while requests are on their way. */
 const quietWith = (random: Random): Pins =>
   random.chance(0.5) ? CALM : { ...CALM, hiccups: 4, "timeout-ms": 1_000, "delay-ms": 10, trouble: 16_000, bursts: 0 };
 
-/** Combinations of options that have exposed bugs. Random options rarely find these bugs. Pinned options take precedence. */
+/** Combinations of options that have exposed bugs. Chance rarely finds them. Pinned options take precedence. */
 const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> = {
   none: () => ({}),
 
@@ -35,7 +26,7 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
   "old-values"(random) {
     const workload = { service: "kv", clients: 8, requests: 200, bursts: 0, keys: 1, values: 2, gets: 0.7 };
     const cluster = { f: 1, checkpoint: 8, pipeline: 4, batch: 1, window: 1, "delay-ms": 2, reads: "fast" } as const;
-    // A power cut destroys unsynced records, so a replica can restart without a write that it has already acknowledged.
+    // After a power cut, a replica can lack a write that it has already acknowledged.
     const faults = { liars: 1, behaviour: "stale-read", "power-cuts": random.pick([0, 0, 4]), trouble: 2_000 };
     return { ...CALM, ...workload, ...cluster, ...faults };
   },
@@ -55,25 +46,18 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     return { ...CALM, ...workload, ...cluster, "delay-ms": 10, crashes: 3, wipes: 1, trouble: 6_000 };
   },
 
-  /** Messages take longer than the timeout, so views change until the timeout has grown enough. The timeout must not shrink too early. */
+  /** Messages take longer than the timeout, so views change until the timeout has grown enough. It must not shrink too early. */
   "slow-links"(random) {
-    const workload = {
-      service: "kv",
-      clients: 2,
-      requests: random.pick([12, 40]),
-      bulk: 0,
-      keys: 60,
-      gets: 0,
-      "value-bytes": 300,
-    };
+    const requests = random.pick([12, 40]);
+    const workload = { service: "kv", clients: 2, requests, bulk: 0, keys: 60, gets: 0, "value-bytes": 300 };
     const cluster = { f: 1, checkpoint: random.pick([1, 4]), pipeline: 8, batch: 16, window: 8, "answer-bytes": 200 };
     const links = { "delay-ms": random.pick([2_000, 4_000]), "timeout-ms": 1_000, "retry-ms": 300, trouble: 8_000 };
     const steady = random.chance(0.7);
-    // Clients submit only a few requests after healing. Busy clients would repeat each request many times before its answer can arrive.
+    // Busy clients would repeat each request many times before its answer can arrive.
     return { ...CALM, ...workload, ...cluster, ...links, steady, healed: "few", trials: random.pick([0, 1, 1]) };
   },
 
-  /** A returning replica needs several messages to catch up, and clients keep submitting requests in the meantime. */
+  /** A returning replica needs several messages to catch up, while clients keep submitting requests. */
   "small-messages"(random) {
     const workload = { service: "kv", clients: 3, requests: 40, bulk: 0, keys: 60, gets: 0.25, "value-bytes": 300 };
     const cluster = { f: 1, checkpoint: random.pick([1, 2, 4]), "batch-bytes": 1_024, "answer-bytes": 200 };
@@ -91,7 +75,7 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
   },
 };
 
-/** Scenes choose the liars and the cluster size. So no scene is drawn if the user pins the liars, the size or the mode. */
+/** A scene chooses the liars and the cluster size. So no scene is drawn if the user pins those. */
 function drawScene(seed: number, { mode, protocol = DEFAULT_PROTOCOL, liars, behaviour, f, replicas }: Pins) {
   const random = new Random(seed, "option scene");
   const isFree = !isOfUser(protocol) && [mode, liars, behaviour, f, replicas].every((pin) => pin === undefined);
@@ -99,25 +83,20 @@ function drawScene(seed: number, { mode, protocol = DEFAULT_PROTOCOL, liars, beh
   return random.pick(protocol === DEFAULT_PROTOCOL ? (Object.keys(SCENES) as SceneName[]) : SCENES_FOR_ALL);
 }
 
-/** True if the user has pinned no option that decides which messages get lost. */
 function isFreeToPart({ scene, losses, cuts, drop, "keep-up": keepUp }: Pins): boolean {
   return [scene, losses, cuts, drop, keepUp].every((pin) => pin === undefined);
 }
 
-/** By default, only these seeds change the cluster's members. Few of the older recorded bugs (test/mutants/seeds.json) have such a seed. */
-function hasChanges(seed: number): boolean {
-  return seed > 200 && [4, 7].includes(seed % 11);
-}
+/** By default, only some later seeds have these features. So the seeds in test/mutants/seeds.json still find their bugs. */
+const hasChanges = (seed: number) => seed > 200 && [4, 7].includes(seed % 11);
+const hasMishaps = (seed: number) => seed > 200 && [1, 7].includes(seed % 11);
+const hasMacs = (seed: number) => seed > 200 && seed % 13 === 5;
 
-/** By default, only these seeds have mishaps. Half of them also change the members, and do so several times. */
-function hasMishaps(seed: number): boolean {
-  return seed > 200 && [1, 7].includes(seed % 11);
-}
+/** How to draw an option: pick from a list, or call a function. */
+type Draw<T> = readonly T[] | ((random: Random) => T);
 
-/** Unless the user pins `auth`, only these seeds use MACs. No recorded bug has such a seed, so those bugs can still be reproduced. */
-function hasMacs(seed: number): boolean {
-  return seed > 200 && seed % 13 === 5;
-}
+const often = (many: number) => [0, 0, 1, 2, many];
+const noise = (levels: readonly number[]) => (random: Random) => (random.chance(0.5) ? 0 : random.pick(levels));
 
 /**
  * Each option has its own random sequence, so pinning one changes only the options that depend on it. Most runs have many faults of
@@ -131,87 +110,81 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     ...SCENES[scene](new Random(seed, "scene"), pins),
     ...pins,
   };
-  const draw = <K extends OptionName>(name: K, choose: (random: Random) => PlanOptions[K]): PlanOptions[K] =>
-    (given[name] as PlanOptions[K] | undefined) ?? choose(new Random(seed, `option ${name}`));
-  const often = (random: Random, many: number) => random.pick([0, 0, 1, 2, many]);
-  const noise = (random: Random, levels: readonly number[]) => (random.chance(0.5) ? 0 : random.pick(levels));
-  const protocol = draw("protocol", () => DEFAULT_PROTOCOL);
+  const { protocol = DEFAULT_PROTOCOL } = given;
   // A protocol that tolerates only crashes guarantees nothing if there are liars. So it gets liars only if the user pins them.
   const { toleratesLies, hasFastReads, isHosted, replicasFor } = protocolNamed(protocol);
   // In a contested run, leaders change often: replicas crash, and messages take about as long as the timeouts.
   const contested = !quiet && new Random(seed, "contested").chance(toleratesLies ? 0.15 : 0.4);
-  const f = draw("f", (random) => random.pick([1, 1, 1, 1, 2]));
-  const liars = draw("liars", (random) =>
-    toleratesLies ? random.pick([0, ...Array.from({ length: 3 * f }, (_, i) => 1 + (i % f))]) : 0,
-  );
-  const lyingClients = draw("lying-clients", (random) => (isOwnModule(pins.service ?? "") || random.chance(0.75) ? 0 : 1));
-  const valueBytes = draw("value-bytes", (random) => random.pick([0, 0, 0, 300]));
-  const checkpoint = draw("checkpoint", (random) => random.pick([1, 2, 3, 4, 8]));
-  return {
-    mode: draw("mode", (random) => (isHosted && isFreeToPart(pins) && random.chance(0.5) ? "views" : "random")),
-    rounds: draw("rounds", () => 3),
-    scene,
-    like: draw("like", () => seed),
-    protocol,
+  const hasOperator = scene === "none" && !isOfUser(protocol);
+  const draws: { readonly [K in OptionName]: Draw<PlanOptions[K]> } = {
+    mode: (random) => (isHosted && isFreeToPart(pins) && random.chance(0.5) ? "views" : "random"),
+    rounds: [3],
+    scene: [scene],
+    like: [seed],
+    protocol: [protocol],
     // In a counter or a bank, a lying client would change the results of other clients. In kv, it uses its own keys.
-    service: draw("service", (random) => (lyingClients > 0 ? "kv" : random.pick(["kv", "kv", "kv", "kv", "bank", "counter"]))),
-    f,
-    replicas: draw("replicas", (random) => replicasFor(f) + (random.chance(0.2) ? 1 + random.below(2) : 0)),
-    clients: draw("clients", (random) => 1 + lyingClients + (random.chance(0.1) ? 11 : random.below(3))),
-    requests: draw("requests", (random) => random.pick([8, 20, 40, 80])),
-    bursts: draw("bursts", (random) => random.pick([0, 0, 0, 1, 4])),
-    keys: draw("keys", (random) => random.pick([5, 5, 1, 60])),
-    values: draw("values", (random) => random.pick([0, 0, 2])),
-    gets: draw("gets", (random) => random.pick([0.25, 0.25, 0.7])),
-    "value-bytes": valueBytes,
-    bulk: draw("bulk", () => 0),
-    trouble: draw("trouble", (random) => random.pick(contested ? [4_000, 8_000] : [1_000, 4_000, 8_000])),
-    liars,
-    behaviour: draw("behaviour", () => ANY),
-    "lying-clients": lyingClients,
-    "client-behaviour": draw("client-behaviour", () => ANY),
-    crashes: draw("crashes", (random) => (contested ? random.pick([2, 12, 30]) : often(random, 12))),
-    ambushes: draw("ambushes", (random) => random.pick(contested ? [0, 4, 12] : [0, 0, 1, 6])),
-    "power-cuts": draw("power-cuts", (random) => random.pick(contested ? [0, 3, 8] : [0, 0, 0, 1, 3])),
-    "keep-up": draw("keep-up", () => false),
-    wipes: draw("wipes", (random) => (liars < f && random.chance(0.55) ? 1 : 0)),
-    "client-restarts": draw("client-restarts", (random) => (random.chance(0.7) ? 0 : random.pick([1, 2, 8]))),
-    changes: draw("changes", (random) =>
-      hasChanges(seed) && scene === "none" && !isOfUser(protocol) ? (hasMishaps(seed) ? 3 : 1) + random.below(3) : 0,
-    ),
-    mishaps: draw("mishaps", (random) => (hasMishaps(seed) && scene === "none" && !isOfUser(protocol) ? 1 + random.below(4) : 0)),
-    cuts: draw("cuts", (random) => often(random, 8)),
-    clogs: draw("clogs", (random) => often(random, 4)),
-    losses: draw("losses", (random) => random.pick(isHosted ? [0, 1, 4, 12] : [0, 0, 0, 1, 4])),
-    hiccups: draw("hiccups", () => 0),
-    "client-cuts": draw("client-cuts", (random) => random.pick([0, 0, 0, 1, 4])),
-    slow: draw("slow", (random) => often(random, 3)),
-    drop: draw("drop", (random) => noise(random, [0.01, 0.05, 0.2, 0.4])),
-    duplicate: draw("duplicate", (random) => noise(random, [0.02, 0.3])),
-    echo: draw("echo", (random) => random.pick([0, 0, 0, 0.02, 0.2])),
-    late: draw("late", (random) => noise(random, [0.02, 0.2])),
-    "late-ms": draw("late-ms", (random) => random.pick([100, 500, 1_500, 5_000])),
-    "delay-ms": draw("delay-ms", (random) => random.pick(contested ? [10, 50, 150] : [2, 10, 10, 50, 150])),
-    steady: draw("steady", (random) => random.chance(0.2)),
-    reorder: draw("reorder", (random) => random.chance(0.5)),
-    skew: draw("skew", (random) => random.pick([0, 0, 0.05, 0.3])),
-    checkpoint,
-    pipeline: draw("pipeline", (random) => Math.min(random.pick([1, 2, 4, 16]), 2 * checkpoint)),
-    batch: draw("batch", (random) => random.pick([1, 4, 16])),
-    window: draw("window", (random) => random.pick([1, 2, 8, 16])),
+    service: (random) => (option("lying-clients") > 0 ? "kv" : random.pick(["kv", "kv", "kv", "kv", "bank", "counter"])),
+    f: [1, 1, 1, 1, 2],
+    replicas: (random) => replicasFor(option("f")) + (random.chance(0.2) ? 1 + random.below(2) : 0),
+    clients: (random) => 1 + option("lying-clients") + (random.chance(0.1) ? 11 : random.below(3)),
+    requests: [8, 20, 40, 80],
+    bursts: [0, 0, 0, 1, 4],
+    keys: [5, 5, 1, 60],
+    values: [0, 0, 2],
+    gets: [0.25, 0.25, 0.7],
+    "value-bytes": [0, 0, 0, 300],
+    bulk: [0],
+    trouble: contested ? [4_000, 8_000] : [1_000, 4_000, 8_000],
+    liars: (random) => (toleratesLies ? random.pick([0, ...range(3 * option("f")).map((i) => 1 + (i % option("f")))]) : 0),
+    behaviour: [ANY],
+    "lying-clients": (random) => (isOwnModule(pins.service ?? "") || random.chance(0.75) ? 0 : 1),
+    "client-behaviour": [ANY],
+    crashes: contested ? [2, 12, 30] : often(12),
+    ambushes: contested ? [0, 4, 12] : [0, 0, 1, 6],
+    "power-cuts": contested ? [0, 3, 8] : [0, 0, 0, 1, 3],
+    "keep-up": [false],
+    wipes: (random) => (option("liars") < option("f") && random.chance(0.55) ? 1 : 0),
+    "client-restarts": (random) => (random.chance(0.7) ? 0 : random.pick([1, 2, 8])),
+    changes: (random) => (hasChanges(seed) && hasOperator ? (hasMishaps(seed) ? 3 : 1) + random.below(3) : 0),
+    mishaps: hasMishaps(seed) && hasOperator ? [1, 2, 3, 4] : [0],
+    cuts: often(8),
+    clogs: often(4),
+    losses: isHosted ? [0, 1, 4, 12] : [0, 0, 0, 1, 4],
+    hiccups: [0],
+    "client-cuts": [0, 0, 0, 1, 4],
+    slow: often(3),
+    drop: noise([0.01, 0.05, 0.2, 0.4]),
+    duplicate: noise([0.02, 0.3]),
+    echo: [0, 0, 0, 0.02, 0.2],
+    late: noise([0.02, 0.2]),
+    "late-ms": [100, 500, 1_500, 5_000],
+    "delay-ms": contested ? [10, 50, 150] : [2, 10, 10, 50, 150],
+    steady: (random) => random.chance(0.2),
+    reorder: [true, false],
+    skew: [0, 0, 0.05, 0.3],
+    checkpoint: [1, 2, 3, 4, 8],
+    pipeline: (random) => Math.min(random.pick([1, 2, 4, 16]), 2 * option("checkpoint")),
+    batch: [1, 4, 16],
+    window: [1, 2, 8, 16],
     // A timeout that is shorter than the delays has to double a few times before messages arrive in time.
-    "timeout-ms": draw("timeout-ms", (random) => random.pick(contested ? [200, 50, 50] : [1_000, 1_000, 1_000, 200, 50])),
+    "timeout-ms": contested ? [200, 50, 50] : [1_000, 1_000, 1_000, 200, 50],
     // If clients retry soon, all replicas get each request. The backups can then measure how long the primary takes to order it.
-    "retry-ms": draw("retry-ms", (random) => random.pick([300, 300, 20])),
-    reads: draw("reads", (random) => (hasFastReads ? random.pick(["ordered", "ordered", "fast"]) : "ordered")),
-    auth: draw("auth", () => (hasMacs(seed) ? "macs" : "signatures")),
-    compact: draw("compact", (random) => random.chance(0.6)),
-    steps: draw("steps", (random) => (random.chance(0.9) ? 0 : 400_000)),
-    // Prefer the low limit if values are large, because small values rarely reach it.
-    "batch-bytes": draw("batch-bytes", (random) => (random.chance(valueBytes > 0 ? 0.7 : 0.25) ? 1_024 : 8_192)),
-    "answer-bytes": draw("answer-bytes", (random) => random.pick([1 << 20, 1 << 20, 2_000, 200])),
-    healed: draw("healed", (random) => random.pick(["few", "few", "idle", "busy"])),
-    trials: draw("trials", (random) => random.pick([0, 0, 0, 2, 4])),
-    digests: draw("digests", (random) => (random.chance(0.3) ? 1 : 200)),
+    "retry-ms": [300, 300, 20],
+    reads: hasFastReads ? ["ordered", "ordered", "fast"] : ["ordered"],
+    auth: [hasMacs(seed) ? "macs" : "signatures"],
+    compact: (random) => random.chance(0.6),
+    steps: (random) => (random.chance(0.9) ? 0 : 400_000),
+    // Small values rarely reach even the low limit.
+    "batch-bytes": (random) => (random.chance(option("value-bytes") > 0 ? 0.7 : 0.25) ? 1_024 : 8_192),
+    "answer-bytes": [1 << 20, 1 << 20, 2_000, 200],
+    healed: ["few", "few", "idle", "busy"],
+    trials: [0, 0, 0, 2, 4],
+    digests: (random) => (random.chance(0.3) ? 1 : 200),
   };
+  function option<K extends OptionName>(name: K): PlanOptions[K] {
+    const draw: Draw<PlanOptions[K]> = draws[name];
+    const random = new Random(seed, `option ${name}`);
+    return (given[name] as PlanOptions[K] | undefined) ?? (typeof draw === "function" ? draw(random) : random.pick(draw));
+  }
+  return Object.fromEntries(PLAN_OPTIONS.map(({ name }) => [name, option(name)])) as PlanOptions;
 }

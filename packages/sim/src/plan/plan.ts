@@ -2,11 +2,11 @@ import type { ReplicaConfig } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { LinkImpairment } from "../faults.js";
 
-/** Moments at which an ambush can hit. `enter`: a replica starts, or enters the next cluster. The other moments are effects of its machine. */
-export const MOMENTS = ["enter", "persist", "view-entered", "executed", "checkpoint-stable"] as const;
-export type Moment = (typeof MOMENTS)[number];
+export type Ids = readonly number[];
 
-/** The parts of a replica's data that can be lost or damaged without the rest. */
+/** When an `ambush` can hit. `enter`: a replica starts, or enters the next cluster. The others are effects of a machine. */
+export const MOMENTS = ["enter", "persist", "view-entered", "executed", "checkpoint-stable"] as const;
+
 export const PARTS = ["record", "log", "state"] as const;
 export type Part = (typeof PARTS)[number];
 
@@ -27,33 +27,33 @@ export interface Plan {
   readonly network: NetworkPlan;
   /** Replicas that lie from the start. There can be more than `faults` of them, to show how safety breaks. */
   readonly liars: readonly { readonly replica: number; readonly behaviour: string }[];
-  /** Replicas that run as two copies with one key. They count as liars. In actions, the second copies have the ids from `replicas` on. */
-  readonly twins: readonly number[];
+  /** Replicas that run as two copies with one key, and count as liars. The second copies have the ids from `replicas` on. */
+  readonly twins: Ids;
   readonly lyingClients: readonly { readonly client: number; readonly behaviour: string }[];
   /** Sorted by time. */
   readonly actions: readonly Action[];
   readonly heal: Heal;
 }
 
-/** From `at` on, all links and the replicas in `core` work. Within `withinMs`, clients must get all answers, and `core` must catch up. */
+/**
+ * The end of the faults. From `at` on, all links and the replicas in `core` work. Within `withinMs`, clients must get all answers,
+ * and the core must catch up.
+ */
 export interface Heal {
   readonly at: number;
-  readonly core: readonly number[];
+  readonly core: Ids;
   readonly withinMs: number;
-  /** After the heal, `idle` clients submit nothing new, and `busy` ones always have a request. By default, each submits one or a few. */
+  /** By default, each client submits one or a few more requests. `busy` clients always have a request. */
   readonly clients?: "idle" | "busy";
   /** Replicas outside the core that keep running, but receive nothing. All other replicas outside the core stop. */
-  readonly deaf?: readonly number[];
-  /** Further faults. Each fault happens as soon as the core has recovered from the previous one, and has the time limit `withinMs`. */
+  readonly deaf?: Ids;
+  /** Further faults. Each happens once the core has recovered from the previous one. */
   readonly trials?: readonly Trial[];
-  /** If true, replicas of the core can stay behind. Only the clients' answers count. */
+  /** If true, replicas of the core can stay behind. */
   readonly answersOnly?: true;
 }
 
-/**
- * `wipe`: the replica loses its disk, and restarts. `kill`: the replica stops, and restarts only after the other replicas have finished.
- * `blackout`: the power of all replicas fails at once.
- */
+/** After `wipe`, the replica restarts at once. After `kill`, it waits until the others have finished. `blackout` hits all. */
 export type Trial = Readonly<{ kind: "wipe" | "kill"; replica: number } | { kind: "blackout" }>;
 
 type Pace = "checkpointInterval" | "pipelineDepth" | "clientWindow" | "viewChangeTimeoutMs" | "statusIntervalMs";
@@ -64,11 +64,11 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly reads: "ordered" | "fast";
   /** If true, a stable checkpoint replaces the records before it. */
   readonly compact: boolean;
-  /** The extra steps that each operation costs. A batch and each request can use `REQUEST_STEPS_MAX` steps (core/src/service.ts). */
+  /** The extra steps that each operation costs (see `REQUEST_STEPS_MAX` in core/src/service.ts). */
   readonly operationSteps: number;
-  /** By default, all messages are signed. With MACs, replies and PBFT's commits are not. */
+  /** With MACs, replies and PBFT's commits are not signed. */
   readonly auth?: "macs";
-  /** By default, half of the clients want their requests to be executed in the order in which they submit them. */
+  /** By default, half of the clients want their requests to be executed in order. */
   readonly inOrder?: "never";
   /** The speed of each replica's clock, where 1 is true time. */
   readonly clockRates: readonly number[];
@@ -83,53 +83,49 @@ export interface NetworkPlan {
   readonly lateMsMax: number;
   readonly drop: number;
   readonly duplicate: number;
-  /** Probability that a copy of a message arrives several seconds later, even if its sender has lost its disk since. */
+  /** Probability that a copy of a message arrives several seconds later. */
   readonly echo: number;
-  /** True if a message can overtake others on its link. Otherwise, links preserve the order, as TCP does. */
+  /** If false, links preserve the order, as TCP does. */
   readonly reorder: boolean;
-  /** If true, retransmissions don't help: a link loses every message that it has already carried or lost once, except requests. */
+  /** If true, retransmissions don't help: a link loses every message that was sent before, except requests. */
   readonly once?: true;
 }
 
 export type Action = { readonly at: number } & Deed;
 
-/** If you add a kind, the compiler demands code that carries it out and describes it (world.ts), and its sentence in transcripts. */
+/** One thing that happens in a plan. A new kind also needs entries in world/world.ts and transcript/actions.ts. */
 export type Deed = Readonly<
   | { kind: "submit"; client: number; operations: readonly string[]; readOnly: boolean }
   /** The replica stops after `effects` more effects, counted while it is up, and loses at most the newest `torn` records. */
   | { kind: "crash" | "power-cut"; replica: number; effects: number; torn: number }
   /** A restart does nothing if the replica is up. While a replica is paused, its inputs wait. */
   | { kind: "restart" | "pause" | "resume" | "wipe"; replica: number }
-  /**
-   * The next correct replica that reaches `moment` crashes after `changes` more changes to its disk, and restarts after `ms`. So crashes hit
-   * replicas when they are vulnerable: between a vote and its record, just after a change of the leader, or before a commit has spread.
-   */
-  | { kind: "ambush"; moment: Moment; changes: number; torn: number; ms: number }
-  /** The replica stops, and only this part of its data is lost or damaged. */
+  /** The next correct replica that reaches `moment` crashes after `changes` more changes to its disk, and restarts after `ms`. */
+  | { kind: "ambush"; moment: (typeof MOMENTS)[number]; changes: number; torn: number; ms: number }
   | { kind: "damage"; replica: number; part: Part }
-  /** The replica runs for the first time only now, and not from the beginning. */
+  /** The replica's first start is only now. */
   | { kind: "install"; replica: number }
   /** The replica stops. Its next start finds no key, or the `cluster.json` of its first cluster. */
   | { kind: "mislay"; replica: number; file: Mislaid }
-  /** The operator's command to replace the replica ends after it has written the new key. */
+  /** A command to replace the replica is interrupted after it has written the new key. */
   | { kind: "abandon"; replica: number }
   | { kind: "restart-client"; client: number }
-  | { kind: "cut-client"; client: number; replicas: readonly number[] }
-  /** Nothing passes from `from` to `to`. A later `impair` of these links replaces the cut, unless the cut is part of a partition. */
-  | { kind: "cut"; from: readonly number[]; to: readonly number[]; partition?: true }
-  | { kind: "clog"; from: readonly number[]; to: readonly number[] }
-  /** These links lose all messages of the kind `message`, such as `commit`. With `view`, only that view's, and the kind can be `ANY_MESSAGE`. */
-  | { kind: "lose"; message: string; from: readonly number[]; to: readonly number[]; view?: number }
-  /** The first correct replica that executes batch `seq` loses all its links for `ms`, and also its messages that are still in transit. */
+  | { kind: "cut-client"; client: number; replicas: Ids }
+  /** A later `impair` of these links replaces the cut, unless the cut is part of a partition. */
+  | { kind: "cut"; from: Ids; to: Ids; partition?: true }
+  | { kind: "clog"; from: Ids; to: Ids }
+  /** With `view`, only messages about that view are lost, and `message` can be `ANY_MESSAGE`. */
+  | { kind: "lose"; message: string; from: Ids; to: Ids; view?: number }
+  /** The first correct replica that executes batch `seq` loses all its links for `ms`, and its messages in transit. */
   | { kind: "isolate"; seq: number; ms: number }
-  /** Makes the links from `from` to `to` unreliable. Null repairs them, even if they were cut. */
-  | { kind: "impair"; from: readonly number[]; to: readonly number[]; impairment: LinkImpairment | null }
+  /** Null repairs the links, even if they were cut. */
+  | { kind: "impair"; from: Ids; to: Ids; impairment: LinkImpairment | null }
   | { kind: "mend" }
-  /** From now on, the replica has this behaviour and these accomplices. Null makes it honest again. */
-  | { kind: "behave"; replica: number; behaviour: string | null; accomplices: readonly number[] }
-  /** From now on, the replica takes this long to handle each input. 0 restores the normal speed. */
+  /** Null makes the replica honest again. */
+  | { kind: "behave"; replica: number; behaviour: string | null; accomplices: Ids }
+  /** The replica needs this long for each input. */
   | { kind: "slow"; replica: number; inputMs: number }
-  /** Delivers a sent message, even if the network loses everything else. `message` is its id (`messageIdOf`). */
+  /** Delivers a sent message by its id (`messageIdOf`), even if the network loses everything else. */
   | { kind: "deliver"; message: string; receiver: number }
   /** The liar `replica` signs this message, which arrives at once. `payload` and `attachment` are in hexadecimal. */
   | { kind: "tell"; replica: number; receiver: number; payload: string; attachment: string }
@@ -137,10 +133,10 @@ export type Deed = Readonly<
   | Change
 >;
 
-/** The operator changes the cluster: a replica with a new key takes over this id, or the cluster tolerates more or fewer faults. */
+/** The operator gives this id to a replica with a new key, or changes how many faults the cluster tolerates. */
 export type Change = Readonly<{ kind: "replace"; replica: number } | { kind: "grow" | "shrink"; faults: number }>;
 
-export function lyingReplicas({ liars, twins, actions }: Plan): readonly number[] {
+export function lyingReplicas({ liars, twins, actions }: Plan): Ids {
   const later = actions.flatMap((each) => (each.kind === "behave" && each.behaviour !== null ? [each.replica] : []));
   return [...new Set([...liars.map(({ replica }) => replica), ...twins, ...later])];
 }

@@ -7,32 +7,21 @@ import { signatureFor } from "../world/clusters.js";
 import { ask, at, clog, cut, cutClient, kill, MEND, part, powerCut, restart } from "./deeds.js";
 import type { Pins, PlanOptions } from "./option-list.js";
 import { drawOptions } from "./options.js";
-import {
-  type Action,
-  type Change,
-  type Deed,
-  type Heal,
-  HICCUP_SHARE,
-  MISLAID,
-  MOMENTS,
-  PARTS,
-  type Plan,
-  type Trial,
-} from "./plan.js";
+import type { Action, Change, Deed, Heal, Ids, Plan, Trial } from "./plan.js";
+import { HICCUP_SHARE, MISLAID, MOMENTS, PARTS } from "./plan.js";
 import { type Roles, rolesOf } from "./roles.js";
 import { largestWork, nextWork } from "./workload.js";
 
-/** The time limit for recovery after the heal. It is long enough for timeouts that have doubled many times, and for slow catch-ups. */
+/** The time limit for the recovery. It is enough for timeouts that have doubled many times, and for slow catch-ups. */
 export const HEALED_WITHIN_MS = 240_000;
 /** Over slow links, the time limit is longer: this many message delays. */
 const HEALED_WITHIN_DELAYS = 200;
-/** Hosted protocols get more delays, because Tendermint begins each batch with short timeouts (L54), so its first rounds fail. */
+/** Protocols with certificates get more time, because Tendermint begins each batch with short timeouts (L54). */
 const HEALED_WITHIN_DELAYS_HOSTED = 500;
 
-/** The time from one hiccup to the next, in timeouts. */
 const HICCUP_PERIODS = 4;
 
-/** Draws everything that is not pinned. @throws RangeError if pinned options are incompatible, or name an unknown behaviour */
+/** @throws RangeError if pinned options are incompatible, or name an unknown behaviour */
 export function randomPlan(seed: number, pins: Pins): Plan {
   const drawn = drawOptions(seed, pins);
   protocolNamed(drawn.protocol).quorums(drawn.replicas, drawn.f);
@@ -89,7 +78,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
   };
 }
 
-/** With answers below this size and more than `BUSY_CLIENTS_MAX` busy clients, a replica that is behind could never catch up. */
+/** With smaller answers and more busy clients than these, a replica that is behind could never catch up. */
 const SMALL_ANSWER_BYTES = 1_000;
 const BUSY_CLIENTS_MAX = 3;
 
@@ -115,18 +104,18 @@ function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, cor
   const mayKill = core.length > protocolNamed(protocol).quorums(replicas, f).quorum;
   const kinds = [...(mayWipe ? (["wipe", "wipe"] as const) : []), ...(mayKill ? (["kill"] as const) : [])];
   const single: Extract<Trial, { readonly replica: number }>[] = [];
-  // Add trials only if the core has a spare replica, because the other replicas must form a quorum while one joins again.
+  // Trials need a spare replica in the core, because the others must form a quorum while one joins again.
   for (let left = mayKill ? options.trials : 0; left > 0; left--) {
     const last = single.at(-1)?.replica;
     const replica = last !== undefined && random.chance(0.4) ? last : random.pick(core);
     single.push({ kind: random.pick(kinds), replica });
   }
-  // After mishaps, end with a blackout. It checks that the disks still contain enough for all replicas to continue.
+  // A final blackout checks that the disks still contain enough for all replicas to continue.
   const trials: readonly Trial[] = options.mishaps > 0 ? [...single, { kind: "blackout" }] : single;
   return { ...usual, ...(deaf.length > 0 && { deaf }), ...(trials.length > 0 && { trials }) };
 }
 
-/** Some lies need a rare event: a view change or a state transfer. So half of the plans with such a lie cause the event. */
+/** Some lies need a view change or a state transfer, which are rare. So half of the plans with such a lie cause that event. */
 function staged(seed: number, drawn: PlanOptions, { liars, correct }: Roles, pins: Pins) {
   const { protocol, replicas, trouble } = drawn;
   const events = liars.map(({ behaviour }) => behaviourOf(protocol, behaviour).occasion.needs);
@@ -142,7 +131,7 @@ function staged(seed: number, drawn: PlanOptions, { liars, correct }: Roles, pin
     const extra = [...at(time, kill(primary, random.below(12))), ...at(Math.floor(time + trouble / 2), restart(primary))];
     return { options: drawn, extra };
   }
-  // A replica fetches the state only if others have discarded the batches that it needs, so checkpoints must be frequent.
+  // A replica fetches a state only if the others have discarded its missing batches. So checkpoints must be frequent.
   const checkpoint = pins.checkpoint ?? new Random(seed, "staged checkpoint").pick([1, 2]);
   const options = { ...drawn, checkpoint, requests: pins.requests ?? Math.max(40, drawn.requests) };
   if (primary === undefined) return { options, extra: [] };
@@ -159,7 +148,7 @@ function submissions(seed: number, options: PlanOptions, { lyingClients }: Roles
   const times = new Random(seed, "times of requests");
   const span = times.chance(0.2) ? trouble / 10 : trouble;
   const anyTime = () => Math.floor(times.next() * span);
-  const moments = Array.from({ length: bursts }, anyTime);
+  const moments = range(bursts).map(anyTime);
   const nearFaults = faults.length > 0 && new Random(seed, "requests near faults").chance(0.2);
   const nearMs = 4 * options["delay-ms"] + 50;
   const nearFault = () => {
@@ -170,7 +159,7 @@ function submissions(seed: number, options: PlanOptions, { lyingClients }: Roles
     if (nearFaults) return nearFault();
     return bursts === 0 ? anyTime() : times.pick(moments);
   };
-  const drawn = Array.from({ length: requests }, (_, index): Action => {
+  const drawn = range(requests).map((index): Action => {
     const client = random.below(clients);
     const lies = lyingClients.some((each) => each.client === client);
     const work = nextWork(options, random, index + 1, lies ? "liar" : "k");
@@ -187,7 +176,6 @@ function losableIn({ protocol, changes, auth }: PlanOptions): readonly string[] 
   return losableOf(protocol).filter((kind) => !unused.includes(kind));
 }
 
-/** Crashes and broken links hit only the replicas in `struck`. */
 function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles): Action[] {
   const { trouble, replicas, clients } = options;
   const all = range(replicas);
@@ -199,7 +187,6 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
   };
   const later = (random: Random, time: number, share: number) =>
     Math.min(trouble, time + 1 + Math.floor(random.next() * trouble * share));
-  /** Faults of links, which are mended after at most this share of the time. */
   const mended = (name: string, count: number, share: number, make: (random: Random) => Deed | Deed[]) =>
     times(name, count, (random, time) => [...at(time, make(random)), ...at(later(random, time, share), MEND)]);
   const losable = losableIn(options);
@@ -219,7 +206,7 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
       const replica = wiped[index] as number;
       const back = later(random, time, 0.5);
       const again = later(random, back, 1);
-      // Sometimes hold back messages from before the disk loss, so that they are still in transit when the replica returns.
+      // Sometimes, messages from before the disk loss are still in transit when the replica returns.
       const old = random.chance(0.3)
         ? [...at(random.below(time), clog([replica], several(random, all))), ...at(again, MEND)]
         : [];
@@ -236,7 +223,7 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
     }),
     ...mended("clogs", often(options.clogs), 0.4, (random) => clog([random.pick(struck)], allOrOne(random, all))),
     ...mended("losses", often(options.losses), 0.6, (random) => {
-      // Hosted protocols mostly lose the messages of one phase, because replicas then lock batches that nobody can execute yet.
+      // If the messages of one phase are lost, replicas lock batches that nobody can execute yet.
       const message = isHosted && random.chance(0.7) ? random.pick(words.phases).name : random.pick(losable);
       return { kind: "lose", message, from: isAnybody ? allOrOne(random, all, 0.6) : struck, to: allOrOne(random, all, 0.6) };
     }),
@@ -248,10 +235,9 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
   ];
 }
 
-const allOrOne = (random: Random, all: readonly number[], chance = 0.5) => (random.chance(chance) ? all : [random.pick(all)]);
-const several = (random: Random, all: readonly number[]) => random.sample(all, 1 + random.below(all.length));
+const allOrOne = (random: Random, all: Ids, chance = 0.5) => (random.chance(chance) ? all : [random.pick(all)]);
+const several = (random: Random, all: Ids) => random.sample(all, 1 + random.below(all.length));
 
-/** With probability `chance`, the replica loses its whole disk. Otherwise, it loses a part of the disk. */
 function loss(random: Random, chance: number, replica: number): Deed {
   return random.chance(chance) ? { kind: "wipe", replica } : { kind: "damage", replica, part: random.pick(PARTS) };
 }
@@ -264,8 +250,7 @@ function crash(random: Random, time: number, replica: number, back: number): Act
   return [...at(time, kill(replica, effects, torn)), ...at(back, again, random.chance(0.9) ? restart(replica) : [])];
 }
 
-/** A power cut hits one replica or all of them. If it hits all, they often stop at the same moment, and restart together. */
-function powerFailure(random: Random, time: number, all: readonly number[], later: () => number): Action[] {
+function powerFailure(random: Random, time: number, all: Ids, later: () => number): Action[] {
   const together = random.chance(0.6) ? later() : null;
   const isSudden = together !== null && random.chance(0.5);
   const effects = () => (isSudden ? 0 : random.pick([0, 0, 1, 2, 5]));
@@ -275,8 +260,8 @@ function powerFailure(random: Random, time: number, all: readonly number[], late
 }
 
 /**
- * If all replicas lose power at once, no answered write may be lost. To test that, a client writes just before a blackout, and reads
- * just after it. In the other half of the cases, links fail first, so that the power fails in the middle of a view change.
+ * No answered write may be lost if all replicas lose power at once. So a client writes just before such a blackout, and reads
+ * just after it. Or links fail first, so that the power fails in the middle of a view change.
  */
 function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Action[]): Action[] {
   const { replicas, clients, requests, "delay-ms": delayMs, "timeout-ms": timeoutMs, "retry-ms": retryMs } = options;
@@ -301,21 +286,13 @@ function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Ac
   });
 }
 
-/** These links lose about half of the kinds of messages. */
-function someLosses(random: Random, options: PlanOptions, from: readonly number[], to: readonly number[]): Deed[] {
+function someLosses(random: Random, options: PlanOptions, from: Ids, to: Ids): Deed[] {
   return losableIn(options).flatMap((message) => (random.chance(0.5) ? { kind: "lose", message, from, to } : []));
 }
 
-/**
- * Accidents with the replicas' files, soon after the start or after a change of the members. Also, some replicas start for the first
- * time only when the rest of the cluster already runs, or never.
- */
-function mishapsOf(
-  seed: number,
-  options: PlanOptions,
-  { liars, correct, wiped, core }: Roles,
-  changes: readonly Action[],
-): Action[] {
+/** Accidents with the replicas' files, soon after the start or a change of the members. Also, some replicas start late or never. */
+function mishapsOf(seed: number, options: PlanOptions, roles: Roles, changes: readonly Action[]): Action[] {
+  const { liars, correct, wiped, core } = roles;
   const { mishaps, protocol, f, trouble } = options;
   if (mishaps === 0 || options["keep-up"] || core.length === 0) return [];
   const random = new Random(seed, "mishaps");
@@ -323,9 +300,9 @@ function mishapsOf(
   const soonAfter = (time: number) => Math.min(trouble, time + 1 + Math.floor((random.next() * trouble) / 5));
   const absent = without(correct, ...core);
   const some = absent.length > 0 ? absent : random.sample(correct, f);
-  // A crash-tolerant cluster on several machines begins only once all replicas have started. So none can be late if one would never start.
+  // A crash-tolerant cluster on several machines waits for all replicas to start. So each late replica must start in the end.
   const mayBeLate = absent.length === 0 || protocolNamed(protocol).toleratesLies;
-  // Until it has started, a replica counts as one of the f faulty ones, like one that has lost its disk.
+  // Until it has started, a replica counts as one of the f faulty ones.
   const late = mayBeLate && random.chance(0.7) ? some.slice(0, f - liars.length - wiped.length) : [];
   const installed = late.flatMap((replica) => at(core.includes(replica) ? soonAfter(0) : trouble, { kind: "install", replica }));
   const mishap = (): Deed[] => {
@@ -343,7 +320,7 @@ function mishapsOf(
   return [...installed, ...events];
 }
 
-/** For a moment, some links lose everything or some kinds of messages. The pauses are long enough for retransmissions. */
+/** For a moment, some links lose messages. The pauses between these hiccups are long enough for retransmissions. */
 function hiccups(seed: number, options: PlanOptions, work: readonly Action[]): Action[] {
   const random = new Random(seed, "hiccups");
   const periodMs = HICCUP_PERIODS * options["timeout-ms"];
@@ -358,7 +335,7 @@ function hiccups(seed: number, options: PlanOptions, work: readonly Action[]): A
   });
 }
 
-/** Orders that change the service's code twice, which can fail (clusters.ts). Random clients submit the orders, and repeat some later. */
+/** The operator orders two changes of the service's code, which can fail (world/clusters.ts). Clients repeat some orders. */
 function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): readonly Action[] {
   const random = new Random(seed, "orders");
   const orders = [0, 1].flatMap((before) => codeOperations(before, "", "", () => signatureFor(0)));
@@ -367,10 +344,10 @@ function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): rea
   return submitted.flatMap((operation, i) => at(times[i] ?? 0, ask(random.below(clients), operation)));
 }
 
-/** Changes never raise f above this value, because larger clusters exchange too many messages. */
+/** Larger clusters exchange too many messages. */
 const FAULTS_MAX = 2;
 
-/** When the operator changes the members, and how. Each new cluster still tolerates the liars and the replicas that lose their disk. */
+/** Changes of the members. Each new cluster still tolerates the liars and the replicas that lose their disk. */
 function changesOf(seed: number, options: PlanOptions, { liars, wiped }: Roles): readonly Action[] {
   const { changes, mishaps, protocol, f, replicas, trouble } = options;
   const random = new Random(seed, "changes");
@@ -387,13 +364,12 @@ function changesOf(seed: number, options: PlanOptions, { liars, wiped }: Roles):
     const grow = (): Change => ({ kind: "grow", faults: now.f + 1 });
     const shrink = (): Change => ({ kind: "shrink", faults: now.f - 1 });
     const any = [replace, replace, ...(now.f < FAULTS_MAX ? [grow] : []), ...(mayShrink ? [shrink] : [])];
-    // With mishaps, the operator undoes the previous change, like a mistake. So new replicas can get the ids of replicas that have left.
+    // With mishaps, the operator undoes the previous change. So new replicas can get the ids of replicas that have left.
     const back = mishaps === 0 ? [] : [...(last === "shrink" ? [grow] : []), ...(last === "grow" && mayShrink ? [shrink] : [])];
     const change = random.pick(back.length > 0 ? back : any)();
     last = change.kind;
     if (change.kind === "grow") now = { f: change.faults, replicas: Math.max(now.replicas, replicasFor(change.faults)) };
     if (change.kind === "shrink") now = { f: change.faults, replicas: smaller };
-    // Sometimes the operator has interrupted a command to replace a replica before this change.
     const abandoned = at(early.below(time), { kind: "abandon", replica: early.below(replicas) });
     return [...(early.chance(0.3) ? abandoned : []), ...at(time, change)];
   });

@@ -7,11 +7,11 @@ import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import type { PlanOptions } from "./option-list.js";
 import { ANY } from "./options.js";
-import type { Plan } from "./plan.js";
+import type { Ids, Plan } from "./plan.js";
 
 export type Roles = ReturnType<typeof rolesOf>;
 
-/** Who lies, who loses its disk, and who must finish after the heal. */
+/** `wiped` lose their disk. Crashes and broken links hit only `struck`. The `core` must recover after the faults. */
 export function rolesOf(seed: number, options: PlanOptions) {
   const { protocol, scene, f, replicas, clients, behaviour } = options;
   const random = new Random(seed, "cast");
@@ -31,13 +31,13 @@ export function rolesOf(seed: number, options: PlanOptions) {
   // After losing its disk, a replica counts as faulty until it votes again.
   const wiped = random.sample(correct, Math.min(options.wipes, Math.max(0, f - liars.length)));
   const lyingClients = Array.from({ length: Math.min(options["lying-clients"], clients) }, (_, index) => {
-    // Never draw the lie `accomplice`, because only a scene uses it (options.ts).
+    // Only a scene uses the lie `accomplice` (options.ts).
     const { name } = random.pick(CLIENT_BEHAVIOURS.filter((each) => each.name !== "accomplice"));
     const pinned = options["client-behaviour"];
     return { client: clients - 1 - index, behaviour: known(CLIENT_BEHAVIOURS, pinned === ANY ? name : pinned) };
   });
   const cast = { liars, correct, wiped, lyingClients };
-  // If the members change, the core contains all correct replicas, because every member of the last cluster must finish.
+  // If the members change, every correct member of the last cluster must finish.
   if (options.changes > 0) return { ...cast, struck: ids, core: options.liars > f ? [] : correct };
   if (!options["keep-up"]) return { ...cast, struck: ids, core: coreOf(random, options, correct, wiped) };
   const others = new Random(seed, "struck").sample(without(correct, ...wiped), Math.max(0, f - liars.length - wiped.length));
@@ -45,7 +45,7 @@ export function rolesOf(seed: number, options: PlanOptions) {
   return { ...cast, struck, core: liars.length > f ? [] : without(correct, ...struck) };
 }
 
-/** If the members change, or if the cluster uses MACs, often returns the name of a lie about that. */
+/** If the members change, or if the cluster uses MACs, often returns a lie about that. */
 function lieAbout(seed: number, { changes, auth }: PlanOptions, lies: readonly Lie[]): string | undefined {
   const events = [
     ["new-members", changes > 0, "lies about changes"],
@@ -59,8 +59,8 @@ function lieAbout(seed: number, { changes, auth }: PlanOptions, lies: readonly L
   return undefined;
 }
 
-/** Returns the replicas that must answer all requests and catch up after the heal, or none if there are too many liars. */
-function coreOf(random: Random, options: PlanOptions, correct: readonly number[], wiped: readonly number[]): readonly number[] {
+/** The core is empty if there are too many liars. */
+function coreOf(random: Random, options: PlanOptions, correct: Ids, wiped: Ids): Ids {
   const { protocol, scene, f, replicas, liars } = options;
   if (liars > f) return [];
   if (scene !== "none" || options.hiccups > 0 || (options.trials > 0 && !isOfUser(protocol))) return correct;

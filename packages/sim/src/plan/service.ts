@@ -1,7 +1,7 @@
 import { SERVICES, type Service } from "@bft/core";
 import type { Plan } from "./plan.js";
 
-/** The plan's service. With `operationSteps`, a few operations use up a batch's steps. @throws RangeError if the service is unknown */
+/** @throws RangeError if the service is unknown */
 export function serviceOf({ service, settings: { operationSteps } }: Pick<Plan, "service" | "settings">): Service {
   const named = serviceNamed(service);
   if (operationSteps === 0) return named;
@@ -17,19 +17,17 @@ export function serviceOf({ service, settings: { operationSteps } }: Pick<Plan, 
 
 const own = new Map<string, Service>();
 
-/** Makes a user's own service available. The caller loads the file, because the simulator has no access to files. */
+/** The caller loads a user's own service, because the simulator has no access to files. */
 export function addService(path: string, service: Service): void {
   own.set(path, service);
 }
 
-/** @throws RangeError if a user's own service has no examples of operations */
 export function examplesOf(path: string): readonly string[] {
   const { examples = [] } = serviceNamed(path);
   if (examples.length > 0) return examples;
   throw new RangeError(`${path} has no examples of operations to submit; add, for example: export const examples = ["vote ann"]`);
 }
 
-/** @throws RangeError if there is no such service */
 export function serviceNamed(name: string): Service {
   const service = SERVICES.get(name) ?? own.get(name);
   if (service !== undefined) return service;

@@ -1,12 +1,12 @@
 import { getOrCreate } from "../collections.js";
 import { Random } from "../random.js";
 
-/** Seeds per block. The choices in block n depend only on results up to block n - 2, so threads rarely wait for each other. */
+/** Seeds per block. A block doesn't depend on the results of the block just before, so threads rarely wait. */
 const BLOCK = 64;
-/** Number of random situations to choose from for each steered seed. The rarest one is used. */
+/** A steered seed aims at the rarest of this many random situations. */
 const DRAWN = 8;
 
-/** Steers a hunt towards rare situations in which replicas drop messages. Many seeds copy options from a seed that reached one. */
+/** Steers a search towards rare situations in which replicas drop messages. Many seeds copy the options of such a run. */
 export class Steering {
   readonly situations = new Set<string>();
   readonly #from: number;
@@ -16,26 +16,25 @@ export class Steering {
   readonly #reached = new Map<string, { readonly first: number; times: number }>();
   readonly #steered = new Set<number>();
 
-  /** @param steers if false, every seed chooses its own options, and the situations are only collected */
+  /** @param steers if false, the situations are only collected */
   constructor(from: number, steers: boolean) {
     this.#from = from;
     this.#steers = steers;
   }
 
-  /** Before you call `choose(next)`, give `learn` the results of all seeds below the seed that this method returns. */
+  /** Before `choose(next)`, call `learn` in order with all seeds below the result. */
   needs(next: number): number {
     const block = Math.floor((next - this.#from) / BLOCK);
     return this.#from + (block - 1) * BLOCK;
   }
 
-  /** Must be called in the order of the seeds. */
   learn(seed: number, situations: readonly string[]): void {
     for (const situation of situations) this.situations.add(situation);
-    // Situations reached by steered seeds do not count. Otherwise, the hunt would concentrate on fewer and fewer situations.
+    // Steered seeds don't count. Otherwise, the search would concentrate on fewer and fewer situations.
     if (this.#steers && !this.#steered.delete(seed)) this.#news.push({ seed, situations });
   }
 
-  /** Returns the earlier seed from which `seed` copies options, or null. Must be called in the order of the seeds. */
+  /** The earlier seed from which `seed` copies options, or null. Must be called in the order of the seeds. */
   choose(seed: number): number | null {
     if (!this.#steers) return null;
     const needed = this.needs(seed);

@@ -5,44 +5,31 @@ import { ANY_MESSAGE } from "../world/network.js";
 import { at, cutClient, kill, lie, restart } from "./deeds.js";
 import type { Pins } from "./option-list.js";
 import { CALM } from "./options.js";
-import type { Action, Plan } from "./plan.js";
+import type { Action, Ids, Plan } from "./plan.js";
 import { randomPlan } from "./random-plan.js";
 
-/** The number of views with planned losses. If each sequence number has views of its own, only its first few views are reached. */
 const VIEWS = 30;
-const LIES = [
-  "versatile",
-  "versatile",
-  "ignore-locks",
-  "ignore-locks",
-  "ignore-locks",
-  "hide-locks",
-  "hide-locks",
-  "equivocate",
-  "off-by-one",
-  "relabel",
-];
+
+const weighted = (weights: Readonly<Record<string, number>>) =>
+  Object.entries(weights).flatMap(([name, weight]) => range(weight).map(() => name));
+
+const LIES = weighted({ versatile: 2, "ignore-locks": 3, "hide-locks": 2, equivocate: 1, "off-by-one": 1, relabel: 1 });
 /** These lies do the most harm in view changes. With a stable leader, view changes happen only after faults. */
-const LIES_TO_NEXT_LEADERS = [
-  "stale-certificates",
-  "stale-certificates",
-  "wrong-requests",
-  "hasty-votes",
-  "run-ahead",
-  "run-ahead",
-];
-/** Lies for the time after the heal. They can prevent progress if a protocol has a mistake. */
+const LIES_TO_NEXT_LEADERS = weighted({ "stale-certificates": 2, "wrong-requests": 1, "hasty-votes": 1, "run-ahead": 2 });
+/** Lies for the time after the faults. They can prevent progress if a protocol has a mistake. */
 const LAST_LIES = ["silent", "silent", "run-ahead", "hide-locks", "hide-locks"];
 const LAST_LIES_OF_LEADERS = ["run-ahead", "versatile", "ignore-client"];
-/** Options for a long run whose only faults are f liars and perhaps a lying client. Timeouts must not grow during such a run. */
-const long = (random: Random): Pins => {
-  const lies = {
-    behaviour: random.pick(["silent", "habits", "ignore-client"]),
-    "lying-clients": random.pick([0, 1]),
-    "client-behaviour": "accomplice",
-  };
+
+const CLUSTER: Pins = { scene: "none", clients: 4, checkpoint: 8, pipeline: 4, batch: 1, window: 4, reads: "ordered" };
+const WORKLOAD: Pins = { service: "kv", bursts: 0, keys: 5, values: 0, gets: 0.25, "value-bytes": 0, steps: 0, healed: "few" };
+const LIMITS: Pins = { compact: true, "batch-bytes": 8_192, "answer-bytes": 1 << 20, digests: 200 };
+
+/** A long run whose only faults are f liars and perhaps a lying client. Timeouts must not grow during such a run. */
+function long(random: Random): Pins {
+  const behaviour = random.pick(["silent", "habits", "ignore-client"]);
+  const lies = { behaviour, "lying-clients": random.pick([0, 1]), "client-behaviour": "accomplice" };
   return { ...lies, requests: 40, "timeout-ms": 1_000, "retry-ms": 1_000, "delay-ms": 5, trouble: 100_000 };
-};
+}
 
 /**
  * In each view and phase, every replica hears only some of the others, but usually a quorum. So replicas make progress with different
@@ -53,30 +40,11 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
   const random = new Random(seed, "views");
   const { replicasFor, quorums, clientRules } = protocolNamed(pins.protocol ?? "hotstuff");
   const f = pins.f ?? 1;
-  // If clients ask only the leader, the leader stays until something fails. Such a protocol needs requests all the time to change views.
+  // If clients ask only the leader, the leader is stable: it stays until something fails. Only requests then cause view changes.
   const isStable = clientRules(quorums(replicasFor(f), f), "ordered").asks !== "all";
-  // Clients often retry early, because a restarted replica, or the backup of a stable leader, learns of requests only from retries.
+  // Clients often retry early, because a restarted replica or a stable leader's backup learns of requests only from retries.
   const retryMs = new Random(seed, "retries in views").chance(isStable ? 0.9 : 0.4) ? (isStable ? 50 : 20) : 1_000;
-  const cluster = {
-    f,
-    replicas: replicasFor(f),
-    clients: 4,
-    checkpoint: 8,
-    pipeline: 4,
-    batch: 1,
-    window: 4,
-    "retry-ms": retryMs,
-  };
-  const workload = {
-    service: "kv",
-    requests: isStable ? 24 : 16,
-    bursts: 0,
-    keys: 5,
-    values: 0,
-    gets: 0.25,
-    "value-bytes": 0,
-    steps: 0,
-  };
+  const size = { f, replicas: replicasFor(f), requests: isStable ? 24 : 16, "retry-ms": retryMs };
   const links = {
     // Requests arrive in different orders, so correct leaders propose different batches.
     "delay-ms": 2,
@@ -86,16 +54,8 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
     reorder: random.chance(0.5),
   };
   const lies = { liars: f, behaviour: random.pick(isStable ? [...LIES, ...LIES_TO_NEXT_LEADERS] : LIES) };
-  const limits = {
-    reads: "ordered",
-    compact: true,
-    "batch-bytes": 8_192,
-    "answer-bytes": 1 << 20,
-    digests: 200,
-    healed: "few",
-  } as const;
   const isLong = random.chance(0.1);
-  const usual = { ...CALM, scene: "none", ...cluster, ...workload, ...links, ...lies, ...limits } as const;
+  const usual = { ...CALM, ...CLUSTER, ...WORKLOAD, ...LIMITS, ...size, ...links, ...lies };
   const plan = randomPlan(seed, { ...usual, ...(isLong && long(random)), ...pins });
   if (isLong) return plan;
   const lastLies = isStable ? [...LAST_LIES, ...LAST_LIES_OF_LEADERS] : LAST_LIES;
@@ -120,7 +80,7 @@ function preferences({ clients, replicas }: Plan, random: Random): readonly Acti
   return range(clients).flatMap((client) => at(0, cutClient(client, ...some())));
 }
 
-/** Half of the requests come `haste` times earlier, to keep replicas busy. A quarter come so late that they are in progress at the heal. */
+/** Half of the requests come `haste` times earlier, to keep replicas busy. A quarter are still in progress when the faults end. */
 function retimed({ actions, heal, settings }: Plan, haste: number): readonly Action[] {
   return actions.map((each, index) => {
     if (each.kind !== "submit" || index % 4 === 1) return each;
@@ -130,7 +90,6 @@ function retimed({ actions, heal, settings }: Plan, haste: number): readonly Act
   });
 }
 
-/** What gets lost in each view. `phases` are the proposal and the votes, in order. */
 function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: boolean): readonly Action[] {
   const all = range(replicas);
   const lying = liars.map(({ replica }) => replica);
@@ -145,14 +104,12 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
   let isLocked = false;
   /** The only correct replica that knows what a quorum agreed to in the previous view, or null. */
   let witness: number | null = null;
-  return Array.from({ length: VIEWS }, (_, view) => {
+  return range(VIEWS).flatMap((view) => {
     const one = random.pick(correct);
-    const lose = (message: string, from: readonly number[], to: readonly number[]): Action => {
-      return { at: 0, kind: "lose", message, from, to, view };
-    };
-    // Each replica in `to` misses one correct vote. It still hears a quorum, but that quorum is unanimous only if the liars vote the same way.
-    const missing = (votes: string, to: readonly number[]) => to.map((id) => lose(votes, [random.pick(othersOf(id))], [id]));
-    // Hides the last votes from the liars. Otherwise, they would often learn a decision first, and then say nothing more about it.
+    const lose = (message: string, from: Ids, to: Ids): Action => ({ at: 0, kind: "lose", message, from, to, view });
+    // Each replica in `to` misses one correct vote. Its quorum is then unanimous only if the liars vote the same way.
+    const missing = (votes: string, to: Ids) => to.map((id) => lose(votes, [random.pick(othersOf(id))], [id]));
+    // Hides the last votes from the liars. Otherwise, liars would often learn a decision first, and then say no more about it.
     const unaware = () => (hasTwoVotes && random.chance(0.7) ? [lose(lastVotes, othersOf(random.pick(correct)), lying)] : []);
     const divided = () => [...missing(lastVotes, correct), ...unaware()];
     const decidedByOne = () => [...missing(lastVotes, othersOf(one)), ...unaware()];
@@ -162,7 +119,7 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
       ...(random.chance(0.5) ? divided() : unaware()),
     ];
     const witnessed = () => {
-      // The witness must not be the next leader, because the witness is usually cut off in the next view. Most leaders take turns.
+      // The witness is usually cut off in the next view, so it must not lead that view. Most leaders take turns.
       witness = random.pick(othersOf((view + 1) % replicas));
       return [lose(firstVotes, all, othersOf(witness)), ...(random.chance(0.8) ? [lose(firstVotes, all, lying)] : [])];
     };
@@ -173,7 +130,7 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
     const isSilent = isLocked && random.chance(0.3);
     const absent = witness;
     witness = null;
-    // Cut off the witness for this view. The other replicas then agree on another batch before they hear of the witness's batch.
+    // Cut off the witness, so that the others agree on another batch before they hear of the witness's batch.
     if (absent !== null && random.chance(0.8)) {
       const unheard = random.chance(0.5) ? [lose(lastVotes, all, correct)] : missing(lastVotes, othersOf(absent));
       return [lose(ANY_MESSAGE, [absent], all), lose(ANY_MESSAGE, all, [absent]), ...unheard];
@@ -185,31 +142,29 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
       : random.pick([...(isStable ? [divided, alone] : [whole, divided, noProposal, alone]), ...kinds]);
     isLocked = isSilent || kinds.includes(kind);
     return kind();
-  }).flat();
+  });
 }
 
-/** Often cuts off the first replica that executes a batch, so that no other replica learns from it that the batch is final. */
+/** Often cuts off the first replica that executes a batch, before the others learn that the batch is final. */
 function isolations(random: Random): readonly Action[] {
   const share = random.pick([0, 0.3, 0.6]);
-  return Array.from({ length: VIEWS }, (_, index) => index + 1)
+  return range(VIEWS)
     .filter(() => random.chance(share))
-    .map((seq) => ({ at: 0, kind: "isolate", seq, ms: random.pick([50, 200, 800]) }));
+    .map((index) => ({ at: 0, kind: "isolate", seq: index + 1, ms: random.pick([50, 200, 800]) }));
 }
 
-/** The liars change their behaviour just before the network heals. */
 function change({ liars, heal }: Plan, behaviour: string): readonly Action[] {
   return liars.flatMap(({ replica }) => at(Math.max(0, heal.at - 1), lie(replica, behaviour)));
 }
 
-/** One replica or all of them restart at once, often in the middle of a view. */
 function restarts({ replicas, heal }: Plan, random: Random): readonly Action[] {
   const all = range(replicas);
   const last = Math.max(0, heal.at - 2);
-  return Array.from({ length: random.pick([0, 0, 4, 12]) }, (_, index) => {
-    // Often restart all replicas just before the heal, to check that their disks contain everything that they need to continue.
+  return range(random.pick([0, 0, 4, 12])).flatMap((index) => {
+    // A restart of all replicas just before the faults end checks that their disks contain enough to continue.
     const isLast = index === 0 && random.chance(0.5);
     const time = isLast ? last : random.below(last);
     const struck = isLast || random.chance(0.5) ? all : [random.pick(all)];
     return struck.flatMap((replica) => [...at(time, kill(replica)), ...at(time + 1, restart(replica))]);
-  }).flat();
+  });
 }

@@ -5,7 +5,6 @@ import { examplesOf } from "./service.js";
 
 export type Work = { readonly operations: readonly string[]; readonly readOnly: boolean };
 
-/** A limit of the simulated cluster. It is low enough that some requests reach it. */
 export const OPERATION_BYTES_MAX = 1_024;
 
 /** The largest kv request that a replica accepts. */
@@ -14,7 +13,7 @@ export function largestWork(batchBytesMax: number): readonly string[] {
   return Array.from({ length: count }, (_, key) => `set large${key} `.padEnd(OPERATION_BYTES_MAX, "x"));
 }
 
-/** `number` is unique to the request. In the kv service, all keys in the request begin with `prefix`. */
+/** `number` is unique to the request. In kv, all its keys begin with `prefix`. */
 export function nextWork(options: PlanOptions, random: Random, number: number, prefix: string): Work {
   const one = () => operation(options, random, number, prefix);
   const first = one();
@@ -28,7 +27,6 @@ export function nextWork(options: PlanOptions, random: Random, number: number, p
   return { operations: [first, ...more].map((each) => each.operation), readOnly: false };
 }
 
-/** Returns a request that tests whether a cluster still makes progress. */
 export function freshWork(service: string, client: number): Work {
   if (isOwnModule(service)) return { operations: examplesOf(service).slice(0, 1), readOnly: false };
   const operation = { bank: `open healed${client} 1`, counter: "add 1" }[service] ?? `set healed${client} yes`;

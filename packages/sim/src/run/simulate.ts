@@ -16,7 +16,7 @@ import { World } from "../world/world.js";
 export type SimulationReport = Readonly<ReturnType<typeof simulate>>;
 export type SimulationStats = SimulationReport["stats"];
 
-/** Stops at the first violation. It is faster without `onEvent`. @throws RangeError if the plan names anything unknown */
+/** Stops at the first violation. Faster without `onEvent`. @throws RangeError if the plan names anything unknown */
 export function simulate(
   plan: Plan,
   onEvent: ((event: TraceEvent) => void) | null = null,
@@ -48,18 +48,16 @@ export function simulate(
   const stats = {
     simulatedMs,
     delivered,
-    /** The highest sequence number that a replica executed. */
     executed,
     answered: clients.reduce((sum, { answered }) => sum + answered, 0),
-    /** The highest view that a replica entered or executed in. Executions count because some protocols don't report when they enter a view. */
+    /** Includes the views of executions, because some protocols don't report when they enter a view. */
     view,
     crashes: replicas.reduce((sum, { crashes }) => sum + crashes, 0),
     transfers: replicas.reduce((sum, { transfers }) => sum + transfers, 0),
-    /** Number of inputs to which a liar reacted differently from an honest replica. */
     lies: replicas.reduce((sum, { lies }) => sum + lies, 0),
     clientLies: clients.reduce((sum, { lies }) => sum + lies, 0),
   };
-  // If `undecided` is true, the budget ran out before the linearizability check finished. All other checks are complete.
+  // `undecided`: the linearizability check ran out of steps.
   return { plan, violation, undecided: history.undecided, stats, situations: [...coverage.situations] };
 }
 
@@ -68,14 +66,13 @@ export function whyDifferent(plan: Plan): string | null {
   return simProtocolNamed(plan.protocol).whyDifferent?.(() => void simulate(plan)) ?? null;
 }
 
-/** Reports a run that used up its budget of messages. The other rules can't judge such a run, because it did not end. */
+/** The other rules can't judge a run that used up its messages, because that run did not end. */
 function tooManyMessages({ delivered, messagesMax, scheduler }: World): Violation | null {
   if (delivered < messagesMax) return null;
   const what = `the run did not end: the cluster exchanged ${delivered} messages within ${Math.round(scheduler.now)} ms of virtual time.`;
   return { checker: "message-budget", at: scheduler.now, what, replicas: [], seq: null };
 }
 
-/** What a replica is doing after each of these events. */
 const DOING: Partial<Record<TraceEvent["kind"], string>> = {
   "view-change-started": "changing the view",
   abstaining: "recovering",
@@ -84,7 +81,7 @@ const DOING: Partial<Record<TraceEvent["kind"], string>> = {
   "votes-again": "at work",
 };
 
-/** Collects the situations in which replicas rejected messages. A hunt tries to reach the rare situations more often. */
+/** Collects the situations in which replicas dropped messages (see plan/steering.ts). */
 export function coverageOf(plan: Plan) {
   const situations = new Set<string>();
   const liars = lyingReplicas(plan).map((replica) => `replica ${replica}`);
@@ -107,10 +104,9 @@ export function reasonIn(situation: string): string {
   return situation.slice(0, situation.indexOf(":"));
 }
 
-/** Maximum number of operations to try per run. This is enough, because the history of a single run is short. */
+/** For the linearizability check. The history of a single run is short. */
 const STEPS_MAX = 500_000;
 
-/** Checks at the end of a run whether the answers to correct clients are linearizable. */
 export function historyCheck(plan: Plan) {
   const service = operated(serviceOf(plan), Number.POSITIVE_INFINITY);
   const liars = lyingReplicas(plan);

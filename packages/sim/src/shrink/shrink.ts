@@ -1,12 +1,11 @@
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "../checkers/checker.js";
-import { ascending, range } from "../collections.js";
-import { type Action, type Heal, lyingReplicas, NO_FAULTS, type Plan, type PlanSettings } from "../plan/plan.js";
+import { ascending, range, without } from "../collections.js";
+import { type Action, type Heal, type Ids, lyingReplicas, NO_FAULTS, type Plan, type PlanSettings } from "../plan/plan.js";
 
 export interface ShrinkStep {
   readonly candidate: Plan;
   readonly best: Plan;
-  /** Number of runs before this one. */
   readonly runs: number;
 }
 
@@ -14,14 +13,11 @@ export interface Shrunk {
   readonly plan: Plan;
   readonly violation: Violation;
   readonly runs: number;
-  /** True if no further step makes the plan smaller. False if the search ran out of runs first. */
+  /** False if the search ran out of runs while smaller plans were still untried. */
   readonly minimal: boolean;
 }
 
-/**
- * Searches for the smallest plan that still makes the same checker report a violation. The caller runs each candidate plan, and
- * then passes the resulting violation, or null, to `next`.
- */
+/** Searches for the smallest plan that breaks the same rule. The caller runs each candidate, and gives its violation to `next`. */
 export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number): Generator<ShrinkStep, Shrunk, Violation | null> {
   const best = { plan, violation };
   let runs = 0;
@@ -33,7 +29,6 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number):
     for (const pass of passesFor(best.violation)) {
       for (const candidate of pass(best)) {
         const key = JSON.stringify(candidate);
-        // The same plan gives the same result, so no plan runs twice.
         if (seen.has(key) || !isAllowed(candidate)) continue;
         if (runs >= runsMax) return { ...best, runs, minimal: false };
         seen.add(key);
@@ -49,12 +44,12 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number):
   }
 }
 
-/** Conflicting certificates can break agreement. So broken agreement, which is easier to understand, also counts if `sought` is about them. */
+/** Broken agreement is easier to understand than the conflicting certificates that cause it. So the search can switch to it. */
 function isSameViolation(sought: Violation, found: Violation): boolean {
   return found.checker === sought.checker || (sought.checker === "certificates" && found.checker === "agreement");
 }
 
-/** Yields smaller plans than `best.plan`. Each one that still fails becomes `best.plan` before the pass continues. */
+/** Yields smaller plans. A plan that still fails becomes `best.plan` before the pass continues. */
 type Pass = (best: Best) => Iterable<Plan>;
 
 type Best = { readonly plan: Plan };
@@ -62,7 +57,6 @@ type Best = { readonly plan: Plan };
 /** The passes that make the plan easiest to read come first. */
 function passesFor({ checker, at }: Violation): readonly Pass[] {
   return [
-    // Removes everything after the violation.
     ({ plan }) => [{ ...plan, actions: plan.actions.filter((action) => action.at <= at) }],
     (best) => fewer(best, "actions"),
     fewerReplicas,
@@ -71,16 +65,14 @@ function passesFor({ checker, at }: Violation): readonly Pass[] {
     calmerNetwork,
     plainerSettings,
     plainerHeal,
-    ...(checker === "liveness" ? [] : [oneAtATime]),
+    // These settings slow the cluster down, and that alone can violate liveness.
+    (best) => (checker === "liveness" ? [] : eachSetting(best, ONE_AT_A_TIME)),
     plainerActions,
     shorterTime,
   ];
 }
 
-/**
- * Delta debugging: tries to remove large chunks first, and then smaller and smaller ones. Starts at the end of the list, because
- * later items can depend on earlier ones. `list` returns the list in the best plan, and `planWith` returns that plan with another list.
- */
+/** Delta debugging: removes smaller and smaller chunks. Starts at the end, because later items can depend on earlier ones. */
 function* withoutSome<T>(list: () => readonly T[], planWith: (items: readonly T[]) => Plan, least = 0): Iterable<Plan> {
   for (let size = list().length; size >= 1; size = Math.floor(size / 2)) {
     for (let end = list().length; end > 0; end -= size) {
@@ -106,9 +98,7 @@ function fewer(best: Best, name: "actions" | "liars" | "lyingClients"): Iterable
 function* plainerActions(best: Best): Iterable<Plan> {
   for (const index of best.plan.actions.keys()) {
     const action = () => best.plan.actions[index] as Action;
-    const planWith = (change: object): Plan => {
-      return { ...best.plan, actions: best.plan.actions.with(index, { ...action(), ...change }) };
-    };
+    const planWith = (change: object) => ({ ...best.plan, actions: best.plan.actions.with(index, { ...action(), ...change }) });
     for (const name of ["operations", "from", "to", "replicas"] as const) {
       const list = () => (action() as Partial<Record<typeof name, readonly unknown[]>>)[name] ?? [];
       yield* withoutSome(list, (items) => planWith({ [name]: items }), 1);
@@ -132,16 +122,19 @@ function* calmerNetwork(best: Best): Iterable<Plan> {
   for (const change of changes) yield { ...best.plan, network: { ...best.plan.network, ...change } };
 }
 
+const PLAIN = { reads: "ordered", compact: true, digestsPerStep: 200 } as const;
+const USUAL_LIMITS = { answerBytesMax: 1 << 20, batchBytesMax: 8_192, operationSteps: 0 };
+const ONE_AT_A_TIME = { pipelineDepth: 1, batchOperationsMax: 1, clientWindow: 1, checkpointInterval: 128 };
+
 function* plainerSettings(best: Best): Iterable<Plan> {
   const clockRates = () => best.plan.settings.clockRates;
-  yield withSettings(best, { clockRates: clockRates().map(() => 1) });
-  for (const replica of clockRates().keys()) yield withSettings(best, { clockRates: clockRates().with(replica, 1) });
-  yield withSettings(best, { reads: "ordered" });
-  yield withSettings(best, { compact: true });
-  yield withSettings(best, { digestsPerStep: 200 });
-  yield withSettings(best, { answerBytesMax: 1 << 20 });
-  yield withSettings(best, { batchBytesMax: 8_192 });
-  yield withSettings(best, { operationSteps: 0 });
+  yield* eachSetting(best, { clockRates: clockRates().map(() => 1) });
+  for (const replica of clockRates().keys()) yield* eachSetting(best, { clockRates: clockRates().with(replica, 1) });
+  yield* eachSetting(best, { ...PLAIN, ...USUAL_LIMITS });
+}
+
+function* eachSetting(best: Best, some: Partial<PlanSettings>): Iterable<Plan> {
+  for (const [name, value] of Object.entries(some)) yield { ...best.plan, settings: { ...best.plan.settings, [name]: value } };
 }
 
 function* plainerHeal(best: Best): Iterable<Plan> {
@@ -156,19 +149,7 @@ function* plainerHeal(best: Best): Iterable<Plan> {
   }
 }
 
-/** Not used for liveness violations, because these settings slow the cluster down, and that alone can violate liveness. */
-function* oneAtATime(best: Best): Iterable<Plan> {
-  yield withSettings(best, { pipelineDepth: 1 });
-  yield withSettings(best, { batchOperationsMax: 1 });
-  yield withSettings(best, { clientWindow: 1 });
-  yield withSettings(best, { checkpointInterval: 128 });
-}
-
-function withSettings({ plan }: Best, some: Partial<PlanSettings>): Plan {
-  return { ...plan, settings: { ...plan.settings, ...some } };
-}
-
-/** Shortens the run, but not the time allowed after the heal. Even a cluster without faults might need that time. */
+/** Keeps the time for the recovery, because even a cluster without faults might need that time. */
 function* shorterTime(best: Best): Iterable<Plan> {
   const { actions, heal } = best.plan;
   const last = actions.at(-1)?.at ?? 0;
@@ -190,7 +171,7 @@ function* shorterTime(best: Best): Iterable<Plan> {
   yield* firstOf(best, rounded);
 }
 
-/** `time` must preserve the order of the actions. Its `index` is the action's index, or the number of actions for the heal. */
+/** `time` must preserve the order. The end of the faults has the index after the last action. */
 function atTimes(plan: Plan, time: (at: number, index: number) => number): Plan {
   return {
     ...plan,
@@ -201,7 +182,7 @@ function atTimes(plan: Plan, time: (at: number, index: number) => number): Plan 
 
 function* fewerLiars(best: Best): Iterable<Plan> {
   yield* fewer(best, "liars");
-  for (const copy of [...best.plan.twins.keys()].reverse()) yield without(best.plan, [best.plan.replicas + copy]);
+  for (const copy of [...best.plan.twins.keys()].reverse()) yield withoutProcesses(best.plan, [best.plan.replicas + copy]);
   yield* fewer(best, "lyingClients");
   // A silent liar is the easiest one to understand.
   for (const [index, { replica }] of best.plan.liars.entries())
@@ -213,7 +194,7 @@ function* fewerClients(best: Best): Iterable<Plan> {
     if (best.plan.clients > 1) yield withoutClient(best.plan, client);
 }
 
-/** First reduces f together with the number of replicas. Then removes other replicas that the protocol does not need. */
+/** First lowers f together with the number of replicas. Then removes spare replicas. */
 function* fewerReplicas(best: Best): Iterable<Plan> {
   for (let before: Plan | null = null; before !== best.plan && best.plan.faults > 1; ) {
     before = best.plan;
@@ -221,19 +202,19 @@ function* fewerReplicas(best: Best): Iterable<Plan> {
   }
   const { replicasFor } = protocolNamed(best.plan.protocol);
   for (let replica = best.plan.replicas - 1; replica >= 0; replica--)
-    if (best.plan.replicas > replicasFor(best.plan.faults)) yield withoutReplicas(best.plan, [replica]);
+    if (best.plan.replicas > replicasFor(best.plan.faults)) yield withoutProcesses(best.plan, [replica]);
 }
 
-/** Returns candidates in which f is one lower. They differ in which replica is the next primary, and in how many liars remain. */
+/** The candidates differ in which replica is the next primary, and in how many liars remain. */
 function withoutOneFault(plan: Plan): Plan[] {
   const goes = Math.floor((plan.replicas - 1) / plan.faults);
   const liars = lyingReplicas(plan);
-  const honest = range(plan.replicas).filter((replica) => !liars.includes(replica));
-  const ends = (ids: readonly number[], count: number) => [ids.slice(ids.length - count), ids.slice(0, count)];
+  const honest = without(range(plan.replicas), ...liars);
+  const ends = (ids: Ids, count: number) => [ids.slice(ids.length - count), ids.slice(0, count)];
   return [1, 0, 2, 3]
     .filter((lying) => lying <= liars.length && lying <= goes && goes - lying <= honest.length)
     .flatMap((lying) => ends(liars, lying).flatMap((some) => ends(honest, goes - lying).map((others) => [...some, ...others])))
-    .map((gone) => withoutReplicas({ ...plan, faults: plan.faults - 1 }, gone));
+    .map((gone) => withoutProcesses({ ...plan, faults: plan.faults - 1 }, gone));
 }
 
 function isWithinFaults(plan: Plan): boolean {
@@ -241,78 +222,73 @@ function isWithinFaults(plan: Plan): boolean {
   const faulty = new Set([...lyingReplicas(plan), ...forgetful(plan)]);
   if (faulty.size > plan.faults) return false;
   // After a `shrink` action, the smaller cluster must also tolerate the faulty replicas that remain in it.
-  const { replicasFor } = protocolNamed(plan.protocol);
+  const { replicasFor, quorums } = protocolNamed(plan.protocol);
   const isTooSmall = (action: Action) =>
     action.kind === "shrink" && [...faulty].filter((id) => id < replicasFor(action.faults)).length > action.faults;
   if (plan.actions.some(isTooSmall)) return false;
   if (trials.length === 0) return true;
   // In each trial, one more replica of the core is down or has lost its disk.
   const stillFaulty = [...faulty].filter((id) => !core.includes(id)).length;
-  return stillFaulty < plan.faults && core.length > protocolNamed(plan.protocol).quorums(plan.replicas, plan.faults).quorum;
+  return stillFaulty < plan.faults && core.length > quorums(plan.replicas, plan.faults).quorum;
 }
 
 function forgetful(plan: Plan): number[] {
   return plan.actions.flatMap((action) => (action.kind === "wipe" || action.kind === "damage" ? [action.replica] : []));
 }
 
-/** Removes these replicas and their second copies. `plan.faults` must already have its new value. */
-function withoutReplicas(plan: Plan, gone: readonly number[]): Plan {
+/** Also removes the second copies of twins that are `gone`. `plan.faults` must already have its new value. */
+function withoutProcesses(plan: Plan, gone: Ids): Plan {
   const copies = plan.twins.flatMap((twin, index) => (gone.includes(twin) ? [plan.replicas + index] : []));
-  return without(plan, [...gone, ...copies]);
-}
-
-/** Removes these processes, and renumbers the others. The second copy of a twin is a process of its own. */
-function without(plan: Plan, gone: readonly number[]): Plan {
-  const stay = range(plan.replicas + plan.twins.length).filter((process) => !gone.includes(process));
-  const move = (ids: readonly number[]) => ids.map((id) => stay.indexOf(id)).filter((id) => id !== -1);
+  const stay = without(range(plan.replicas + plan.twins.length), ...gone, ...copies);
+  const move = (ids: Ids) => renumbered(ids, stay);
+  const moved = <T extends object>(items: readonly T[]) => renumberedIn(items, REPLICA_FIELDS, stay);
   const replicas = stay.filter((process) => process < plan.replicas);
   const { core, deaf, trials, ...heal } = plan.heal;
   const smaller: Plan = {
     ...plan,
     replicas: replicas.length,
     settings: { ...plan.settings, clockRates: replicas.map((replica) => plan.settings.clockRates[replica] ?? 1) },
-    liars: moved(plan.liars, move),
+    liars: moved(plan.liars),
     twins: move(plan.twins.filter((_, index) => stay.includes(plan.replicas + index))),
-    actions: moved(plan.actions, move),
-    heal: { ...heal, core: move(core), ...(deaf && { deaf: move(deaf) }), ...(trials && { trials: moved(trials, move) }) },
+    actions: moved(plan.actions),
+    heal: { ...heal, core: move(core), ...(deaf && { deaf: move(deaf) }), ...(trials && { trials: moved(trials) }) },
   };
-  // If the core is empty, the cluster does not have to make progress after the heal. A smaller plan must not change this.
+  // An empty core means that the cluster need not make progress. A smaller plan must not change that.
   return core.length === 0 ? smaller : { ...smaller, heal: { ...smaller.heal, core: coreOf(smaller) } };
 }
 
-/** Renumbers the replicas in actions, trials or liars. Leaves out the items whose replicas are all gone. */
-function moved<T extends object>(items: readonly T[], move: (ids: readonly number[]) => number[]): T[] {
+function withoutClient(plan: Plan, gone: number): Plan {
+  const stay = without(range(plan.clients), gone);
+  const lyingClients = renumberedIn(plan.lyingClients, ["client"], stay);
+  return { ...plan, clients: stay.length, lyingClients, actions: renumberedIn(plan.actions, ["client"], stay) };
+}
+
+const REPLICA_FIELDS = ["replica", "from", "to", "replicas", "accomplices"];
+
+const renumbered = (ids: Ids, stay: Ids) => ids.map((id) => stay.indexOf(id)).filter((id) => id !== -1);
+
+/** Leaves out an item if all ids in one of its `fields` are gone. But a liar needs no accomplices. */
+function renumberedIn<T extends object>(items: readonly T[], fields: readonly string[], stay: Ids): T[] {
   return items.flatMap((item) => {
     const changed = Object.fromEntries(Object.entries(item));
-    for (const [name, value] of Object.entries(item)) {
-      if (!["replica", "from", "to", "replicas", "accomplices"].includes(name)) continue;
-      const ids = move([value].flat());
+    for (const name of fields.filter((each) => each in item)) {
+      const ids = renumbered([changed[name]].flat(), stay);
       if (ids.length === 0 && name !== "accomplices") return [];
-      changed[name] = name === "replica" ? ids[0] : ids;
+      changed[name] = Array.isArray(changed[name]) ? ids : ids[0];
     }
     return changed as T;
   });
 }
 
-/** Adds replicas to the remaining core until it is a quorum. Adds honest replicas first. */
+/** Fills up the core until it is a quorum, with honest replicas first. */
 function coreOf(plan: Plan): number[] {
   const { core } = plan.heal;
   const { quorums, toleratesLies } = protocolNamed(plan.protocol);
   const liars = lyingReplicas(plan);
-  // If the protocol doesn't tolerate lies, never add a replica that lost its disk. In a user's own protocol, it never votes again.
+  // In a user's own protocol that doesn't tolerate lies, a replica that lost its disk never votes again.
   const lost = toleratesLies ? [] : forgetful(plan);
-  const others = range(plan.replicas)
-    .filter((id) => !core.includes(id) && !lost.includes(id))
-    .sort((a, b) => Number(liars.includes(a)) - Number(liars.includes(b)));
+  const others = without(range(plan.replicas), ...core, ...lost);
+  others.sort((a, b) => Number(liars.includes(a)) - Number(liars.includes(b)));
   const missing = Math.max(0, quorums(plan.replicas, plan.faults).quorum - core.length);
   return ascending([...core, ...others.slice(0, missing)]);
-}
-
-function withoutClient(plan: Plan, gone: number): Plan {
-  const others = <T extends object>(items: readonly T[]): T[] =>
-    items.flatMap((item) => {
-      if (!("client" in item) || Number(item.client) < gone) return [item];
-      return item.client === gone ? [] : [{ ...item, client: Number(item.client) - 1 }];
-    });
-  return { ...plan, clients: plan.clients - 1, lyingClients: others(plan.lyingClients), actions: others(plan.actions) };
 }

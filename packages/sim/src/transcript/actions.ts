@@ -4,7 +4,7 @@ import { at, deedsOf } from "../plan/deeds.js";
 import { type Action, type Deed, type Heal, MISLAID, MOMENTS, PARTS, type Trial } from "../plan/plan.js";
 import { clipped, counted, idList, readIds, readNumber, readQuoted, readWhole, Unreadable } from "./text.js";
 
-/** The sentence for each action, used both to write and to read it. `FIELDS` defines the words in braces. Old transcripts must stay valid. */
+/** Used to write and to read each action. `FIELDS` defines the words in braces. Old transcripts must stay valid. */
 const SENTENCES: Readonly<Record<Exclude<Deed["kind"], "impair">, string>> = {
   submit: "client {client} {readOnly} {operations}",
   crash: "kill {replica}{effects}{torn}",
@@ -79,7 +79,7 @@ const FIELDS: Readonly<Record<string, Field>> = {
 
 const BRACES = /\{(\w+)\}/g;
 
-/** Writes a deed in the words of the command line (faults.ts) if they can express it, and otherwise with `SENTENCES`. */
+/** Prefers the words of the command line (faults.ts). */
 export function writeDeed(deed: Deed): string {
   if (deed.kind === "impair" || (deed.kind === "cut" && deed.partition !== true))
     return faultText({ impairment: CUT, ...deed, kind: "link", oneWay: true });
@@ -134,7 +134,7 @@ function readTrials(text: string): readonly Trial[] {
   });
 }
 
-/** Reads one line of the script, which begins with a time. A fault such as a partition becomes several actions. @throws Unreadable */
+/** A fault such as a partition becomes several actions. @throws Unreadable */
 export function readTimed(text: string, replicas: number): { readonly actions: readonly Action[] } | { readonly heal: Heal } {
   const timed = /^(\S+) ms +(.*)$/s.exec(text);
   if (timed === null) throw new Unreadable(`an action must begin with its time, such as 1200 ms, got "${clipped(text)}"`);

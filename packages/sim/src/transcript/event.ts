@@ -2,12 +2,13 @@ import { type Happening, happeningText, type TraceEvent } from "@bft/core";
 import { isHosted, wordsOf } from "@bft/core/protocols";
 import { simProtocolNamed } from "../protocols/registry.js";
 
-/** Formats an event as one line without control characters. */
+/** The line has no control characters. */
 export function formatEvent(event: TraceEvent, text = happeningText(event)): string {
-  return `${timeText(event.at).padStart(9)} ms  ${actor(event).padEnd(10)}  ${text}`;
+  const time = String(Math.round(event.at * 1000) / 1000);
+  return `${time.padStart(9)} ms  ${actor(event).padEnd(10)}  ${text}`;
 }
 
-/** Returns a function that formats an event in the words of this protocol. That function returns null for events that the protocol omits. */
+/** Formats events in the words of this protocol. The result is null for events that the protocol omits. */
 export function formatterFor(protocol: string): (event: TraceEvent) => string | null {
   const { textOf = happeningText } = simProtocolNamed(protocol);
   return (event) => {
@@ -19,33 +20,19 @@ export function formatterFor(protocol: string): (event: TraceEvent) => string | 
 /** A message that a replica sends or receives, in a line of `formatEvent`. */
 const MESSAGE = /^(.*? ms {2}replica \d+ +(?:to [\d, ]+: |receives ))([a-z-]+)/;
 
-/** Returns the line with the protocol's own name for the message, such as `vote`. Traces have the same few names for all protocols. */
+/** Traces have the same message names for all protocols. Returns the line with the protocol's own name, such as `vote`. */
 export function inWordsOf(protocol: string, line: string): string {
   if (!isHosted(protocol)) return line;
   const names: Readonly<Record<string, string | undefined>> = wordsOf(protocol).messages;
   return line.replace(MESSAGE, (_, before: string, name: string) => before + (names[name] ?? name));
 }
 
-/** Events that don't belong in a transcript. */
-const UNIMPORTANT = new Set<string>([
-  "delivered",
-  "lost",
-  "took",
-  "relayed",
-  "timer-fired",
-  "dropped",
-  "retained",
-  "replied",
-  "wrote",
-]);
+const TRANSIT = ["delivered", "lost", "took", "relayed", "dropped"];
+const UNIMPORTANT = new Set([...TRANSIT, "timer-fired", "retained", "replied", "wrote"]);
 
 /** True for a replica's decision or vote, something that a client sees, or a fault. */
 export function isImportant(event: TraceEvent): boolean {
   return event.kind === "sent" ? event.statement.kind !== "other" : !UNIMPORTANT.has(event.kind);
-}
-
-function timeText(at: number): string {
-  return String(Math.round(at * 1000) / 1000);
 }
 
 function actor(event: Happening): string {

@@ -4,10 +4,10 @@ import { clipped, idList, readIds, readNumber, readWhole, Unreadable } from "./t
 /** A `name: value` line at the top of a transcript. */
 export interface Setting {
   readonly name: string;
-  /** A transcript omits the setting if it has this value. The value also applies to transcripts of earlier releases, which lack the setting. */
-  readonly usual?: string;
+  /** The value if the line is missing, as in transcripts of earlier releases. */
+  readonly usual?: string | undefined;
   write(plan: Plan): string;
-  /** Returns the plan with this setting applied. @throws Unreadable */
+  /** @throws Unreadable */
   read(plan: Plan, text: string): Plan;
 }
 
@@ -16,7 +16,7 @@ interface Format<T> {
   readonly read: (text: string, name: string) => T;
 }
 
-/** Keeps an untrusted file from using up all memory. A laptop cannot simulate this many replicas or clients anyway. */
+/** Keeps an untrusted file from using up all memory. */
 export const COUNT_MAX = 1000;
 
 const whole: Format<number> = { write: String, read: readWhole };
@@ -25,23 +25,28 @@ const milliseconds: Format<number> = {
   write: (ms) => `${ms} ms`,
   read: (text, name) => readNumber(match(/^(\S+) ms$/, text, `${name} must be a time such as 20 ms`)[0], name),
 };
-const word: Format<string> = { write: String, read: (text, name) => match(/^(\S{1,100})$/, text, `${name} must be one word`)[0] };
-/** The name of a protocol can be a command, such as `python3 replica.py`. */
-const words: Format<string> = {
+const matching = (pattern: RegExp, what: string): Format<string> => ({
   write: String,
-  read: (text, name) => match(/^(\S.{0,299})$/, text, `${name} must be a name or a path`)[0],
-};
-const yesNo: Format<boolean> = {
-  write: (value) => (value ? "yes" : "no"),
-  read: (text, name) => oneOf(["yes", "no"], text, name) === "yes",
-};
+  read: (text, name) => match(pattern, text, `${name} must be ${what}`)[0],
+});
+const yesNo = choice({ yes: true, no: false });
 const share = within(readNumber, 0, 1, "a number ");
 const count = (min: number) => within(readWhole, min, COUNT_MAX);
-const reads: Format<"ordered" | "fast"> = { write: String, read: (text, name) => oneOf(["ordered", "fast"], text, name) };
 const rates: Format<readonly number[]> = {
   write: (values) => values.join(" "),
   read: (text, name) => text.split(" ").map((rate) => readNumber(rate, name)),
 };
+
+function choice<const T>(values: Readonly<Record<string, T>>): Format<T> {
+  const words = Object.keys(values);
+  return {
+    write: (value) => String(words.find((word) => values[word] === value)),
+    read(text, name) {
+      if (words.includes(text)) return values[text] as T;
+      throw new Unreadable(`${name} must be ${words.join(" or ")}, got "${clipped(text)}"`);
+    },
+  };
+}
 
 function within(read: Format<number>["read"], min: number, max: number, what = ""): Format<number> {
   return {
@@ -56,7 +61,6 @@ function within(read: Format<number>["read"], min: number, max: number, what = "
 
 type Liar<K extends "replica" | "client"> = { readonly [key in K]: number } & { readonly behaviour: string };
 
-/** Ids with their behaviours, for example `1 collude, 3 silent`. */
 function liars<K extends "replica" | "client">(role: K): Format<readonly Liar<K>[]> {
   return {
     write: (all) => all.map((liar) => `${liar[role]} ${liar.behaviour}`).join(", ") || "none",
@@ -78,28 +82,26 @@ function ofPlan<K extends keyof Plan>(name: string, key: K, format: Format<Plan[
 }
 
 function ofGroup<G extends "settings" | "network">(group: G) {
-  return <K extends keyof Plan[G]>(name: string, key: K, format: Format<Plan[G][K]>): Setting => ({
+  return <K extends keyof Plan[G]>(name: string, key: K, format: Format<Plan[G][K]>, usual?: string): Setting => ({
     name,
+    usual,
     write: (plan) => format.write(plan[group][key]),
-    read: (plan, text) => ({ ...plan, [group]: { ...plan[group], [key]: format.read(text, name) } }),
+    read(plan, text) {
+      const value = format.read(text, name);
+      return value === undefined ? plan : { ...plan, [group]: { ...plan[group], [key]: value } };
+    },
   });
 }
 
 const ofSettings = ofGroup("settings");
 const ofNetwork = ofGroup("network");
 
-/** A setting whose field is missing from the plan if it has the `usual` value. */
-function rare<K extends "auth" | "inOrder">(name: string, key: K, usual: string, other: Plan["settings"][K] & string): Setting {
-  const read = (plan: Plan, text: string) =>
-    oneOf([usual, other], text, name) === usual ? plan : { ...plan, settings: { ...plan.settings, [key]: other } };
-  return { name, usual, write: ({ settings }) => settings[key] ?? usual, read };
-}
-
-/** Covers the plan except `actions` and `heal`, which are in the script, and `network.once`. A transcript has each setting at most once. */
+/** Covers the plan except `network.once` and the script. */
 export const SETTINGS: readonly Setting[] = [
   ofPlan("seed", "seed", whole),
-  ofPlan("protocol", "protocol", words),
-  ofPlan("service", "service", word),
+  // A protocol can be a command, such as `python3 replica.py`.
+  ofPlan("protocol", "protocol", matching(/^(\S.{0,299})$/, "a name or a path")),
+  ofPlan("service", "service", matching(/^(\S{1,100})$/, "one word")),
   ofPlan("f", "faults", count(0)),
   ofPlan("replicas", "replicas", count(1)),
   ofPlan("clients", "clients", count(0)),
@@ -113,14 +115,14 @@ export const SETTINGS: readonly Setting[] = [
   ofSettings("view change timeout", "viewChangeTimeoutMs", milliseconds),
   ofSettings("status interval", "statusIntervalMs", milliseconds),
   ofSettings("client retry", "clientRetryMs", milliseconds),
-  ofSettings("reads", "reads", reads),
+  ofSettings("reads", "reads", choice({ ordered: "ordered", fast: "fast" })),
   ofSettings("compact log", "compact", yesNo),
   ofSettings("digests per step", "digestsPerStep", whole),
-  { ...ofSettings("batch bytes", "batchBytesMax", whole), usual: "8192" },
-  { ...ofSettings("operation steps", "operationSteps", whole), usual: "0" },
-  { ...ofSettings("answer bytes", "answerBytesMax", whole), usual: "1048576" },
-  rare("authentication", "auth", "signatures", "macs"),
-  rare("requests in order", "inOrder", "some", "never"),
+  ofSettings("batch bytes", "batchBytesMax", whole, "8192"),
+  ofSettings("operation steps", "operationSteps", whole, "0"),
+  ofSettings("answer bytes", "answerBytesMax", whole, "1048576"),
+  ofSettings("authentication", "auth", choice({ signatures: undefined, macs: "macs" }), "signatures"),
+  ofSettings("requests in order", "inOrder", choice({ some: undefined, never: "never" }), "some"),
   ofSettings("clock rates", "clockRates", rates),
   ofNetwork("delay from", "delayMsMin", milliseconds),
   ofNetwork("delay to", "delayMsMax", milliseconds),
@@ -128,7 +130,7 @@ export const SETTINGS: readonly Setting[] = [
   ofNetwork("late to", "lateMsMax", milliseconds),
   ofNetwork("drop", "drop", share),
   ofNetwork("duplicate", "duplicate", share),
-  { ...ofNetwork("echo", "echo", share), usual: "0" },
+  ofNetwork("echo", "echo", share, "0"),
   ofNetwork("reorder", "reorder", yesNo),
 ];
 
@@ -136,10 +138,4 @@ function match(pattern: RegExp, text: string, expected: string): [string, string
   const found = pattern.exec(text);
   if (found === null) throw new Unreadable(`${expected}, got "${clipped(text)}"`);
   return [found[1] ?? "", found[2] ?? ""];
-}
-
-function oneOf<const T extends string>(known: readonly T[], text: string, name: string): T {
-  const found = known.find((each) => each === text);
-  if (found === undefined) throw new Unreadable(`${name} must be ${known.join(" or ")}, got "${clipped(text)}"`);
-  return found;
 }

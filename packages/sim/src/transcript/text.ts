@@ -1,6 +1,6 @@
 import { quoted } from "@bft/core";
 
-/** Thrown if a part of a transcript is wrong. The parser catches this error and adds the line number. */
+/** The parser catches this error, and adds the line number. */
 export class Unreadable extends Error {
   override readonly name = "Unreadable";
 }
@@ -24,7 +24,6 @@ export function readWhole(text: string, what: string): number {
   return value;
 }
 
-/** Reads a number >= 0 in the format that `String` produces, for example 20, 0.25 or 1e-7. */
 export function readNumber(text: string, what: string): number {
   const value = /^\d+(\.\d+)?(e[+-]\d+)?$/.test(text) ? Number(text) : Number.NaN;
   if (!Number.isFinite(value)) throw new Unreadable(`${what} must be a number such as 20 or 0.5, got "${clipped(text)}"`);

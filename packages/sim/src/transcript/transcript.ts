@@ -11,21 +11,18 @@ import { clipped, Unreadable } from "./text.js";
 export interface Transcript {
   readonly purpose: string;
   readonly plan: Plan;
-  /** Name of the checker that must find a violation, or null if all checks must pass. */
+  /** The checker that must find a violation, or null if all checks must pass. */
   readonly violated: string | null;
-  /** The important events up to the violation, as `formatEvent` writes them. Null if the transcript doesn't prescribe the events. */
+  /** The lines of the important events up to the violation. Null if any events are allowed. */
   readonly trace: readonly string[] | null;
 }
 
-/** Writes a transcript as text that `parseTranscript` can read. Line breaks in the purpose become spaces. */
 export function writeTranscript({ purpose, plan, violated, trace }: Transcript): string {
   const timed = (at: number, what: string) => `${String(at).padStart(7)} ms  ${what}`;
   return [
     `purpose: ${purpose.replace(/\s+/g, " ").trim()}`,
     "",
-    ...SETTINGS.map(({ name, usual, write }) => ({ name, usual, text: write(plan) }))
-      .filter(({ usual, text }) => text !== usual)
-      .map(({ name, text }) => `${name}: ${text}`),
+    ...SETTINGS.flatMap(({ name, usual, write }) => (write(plan) === usual ? [] : `${name}: ${write(plan)}`)),
     "",
     "script:",
     ...plan.actions.map((action) => timed(action.at, writeDeed(action))),
@@ -43,7 +40,7 @@ function verdictText(violated: string | null): string {
 
 export type TracedRun = Readonly<ReturnType<typeof tracedRun>>;
 
-/** Runs a plan, and keeps its important events up to the time of the violation, even if a checker detects the violation much later. */
+/** Keeps the important events up to the time of the violation, even if a checker detects the violation much later. */
 export function tracedRun(
   plan: Plan,
   simulate: (plan: Plan, onEvent: (event: TraceEvent) => void) => SimulationReport,
@@ -68,7 +65,7 @@ export function differenceFrom({ plan, violated, trace: expected }: Transcript, 
   if (expected === null) return null;
   const shown = (line: string | undefined) => (line === undefined ? "the end" : `"${line.trim()}"`);
   for (let i = 0; i < Math.max(expected.length, trace.length); i++)
-    // Transcripts of earlier versions use the trace's generic message names, so also try the expected line in the protocol's words.
+    // Transcripts of earlier releases don't use the protocol's own names for messages.
     if (trace[i] !== expected[i] && trace[i] !== inWordsOf(plan.protocol, expected[i] ?? ""))
       return `line ${i + 1} of the trace is ${shown(trace[i])}, but the transcript expects ${shown(expected[i])}`;
   return null;
@@ -78,7 +75,7 @@ export type ParsedTranscript =
   | { readonly ok: true; readonly transcript: Transcript }
   | { readonly ok: false; readonly line: number; readonly error: string };
 
-/** Accepts any text and never throws. Ignores empty lines. Above the trace, also ignores lines that begin with #. */
+/** Never throws. Ignores empty lines. Above the trace, also ignores lines that begin with #. */
 export function parseTranscript(text: string): ParsedTranscript {
   const lines = new Lines(text);
   try {
@@ -93,7 +90,7 @@ export function parseTranscript(text: string): ParsedTranscript {
 }
 
 class Lines {
-  /** The number of the last line that was read. If there is an error, this is the line with the mistake. */
+  /** The last line that was read. Errors name this line. */
   number = 0;
   readonly #all: readonly string[];
 
@@ -157,7 +154,6 @@ function readSettings(lines: Lines): { readonly purpose: string; readonly plan: 
 }
 
 function readScript(lines: Lines, { replicas, twins, clients }: Plan): Pick<Plan, "actions" | "heal"> {
-  // In the script, the second copy of each twin has its own number.
   const processes = replicas + twins.length;
   /** Later clusters can be larger. */
   let processesMax = processes;
@@ -220,7 +216,6 @@ const REWORDED: readonly (readonly [former: RegExp, now: string])[] = [
   [/^heals; /, "the network heals; "],
 ];
 
-/** Returns the first setting that contradicts itself or another setting, or null if there is none. */
 export function settingsFault(plan: Plan): { readonly setting: string; readonly why: string } | null {
   const { replicas, clients, settings, network, liars, twins, lyingClients } = plan;
   const rates = settings.clockRates.length;

@@ -1,43 +1,28 @@
-import {
-  changesFor,
-  changesToSave,
-  type Happening,
-  type Identity,
-  type LogEntry,
-  type NamedLog,
-  type SavedCheckpoint,
-  withLossInLog,
-} from "@bft/core";
+import type { Happening, Identity, LogEntry, NamedLog, SavedCheckpoint } from "@bft/core";
+import { changesFor, changesToSave, withLossInLog } from "@bft/core";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import type { SimDisk } from "./sim-disk.js";
 
-type Tell = (happening: Happening | null) => void;
-
-/** Buffers a replica's writes until they are on its disk, and also the trace events that follow those writes. */
+/** Buffers a replica's writes until they are on its disk. The trace events that follow those writes wait too. */
 export class Journal {
+  /** Null if the replica is down, or doesn't know yet whether it is new. */
+  log: NamedLog | null = null;
   readonly #disk: SimDisk;
   readonly #describeRecord: SimProtocol["describeRecord"];
-  readonly #tell: Tell;
-  #log: NamedLog | null = null;
+  readonly #tell: (happening: Happening | null) => void;
   #identity: Identity | null = null;
   /** Entries that become durable before the next message leaves. */
   #entries: LogEntry[] = [];
-  /** The records that a user's program has asked to write, and that are not on its disk yet. Empty for other replicas. */
+  /** The records that a user's program has asked to write, until they are on its disk. */
   readonly #unwritten = new Set<Uint8Array>();
-  /** The events that happened after the first of the waiting `#entries`. */
   #untold: (Happening | null)[] = [];
   /** The latest checkpoint, until its state is saved. */
   #unsaved: SavedCheckpoint | null = null;
 
-  constructor(disk: SimDisk, describeRecord: SimProtocol["describeRecord"], tell: Tell) {
+  constructor(disk: SimDisk, describeRecord: SimProtocol["describeRecord"], tell: (happening: Happening | null) => void) {
     this.#disk = disk;
     this.#describeRecord = describeRecord;
     this.#tell = tell;
-  }
-
-  /** The log that the replica uses now. Null if it is down, or doesn't know yet whether it is new. */
-  get log(): NamedLog | null {
-    return this.#log;
   }
 
   get isWaiting(): boolean {
@@ -45,18 +30,17 @@ export class Journal {
   }
 
   open(log: NamedLog, identity: Identity): void {
-    this.#log = log;
+    this.log = log;
     this.#identity = identity;
   }
 
   close(): void {
-    this.#log = null;
+    this.log = null;
     this.#entries = [];
     this.#untold = [];
     this.#unsaved = null;
   }
 
-  /** Notes that a user's program has asked to write `record`. If a crash prevents the write, `losses` reports the record. */
   announce(record: Uint8Array): void {
     if (this.#describeRecord !== undefined) this.#unwritten.add(record);
   }
@@ -65,15 +49,14 @@ export class Journal {
     this.#entries.push(entry);
   }
 
-  /** Reports an event, but only once the records before it are on the disk. Until then, a crash could undo the event. */
+  /** Reports an event once the records before it are on the disk. Until then, a crash could undo the event. */
   tell(happening: Happening | null, isCheckpoint: boolean): void {
     if (this.isWaiting || isCheckpoint) this.#untold.push(happening);
     else this.#tell(happening);
   }
 
-  /** Makes the waiting entries durable. */
   flush(): void {
-    const log = this.#log;
+    const { log } = this;
     if (log === null || !this.isWaiting) return;
     const entries = this.#entries;
     this.#entries = [];
@@ -81,7 +64,7 @@ export class Journal {
     for (const change of changes) this.#disk.changeLog(log, change);
     for (const entry of entries) if (entry.kind === "persist") this.#unwritten.delete(entry.record);
     if (log.lost) this.#identity?.update(withLossInLog);
-    this.#log = { ...log, lost: false };
+    this.log = { ...log, lost: false };
     for (const happening of this.#untold.splice(0)) this.#tell(happening);
     this.#unsaved = entries.findLast((entry) => entry.kind === "checkpoint-stable") ?? this.#unsaved;
     if (!changes.some(({ kind }) => kind === "use-fetched")) return;
@@ -91,24 +74,21 @@ export class Journal {
 
   saveState(): void {
     this.flush();
-    if (this.#log === null || this.#unsaved === null) return;
-    for (const change of changesToSave(this.#unsaved)) this.#disk.changeLog(this.#log, change);
+    if (this.log === null || this.#unsaved === null) return;
+    for (const change of changesToSave(this.#unsaved)) this.#disk.changeLog(this.log, change);
     this.#unsaved = null;
     this.#identity?.forgetEarlierLogs();
   }
 
   /** The process ends, and at most `torn` of the newest entries are lost. */
   crash(torn: number): void {
-    // Drop the waiting events, because their records might be lost. The entries that remain still reach the disk.
+    // Drop the waiting events, because their records might be lost.
     if (torn > 0) this.#untold = [];
     this.#entries.length = Math.max(0, this.#entries.length - torn);
     this.flush();
   }
 
-  /**
-   * Returns the records that a user's program wanted to write, but that are not on its disk after a crash.
-   * @param destroyed the records that a power cut has removed from the disk
-   */
+  /** Describes the records of a user's program that a crash has prevented, or that a power cut has `destroyed`. */
   losses(destroyed: readonly Uint8Array[]): readonly string[] {
     const lost = [...destroyed, ...this.#unwritten].flatMap((record) => this.#describeRecord?.(record) ?? []);
     this.#unwritten.clear();

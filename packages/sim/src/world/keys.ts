@@ -1,13 +1,5 @@
-import {
-  bytesEqual,
-  type Codec,
-  type Digest,
-  type MessageBase,
-  type Ports,
-  type Principal,
-  principalName,
-  type Signed,
-} from "@bft/core";
+import type { Codec, Digest, MessageBase, Ports, Principal, Signed } from "@bft/core";
+import { bytesEqual, principalName } from "@bft/core";
 import { sha256 } from "#sha256";
 import { getOrCreate } from "../collections.js";
 
@@ -15,13 +7,14 @@ const SIGNATURE_BYTES = 64;
 
 /**
  * Provides real SHA-256, but checksums instead of signatures, because checksums are hundreds of times as fast as Ed25519.
- * @param cluster the number of the cluster. Signatures cover it, so nothing that was signed for one cluster counts in another.
- * @param carriesMac tells which messages carry MACs, which prove nothing; null if all are signed
+ * A signature is valid only in the cluster with the number `cluster`.
  */
 export function simPorts(self: Principal, cluster = 0, carriesMac: MacRule = null): Ports {
+  // Unlike a real MAC, this MAC is the same for all receivers. It only has to differ from a signature.
+  const mac = (payload: Uint8Array) => signature(self, cluster, payload).with(-1, 2);
   return {
     hash: (bytes) => sha256(bytes) as Digest,
-    sign: (payload) => (carriesMac?.(payload) === true ? macOf(self, cluster, payload) : signature(self, cluster, payload)),
+    sign: (payload) => (carriesMac?.(payload) === true ? mac(payload) : signature(self, cluster, payload)),
     verify: (signer, payload, claimed) => bytesEqual(claimed, signature(signer, cluster, payload)),
   };
 }
@@ -30,9 +23,10 @@ export function signAs<M extends MessageBase>(signer: Principal, ports: Ports, m
   return { kind: message.kind, signer, message, payload, signature: ports.sign(payload), attachment: null };
 }
 
+/** Tells which messages carry a MAC instead of a signature. Null if all are signed. */
 export type MacRule = ((payload: Uint8Array) => boolean) | null;
 
-/** Decodes and verifies a liar's message as a real receiver would. If the receiver would reject the message, returns the reason. */
+/** Decodes and verifies a liar's message as a real receiver would. A string is the reason to reject the message. */
 export function asReceived(
   sent: Signed,
   from: Principal,
@@ -49,11 +43,6 @@ export function asReceived(
   const isGenuine = hasMac ? bytesEqual(claimed, sign(payload)) : verify(signer, payload, claimed);
   if (!isGenuine) return hasMac ? "mac-invalid" : "signature-invalid";
   return { ...sent, kind: decoded.message.kind, message: decoded.message };
-}
-
-/** In a real cluster, each receiver gets a different MAC. In the simulator, all get the same MAC, which only has to differ from a signature. */
-function macOf(sender: Principal, cluster: number, payload: Uint8Array): Uint8Array {
-  return signature(sender, cluster, payload).with(-1, 2);
 }
 
 const secrets = new Map<string, number>();

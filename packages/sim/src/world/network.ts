@@ -1,20 +1,18 @@
 import { type LinkImpairment, SOUND } from "../faults.js";
-import { type NetworkPlan, NO_FAULTS } from "../plan/plan.js";
+import { type Ids, type NetworkPlan, NO_FAULTS } from "../plan/plan.js";
 import { Random } from "../random.js";
 import type { Scheduler } from "./scheduler.js";
 
-/** The time at which a message's first copy arrives (infinity if the link is clogged), or the reason why it is lost. */
+/** When a message's first copy arrives (infinity if the link is clogged), or why the message is lost. */
 export type Fate = number | string;
 
-/** The messages that a link loses: those of one kind, or only those about one view. */
 interface Lost {
   readonly kind: string;
   readonly view: number | undefined;
-  /** The messages about this view that the link has lost. If they are sent again, they arrive. */
+  /** The ids of lost messages about `view`. If such a message is sent again, it arrives. */
   readonly known: Set<string>;
 }
 
-/** A message's name, id and view, in the terms of the protocol's author. */
 interface About {
   readonly name: string;
   readonly id: () => string;
@@ -32,23 +30,20 @@ interface Link {
   /** The waiting messages, or null if the link isn't clogged. */
   clogged: (() => void)[] | null;
   impairment: LinkImpairment;
-  /** The ids of all messages that were sent on this link. Used only if the plan has `once`. */
+  /** The ids of all sent messages, if the plan has `once`. */
   readonly seen: Set<string>;
-  /** The arrival time of the most recently sent message that was not held back. */
+  /** When the latest message arrives. Messages that are overtaken on purpose don't count. */
   lastDue: number;
 }
 
-const WORKING = { cut: false, parted: false, lost: [], clogged: null, impairment: SOUND, lastDue: 0 };
+const WORKING = { cut: false, parted: false, lost: [], clogged: null, impairment: SOUND };
 /** The longest time after which an old copy of a message arrives. */
 const ECHO_MS_MAX = 10_000;
-/** How long a message is held back so that later ones can overtake it. */
 const OVERTAKEN_MS = 20;
-
-export const WHOLE: NetworkPlan = { delayMsMin: 1, delayMsMax: 5, ...NO_FAULTS };
 
 export type Network = ReturnType<typeof networkOf>;
 
-/** Each link has its own random sequence, so removing part of the plan changes only the links affected by that part. */
+/** Each link has its own random sequence. So if the shrinker removes a fault of one link, no other link changes. */
 export function networkOf(seed: number, processes: number, planned: NetworkPlan, scheduler: Scheduler) {
   const links: (Link | undefined)[] = [];
   const isolated = new Map<number, number>();
@@ -56,11 +51,11 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
 
   function linkOf(from: number, to: number): Link {
     const index = from * processes + to;
-    links[index] ??= { ...WORKING, seen: new Set(), random: new Random(seed, `link ${from} ${to}`) };
+    links[index] ??= { ...WORKING, lastDue: 0, seen: new Set(), random: new Random(seed, `link ${from} ${to}`) };
     return links[index];
   }
 
-  function between(from: readonly number[], to: readonly number[]): readonly Link[] {
+  function between(from: Ids, to: Ids): readonly Link[] {
     return from.flatMap((a) => to.filter((b) => a !== b).map((b) => linkOf(a, b)));
   }
 
@@ -89,21 +84,16 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     isolated.clear();
     for (const link of links) {
       if (link === undefined) continue;
-      link.cut = link.parted = false;
-      link.lost = [];
-      link.impairment = SOUND;
       const waiting = link.clogged ?? [];
-      link.clogged = null;
+      Object.assign(link, WORKING);
       for (const arrive of waiting) carry(link, arrive);
     }
   }
 
   return {
-    /** For how long the first replica that executes a batch will be isolated, by the number of the batch. */
+    /** By sequence number: for how many ms the first replica that executes the batch will be isolated. */
     isolations: new Map<number, number>(),
-    /**
-     * Sends one message, and calls `arrive` once for each copy that gets through.
-     */
+    /** Calls `arrive` once for each copy that gets through. */
     send(from: number, to: number, kind: string, arrive: () => void, about?: About): Fate {
       const name = about?.name ?? kind;
       const link = linkOf(from, to);
@@ -125,25 +115,25 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
       if (impairment.drop > 0 && random.chance(impairment.drop)) return "dropped";
       const arrival = carry(link, arrive);
       if (duplicate > 0 && random.chance(duplicate)) carry(link, arrive);
-      if (echo > 0 && random.chance(echo)) scheduler.at(scheduler.now + random.next() * ECHO_MS_MAX, arrive);
+      if (echo > 0 && random.chance(echo)) scheduler.after(random.next() * ECHO_MS_MAX, arrive);
       if (impairment.duplicate > 0 && random.chance(impairment.duplicate)) carry(link, arrive);
       return arrival;
     },
-    cut(from: readonly number[], to: readonly number[], isPartition = false): void {
+    cut(from: Ids, to: Ids, isPartition = false): void {
       for (const link of between(from, to)) link[isPartition ? "parted" : "cut"] = true;
     },
-    /** For `ms`, the process neither gets nor sends anything. Its messages that are still in transit are lost, too. */
+    /** For `ms`, no message of or to the process arrives, even if the message is already in transit. */
     isolate(process: number, ms: number): void {
       isolated.set(process, scheduler.now + ms);
     },
     isIsolated: (process: number): boolean => isolated.size > 0 && (isolated.get(process) ?? 0) > scheduler.now,
-    clog(from: readonly number[], to: readonly number[]): void {
+    clog(from: Ids, to: Ids): void {
       for (const link of between(from, to)) link.clogged ??= [];
     },
-    lose(kind: string, from: readonly number[], to: readonly number[], view?: number): void {
+    lose(kind: string, from: Ids, to: Ids, view?: number): void {
       for (const link of between(from, to)) link.lost = [...link.lost, { kind, view, known: new Set() }];
     },
-    impair(from: readonly number[], to: readonly number[], impairment: LinkImpairment | null): void {
+    impair(from: Ids, to: Ids, impairment: LinkImpairment | null): void {
       for (const link of between(from, to)) {
         link.impairment = impairment ?? SOUND;
         link.cut = false;
@@ -151,10 +141,9 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
       }
     },
     mend,
-    /** From now on, no message is lost, duplicated or late. The usual delays stay the same. */
     heal(): void {
       this.isolations.clear();
-      plan = { ...WHOLE, delayMsMin: plan.delayMsMin, delayMsMax: plan.delayMsMax };
+      plan = { delayMsMin: plan.delayMsMin, delayMsMax: plan.delayMsMax, ...NO_FAULTS };
       mend();
     },
   };

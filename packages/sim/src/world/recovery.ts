@@ -6,19 +6,17 @@ import { freshWork } from "../plan/workload.js";
 import { nextFromOperator } from "./clusters.js";
 import type { World } from "./world.js";
 
-/** The first pause between two checks for completion. Later pauses grow, because a stuck cluster can run for minutes. */
+/** The first pause between two looks at the cluster. Later pauses grow, because a stuck cluster can run for minutes. */
 const LOOK_AFTER_MS = 50;
 const LOOK_LATER = 1 / 10;
-/** How soon a busy client without a waiting request submits the next one. */
 const BUSY_MS = 100;
-/** If a replica is down, busy clients continue at least this long. So the replica misses more batches than the other replicas keep. */
+/** If a replica is down, clients stay busy this long, so that the replica misses more batches than the others keep. */
 const BUSY_WITHOUT_ONE_MS = 4_000;
 
-/** Repairs all links, and starts the core and the liars. Ends the run once the core has recovered from the faults and from each trial. */
+/** Ends the faults, and runs the trials (`Heal` in plan/plan.ts). The core is the set of replicas that must recover. */
 export function recover(world: World): void {
   const { plan, network, replicas, clients } = world;
   const { deaf = [], trials = [] } = plan.heal;
-  // If the core is empty, the cluster need not make progress. For example, there can be too many liars.
   if (plan.heal.core.length === 0) return world.end();
   const running = [...firstCoreOf(world), ...lyingReplicas(plan), ...deaf];
   world.ambushes.length = 0;
@@ -32,30 +30,27 @@ export function recover(world: World): void {
   finishOn(world, null, () => tryOn(world, trials));
 }
 
-/** If the cluster changes, the plan can't know which of its members will be a quorum. So all correct ones must finish. */
+/** If the members change, the plan can't know who will form a quorum. So all correct replicas must finish. */
 function firstCoreOf({ plan, hasChanges }: World): readonly number[] {
   return hasChanges ? without(range(plan.replicas), ...lyingReplicas(plan)) : plan.heal.core;
 }
 
-/** The correct members of the latest cluster that must finish: those from the first cluster's core, and all that have joined since. */
+/** The members of the latest cluster that were in the first core, or have joined since. */
 function coreOf(world: World): readonly number[] {
-  const { replicas, clusters } = world;
-  const { first, latest } = clusters;
+  const { first, latest } = world.clusters;
   const core = firstCoreOf(world);
   if (latest === first) return core;
-  const isMember = (id: number) => replicas[id]?.joined !== first || core.includes(id);
-  return range(latest.replicas).filter(isMember);
+  return range(latest.replicas).filter((id) => world.replicas[id]?.joined !== first || core.includes(id));
 }
 
-/** False if the cluster has changed so that it can't tolerate `trial`, or no longer has the trial's replica in its core. */
+/** After a change of the members, the cluster might not tolerate `trial`. */
 function isPossible(world: World, trial: Trial): boolean {
   const { latest, first } = world.clusters;
   if (latest === first || trial.kind === "blackout") return true;
   const { kind, replica } = trial;
   const core = coreOf(world);
   const liars = latest.members.filter(({ isLying }) => isLying).length;
-  const { quorum } = world.protocol.core.quorums(latest.replicas, latest.faults);
-  return core.includes(replica) && core.length > quorum && (kind === "kill" || liars < latest.faults);
+  return core.includes(replica) && core.length > latest.system.quorum && (kind === "kill" || liars < latest.faults);
 }
 
 function tryOn(world: World, [trial, ...later]: readonly Trial[]): void {
@@ -74,15 +69,12 @@ function tryOn(world: World, [trial, ...later]: readonly Trial[]): void {
   return trial.kind === "kill" ? finishOn(world, trial.replica, comeBack) : comeBack();
 }
 
-/**
- * Calls `next` once every replica of the core has caught up and votes again, and all clients have their answers. Ends the run if time is up.
- * @param down a replica of the core that is down
- */
+/** Calls `next` once the core, except `down`, has caught up, and all clients have their answers. Ends the run if time is up. */
 function finishOn(world: World, down: number | null, next: () => void): void {
   const { scheduler, plan } = world;
   const { withinMs, clients: load, answersOnly } = plan.heal;
   const began = scheduler.now;
-  // Remember how far the cluster had got, because a power failure can undo executions, and the replicas must repeat them.
+  // A power failure can undo executions. The replicas must then get at least this far again.
   const { executed: executedBefore } = world;
   const coreNow = () => coreOf(world).filter((id) => id !== down);
   world.tell({ kind: "healed", core: coreNow(), withinMs });
@@ -99,18 +91,17 @@ function finishOn(world: World, down: number | null, next: () => void): void {
   const keepBusy = () => {
     if (isSettled) return;
     submit();
-    scheduler.at(scheduler.now + BUSY_MS, keepBusy);
+    scheduler.after(BUSY_MS, keepBusy);
   };
   if (isBusy) keepBusy();
 
   function lookLater(executed: number): void {
-    // Keep the pauses within the lag that the liveness checker allows, because a replica can still lack what was executed since the last look.
-    const longestMs = lagMsOf(withinMs);
-    const pauseMs = Math.max(LOOK_AFTER_MS, Math.min(LOOK_LATER * (scheduler.now - began), longestMs));
+    // A replica can lack what was executed during the last pause. So no pause may exceed the lag that the checker allows.
+    const pauseMs = Math.max(LOOK_AFTER_MS, Math.min(LOOK_LATER * (scheduler.now - began), lagMsOf(withinMs)));
     scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => {
       const core = coreNow();
       for (const replica of world.replicas) {
-        const next = nextFromOperator(replica, world.protocol.core);
+        const next = nextFromOperator(replica);
         if (next !== null) replica.follow(next);
       }
       const states = core.map((id) => world.replicas[id]?.status() ?? null);

@@ -1,6 +1,5 @@
 interface Task {
   readonly due: number;
-  /** Counts all tasks, so that simultaneous ones run in the order in which they were added. */
   readonly order: number;
   readonly run: () => void;
 }
@@ -28,6 +27,10 @@ export class Scheduler {
       place = parent;
     }
     tasks[place] = task;
+  }
+
+  after(ms: number, run: () => void): void {
+    this.at(this.now + ms, run);
   }
 
   step(): boolean {
@@ -73,12 +76,9 @@ function isBefore(a: Task, b: Task): boolean {
 
 export type Timers = ReturnType<typeof timersOf>;
 
-/**
- * The named timers of one process. Starting a timer that is already running restarts it.
- * @param rate the speed of this process's clock, where 1 is the correct speed
- */
+/** The named timers of one process, whose clock runs at `rate` times the true speed. Starting a running timer restarts it. */
 export function timersOf(scheduler: Scheduler, rate: number, fire: (name: string) => void) {
-  /** The latest task of each running timer. A timer's earlier tasks do nothing. */
+  /** The latest task of each running timer. Its earlier tasks do nothing. */
   const running = new Map<string, Pick<Task, "due">>();
   return {
     start(name: string, delayMs: number): void {

@@ -13,11 +13,10 @@ export class SimClient {
   readonly id: ClientId;
   readonly principal: Principal;
   answered = 0;
-  /** Number of inputs to which this client reacted differently from an honest one. */
   lies = 0;
   /** The number of programs that have used this client's key so far. */
   program = 1;
-  /** The timestamps of the requests that must be executed in the order in which they were submitted. */
+  /** The timestamps of the requests that must be executed in order. */
   readonly inOrder = new Set<number>();
   readonly #world: Surroundings;
   /** The latest cluster that this client knows. */
@@ -28,7 +27,6 @@ export class SimClient {
   #session = 0;
   #machine: Client;
   readonly #waiting: Work[] = [];
-  /** The requests that have been sent but not answered, by timestamp. */
   readonly #open = new Map<number, Work>();
 
   constructor(self: ClientId, process: number, world: Surroundings) {
@@ -47,10 +45,9 @@ export class SimClient {
   }
 
   get #config(): Omit<ClientConfig, "session" | "after"> {
-    const { core } = this.#world.protocol;
-    const { replicas, faults } = this.cluster;
+    const { replicas, system } = this.cluster;
     const { clientWindow: window, clientRetryMs: retryMs, reads } = this.#world.plan.settings;
-    return { ...core.clientRules(core.quorums(replicas, faults), reads), self: this.id, replicas, window, retryMs, reads };
+    return { ...this.#world.protocol.core.clientRules(system, reads), self: this.id, replicas, window, retryMs, reads };
   }
 
   #behaviourNow(): ClientBehaviour | null {
@@ -80,7 +77,7 @@ export class SimClient {
     this.#submitWaiting();
   }
 
-  /** The client's program ends, along with its open requests. A new program takes over the client's key. */
+  /** The client's program ends, and its open requests are lost. A new program takes over the key. */
   restart(): void {
     this.#timers.clear();
     this.#open.clear();
@@ -90,6 +87,7 @@ export class SimClient {
     if (this.#session % 4 < 2) this.cluster = this.#world.clusters.first;
     this.#machine = this.#newMachine(null);
     this.#world.tell({ kind: "client-restarted", client: this.id });
+    this.#link();
   }
 
   take(input: ClientInput): void {
@@ -101,11 +99,10 @@ export class SimClient {
     this.cluster = this.#world.successorOf(this.cluster, succeeded);
     this.#behaviour = this.#behaviourNow();
     this.#step({ kind: "succeed", rules: this.#config, replicas: this.cluster.replicas, ports: this.#ports }, null);
-    this.link();
+    this.#link();
   }
 
-  /** Connects the client to all replicas that are up. */
-  link(): void {
+  #link(): void {
     for (const { id, up } of this.cluster.members) if (up) this.take({ kind: "link", replica: id, up, hint: null });
   }
 
@@ -113,15 +110,14 @@ export class SimClient {
     return new Client({ ...this.#config, session: this.#session as SessionId, after }, this.#ports);
   }
 
-  /** Whether replicas must execute this program's requests in the order in which it submits them. */
   get #keepsOrder(): boolean {
     const { seed, settings } = this.#world.plan;
-    // The value depends on the client, its session and the seed, so that the simulations test both values.
+    // Simulations test both cases.
     return settings.inOrder !== "never" && (this.#session + this.id + seed) % 2 === 1;
   }
 
   #submitWaiting(): void {
-    // `replies` depends on the client's id, so that the simulations test both values.
+    // Simulations test both values of `replies`.
     const options = { replies: this.id % 2 === 0 ? "all" : "enough", inOrder: this.#keepsOrder } as const;
     while (this.#machine.canSubmit) {
       const work = this.#waiting.shift();
@@ -150,7 +146,7 @@ export class SimClient {
           cancelled.add(effect.timer);
           break;
         case "submitted": {
-          // If a read falls back to ordering, the client submits it again. The trace does not record this as a new invocation.
+          // If a read falls back to ordering, the client submits it again. That is no new invocation.
           const { timestamp } = effect;
           if (this.#keepsOrder) this.inOrder.add(timestamp);
           if (work === null || effects.some((other) => other.kind === "fell-back" && other.to === timestamp)) break;
@@ -178,17 +174,10 @@ export class SimClient {
       }
     }
     if (next !== null) return this.#succeed(next);
-    const lost = [...this.#open.keys()].filter((timestamp) => cancelled.has(`retry ${timestamp}`));
-    if (lost.length > 0 && !this.isLying) this.#startAgain(lost);
-  }
-
-  /**
-   * Restarts the client after it gave up on the `lost` requests. It gave up because another program might have used the same key meanwhile,
-   * so it cannot know whether they were executed. The new program submits them as new requests.
-   */
-  #startAgain(lost: readonly number[]): void {
-    this.#waiting.unshift(...lost.flatMap((timestamp) => this.#open.get(timestamp) ?? []));
+    // The client gives up on a request if another program might have used the same key. A new program submits it anew.
+    const lost = [...this.#open].flatMap(([timestamp, open]) => (cancelled.has(`retry ${timestamp}`) ? [open] : []));
+    if (lost.length === 0 || this.isLying) return;
+    this.#waiting.unshift(...lost);
     this.restart();
-    this.link();
   }
 }

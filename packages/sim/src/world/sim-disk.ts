@@ -1,38 +1,26 @@
-import {
-  type Change,
-  DamageError,
-  type Disk,
-  isInUse,
-  type LogChange,
-  type Machine,
-  type MessageBase,
-  type NamedLog,
-  NEVER_VOTED,
-  type ReplicaRecord,
-  type SavedState,
-} from "@bft/core";
+import type { Change, Disk, LogChange, Machine, MessageBase, NamedLog, ReplicaRecord, SavedState } from "@bft/core";
+import { DamageError, isInUse, NEVER_VOTED } from "@bft/core";
 import type { Part } from "../plan/plan.js";
 
-/** The cause of a crash. A power cut can also destroy data that the operating system has not yet written to the disk. */
+/** The cause of a crash. A power cut also destroys data that is not synced. */
 export type Loss = "process" | "power";
 
 type State = NonNullable<SavedState["state"]>;
 type Replay = (log: NamedLog, saved: Omit<SavedState, "session">) => Machine<MessageBase>;
 
-/** The folder of a simulated replica. Its process can end before each change. */
 export class SimDisk implements Disk {
-  /** Called before each change. If it throws an error, the change doesn't happen. */
+  /** If this function throws an error, the change doesn't happen. */
   beforeChange: () => void = () => undefined;
   replayWith: Replay | null = null;
   copy: SavedState["state"] = null;
   readonly #keys = new Set<string>();
   readonly #logs = new Map<string, SimLog>();
   #record: ReplicaRecord | null;
-  /** What a power cut can undo: the logs whose names are not synced yet, and any change of the record since the last sync. */
+  /** A power cut removes the logs whose names are not synced, and restores the record of the last sync. */
   readonly #unsynced = new Set<string>();
   #recordBefore: ReplicaRecord | null | undefined;
 
-  /** @param isSpread true if the replicas run on several machines. A new replica then starts without a record. */
+  /** If the replicas are spread over several machines, a new replica starts without a record. */
   constructor(isSpread: boolean, key: string) {
     this.#record = isSpread ? null : NEVER_VOTED;
     this.#keys.add(key);
@@ -70,9 +58,7 @@ export class SimDisk implements Disk {
         this.#record = change.record;
         return;
       case "sync":
-        this.#unsynced.clear();
-        this.#recordBefore = undefined;
-        return;
+        return this.#forgetUnsynced();
       case "remove-log":
       case "set-aside":
         this.#logs.delete(change.name);
@@ -118,18 +104,21 @@ export class SimDisk implements Disk {
   failPower(torn: number): readonly Uint8Array[] {
     for (const name of this.#unsynced) this.#logs.delete(name);
     if (this.#recordBefore !== undefined) this.#record = this.#recordBefore;
-    this.#unsynced.clear();
-    this.#recordBefore = undefined;
+    this.#forgetUnsynced();
     return [...this.#logs.values()].flatMap((log) => log.failPower(torn));
   }
 
-  /** @param isSpread true if the replicas run on several machines. The operator then copies the first folder again, so only `key` remains. */
+  #forgetUnsynced(): void {
+    this.#unsynced.clear();
+    this.#recordBefore = undefined;
+  }
+
+  /** On several machines, the operator then copies the replica's first folder again, so only `key` remains. */
   wipe(isSpread: boolean, key: string): void {
     this.#record = null;
     this.copy = null;
     this.#logs.clear();
-    this.#unsynced.clear();
-    this.#recordBefore = undefined;
+    this.#forgetUnsynced();
     if (!isSpread) return;
     this.#keys.clear();
     this.#keys.add(key);
@@ -148,7 +137,6 @@ interface Segment {
   synced: number;
 }
 
-/** The files of one log. `LogChange` says how they change. */
 export class SimLog {
   #state: State | null = null;
   #fetched: State | null = null;

@@ -1,17 +1,5 @@
-import type {
-  ClientId,
-  ClientMessage,
-  Happening,
-  MessageBase,
-  Ports,
-  Principal,
-  ReplicaId,
-  SavedState,
-  Signed,
-  SignedOf,
-  TraceEvent,
-} from "@bft/core";
-import { fromHex, macRule, messageIdOf, principalName, replicaPrincipal } from "@bft/core";
+import type { ClientId, ClientMessage, Happening, MessageBase, Ports, Principal, ReplicaId, Signed, SignedOf } from "@bft/core";
+import { fromHex, macRule, messageIdOf, principalName, replicaPrincipal, type SavedState, type TraceEvent } from "@bft/core";
 import { falseCopy } from "../byzantine/false-copy.js";
 import { type ByKind, byKind, getOrCreate } from "../collections.js";
 import { faultText } from "../faults.js";
@@ -25,13 +13,12 @@ import { asReceived, type MacRule, signAs, simPorts } from "./keys.js";
 import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.js";
 import { Scheduler } from "./scheduler.js";
 import { SimClient } from "./sim-client.js";
-import { SimReplica } from "./sim-replica.js";
+import { SimMember } from "./sim-member.js";
 import type { Sender, Surroundings } from "./surroundings.js";
 
 /** How often new replicas get their first state from a liar, if there is one. */
 const COPIES_FROM_LIARS = 0.5;
 
-/** One message that was sent, with its arrival time or the reason why it is lost. */
 export interface Flight {
   readonly from: Principal;
   readonly to: Principal;
@@ -49,7 +36,7 @@ export class World implements Surroundings {
   readonly hasChanges: boolean;
   readonly isSpread: boolean;
   /** The latest replica with each id, and the second copies of twins. */
-  readonly replicas: SimReplica[] = [];
+  readonly replicas: SimMember[] = [];
   readonly clusters: Clusters;
   readonly clients: readonly SimClient[];
   readonly network: Network;
@@ -64,10 +51,9 @@ export class World implements Surroundings {
   #ended = false;
   readonly #fields = new WeakMap<MessageBase, Readonly<Record<string, unknown>>>();
   /** New replicas that only the operator can start. */
-  readonly #expected = new Set<SimReplica>();
+  readonly #expected = new Set<SimMember>();
   /** Everything that was sent, by its id. Null unless the plan itself delivers messages. */
   readonly #sent: Map<string, readonly [from: Sender, signed: Signed]> | null;
-  /** The ambushes that still wait for their moment. */
   readonly ambushes: Extract<Deed, { kind: "ambush" }>[] = [];
   #hasBegun = false;
 
@@ -79,7 +65,7 @@ export class World implements Surroundings {
     this.detail = detail;
     this.hasChanges = plan.actions.some(({ kind }) => kind === "replace" || kind === "grow" || kind === "shrink");
     this.#carriesMac = plan.settings.auth === "macs" ? macRule(this.protocol.core) : null;
-    // Runs with twins use one machine, because the two copies of a twin share a key, which is plausible only in a shared folder.
+    // The two copies of a twin share a key, which is plausible only on one machine.
     this.isSpread = plan.twins.length === 0 && new Random(plan.seed, "machines").chance(0.5);
     this.messagesMax = messagesMax(plan);
     this.#sent = plan.network.drop === 1 ? new Map() : null;
@@ -88,20 +74,20 @@ export class World implements Surroundings {
     const firstClient = replicasMax(plan, this.protocol.core) + plan.twins.length;
     this.network = networkOf(plan.seed, firstClient + plan.clients, plan.network, this.scheduler);
     for (const { replica, behaviour } of plan.liars) this.tell({ kind: "behaves", replica, behaviour });
-    const members: SimReplica[] = [];
-    this.clusters = new Clusters(plan, serviceOf(plan), members);
+    const members: SimMember[] = [];
+    this.clusters = new Clusters(plan, this.protocol.core, serviceOf(plan), members);
     const { first } = this.clusters;
     for (let process = 0; process < plan.replicas + plan.twins.length; process++)
-      members.push(new SimReplica(process, this, first));
+      members.push(new SimMember(process, this, first));
     this.replicas.push(...members);
     this.clients = Array.from({ length: plan.clients }, (_, id) => new SimClient(id as ClientId, firstClient + id, this));
   }
 
-  /** `run` calls `begin` itself. Without `run`, call `begin` before you use the scheduler or `carryOut`. */
+  /** Starts the replicas. `run` does this itself. */
   begin(): void {
     const later = this.plan.actions.flatMap((each) => (each.kind === "install" ? [each.replica] : []));
     for (const replica of this.replicas) if (!later.includes(replica.id)) this.start(replica);
-    // The first start finishes before any fault. Each replica asks twice, because in the first round, the others don't yet know that they are new.
+    // The first start must finish before any fault. In the first round, the others don't yet know that they are new.
     for (let round = 0; round < 2; round++) for (const replica of this.replicas) replica.askOthers();
     this.#hasBegun = true;
   }
@@ -110,13 +96,13 @@ export class World implements Surroundings {
     return simPorts(self, number, this.#carriesMac);
   }
 
-  reached(replica: Member, moment: string): void {
+  reached(replica: Pick<Member, "id" | "isLying">, moment: string): void {
     const index = replica.isLying ? -1 : this.ambushes.findIndex((each) => each.moment === moment);
     const [ambush] = index < 0 ? [] : this.ambushes.splice(index, 1);
     if (ambush === undefined) return;
     const { changes, torn, ms } = ambush;
     this.replicas[replica.id]?.crashAtDisk(changes, torn);
-    this.scheduler.at(this.scheduler.now + ms, () => this.start(this.replicas[replica.id]));
+    this.scheduler.after(ms, () => this.start(this.replicas[replica.id]));
   }
 
   ask(from: Member, to: Member, onAnswer: (answer: number) => void): void {
@@ -148,7 +134,6 @@ export class World implements Surroundings {
     this.#ended = true;
   }
 
-  /** @throws RangeError if the action names an unknown behaviour */
   carryOut(action: Deed): void {
     if (this.detail && action.kind !== "submit" && action.kind !== "behave")
       this.tell({ kind: "fault", what: byKind(FAULTS, action) });
@@ -158,7 +143,7 @@ export class World implements Surroundings {
   tell(happening: Happening | null): void {
     if (happening === null) return;
     this.#onEvent({ at: Math.round(this.scheduler.now * 1_000) / 1_000, ...happening });
-    if (happening.kind === "crashed") this.#link(happening.replica, false);
+    if (happening.kind === "crashed") this.link(happening.replica, false);
     if (happening.kind !== "executed" || this.replicas[happening.replica]?.isLying !== false) return;
     this.executed = Math.max(this.executed, happening.seq);
     this.#isolate(happening.replica, happening.seq);
@@ -179,8 +164,8 @@ export class World implements Surroundings {
     this.#deliver(receiver, from.principal, replicaPrincipal(receiver as ReplicaId), signed, from.cluster);
   }
 
-  /** Nothing happens if the replica is correct, or if nobody can read the message. */
-  tellFrom(replica: SimReplica | undefined, receiver: number, payload: Uint8Array, attachment: Uint8Array | null): void {
+  /** Nothing happens if the replica is correct, or if the payload is malformed. */
+  tellFrom(replica: SimMember | undefined, receiver: number, payload: Uint8Array, attachment: Uint8Array | null): void {
     const decoded = this.protocol.core.codec.decode(payload);
     if (replica?.isLying !== true || !decoded.ok) return;
     const { principal: signer, cluster } = replica;
@@ -213,11 +198,10 @@ export class World implements Surroundings {
       };
       const fate = this.network.send(process, target, signed.kind, arrive, about);
       if (typeof fate === "string") this.#tellFate(from, to, signed, fate);
-      this.#onFlight?.({ from, to, signed, sentAt: this.scheduler.now, fate });
+      this.#onFlight?.({ from, to, signed, sentAt, fate });
     }
   }
 
-  /** The message as the author of the protocol sees it. */
   #fieldsOf({ message }: Signed): Readonly<Record<string, unknown>> {
     return getOrCreate(this.#fields, message, () => ({ ...(this.protocol.core.plain?.read(message) ?? message) }));
   }
@@ -235,7 +219,7 @@ export class World implements Surroundings {
     if (client?.cluster === cluster) client.take({ kind: "message", signed: signed as SignedOf<ClientMessage> });
   }
 
-  /** `because` is the reason why the message is lost, or null if the message arrives. */
+  /** `because` is null if the message arrives. */
   #tellFate(from: Principal, to: Principal, signed: Signed, because: string | null): void {
     if (!this.detail) return;
     const ends = { from: principalName(from), to: principalName(to) };
@@ -243,7 +227,7 @@ export class World implements Surroundings {
     this.tell(because === null ? { kind: "delivered", ...message } : { kind: "lost", ...message, because });
   }
 
-  /** Returns text such as `prepare view 0 seq 3 digest 1f3a9c02`. */
+  /** For example `prepare view 0 seq 3 digest 1f3a9c02`. */
   #describe(signed: Signed): string {
     const read = this.#fieldsOf(signed);
     const fields = SHOWN.flatMap((name) => {
@@ -254,26 +238,20 @@ export class World implements Surroundings {
     return [read["kind"], ...fields].join(" ");
   }
 
-  start(replica: SimReplica | undefined): void {
+  start(replica: SimMember | undefined): void {
     if (replica === undefined || replica.up || this.#expected.has(replica)) return;
     replica.start();
-    this.#link(replica.id, replica.up);
+    this.link(replica.id, replica.up);
   }
 
-  connect({ id }: Member): void {
-    this.#link(id, true);
-  }
-
-  /** Tells all clients that a link came up or went down, as their sockets would. */
-  #link(id: number, up: boolean): void {
+  link(id: number, up: boolean): void {
     const replica = this.replicas[id];
     for (const client of this.clients)
       if (client.cluster.members[id] === replica) client.take({ kind: "link", replica: id as ReplicaId, up, hint: null });
   }
 
-  /** The operator orders a change of the latest cluster. Any client can submit the order. */
   change(change: Change): void {
-    // Runs with twins have no changes, because the twins' second copies use the ids that new replicas would get.
+    // The second copies of twins use the ids that new replicas would get.
     if (this.plan.twins.length > 0) return;
     const order = orderOf(change, this.clusters.latest, this.protocol.core);
     const client = this.clients.find((each) => !each.isLying);
@@ -287,29 +265,26 @@ export class World implements Surroundings {
     // Replicas that are down also count as faulty, because they might have lost their disks.
     let faulty = ended.members.filter((each) => each.isLying || each.status()?.abstaining !== null).length;
     return this.clusters.after(ended, succeeded, (id, cluster) => {
-      // A new replica on its own machine usually waits first, and so gets a record. Without a record, it counts as faulty until it has joined.
+      // A replica that doesn't wait for its cluster has no record on its disk. So it counts as faulty until it has joined.
       const waits = faulty >= cluster.faults || new Random(this.plan.seed, `new replica ${id} of ${cluster.id}`).chance(0.9);
       if (!waits) faulty += 1;
       return this.#recruit(id, cluster, waits, liar && falseCopy(liar.state(), succeeded, random));
     });
   }
 
-  /**
-   * A new replica starts as soon as the operator knows that the cluster has ended.
-   * @param copy the false state that a liar has given the new replica. Otherwise null, because a true copy would only save time
-   */
-  #recruit(id: ReplicaId, cluster: Cluster, waits: boolean, copy: SavedState["state"]): SimReplica {
+  /** `copy` is a false state that a liar gives to the new replica. */
+  #recruit(id: ReplicaId, cluster: Cluster, waits: boolean, copy: SavedState["state"]): SimMember {
     const before = this.replicas[id];
     const old = this.clusters.named(cluster.earlier.at(-1) ?? "");
     // On one machine, a new replica continues with the data of the one that it replaces.
     const disk = this.isSpread ? undefined : before?.disk;
-    const replica = new SimReplica(id, this, cluster, disk);
+    const replica = new SimMember(id, this, cluster, disk);
     if (this.isSpread && waits) replica.waitIn(old);
     replica.disk.copy = copy;
     if (this.clusters.latest !== cluster) return replica;
     this.replicas[id] = replica;
     this.#expected.add(replica);
-    this.scheduler.at(this.scheduler.now + 1, () => {
+    this.scheduler.after(1, () => {
       this.#expected.delete(replica);
       before?.retire(!this.isSpread);
       replica.tellMembership(true);
@@ -319,7 +294,6 @@ export class World implements Surroundings {
   }
 }
 
-/** The fields that identify a message, in the order in which they are shown. */
 const SHOWN = ["client", "timestamp", "view", "newView", "seq", "stableSeq", "lastExecuted", "digest", "stateDigest"] as const;
 
 const DEEDS: ByKind<Deed, [world: World], void> = {
@@ -337,7 +311,7 @@ const DEEDS: ByKind<Deed, [world: World], void> = {
     if (file === "cluster.json") clusters.adopted = clusters.first;
     replicas[replica]?.mislay(file);
   },
-  // This matters only on one machine. On several machines, the new replica would only wait.
+  // On several machines, a new replica would only wait, so the new key would change nothing.
   abandon({ replica }, { replicas, clusters, isSpread }) {
     if (!isSpread) replicas[replica]?.disk.addKey(keyName(replica, clusters.latest.number + 1));
   },
@@ -346,10 +320,7 @@ const DEEDS: ByKind<Deed, [world: World], void> = {
     world.replicas[replica]?.behave(behaviour, accomplices);
     world.tell({ kind: "behaves", replica, behaviour });
   },
-  "restart-client"({ client }, { clients }) {
-    clients[client]?.restart();
-    clients[client]?.link();
-  },
+  "restart-client": ({ client }, { clients }) => clients[client]?.restart(),
   cut: ({ from, to, partition }, { network }) => network.cut(from, to, partition),
   "cut-client"({ client, replicas: ids }, { network, clients }) {
     const processes = clients.slice(client, client + 1).map(({ process }) => process);
@@ -393,11 +364,11 @@ const FAULTS: ByKind<Exclude<Deed, { readonly kind: "submit" | "behave" }>> = {
   install: ({ replica }) => `replica ${replica} starts for the first time`,
   mislay: ({ replica, file }) => `the operator loses the ${file} of replica ${replica}, or restores an old copy`,
   abandon: ({ replica }) => `the operator begins to replace replica ${replica}, and gives up`,
-  cut: ({ from, to }) => `nothing passes from ${from.join(",")} to ${to.join(",")}`,
-  "cut-client": ({ client, replicas }) => `nothing passes between client ${client} and ${replicas.join(",")}`,
-  clog: ({ from, to }) => `what is sent from ${from.join(",")} to ${to.join(",")} waits`,
+  cut: ({ from, to }) => `nothing passes from ${from.join()} to ${to.join()}`,
+  "cut-client": ({ client, replicas }) => `nothing passes between client ${client} and ${replicas.join()}`,
+  clog: ({ from, to }) => `what is sent from ${from.join()} to ${to.join()} waits`,
   lose: ({ message, from, to, view }) =>
-    `every ${message}${view === undefined ? "" : ` of view ${view}`} from ${from.join(",")} to ${to.join(",")} is lost`,
+    `every ${message}${view === undefined ? "" : ` of view ${view}`} from ${from.join()} to ${to.join()} is lost`,
   deliver: ({ message, receiver }) => `message ${message} reaches replica ${receiver}`,
   tell: ({ replica, receiver }) => `replica ${replica} lies to replica ${receiver}`,
   fire: ({ replica, timer }) => `the timer ${timer} of replica ${replica} fires`,

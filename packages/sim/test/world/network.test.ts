@@ -1,7 +1,8 @@
 import { expect } from "chai";
 import { deedsOf } from "../../src/plan/deeds.js";
-import { networkOf, WHOLE } from "../../src/world/network.js";
+import { networkOf } from "../../src/world/network.js";
 import { Scheduler } from "../../src/world/scheduler.js";
+import { WHOLE } from "../support/network.js";
 
 describe("the simulated network", () => {
   it("an impairment of a link replaces an earlier one, even one that lost everything, but does not end a partition", () => {

@@ -2,9 +2,10 @@ import { changesFor, changesToSave, type Digest, Identity, type ReplicaId, repli
 import { Random } from "@bft/sim";
 import { expect } from "chai";
 import { simPorts } from "../../src/world/keys.js";
-import { type Network, networkOf, WHOLE } from "../../src/world/network.js";
+import { type Network, networkOf } from "../../src/world/network.js";
 import { Scheduler, timersOf } from "../../src/world/scheduler.js";
 import { SimDisk, SimLog } from "../../src/world/sim-disk.js";
+import { WHOLE } from "../support/network.js";
 
 const record = (n: number) => new Uint8Array([n]);
 

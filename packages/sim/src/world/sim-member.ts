@@ -1,0 +1,193 @@
+import type { Machine, MessageBase, NamedLog, Signed, Snapshot } from "@bft/core";
+import { answerTo, DamageError, heritageOf, verdictOn } from "@bft/core";
+import type { Mislaid, Part } from "../plan/plan.js";
+import type { Cluster, Following, Member } from "./clusters.js";
+import { SimReplica } from "./sim-replica.js";
+
+const ASK_EVERY_MS = 250;
+
+/** How a replica starts, finds out whether it is new, and follows changes of the members. */
+export class SimMember extends SimReplica implements Member {
+  #hasLost = false;
+  /** What each other replica says about whether this replica is new. Null unless this replica is asking. */
+  #asked: Map<number, number> | null = null;
+  readonly #connectedAt = new Map<number, number>();
+
+  override get up(): boolean {
+    return super.up || this.#asked !== null;
+  }
+
+  state(): Snapshot {
+    return this.machine === null ? null : heritageOf(this.machine).state.root;
+  }
+
+  start(): void {
+    this.newProcess();
+    this.guard(() => this.#begin(null));
+  }
+
+  protected override stop(): void {
+    this.#asked = null;
+    super.stop();
+  }
+
+  /** A new replica on its own machine first waits as a client. So the replica knows that it has never voted. */
+  waitIn({ id, earlier }: Cluster): void {
+    this.identity.enter({ id, earlier, key: null }, true);
+  }
+
+  /** @param isNew whether the other replicas say that this replica is new; null if it has not asked them */
+  #begin(isNew: boolean | null): void {
+    const { clusters, isSpread } = this.world;
+    this.world.reached(this, "enter");
+    // On one machine, all processes share `cluster.json`. So a replica finds the newest cluster that any replica has seen.
+    if (!isSpread) this.#follow(clusters.adoptedAfter(this));
+    // Report the loss now, because a later start reads `isNew` from the disk. A late first start also counts as a loss.
+    if (isNew === false && !this.#hasLost) this.#noteLoss();
+    if (isNew === true && clusters.isUnheard(this)) this.tell({ kind: "never-heard-of", replica: this.id });
+    for (;;) {
+      const { id, earlier, keys } = this.cluster;
+      const decision = this.orBreak(() => this.identity.enter({ id, earlier, key: keys[this.id] ?? null }, isNew));
+      if (decision === null || decision.role === "needs-key") return;
+      if (decision.role === "asks") return this.#ask();
+      if (decision.role === "leaves") return this.#leave(this.cluster);
+      if (decision.role === "waits") return this.tell({ kind: "cluster-left", replica: this.id });
+      if (decision.role === "outdated") {
+        // The replica's folder also contains the proofs of how the earlier clusters ended.
+        this.#follow(clusters.between(this.cluster, clusters.named(decision.cluster)));
+        continue;
+      }
+      const log = decision.record.logs.at(-1) as NamedLog;
+      try {
+        return this.runWith(log);
+      } catch (error) {
+        if (!(error instanceof DamageError)) throw error;
+        this.identity.note(log, error);
+      }
+    }
+  }
+
+  #ask(): void {
+    const askAgain = this.inThisLife(() => this.#asked && this.#ask());
+    this.#asked ??= new Map();
+    this.askOthers();
+    this.world.scheduler.after(ASK_EVERY_MS, askAgain);
+  }
+
+  askOthers(): void {
+    const hear = this.inThisLife((id: number, answer: number) => {
+      this.#asked?.set(id, answer);
+      this.#decide();
+    });
+    for (const other of this.#asked === null ? [] : this.cluster.members)
+      if (other.id !== this.id) this.world.ask(this, other, (answer) => hear(other.id, answer));
+    this.#decide();
+  }
+
+  get #verdict() {
+    return this.#asked && verdictOn([...this.#asked.values()], this.cluster.system);
+  }
+
+  #decide(): void {
+    const isNew = this.#verdict?.isNew ?? null;
+    if (isNew === null) return;
+    this.#asked = null;
+    this.guard(() => this.#begin(isNew));
+    if (this.up) this.world.link(this.id, true);
+  }
+
+  answer({ id, cluster: { keys } }: Member): number {
+    // The asker's new connection replaces its old one, whose messages in transit are lost.
+    this.#connectedAt.set(id, this.world.scheduler.now);
+    const executed = (this.machine?.inspect().lastExecuted ?? 0) - (this.cluster.start?.seq ?? 0);
+    return this.#verdict?.answer ?? answerTo(keys[id] ?? "", this.identity.record, executed);
+  }
+
+  hasReplaced(from: number, sentAt: number): boolean {
+    return sentAt < (this.#connectedAt.get(from) ?? 0);
+  }
+
+  #follow(following: readonly Following[]): void {
+    for (const next of following) {
+      this.world.clusters.adopt(next);
+      this.earlier.leave(this.cluster, this.#signedAgain(next.proof), null);
+      this.enter(next);
+    }
+    if (following.length > 0 && this.cluster.keys[this.id] === this.key) this.tellMembership(false);
+  }
+
+  follow(next: Following): void {
+    if (this.machine !== null) return this.moveTo(next, this.machine, this.#signedAgain(next.proof));
+    if (this.#asked === null) return;
+    // No replica is left to answer. But the operator's copy of this replica's folder names the current members.
+    this.stop();
+    this.#follow([next]);
+    this.start();
+  }
+
+  #signedAgain(proof: Signed): Signed {
+    return { ...proof, signer: this.principal, signature: this.world.portsOf(this.principal, this.cluster).sign(proof.payload) };
+  }
+
+  protected moveTo(next: Cluster, machine: Machine<MessageBase>, proof: Signed): void {
+    this.journal.flush();
+    const { log } = this.journal;
+    if (log !== null) this.identity.note(log, heritageOf(machine));
+    this.stop();
+    this.world.clusters.adopt(next);
+    if (next.members[this.id] !== this) return this.#leave(next);
+    this.earlier.leave(this.cluster, proof, this.isLying ? machine : null);
+    this.enter(next);
+    this.tellMembership(false);
+    this.life += 1;
+    this.#begin(null);
+    if (this.up) this.world.link(this.id, true);
+  }
+
+  /** Leaves as a real replica does (replica/src/replica/run-replica.ts). On one machine, its successor takes over the data. */
+  #leave(next: Cluster): void {
+    this.disk.removeKey(this.key);
+    const { id, earlier, keys } = next;
+    if (this.world.isSpread || keys[this.id] === undefined) this.identity.vacate({ id, earlier, key: keys[this.id] ?? null });
+    this.tell({ kind: "cluster-left", replica: this.id });
+  }
+
+  tellMembership(isNew: boolean): void {
+    const { start, replicas, faults } = this.cluster;
+    if (start !== undefined) this.tell({ kind: "cluster-entered", replica: this.id, ...start, replicas, faults, isNew });
+  }
+
+  wipe(): void {
+    this.die();
+    this.disk.wipe(this.world.isSpread, this.key);
+    this.earlier.forget();
+    // On several machines, the configuration is lost with the disk. On one machine, it is in another folder.
+    if (this.world.isSpread && this.cluster !== this.joined) this.enter(this.joined);
+    this.#noteLoss();
+  }
+
+  #noteLoss(): void {
+    this.#hasLost = true;
+    this.tell({ kind: "disk-lost", replica: this.id });
+    this.tellMembership(false);
+  }
+
+  lose(part: Part): void {
+    this.die();
+    this.disk.lose(part);
+    this.#noteLoss();
+  }
+
+  /** With `cluster.json`, the next start finds an old copy of that file. With `key`, one start fails, and then the key is back. */
+  mislay(file: Mislaid): void {
+    if (this.isLying) return;
+    this.die();
+    if (file === "cluster.json") {
+      if (this.cluster !== this.joined) this.enter(this.joined);
+      return;
+    }
+    this.disk.removeKey(this.key);
+    this.start();
+    this.disk.addKey(this.key);
+  }
+}

@@ -1,0 +1,3 @@
+import { type NetworkPlan, NO_FAULTS } from "../../src/plan/plan.js";
+
+export const WHOLE: NetworkPlan = { delayMsMin: 1, delayMsMax: 5, ...NO_FAULTS };
