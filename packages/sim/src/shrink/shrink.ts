@@ -263,7 +263,7 @@ function withoutClient(plan: Plan, gone: number): Plan {
   return { ...plan, clients: stay.length, lyingClients, actions: renumberedIn(plan.actions, ["client"], stay) };
 }
 
-const REPLICA_FIELDS = ["replica", "from", "to", "replicas", "accomplices"];
+const REPLICA_FIELDS = ["replica", "receiver", "from", "to", "replicas", "accomplices"];
 
 const renumbered = (ids: Ids, stay: Ids) => ids.map((id) => stay.indexOf(id)).filter((id) => id !== -1);
 

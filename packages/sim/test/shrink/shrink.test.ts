@@ -127,6 +127,19 @@ describe("shrinking", () => {
     expect(least.actions[0]).to.deep.include({ from: [4] });
   });
 
+  it("renumbers the receivers of messages when the cluster gets smaller", () => {
+    const actions: Action[] = [
+      { at: 1, kind: "restart", replica: 6 },
+      { at: 2, kind: "deliver", message: "0123456789abcdef", receiver: 6 },
+      { at: 3, kind: "tell", replica: 1, receiver: 6, payload: "00", attachment: "" },
+    ];
+    const { plan } = shrunk({ ...big(), actions }, (now) => (now.actions.length === 3 ? violationBy("agreement") : null));
+    expect(plan.replicas).to.equal(4);
+    const [restart, ...messages] = plan.actions;
+    expect(restart).to.include({ replica: 3 });
+    for (const message of messages) expect(message).to.include({ receiver: 3 });
+  });
+
   it("removes both copies of a twinned replica together", () => {
     const actions: Action[] = [1, 2].map((at) => ({ at, kind: "cut", from: [7, 8, 0], to: [7, 8, 0] }));
     const { tried } = shrunk({ ...big(), liars: [], twins: [1, 5], actions }, (plan) =>
