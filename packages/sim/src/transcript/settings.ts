@@ -96,7 +96,7 @@ function ofGroup<G extends "settings" | "network">(group: G) {
 const ofSettings = ofGroup("settings");
 const ofNetwork = ofGroup("network");
 
-/** Covers the plan except `network.once` and the script. */
+/** Covers everything in a plan except the script. */
 export const SETTINGS: readonly Setting[] = [
   ofPlan("seed", "seed", whole),
   // A protocol can be a command, such as `python3 replica.py`.
@@ -132,6 +132,7 @@ export const SETTINGS: readonly Setting[] = [
   ofNetwork("duplicate", "duplicate", share),
   ofNetwork("echo", "echo", share, "0"),
   ofNetwork("reorder", "reorder", yesNo),
+  ofNetwork("repeated messages", "once", choice({ arrive: undefined, lost: true }), "arrive"),
 ];
 
 function match(pattern: RegExp, text: string, expected: string): [string, string] {

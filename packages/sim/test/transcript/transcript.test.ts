@@ -104,6 +104,12 @@ describe("a transcript", () => {
     });
   });
 
+  it("says that links lose repeated messages, but only if they do", () => {
+    const transcript = sample({ plan: { ...SAMPLE, network: { ...SAMPLE.network, once: true } } });
+    expect(parseTranscript(writeTranscript(transcript))).to.deep.equal({ ok: true, transcript });
+    expect(TEXT).to.not.include("repeated messages");
+  });
+
   it("can contain comments and empty lines", () => {
     const relaxed = `# a comment\r\n${TEXT.replaceAll("\n", "\r\n").replace("script:", "# here it begins\r\n\r\nscript:")}\r\n\r\n`;
     expect(parseTranscript(relaxed)).to.deep.equal({ ok: true, transcript: sample() });
