@@ -1,13 +1,17 @@
-import type { Beginning, Input, MachineStatus, MessageBase, Protocol, QuorumSystem, ReplicaConfig, ReplicaId } from "@bft/core";
-import {
-  OperationError,
-  readSuccession,
-  type Service,
-  type Signed,
-  type Snapshot,
-  type Succession,
-  successionOperation,
+import type {
+  Beginning,
+  Input,
+  MachineStatus,
+  MessageBase,
+  Protocol,
+  QuorumSystem,
+  ReplicaConfig,
+  ReplicaId,
+  Service,
+  Signed,
+  Snapshot,
 } from "@bft/core";
+import { OperationError, readSuccession, type Succession, successionOperation } from "@bft/core";
 import { replicaIds } from "../byzantine/lie.js";
 import { getOrCreate, range, without } from "../collections.js";
 import type { Change, Plan } from "../plan/plan.js";
