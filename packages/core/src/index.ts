@@ -9,6 +9,7 @@ export * from "./invariant.js";
 export * from "./machine.js";
 export { nearest } from "./nearest.js";
 export { unknownFields, warningAbout } from "./own/fields.js";
+export type { Own, PackedCertificate } from "./own/host/messages.js";
 export * from "./quorum.js";
 export { agreedTime } from "./replication/agreed-time.js";
 export { EMPTY_DIGEST, makeValue, noOp, readValue, type Value } from "./replication/batch.js";

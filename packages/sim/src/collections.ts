@@ -51,6 +51,15 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** An object with a field for each of the `names`. */
+export function objectOf<T>(names: readonly string[], fieldOf: (name: string) => T): Record<string, T> {
+  return Object.fromEntries(names.map((name) => [name, fieldOf(name)]));
+}
+
+export function mapFields<T, U>(object: Readonly<Record<string, T>>, change: (value: T, name: string) => U): Record<string, U> {
+  return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
+}
+
 export function sameItems<T>(a: readonly T[], b: readonly T[]): boolean {
   return a === b || (a.length === b.length && a.every((each, index) => each === b[index]));
 }

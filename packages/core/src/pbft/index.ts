@@ -1,4 +1,4 @@
-export { type Batch, makeBatch, readBatch } from "../replication/batch.js";
+export { Batch, makeBatch, readBatch } from "../replication/batch.js";
 export { statementOf } from "./describe.js";
 export type { DropReason } from "./drop-reasons.js";
 export * from "./messages.js";

@@ -2,12 +2,13 @@ import type { ClientEffect, ClientId, ClientInput, ReplicaId, Request, Signed, T
 import { clientCodec, clientPrincipal, WIRE_LIMITS } from "@bft/core";
 import { getOrCreate, LatestMap, sameItems } from "../collections.js";
 import { signAs } from "../world/keys.js";
-import { type BehaviourInfo, type LiarContext, type Lies, replicaIds } from "./lie.js";
+import { type BehaviourInfo, hasFired, type LiarContext, type Lies, replicaIds } from "./lie.js";
 
-/** A lying client. It gets an honest client's input and effects, and returns its own effects instead. */
-export type ClientBehaviour = (input: ClientInput, honest: readonly ClientEffect[]) => readonly ClientEffect[];
+type ClientEffects = readonly ClientEffect[];
 
-/** A lying client knows only its own key and the public facts about the cluster. */
+/** Turns an honest client's effects into a liar's effects. */
+export type ClientBehaviour = (input: ClientInput, honest: ClientEffects) => ClientEffects;
+
 export interface ClientLiarContext extends Pick<LiarContext, "ports" | "random"> {
   readonly self: ClientId;
   readonly replicas: number;
@@ -23,12 +24,11 @@ const CLIENT_LIES: Lies<(context: ClientLiarContext) => ClientBehaviour> = {
     summary: "signs two requests under one timestamp and sends them to different replicas",
     holds: "only one of the two executes, the same one on every replica, and other clients are not affected",
     create(context) {
-      /** The client signs two requests for each timestamp. This map contains the second request of each pair. */
-      const seconds = new LatestMap<number, Signed<Request>>(2 * context.window);
+      const secondRequests = new LatestMap<number, Signed<Request>>(2 * context.window);
       let earlier: readonly string[] = [];
       return sendingVersions(context, (truth, to) => {
         const { timestamp, operations } = truth.message;
-        const second = getOrCreate(seconds, timestamp, () => {
+        const second = getOrCreate(secondRequests, timestamp, () => {
           const isOther = earlier.length > 0 && !sameItems(earlier, operations);
           const others = isOther ? earlier : [...operations, ...operations];
           earlier = operations;
@@ -43,12 +43,11 @@ const CLIENT_LIES: Lies<(context: ClientLiarContext) => ClientBehaviour> = {
     holds: "each timestamp executes at most once, the same on every replica, and no primary is deposed for it",
     create: (context) =>
       sendingVersions(context, (truth, to) => {
-        const { message } = truth;
-        const { operations, readOnly, timestamp } = message;
+        const { operations, readOnly, timestamp } = truth.message;
         const version = (to + timestamp) % 4;
-        if (version === 0) return signRequest(context, { ...message, operations: [...operations, ...operations] });
+        if (version === 0) return signRequest(context, { ...truth.message, operations: [...operations, ...operations] });
         if (version === 1) return broken(truth);
-        return version === 2 ? signRequest(context, { ...message, readOnly: !readOnly }) : truth;
+        return version === 2 ? signRequest(context, { ...truth.message, readOnly: !readOnly }) : truth;
       }),
   },
   "backwards-timestamps": {
@@ -71,10 +70,9 @@ const CLIENT_LIES: Lies<(context: ClientLiarContext) => ClientBehaviour> = {
       const old = new LatestMap<number, Signed<Request>>(64);
       return (_input, honest) =>
         honest.flatMap((effect) => {
-          const request = requestIn(effect);
-          if (request === null) return [effect];
+          if (!sendsRequest(effect)) return [effect];
           const again = random.sample([...old.values()], 3);
-          old.set(request.message.timestamp, request);
+          old.set(effect.signed.message.timestamp, effect.signed);
           return [effect, ...again.flatMap((signed) => send([random.below(replicas) as ReplicaId], signed))];
         });
     },
@@ -111,60 +109,56 @@ function broken(truth: Signed<Request>): Signed<Request> {
   return { ...truth, signature: truth.signature.map((byte, index) => (index === 0 ? byte ^ 1 : byte)) };
 }
 
-function send(to: readonly ReplicaId[], signed: Signed<Request>): readonly ClientEffect[] {
+function send(to: readonly ReplicaId[], signed: Signed<Request>): ClientEffects {
   return to.map((replica) => ({ kind: "send", to: replica, signed }));
 }
 
-function requestIn(effect: ClientEffect): Signed<Request> | null {
-  return effect.kind === "send" && effect.signed.kind === "request" ? effect.signed : null;
+function sendsRequest(effect: ClientEffect): effect is ClientEffect & { kind: "send"; signed: Signed<Request> } {
+  return effect.kind === "send" && effect.signed.kind === "request";
 }
 
-/** Replaces each request. If the client sends a request again, `lie` must return the same replacement. */
+/** For a repeated request, `lie` must return the same replacement. */
 function altering(lie: (truth: Signed<Request>) => Signed<Request>): ClientBehaviour {
-  return (_input, honest) =>
-    honest.map((effect) =>
-      effect.kind === "send" && effect.signed.kind === "request" ? { ...effect, signed: lie(effect.signed) } : effect,
-    );
+  return (_input, honest) => honest.map((effect) => (sendsRequest(effect) ? { ...effect, signed: lie(effect.signed) } : effect));
 }
 
 function withTimestamps(context: ClientLiarContext, odd: (truth: Request) => number): ClientBehaviour {
   return altering(({ message }) => signRequest(context, { ...message, timestamp: odd(message) as Timestamp }));
 }
 
-/** Sends each new request to all replicas. If the client resends a request, `version` must choose the same message again. */
+/** Sends each new request to all replicas. For a repeated request, `version` must choose the same message. */
 function sendingVersions(
   { replicas }: ClientLiarContext,
   version: (truth: Signed<Request>, to: ReplicaId) => Signed<Request>,
 ): ClientBehaviour {
   return (_input, honest) => {
     const isNew = honest.some(({ kind }) => kind === "submitted");
-    const first = honest.find((effect) => requestIn(effect) !== null);
+    const first = honest.find(sendsRequest);
     return honest.flatMap((effect) => {
-      const truth = requestIn(effect);
-      if (truth === null || effect.kind !== "send") return [effect];
+      if (!sendsRequest(effect)) return [effect];
       if (isNew && effect !== first) return [];
-      return (isNew ? replicaIds(replicas) : [effect.to]).flatMap((to) => send([to], version(truth, to)));
+      return (isNew ? replicaIds(replicas) : [effect.to]).flatMap((to) => send([to], version(effect.signed, to)));
     });
   };
 }
 
 const TIMER = "lie: requests";
-/** The time between requests to different replicas. It is short enough that every replica always has a waiting request. */
+/** The pause between requests is so short that every replica always has a waiting request. */
 const TURN_MS = 240;
-/** Limits the number of useless requests, because a replica might not catch up while the cluster is busy. */
+/** The useless requests must end, because a replica might not catch up while the cluster is busy. */
 const REQUESTS_MAX = 400;
 
-/** Sends useless requests. A backup's timer runs only for its oldest request, so while that one is useless, no timer protects other clients. */
+/** A backup's timer runs only for its oldest request. While that request is useless, no timer protects the other clients. */
 function accomplice(context: ClientLiarContext): ClientBehaviour {
   const { random, replicas, window } = context;
   const floods = random.chance(0.5);
   const delayMs = floods ? random.pick([400, 1_600]) : TURN_MS;
   const outstanding = new Set<number>();
-  /** The honest client's first request. It identifies the session. */
+  /** The honest client's first request, which identifies the session. */
   let first: Request | null = null;
   let sent = 0;
 
-  const next = (model: Request): readonly ClientEffect[] => {
+  const next = (model: Request): ClientEffects => {
     const to = floods ? replicaIds(replicas) : [(sent % replicas) as ReplicaId];
     const timestamp = (model.after + ++sent) as Timestamp;
     outstanding.add(timestamp);
@@ -174,10 +168,10 @@ function accomplice(context: ClientLiarContext): ClientBehaviour {
 
   return (input, honest) => {
     if (input.kind === "message" && input.signed.kind === "reply") outstanding.delete(input.signed.message.timestamp);
-    const others = honest.filter((effect) => requestIn(effect) === null);
-    const isTurn = first === null || (input.kind === "timer-fired" && input.timer === TIMER);
-    const model = first ?? honest.map(requestIn).find((request) => request !== null)?.message ?? null;
-    first = model;
+    const others = honest.filter((effect) => !sendsRequest(effect));
+    const isTurn = first === null || hasFired(input, TIMER);
+    first ??= honest.find(sendsRequest)?.signed.message ?? null;
+    const model = first;
     if (model === null || !isTurn) return others;
     const oldest = Math.min(...outstanding, model.after + sent + 1) - model.after;
     const room = Math.max(0, Math.min(oldest + window - 1, REQUESTS_MAX) - sent);

@@ -1,31 +1,25 @@
-import { type Effect, fromHex, type MessageBase, type Signed } from "@bft/core";
+import { type Effect, fromHex, type MessageBase, messageIdOf, type ReplicaId, type Signed } from "@bft/core";
+import { getOrCreate, LatestMap, mapFields, without } from "../collections.js";
 import { fuzz } from "./fuzz.js";
-import { inGroup, type Lie, type Lies, leaves, withoutMessages } from "./lie.js";
-import { lastMoment, toSome } from "./partial.js";
+import { type Behaviour, type Effects, inGroup, isMessage, type Liar, type Lie, type Lies, withoutMessages } from "./lie.js";
 import { SUCCESSION_LIES } from "./succession.js";
 import { twin } from "./twin.js";
 
-/** Maximum number of records that a liar with amnesia writes. */
-const RECORDS_MAX = 32;
-/** Maximum number of messages to keep for replays. A new message replaces a random one, so some messages get very old. */
-const KEPT_MAX = 64;
-/** The probability that an input triggers a replay. If it were 1, two liars could keep each other busy forever. */
+const RECORDS_BEFORE_AMNESIA_MAX = 32;
+const REPLAYABLE_MAX = 64;
+/** If every input caused a replay, two liars could keep each other busy forever. */
 const REPLAY_CHANCE = 0.4;
-/** A delayed message waits until the replica has received this many more inputs. */
-const DELAY = 4;
+const DELAY_IN_INPUTS = 4;
 
 /** The answer to `cas` is "yes" or "no", so the opposite is a lie that a client could believe. */
-const OPPOSITES: ReadonlyMap<string, string> = new Map([
-  ["yes", "no"],
-  ["no", "yes"],
-]);
+const OPPOSITES = new Map(Object.entries({ yes: "no", no: "yes" }));
 
 export const COMMON_LIES = {
   silent: {
     summary: "receives everything and sends nothing",
     create: () => (_input, honest) => withoutMessages(honest),
   },
-  /** A client accepts a result only after f+1 matching replies, because a faulty replica can send a wrong result (§4.1). */
+  /** Because of this lie, a client waits for f+1 matching replies (§4.1). */
   "wrong-reply": {
     summary: "executes correctly, but sends the client another result",
     create(liar) {
@@ -37,14 +31,13 @@ export const COMMON_LIES = {
         liar.changeReplies(honest, (reply) => ({ ...reply, results: reply.results.map(({ value }) => falsified(value)) }));
     },
   },
-  /** The disk keeps a valid but outdated history. So after a restart, the replica votes again in old slots. */
   amnesia: {
     summary: "stops writing to its disk, so after a restart it contradicts its earlier messages",
     create({ random }) {
-      let left = random.below(RECORDS_MAX + 1);
+      let left = random.below(RECORDS_BEFORE_AMNESIA_MAX + 1);
       return (_input, honest) =>
         honest.filter((effect) => {
-          // After the first omitted record, omit checkpoints too, because they would include the omitted records.
+          // A checkpoint would include the omitted records.
           if (effect.kind === "checkpoint-stable") return left > 0;
           return effect.kind !== "persist" || left-- > 0;
         });
@@ -55,9 +48,10 @@ export const COMMON_LIES = {
     create(liar) {
       const { random, others } = liar;
       const kept: Signed[] = [];
+      // A new message replaces a random one, so some messages get very old.
       const keep = (signed: Signed): void => {
-        if (kept.length < KEPT_MAX) kept.push(signed);
-        else if (random.chance(0.1)) kept[random.below(KEPT_MAX)] = signed;
+        if (kept.length < REPLAYABLE_MAX) kept.push(signed);
+        else if (random.chance(0.1)) kept[random.below(REPLAYABLE_MAX)] = signed;
       };
       return (input, honest) => {
         liar.seen(input, honest).forEach(keep);
@@ -100,19 +94,16 @@ export const COMMON_LIES = {
     summary: "sends nothing to one of the other replicas",
     create(liar) {
       const victim = liar.random.pick(liar.others);
-      return liar.replacing((signed, to) => {
-        const rest = to.filter((id) => id !== victim);
-        return rest.length === to.length ? null : liar.send(rest, signed);
-      });
+      return liar.replacing((signed, to) => (to.includes(victim) ? liar.send(without(to, victim), signed) : null));
     },
   },
   "show-to-few": {
     summary: "as leader shows each of its proposals to only some of the others",
-    create: (liar) => toSome(liar, true, () => 1 + liar.random.below(liar.others.length)),
+    create: (liar) => toSome(liar, "proposals", () => 1 + liar.random.below(liar.others.length)),
   },
   "vote-to-one": {
     summary: "sends each vote to only one of the others, often to another one",
-    create: (liar) => toSome(liar, false, () => 1),
+    create: (liar) => toSome(liar, "votes", () => 1),
   },
   "last-moment": {
     summary: "holds its proposals and votes back until just before the others lose patience",
@@ -121,10 +112,10 @@ export const COMMON_LIES = {
   delay: {
     summary: "sends each message a few steps late",
     create() {
-      const waiting: (readonly Effect<MessageBase>[])[] = [];
+      const waiting: Effects[] = [];
       return (_input, honest) => {
-        waiting.push(honest.filter(leaves));
-        const due = waiting.length > DELAY ? (waiting.shift() ?? []) : [];
+        waiting.push(honest.filter(isMessage));
+        const due = waiting.length > DELAY_IN_INPUTS ? (waiting.shift() ?? []) : [];
         return [...withoutMessages(honest), ...due];
       };
     },
@@ -132,23 +123,54 @@ export const COMMON_LIES = {
   ...SUCCESSION_LIES,
 } satisfies Readonly<Record<string, Omit<Lies[string], "holds">>>;
 
-/** Takes lies from `COMMON_LIES`, with the protocol's own `holds` texts. */
-export function commonLies<M extends MessageBase>(
-  holds: Partial<Record<keyof typeof COMMON_LIES, string>>,
-): Lies<Lie<M>["create"]> {
-  const lies = Object.entries(holds).map(([name, text]) => [name, { ...COMMON_LIES[name as keyof typeof holds], holds: text }]);
-  return Object.fromEntries(lies);
+export function commonLies(holds: Partial<Record<keyof typeof COMMON_LIES, string>>) {
+  const lies = mapFields(holds, (text, name) => ({ ...COMMON_LIES[name as keyof typeof holds], holds: text }));
+  return lies as Lies<<M extends MessageBase>(liar: Liar<M>) => Behaviour<M>>;
 }
 
-const TOLERATED = Object.keys(COMMON_LIES).map((name) => [name, "what the protocol promises, if it tolerates lies"]);
+export const LIES_OF_ANY: readonly Lie[] = inGroup(
+  "edges and fuzz",
+  commonLies(mapFields(COMMON_LIES, () => "what the protocol promises, if it tolerates lies")),
+);
 
-export const LIES_OF_ANY: readonly Lie[] = inGroup("edges and fuzz", commonLies(Object.fromEntries(TOLERATED)));
-
-/** The bytes that encode one unsigned integer in CBOR. */
-interface Place {
-  readonly from: number;
-  readonly to: number;
+function toSome(liar: Liar, what: "proposals" | "votes", count: () => number): Behaviour {
+  const told = new LatestMap<string, readonly ReplicaId[]>(256);
+  return liar.replacing((signed, to) => {
+    const { batches = [] } = signed.message as { readonly batches?: readonly unknown[] };
+    const isProposal = signed.attachment !== null || batches.length > 0;
+    if (isProposal !== (what === "proposals")) return null;
+    // Remember the receivers, so that a replica can't get the message by asking for it again.
+    const some = getOrCreate(told, messageIdOf(signed), () => liar.random.sample(liar.others, count()));
+    return to.flatMap((each) => (some.includes(each) ? liar.send([each], signed) : []));
+  });
 }
+
+/** Delays each message by a part of one of the liar's own timeouts, because the other replicas probably have the same timeouts. */
+function lastMoment(liar: Liar): Behaviour {
+  const { random } = liar;
+  const running = new Map<string, number>();
+  const held = new LatestMap<string, Effect<MessageBase>>(64);
+  let count = 0;
+  return (input, honest) => {
+    const due = input.kind === "timer-fired" ? held.get(input.timer) : undefined;
+    if (input.kind === "timer-fired") {
+      held.delete(input.timer);
+      running.delete(input.timer);
+    }
+    const effects = honest.flatMap((effect): Effects => {
+      if (effect.kind === "start-timer") running.set(effect.timer, effect.delayMs);
+      if (effect.kind === "cancel-timer") running.delete(effect.timer);
+      if (effect.kind === "reply" || liar.own(effect) === null || running.size === 0) return [effect];
+      const timer = `lie: last moment ${count++ % 64}`;
+      held.set(timer, effect);
+      const delayMs = Math.max(1, Math.floor(random.pick([0.5, 0.8, 0.95]) * random.pick([...running.values()])));
+      return [{ kind: "start-timer", timer, delayMs }];
+    });
+    return due === undefined ? effects : [due, ...effects];
+  };
+}
+
+type Place = Readonly<{ from: number; to: number }>;
 
 /** Finds the unsigned integers in CBOR (RFC 8949), at any depth. Stops at an item that is cut off or has no definite length. */
 export function integersIn(payload: Uint8Array): readonly Place[] {

@@ -1,12 +1,12 @@
 import { MerkleStore, type ReplicaConfig, type SavedState, type SeqNum, type Snapshot } from "@bft/core";
 import type { Random } from "../random.js";
 
-/** The key prefixes of the data that a liar changes: the service's data (`s/`) or the client table (`c/`). */
+/** A liar changes the service's data (`s/`) or the client table (`c/`). */
 const FALSIFIED = ["s/", "s/", "c/"];
 
 /**
- * Returns a false copy of the state. Before the members change, each new replica gets a copy from one old replica. A liar can write
- * anything into that copy, and also claim that it is a state of the next cluster.
+ * When the members change, each new replica gets a copy of the state from one old replica.
+ * A liar can write anything into that copy, and can claim that it is a state of the next cluster.
  */
 export function falseCopy(truth: Snapshot, start: NonNullable<ReplicaConfig["start"]>, random: Random): SavedState["state"] {
   const tree = new MerkleStore(truth);

@@ -39,17 +39,13 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
     return { ...message, body: JSON.stringify(body) } as MessageBase;
   }
 
-  /** Replaces a snapshot with a tiny one. Its digest is right, but the only entry, a row of the client table, makes no sense. */
+  /** A tiny snapshot with the right digest, whose only entry is a nonsensical row of the client table. */
   function withOtherState(message: MessageBase): MessageBase {
     const row = random.pick(["", "{}", "[null]", '["x",0]', "[1,0.5]"]);
     const state = treeOf([[`c/${random.below(config.clients)}${random.pick(["", "/1", "/0000000000000001"])}`, row]]);
     const place = { piece: 0, pieces: 1, part: 0, last: true };
-    return {
-      ...message,
-      ...place,
-      stateDigest: rootDigest(state, ports.hash),
-      leaves: [encodeNode(state, ports.hash)],
-    } as MessageBase;
+    const content = { stateDigest: rootDigest(state, ports.hash), leaves: [encodeNode(state, ports.hash)] };
+    return { ...message, ...place, ...content };
   }
 
   function withOtherField(message: MessageBase): MessageBase {
@@ -57,7 +53,6 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
       ([name, value]) => typeof value === "number" || (typeof value === "string" && name.toLowerCase().endsWith("digest")),
     );
     const lists = Object.entries(message).filter(([, value]) => Array.isArray(value) && value.length > 0);
-    // Removes or repeats one element of a list, such as a certificate in a view-change.
     if (lists.length > 0 && (fields.length === 0 || random.chance(0.5))) {
       const [name, value] = random.pick(lists) as [string, readonly unknown[]];
       const index = random.below(value.length);
@@ -76,18 +71,18 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
   function otherDigest(value: Digest): Digest {
     const others = [...digests.keys()].filter((each) => each !== value);
     if (scope === "small" && others.length > 0) return random.pick(others);
-    return Array.from({ length: 64 }, () => "0123456789abcdef"[random.below(16)]).join("") as Digest;
+    return Array.from({ length: 64 }, () => random.below(16).toString(16)).join("") as Digest;
   }
 }
 
-/** A round is a message kind, a view and a sequence number. Each protocol has its own field names for the view and the number. */
+/** A round is a kind of message, a view and a sequence number, whatever the protocol calls them. */
 function roundOf(message: MessageBase): string {
   const fields = new Map(Object.entries(ownFields(message) ?? message));
   const first = (...names: readonly string[]) => names.map((name) => fields.get(name)).find((value) => value !== undefined) ?? "";
   return `${message.kind}/${first("view", "newView", "ballot", "term")}/${first("seq", "prevLogIndex", "index")}`;
 }
 
-/** Returns the fields of a message that a user's own protocol sent as JSON. Returns null for any other message. */
+/** The JSON fields of a message of a user's own protocol. */
 function ownFields(message: MessageBase): Record<string, unknown> | null {
   return message.kind === "own" && "body" in message ? JSON.parse(String(message.body)) : null;
 }

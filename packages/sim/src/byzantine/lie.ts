@@ -1,31 +1,16 @@
-import {
-  type Digest,
-  type Effect,
-  type Input,
-  type MessageBase,
-  noOp,
-  type Ports,
-  type Protocol,
-  type QuorumSystem,
-  type ReplicaConfig,
-  type ReplicaId,
-  type Reply,
-  replicaPrincipal,
-  type Service,
-  type Signed,
-  type SignedOf,
-  type Snapshot,
-} from "@bft/core";
+import type { Effect, Input, MessageBase, Ports, Protocol, QuorumSystem, ReplicaConfig, ReplicaId, Reply } from "@bft/core";
+import { replicaPrincipal, type Service, type Signed, type SignedOf, type Snapshot } from "@bft/core";
+import { range, without } from "../collections.js";
 import type { Random } from "../random.js";
 import { signAs } from "../world/keys.js";
 
-/** Turns an honest replica's effects into those of a liar. If the behaviour does not lie, it returns the same effect objects. */
-export type Behaviour<M extends MessageBase = MessageBase> = (
-  input: Input<M>,
-  honest: readonly Effect<M>[],
-) => readonly Effect<M>[];
+export type Effects<M extends MessageBase = MessageBase> = readonly Effect<M>[];
+type Ids = readonly ReplicaId[];
 
-/** What a liar can use. It has only its own key, so it can't forge the signatures of others. */
+/** Turns an honest replica's effects into a liar's effects. Each effect without a lie must stay the same object. */
+export type Behaviour<M extends MessageBase = MessageBase> = (input: Input<M>, honest: Effects<M>) => Effects<M>;
+
+/** A liar has only its own key, so it can't forge signatures. */
 export interface LiarContext {
   readonly config: ReplicaConfig;
   readonly ports: Ports;
@@ -34,20 +19,21 @@ export interface LiarContext {
   readonly state: Snapshot;
   readonly random: Random;
   /** All liars that work together, including this one, in order of id. */
-  readonly accomplices: readonly ReplicaId[];
-  /** Messages from the earlier clusters, which the current cluster has replaced. */
+  readonly accomplices: Ids;
+  /** Messages from before a change of the members. */
   readonly earlier?: readonly Signed[];
 }
 
-/** Helps a lie to read an honest replica's effects, and to sign and send different messages with the replica's key. */
 export class Liar<M extends MessageBase = MessageBase> {
   readonly protocol: Protocol<M>;
   readonly context: LiarContext;
   readonly config: ReplicaConfig;
   readonly ports: Ports;
   readonly random: Random;
-  /** The other replicas, in order of id. */
-  readonly others: readonly ReplicaId[];
+  readonly quorums: QuorumSystem;
+  readonly others: Ids;
+  /** The first half of `others` usually gets the truth, and the second half the lie. */
+  readonly halves: readonly [Ids, Ids];
 
   constructor(protocol: Protocol<M>, context: LiarContext) {
     this.protocol = protocol;
@@ -55,20 +41,9 @@ export class Liar<M extends MessageBase = MessageBase> {
     this.config = context.config;
     this.ports = context.ports;
     this.random = context.random;
-    this.others = replicaIds(context.config.replicas).filter((id) => id !== context.config.self);
-  }
-
-  /** The other replicas in two halves. The first half usually gets the truth, and the second half the lie. */
-  get halves(): ReturnType<typeof inHalves> {
-    return inHalves(this.others);
-  }
-
-  get quorums(): QuorumSystem {
-    return this.protocol.quorums(this.config.replicas, this.config.faults);
-  }
-
-  get nullDigest(): Digest {
-    return noOp(this.ports).digest;
+    this.quorums = protocol.quorums(this.config.replicas, this.config.faults);
+    this.others = without(replicaIds(this.config.replicas), this.config.self);
+    this.halves = inHalves(this.others);
   }
 
   sign<N extends M>(message: N, attachment: Uint8Array | null = null): Signed<N> {
@@ -76,35 +51,44 @@ export class Liar<M extends MessageBase = MessageBase> {
     return { ...signed, attachment };
   }
 
-  send(to: readonly ReplicaId[], ...messages: readonly Signed<M>[]): readonly Effect<M>[] {
+  send(to: Ids, ...messages: readonly Signed<M>[]): Effects<M> {
     return messages.flatMap((signed) => to.map((replica) => ({ kind: "send", to: replica, signed: signed as SignedOf<M> })));
   }
 
-  split(to: readonly ReplicaId[], truth: Signed<M>, deceived: readonly ReplicaId[], lie: Signed<M>): readonly Effect<M>[] {
+  tell(to: Ids, message: M, attachment: Uint8Array | null = null): Effects<M> {
+    return this.send(to, this.sign(message, attachment));
+  }
+
+  split(to: Ids, truth: Signed<M>, deceived: Ids, lie: Signed<M>): Effects<M> {
     return to.flatMap((replica) => this.send([replica], deceived.includes(replica) ? lie : truth));
   }
 
-  /** Returns the liar's own message in the effect, or null. A liar can't change the messages that it relays. */
+  /** Returns the liar's own message in the effect. A message that the liar only relays doesn't count. */
   own(effect: Effect<M>): SignedOf<M> | null {
     if (effect.kind !== "send" && effect.kind !== "broadcast" && effect.kind !== "reply") return null;
     const { signer } = effect.signed;
     return signer.role === "replica" && signer.id === this.config.self ? effect.signed : null;
   }
 
-  /** Returns the message that the liar has just received, if any, and the liar's own messages in `effects`. */
-  seen(input: Input<M>, effects: readonly Effect<M>[]): readonly SignedOf<M>[] {
-    return [...(input.kind === "message" ? [input.signed] : []), ...effects.flatMap((effect) => this.own(effect) ?? [])];
+  ownIn(effects: Effects<M>): readonly SignedOf<M>[] {
+    return effects.flatMap((effect) => this.own(effect) ?? []);
   }
 
-  receivers(effect: Effect<M>): readonly ReplicaId[] {
+  received<K extends M["kind"]>(input: Input<M>, kind: K): Signed<Extract<M, { kind: K }>> | null {
+    return input.kind === "message" && input.signed.kind === kind ? (input.signed as never) : null;
+  }
+
+  seen(input: Input<M>, effects: Effects<M>): readonly SignedOf<M>[] {
+    return [...(input.kind === "message" ? [input.signed] : []), ...this.ownIn(effects)];
+  }
+
+  receivers(effect: Effect<M>): Ids {
     if (effect.kind === "send") return [effect.to];
     return effect.kind === "broadcast" ? this.others : [];
   }
 
   /** Replaces the liar's own messages to other replicas, unless `replace` returns null. `toAll` is true for broadcasts. */
-  replacing(
-    replace: (signed: SignedOf<M>, to: readonly ReplicaId[], toAll: boolean) => readonly Effect<M>[] | null,
-  ): Behaviour<M> {
+  replacing(replace: (signed: SignedOf<M>, to: Ids, toAll: boolean) => Effects<M> | null): Behaviour<M> {
     return (_input, honest) =>
       honest.flatMap((effect) => {
         const signed = effect.kind === "reply" ? null : this.own(effect);
@@ -112,8 +96,8 @@ export class Liar<M extends MessageBase = MessageBase> {
       });
   }
 
-  /** Changes the replies to clients. To leave a reply honest, `change` returns the same object. */
-  changeReplies(effects: readonly Effect<M>[], change: (reply: Reply) => Reply): readonly Effect<M>[] {
+  /** To leave a reply honest, `change` returns the same object. */
+  changeReplies(effects: Effects<M>, change: (reply: Reply) => Reply): Effects<M> {
     return effects.map((effect) => {
       if (effect.kind !== "reply" || effect.signed.kind !== "reply") return effect;
       // In every protocol, `M` includes the client messages, but `MessageBase` doesn't say so.
@@ -124,11 +108,11 @@ export class Liar<M extends MessageBase = MessageBase> {
   }
 }
 
-export function replicaIds(count: number): readonly ReplicaId[] {
-  return Array.from({ length: count }, (_, id) => id as ReplicaId);
+export function replicaIds(count: number): Ids {
+  return range(count) as ReplicaId[];
 }
 
-/** Returns a function that puts two old requests before `requests`: the first and the latest from earlier calls. Without any, it returns null. */
+/** The returned function adds the first and the latest request from its earlier calls, or returns null if there are none. */
 export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] | null {
   let [first, last]: (T | undefined)[] = [];
   return (requests) => {
@@ -139,36 +123,37 @@ export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] |
   };
 }
 
-export function inHalves(replicas: readonly ReplicaId[]): readonly [readonly ReplicaId[], readonly ReplicaId[]] {
+export function inHalves(replicas: Ids): readonly [Ids, Ids] {
   const middle = Math.ceil(replicas.length / 2);
   return [replicas.slice(0, middle), replicas.slice(middle)];
 }
 
-/** True if an effect sends something to another process. */
-export function leaves({ kind }: { readonly kind: string }): boolean {
+export function isMessage({ kind }: { readonly kind: string }): boolean {
   return kind === "send" || kind === "broadcast" || kind === "reply";
 }
 
-export function withoutMessages<M extends MessageBase>(effects: readonly Effect<M>[]): readonly Effect<M>[] {
-  return effects.filter((effect) => !leaves(effect));
+export function withoutMessages<M extends MessageBase>(effects: Effects<M>): Effects<M> {
+  return effects.filter((effect) => !isMessage(effect));
+}
+
+export function hasFired(input: { readonly kind: string; readonly timer?: string }, timer: string): boolean {
+  return input.kind === "timer-fired" && input.timer === timer;
 }
 
 export interface BehaviourInfo {
   readonly name: string;
-  /** The heading under which the lie is listed. */
   readonly group: string;
   readonly summary: string;
-  /** Names what must hold despite the lie. If the protocol doesn't tolerate such lies, names what the lie breaks. */
+  /** What must hold despite the lie, or what the lie breaks if the protocol doesn't tolerate it. */
   readonly holds: string;
 }
 
 export interface Occasion {
-  /** The event that this lie needs, or null if it needs none. */
   readonly needs: "view-change" | "state-transfer" | "macs" | "new-members" | null;
-  /** The best replica for this lie: the first leader (0) or the next one (1). Null if any replica will do. */
+  /** The best replica for this lie: the first leader (0) or the next one (1). */
   readonly seat: 0 | 1 | null;
   readonly onlyLeaders: boolean;
-  /** The share of random plans with this lie; null makes it as likely as other lies. With 0, only a pin, a scene or `needs` selects it. */
+  /** The share of random plans with this lie. Null: the usual share. 0: only if an option, a scene or `needs` asks for the lie. */
   readonly share: number | null;
 }
 
@@ -179,7 +164,6 @@ export interface Lie<M extends MessageBase = MessageBase> extends BehaviourInfo 
   readonly create: (liar: Liar<M>) => Behaviour<M>;
 }
 
-/** Lies by name, as declared in their files. `inGroup` adds the group, and fills in any missing fields of `occasion`. */
 export type Lies<Create = Lie["create"]> = Readonly<
   Record<string, Pick<Lie, "summary" | "holds"> & { readonly occasion?: Partial<Occasion>; readonly create: Create }>
 >;

@@ -2,7 +2,7 @@ import { bytesEqual, type MessageBase, type SignedOf } from "@bft/core";
 import { ANY_TIME, type Lie } from "./lie.js";
 import type { Message, Lie as OwnLie } from "./lie-interface.js";
 
-/** Reads a lie's module. `readLiesWith` sets this function, because the simulator has no access to files. */
+/** The command line sets this function, because the simulator has no access to files. */
 let read = (_path: string): OwnLie => {
   throw new RangeError("a lie of your own needs the command line");
 };
@@ -17,7 +17,6 @@ export function readLiesWith(reader: (path: string) => OwnLie): void {
   read = reader;
 }
 
-/** Loads a lie from a user's own module. It works with any protocol. */
 export function ownLie<M extends MessageBase>(path: string): Lie<M> {
   const lie = read(path);
   return {
@@ -35,11 +34,13 @@ export function ownLie<M extends MessageBase>(path: string): Lie<M> {
         const { plain } = protocol;
         // Pass a copy. The replica still needs the original.
         const shown = structuredClone<MessageBase>(plain === undefined ? message : plain.read(message as M));
-        const answer = explained(path, () => lie(shown as unknown as Message, to, self));
+        const answer = explainingErrors(path, () => lie(shown as unknown as Message, to, self));
         if (answer === undefined) return null;
         const told: readonly MessageBase[] = answer === null ? [] : Array.isArray(answer) ? answer : [answer];
         const messages = (plain === undefined ? told : told.map((each) => plain.write(each, message as M))) as readonly M[];
-        const encoded = explained(`${path} returned a message that cannot be sent`, () => messages.map(protocol.codec.encode));
+        const encoded = explainingErrors(`${path} returned a message that cannot be sent`, () =>
+          messages.map(protocol.codec.encode),
+        );
         const [first] = encoded;
         return encoded.length === 1 && first !== undefined && bytesEqual(first, payload) ? null : messages;
       };
@@ -62,8 +63,7 @@ export function ownLie<M extends MessageBase>(path: string): Lie<M> {
   };
 }
 
-/** @throws RangeError if `run` throws anything. The message of the RangeError begins with `what`. */
-function explained<T>(what: string, run: () => T): T {
+function explainingErrors<T>(what: string, run: () => T): T {
   try {
     return run();
   } catch (error) {

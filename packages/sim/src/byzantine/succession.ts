@@ -1,10 +1,5 @@
 import { type Claimed, digestOfOrder, type End, type MessageBase, type Signed, type Successor, successorOf } from "@bft/core";
-import type { Liar, Lies } from "./lie.js";
-
-/** The probability that an input triggers an invented proof. */
-const INVENTION_CHANCE = 0.01;
-/** The probability that an input triggers a message of an earlier cluster. */
-const REPLAY_CHANCE = 0.3;
+import type { Lies } from "./lie.js";
 
 const occasion = { needs: "new-members", share: 0 } as const;
 
@@ -21,7 +16,6 @@ export const SUCCESSION_LIES = {
         const lies = [{ seq: end.seq + 1 }, { seq: Math.max(1, end.seq - 1) }, { stateDigest: digest() }, { order: digest() }];
         return { ...end, ...random.pick(lies) } as End;
       };
-      const repeated = (end: Signed<End>) => Array.from({ length: liar.quorums.quorum }, () => end);
       const weakened = ({ ends, ...proof }: Successor): Successor => {
         const [first, ...others] = ends as readonly [Claimed<End>];
         return { ...proof, ends: random.chance(0.5) ? others : [first, ...others.map(() => first)] };
@@ -32,28 +26,28 @@ export const SUCCESSION_LIES = {
         if (message.kind === "end") return liar.split(to, truth, deceived, liar.sign(falsified(message as End)));
         return message.kind === "successor" ? liar.split(to, truth, deceived, liar.sign(weakened(message as Successor))) : null;
       });
-      /** The liar says that its cluster has ended in a way that nobody ordered. */
+      /** Claims that the cluster has ended, although nobody has ordered that. */
       const invented = () => {
         const stay = liar.others.filter(() => random.chance(0.8));
         const order = JSON.stringify({ replicas: config.replicas, faults: config.faults, stay, about: "a lie" });
         const seq = random.below(50);
         const end = liar.sign({ kind: "end", seq, stateDigest: digest(), order: digestOfOrder(order, ports) } as End);
-        const signed = liar.sign<MessageBase>(successorOf(order, repeated(end as Signed<End>)));
+        const signed = liar.sign<MessageBase>(successorOf(order, Array<Signed<End>>(liar.quorums.quorum).fill(end)));
         return [...liar.send(liar.others, signed), { kind: "reply" as const, to: random.below(config.clients) as never, signed }];
       };
-      return (input, honest) => [...lie(input, honest), ...(random.chance(INVENTION_CHANCE) ? invented() : [])];
+      return (input, honest) => [...lie(input, honest), ...(random.chance(0.01) ? invented() : [])];
     },
   },
   "earlier-cluster": {
     summary: "repeats messages from before a change of the members, unchanged or signed again",
     occasion,
-    create(liar: Liar) {
+    create(liar) {
       const { random, others, context } = liar;
       const { earlier = [] } = context;
       return (_input, honest) => {
-        if (earlier.length === 0 || !random.chance(REPLAY_CHANCE)) return honest;
+        if (earlier.length === 0 || !random.chance(0.3)) return honest;
         const old = random.pick(earlier);
-        // Even if the liar signs the message again, the signed messages inside it are still from the earlier cluster.
+        // The signed messages inside `old` keep their signatures from before the change.
         const signed = random.chance(0.3) ? old : liar.sign(old.message, old.attachment);
         return [...honest, ...liar.send([random.pick(others)], signed)];
       };

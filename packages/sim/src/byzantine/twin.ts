@@ -1,7 +1,7 @@
-import { type Effect, type Input, type MessageBase, NOTHING_SAVED } from "@bft/core";
-import { type Behaviour, type Liar, leaves } from "./lie.js";
+import { type Input, type MessageBase, NOTHING_SAVED } from "@bft/core";
+import { type Behaviour, type Effects, isMessage, type Liar } from "./lie.js";
 
-/** An honest replica inside a liar, with the same key but no disk. The names of its timers begin with the prefix `timers`. */
+/** An honest replica inside a liar, with the same key but no disk. The names of its timers begin with `timers`. */
 export function secondReplica<M extends MessageBase>(
   { protocol, context: { config, ports, service } }: Pick<Liar<M>, "protocol" | "context">,
   timers: string,
@@ -9,8 +9,7 @@ export function secondReplica<M extends MessageBase>(
   const machine = protocol.replica(config, ports, service, NOTHING_SAVED);
   let started = false;
 
-  /** Takes all inputs of the liar, but ignores timers without the prefix. Returns only the effects that are messages or timers. */
-  return (...received: readonly Input<M>[]): readonly Effect<M>[] => {
+  return (...received: readonly Input<M>[]): Effects<M> => {
     const inputs: Input<M>[] = started ? [] : [{ kind: "start" }];
     started = true;
     for (const input of received) {
@@ -21,7 +20,7 @@ export function secondReplica<M extends MessageBase>(
     return inputs
       .flatMap((input) => machine.step(input))
       .map((effect) => ("timer" in effect ? { ...effect, timer: timers + effect.timer } : effect))
-      .filter((effect) => "timer" in effect || leaves(effect));
+      .filter((effect) => "timer" in effect || isMessage(effect));
   };
 }
 
@@ -31,7 +30,7 @@ const TIMERS = "lie: twin ";
 export function twin(liar: Liar): Behaviour {
   const [first, second] = liar.halves;
   const other = secondReplica(liar, TIMERS);
-  /** The second replica gets this request only after another request arrives or a timer fires. */
+  /** The second replica gets this request after the next request or timer, so that it sees another order. */
   let held: Input<MessageBase> | null = null;
 
   const reordered = (input: Input<MessageBase>): readonly Input<MessageBase>[] => {
@@ -44,7 +43,7 @@ export function twin(liar: Liar): Behaviour {
     return before.length === 0 ? [] : [input, ...before];
   };
 
-  const toHalf = (effects: readonly Effect<MessageBase>[], half: typeof first) =>
+  const toHalf = (effects: Effects, half: typeof first) =>
     effects.flatMap((effect) => {
       if (effect.kind !== "send" && effect.kind !== "broadcast") return [effect];
       const to = liar.receivers(effect).filter((replica) => half.includes(replica));

@@ -3,13 +3,14 @@ import { isObject, type Json, type JsonObject } from "./lines.js";
 import { ProgramError, shown } from "./program.js";
 
 /** What a program can do in answer to a line (docs/course/protocol.md). */
-export type Action =
-  | { readonly do: "send"; readonly to: readonly number[]; readonly body: Json }
-  | { readonly do: "execute"; readonly client: number; readonly number: number; readonly op: string }
-  | { readonly do: "timer"; readonly name: string; readonly ms: number | null }
-  | { readonly do: "save"; readonly state: Json; readonly sync: boolean }
-  | { readonly do: "append"; readonly entry: Json; readonly sync: boolean }
-  | { readonly do: "declare"; readonly tolerates: "crashes" | "lies" };
+export type Action = Readonly<
+  | { do: "send"; to: readonly number[]; body: Json }
+  | { do: "execute"; client: number; number: number; op: string }
+  | { do: "timer"; name: string; ms: number | null }
+  | { do: "save"; state: Json; sync: boolean }
+  | { do: "append"; entry: Json; sync: boolean }
+  | { do: "declare"; tolerates: "crashes" | "lies" }
+>;
 
 const EXAMPLES: Readonly<Record<Action["do"], string>> = {
   send: '{"do":"send","to":"all","body":{"type":"hello"}}',
@@ -20,71 +21,65 @@ const EXAMPLES: Readonly<Record<Action["do"], string>> = {
   declare: '{"do":"declare","tolerates":"crashes"}',
 };
 
-/** A program cannot wait longer than a day. */
-const TIMER_MS_MAX = 86_400_000;
+const ONE_DAY_MS = 86_400_000;
 
-/** Reads the answer to `line`. @throws ProgramError that says what is wrong, and how to write it */
+/** @throws ProgramError that says what is wrong, and how to write it */
 export function readActions(answer: string, line: string, replicas: number): readonly Action[] {
+  const wrong = (what: string) => new ProgramError(`answered ${shown(line)} with ${what}`);
   let actions: Json;
   try {
     actions = JSON.parse(answer);
   } catch {
-    throw new ProgramError(`answered ${shown(line)} with ${shown(answer)}, which is not JSON${forPeople(answer)}`);
+    // An answer that doesn't even begin like JSON probably comes from a debugging print.
+    const hint = /^\s*[[{]/.test(answer) ? "" : "; print what is for you to stderr";
+    throw wrong(`${shown(answer)}, which is not JSON${hint}`);
   }
-  if (!Array.isArray(actions))
-    throw new ProgramError(`answered ${shown(line)} with ${shown(answer)}; the answer must be a list of actions, such as []`);
+  if (!Array.isArray(actions)) throw wrong(`${shown(answer)}; the answer must be a list of actions, such as []`);
   return actions.map((action: Json) => {
     const read = isObject(action) ? readAction(action, replicas) : "an action must be an object";
     if (typeof read !== "string") return read;
-    throw new ProgramError(`answered ${shown(line)} with the action ${shown(JSON.stringify(action))}: ${read}`);
+    throw wrong(`the action ${shown(JSON.stringify(action))}: ${read}`);
   });
-}
-
-/** A hint for an answer that doesn't even begin like JSON, because such an answer probably comes from a debugging print. */
-function forPeople(answer: string): string {
-  return /^\s*[[{]/.test(answer) ? "" : "; print what is for you to stderr";
 }
 
 /** Returns the reason if the action is invalid. */
 function readAction(action: JsonObject, replicas: number): Action | string {
-  const example = (kind: Action["do"], why: string) => `${why}; for example: ${EXAMPLES[kind]}`;
+  const invalid = (why: string) => `${why}; for example: ${EXAMPLES[action["do"] as Action["do"]]}`;
   switch (action["do"]) {
     case "send": {
       const { to, body } = action;
       const all = range(replicas);
       const ids = to === "all" ? all : Array.isArray(to) ? to : [to];
-      if (!ids.every((id) => all.includes(id))) return example("send", `"to" must be "all", or ids from 0 to ${replicas - 1}`);
-      return body === undefined ? example("send", '"body" is missing') : { do: "send", to: [...new Set(ids)], body };
+      if (!ids.every((id) => all.includes(id))) return invalid(`"to" must be "all", or ids from 0 to ${replicas - 1}`);
+      return body === undefined ? invalid('"body" is missing') : { do: "send", to: [...new Set(ids)], body };
     }
     case "execute": {
       const { request } = action;
-      if (!isObject(request)) return example("execute", '"request" must be a request');
+      if (!isObject(request)) return invalid('"request" must be a request');
       const [, client, number] = /^c(\d{1,9})\.(\d{1,15})$/.exec(String(request["id"])) ?? [];
       const { op } = request;
-      if (client === undefined || number === undefined || typeof op !== "string")
-        return example(
-          "execute",
-          `"request" must be a request, but its "${typeof op === "string" ? "id" : "op"}" is missing or wrong`,
-        );
+      const wrong = typeof op === "string" ? "id" : "op";
+      if (client === undefined || typeof op !== "string")
+        return invalid(`"request" must be a request, but its "${wrong}" is missing or wrong`);
       return { do: "execute", client: Number(client), number: Number(number), op };
     }
     case "timer": {
       const { name, ms } = action;
-      if (typeof name !== "string") return example("timer", '"name" must be a text');
-      const isValid = ms === null || (typeof ms === "number" && ms >= 1 && ms <= TIMER_MS_MAX);
-      return isValid ? { do: "timer", name, ms } : example("timer", '"ms" must be a number from 1 on, or null');
+      if (typeof name !== "string") return invalid('"name" must be a text');
+      const isValid = ms === null || (typeof ms === "number" && ms >= 1 && ms <= ONE_DAY_MS);
+      return isValid ? { do: "timer", name, ms } : invalid('"ms" must be a number from 1 on, or null');
     }
     case "save": {
       const { state, sync = true } = action;
-      return state === undefined ? example("save", '"state" is missing') : { do: "save", state, sync: sync !== false };
+      return state === undefined ? invalid('"state" is missing') : { do: "save", state, sync: sync !== false };
     }
     case "append": {
       const { entry, sync = true } = action;
-      return entry === undefined ? example("append", '"entry" is missing') : { do: "append", entry, sync: sync !== false };
+      return entry === undefined ? invalid('"entry" is missing') : { do: "append", entry, sync: sync !== false };
     }
     case "declare": {
       const { tolerates } = action;
-      if (tolerates !== "crashes" && tolerates !== "lies") return example("declare", '"tolerates" must be "crashes" or "lies"');
+      if (tolerates !== "crashes" && tolerates !== "lies") return invalid('"tolerates" must be "crashes" or "lies"');
       return { do: "declare", tolerates };
     }
     default:

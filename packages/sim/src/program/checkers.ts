@@ -1,5 +1,5 @@
-import { listed } from "@bft/core";
-import { type Checker, checkerOf, finding } from "../checkers/checker.js";
+import { listed, requestText } from "@bft/core";
+import { type Checker, checkerOf, type EventOf, finding } from "../checkers/checker.js";
 import type { Knowledge } from "../checkers/knowledge.js";
 import { getOrCreate, range } from "../collections.js";
 
@@ -7,15 +7,14 @@ import { getOrCreate, range } from "../collections.js";
 type Who = number;
 
 /**
- * No replica executes a request before a quorum can know of it, because the rest could decide something else (§4.2). This rule holds in
- * every protocol. The checker can't read messages, so it assumes that each message carries everything that its sender had heard.
+ * In any protocol, no replica executes a request before a quorum can know of it, because the rest could decide otherwise (§4.2).
+ * The checker can't read messages, so it assumes that each message carries everything that its sender had heard.
  */
 export function tooEarly(knowledge: Knowledge): Checker {
   /** For each replica and request: the replicas that can know of the request, as far as that replica has heard. */
   const heard = new Map<number, Map<string, Who>>();
   /** What the sender of each message had heard. */
   const carried = new Map<string, ReadonlyMap<string, Who>>();
-  /** Every request that a client has sent. */
   const asked = new Set<string>();
   const of = (replica: number) => getOrCreate(heard, replica, () => new Map<string, Who>());
 
@@ -24,10 +23,7 @@ export function tooEarly(knowledge: Knowledge): Checker {
     known.set(request, (known.get(request) ?? 0) | who | (1 << replica));
   }
 
-  /**
-   * What a liar's message can carry: everything that any replica knows, because liars can pass anything on. That includes a request
-   * whose copy from the client has not reached any correct replica yet.
-   */
+  /** A liar can pass on everything that any replica knows, and even a request that no correct replica has received yet. */
   function everything(): ReadonlyMap<string, Who> {
     const all = new Map<string, Who>([...asked].map((request) => [request, 0]));
     for (const known of heard.values()) for (const [request, who] of known) all.set(request, (all.get(request) ?? 0) | who);
@@ -58,23 +54,22 @@ export function tooEarly(knowledge: Knowledge): Checker {
   });
 }
 
-/** Each request must be answered within `withinMs`, because a single faulty replica must not delay the work for longer. */
+/** A single faulty replica must not delay an answer for longer than `withinMs`. */
 export function prompt(withinMs: number): () => Checker {
   return () => {
-    const open = new Map<string, { readonly at: number; readonly client: number; readonly operation: string }>();
+    const open = new Map<string, EventOf<"invoked">>();
     const overdue = ({ at }: { readonly at: number }) => {
       const [oldest] = open.values();
       if (oldest === undefined || at - oldest.at <= withinMs) return null;
-      const what = `client ${oldest.client} has waited ${withinMs} ms for the answer to "${oldest.operation}", although only one replica is faulty. It must not be able to hold up the work.`;
+      const what = `client ${oldest.client} has waited ${withinMs} ms for the answer to "${oldest.operations.join("; ")}", although only one replica is faulty. It must not be able to hold up the work.`;
       return { what, replicas: [], seq: null };
     };
     return checkerOf("prompt", {
       invoked(event) {
-        const { at, client, timestamp, operations } = event;
-        open.set(`${client}#${timestamp}`, { at, client, operation: operations.join("; ") });
+        open.set(requestText(event), event);
         return overdue(event);
       },
-      answered: ({ client, timestamp }) => void open.delete(`${client}#${timestamp}`),
+      answered: (event) => void open.delete(requestText(event)),
       took: overdue,
       "timer-fired": overdue,
       healed: overdue,
@@ -82,10 +77,10 @@ export function prompt(withinMs: number): () => Checker {
   };
 }
 
-/** How many messages a program's replicas can exchange. In a stage with points, a correct program needs a few hundred. */
+/** The most messages in one run. In a stage with points, a correct program needs a few hundred. */
 export const FLOOD = { stages: 10_000, anywhere: 100_000 } as const;
 
-/** Ends a run after `messagesMax` messages. Otherwise, replicas that answer each message with several others would never stop. */
+/** Without this limit, replicas that answer each message with several others would never stop. */
 export function flood(messagesMax: number): () => Checker {
   return () => {
     let count = 0;

@@ -2,13 +2,11 @@ import { InvariantError, type TraceEvent } from "@bft/core";
 import type { EventKind, EventOf, Violation } from "../checkers/checker.js";
 import { idOf } from "./lines.js";
 
-/** The events that are needed to explain a violation to a student. */
-export const TELLING: readonly EventKind[] = ["invoked", "executed", "replied", "answered", "broke"];
+export const NEEDED_TO_EXPLAIN: readonly EventKind[] = ["invoked", "executed", "replied", "answered", "broke"];
 
 const PROGRAM_ERROR = /^ProgramError: /;
 
-/** Returns all events of one kind. */
-type Events = <K extends EventKind>(kind: K) => readonly EventOf<K>[];
+type EventsByKind = <K extends EventKind>(kind: K) => readonly EventOf<K>[];
 
 /** @throws InvariantError if the simulator failed, and not the program */
 export function explain(violation: Violation, events: readonly TraceEvent[]): string {
@@ -16,8 +14,8 @@ export function explain(violation: Violation, events: readonly TraceEvent[]): st
   return EXPLANATIONS[violation.checker]?.(violation, all) ?? violation.what;
 }
 
-/** Explanations by the name of the checker. If there is none, or if it returns null, students see the checker's own text. */
-const EXPLANATIONS: Readonly<Record<string, (violation: Violation, all: Events) => string | null>> = {
+/** By the name of the checker. Without an explanation, students see the checker's own text. */
+const EXPLANATIONS: Readonly<Record<string, (violation: Violation, all: EventsByKind) => string | null>> = {
   broke({ what }, all) {
     const [{ replica, error } = { replica: 0, error: what }] = all("broke");
     if (!PROGRAM_ERROR.test(error)) throw new InvariantError(`the simulator failed: ${error}`);
@@ -40,8 +38,8 @@ const EXPLANATIONS: Readonly<Record<string, (violation: Violation, all: Events) 
   },
 
   /**
-   * A replica can be killed right after it has executed a request, before the checkers see that execution. If the replica then executes the
-   * request at another number, this checker notices first, because the earlier reply no longer matches.
+   * A replica can be killed after it has replied, but before the checkers see its execution.
+   * If the request is then executed at another number, only the earlier reply shows the contradiction.
    */
   answered({ replicas: [replica = 0], seq }, all) {
     const reply = all("replied").findLast((event) => event.replica === replica && event.seq === seq);
@@ -76,8 +74,8 @@ function otherNumber(replica: number, seq: number | null, event: EventOf<"execut
   return `replica ${replica} executed ${requestIn(event)} as its number ${seq}, but replica ${other.replica} had executed it as number ${other.seq}.`;
 }
 
-/** Returns the latest execution at `seq`. There can be several, if the replica was killed before its disk had the first one. */
-function executedAt(all: Events, replica: number | undefined, seq: number | null) {
+/** A replica can execute `seq` several times, if it was killed before its disk had the first execution. */
+function executedAt(all: EventsByKind, replica: number | undefined, seq: number | null) {
   return all("executed").findLast((event) => event.replica === replica && event.seq === seq);
 }
 

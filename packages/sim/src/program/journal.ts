@@ -5,18 +5,18 @@ import { found } from "./lies/json.js";
 import { type Json, kindOf, type RequestLine } from "./lines.js";
 import type { Said } from "./messages.js";
 
-/** What worlds and liars need to know about the programs of one run. */
+/** What the grader and the liars know about the programs of one run. */
 export class Journal {
-  /** The seed of the run, or null if its programs have not declared what they tolerate. */
+  /** Null if the programs have not declared what they tolerate. */
   readonly seed: number | null;
   readonly quorums: Protocol["quorums"];
-  /** What all programs have answered. If the run is repeated, they must do the same. */
+  /** If the run is repeated, the programs must give the same answers. */
   readonly answers: Readonly<Record<"line" | "answer", string>>[] = [];
   /** How many other actions came before the latest `execute`, in answer to the same line. */
   actionsBefore = 0;
   /** Replica v mod n leads view v, as in PBFT (§2). */
   view = 0;
-  /** The ids of all messages in which a liar said something other than what its program said. */
+  /** The ids of the messages that liars have changed or invented. */
   readonly lies = new Set<string>();
   /** True if a liar has withheld something from a correct replica, or if a correct replica has heard a lie. */
   isDeceived = false;
@@ -24,7 +24,7 @@ export class Journal {
   readonly #fromLiars = new Map<number, Set<string>>();
   readonly #first = new Map<string, Signed<Said>>();
   readonly #requests = new Set<string>();
-  /** The requests that no replica has mentioned yet. Maps each request's id, and also its signature, to the id. */
+  /** The ids of the requests that no replica has mentioned yet, by id and also by signature. */
   readonly #unmentioned = new Map<string, string>();
 
   constructor(seed: number | null, quorums: Protocol["quorums"]) {
@@ -32,7 +32,7 @@ export class Journal {
     this.quorums = quorums;
   }
 
-  /** Programs choose random timeouts. So each start of each replica gets its own seed, which is the same if the run is repeated. */
+  /** Each start of each replica gets its own seed, from which the program can choose random timeouts. */
   seedOf(replica: number, start: number): number | null {
     return this.seed === null ? null : new Random(this.seed, `program ${replica}, start ${start}`).below(2 ** 31);
   }
@@ -41,8 +41,7 @@ export class Journal {
     getOrCreate(this.#first, nameOf(listener, signed.message), () => signed);
   }
 
-  /** The first message that `listener` heard with the same kind and sender as `said`. */
-  firstLike(listener: number, said: Pick<Said, "from" | "body">): Signed<Said> | undefined {
+  firstOfSameKindAndSender(listener: number, said: Pick<Said, "from" | "body">): Signed<Said> | undefined {
     return this.#first.get(nameOf(listener, said));
   }
 
@@ -51,7 +50,7 @@ export class Journal {
     this.#requests.add(id);
   }
 
-  /** Guesses the leader, because we cannot read programs' messages. The guess is the replica that most recently announced a new request. */
+  /** We cannot read programs' messages. So we take the latest replica that has announced a new request for the leader. */
   spoke(replica: number, replicas: number, body: Json): void {
     if (this.#unmentioned.size === 0) return;
     const isNew = (part: Json): part is string => typeof part === "string" && this.#unmentioned.has(part);
@@ -66,7 +65,7 @@ export class Journal {
     getOrCreate(this.#fromLiars, listener, () => new Set()).add(id);
   }
 
-  /** Also true if two replicas each heard a liar's message that the other did not. That is how the two copies of a twin contradict each other. */
+  /** Two copies of a replica lie by saying different things. So it also counts if two replicas each heard something that the other did not. */
   get wasLiedTo(): boolean {
     const heard = [...this.#fromLiars.values()];
     const isMissing = (one: Set<string>, other: Set<string>) => [...one].some((id) => !other.has(id));

@@ -7,24 +7,21 @@ import { lyingReplicas, type Plan } from "../plan/plan.js";
 import { Random } from "../random.js";
 import { simulate } from "../run/simulate.js";
 import { FLOOD, flood, prompt } from "./checkers.js";
-import { explain, TELLING } from "./explain.js";
+import { explain, NEEDED_TO_EXPLAIN } from "./explain.js";
 import type { ProgramProtocol } from "./protocol.js";
 import { type Pace, Script, STEADY, STEP_MS, type StageTest } from "./stages/script.js";
 import { type Trouble, worldOf } from "./worlds.js";
 
 export interface Judgement {
-  /** What the program did wrong, or null. */
   readonly failure: { readonly violation: Violation; readonly because: string } | null;
-  /** Whether a correct replica has heard a lie. */
   readonly wasLiedTo: boolean;
-  /** How many requests were answered. */
   readonly answered: number;
 }
 
-/** Each class of students gets this many seeds, because the worlds of a test use successive seeds. */
+/** The worlds of a test use successive seeds. */
 const SEEDS_PER_CLASS = 1_000;
 
-/** @param seed each class of students can use its own seed. Its worlds then test the same rules, but with other details */
+/** With its own `seed`, a class of students gets worlds that test the same rules with other details. */
 export function planOf(protocol: ProgramProtocol, test: StageTest, world: number, seed: number): Plan {
   const own = seed * SEEDS_PER_CLASS + world;
   if (test.isRandom) return drawPlan(own, { protocol: protocol.core.name });
@@ -33,7 +30,6 @@ export function planOf(protocol: ProgramProtocol, test: StageTest, world: number
   return worldOf(protocol.core.name, own, script.trouble);
 }
 
-/** Runs one world. */
 export function judge(
   protocol: ProgramProtocol,
   plan: Plan,
@@ -43,7 +39,7 @@ export function judge(
   const liars = lyingReplicas(plan).map((id) => `replica ${id}`);
   const events: TraceEvent[] = [];
   const observe = (event: TraceEvent) => {
-    if (TELLING.includes(event.kind)) events.push(event);
+    if (NEEDED_TO_EXPLAIN.includes(event.kind)) events.push(event);
     if (event.kind === "took" && liars.includes(event.via) && !liars.includes(`replica ${event.replica}`))
       protocol.journal().hearLiar(event.replica, event.id);
     onEvent(event);
@@ -55,13 +51,12 @@ export function judge(
 }
 
 const measured = new WeakMap<ProgramProtocol, Map<string, number>>();
-/** The number of steps to assume for a program that executes nothing. Such a program fails anyway. */
+/** Assumed for a program that executes nothing. Such a program fails anyway. */
 const STEPS_MAX = 20;
-/** The course asks for timeouts between this value and `PATIENCE_MS_MAX`. */
+/** The course asks for timeouts in this range. */
 const PATIENCE_MS_MIN = 200;
 const PATIENCE_MS_MAX = 6_000;
 
-/** Measures a program's times, each only once. */
 function paceOf(protocol: ProgramProtocol): Pace {
   const known = getOrCreate(measured, protocol, () => new Map<string, number>());
   const once = (name: string, measure: () => number) => getOrCreate(known, name, measure);
@@ -81,7 +76,7 @@ function paceOf(protocol: ProgramProtocol): Pace {
     patienceMs: () =>
       once("patience", () => {
         const idle = { core: [], endsAt: PATIENCE_MS_MAX };
-        // Find the kinds of messages that the program sends even while all is well. Those don't count as complaints.
+        // Kinds of messages that the program sends even while all is well don't count as complaints.
         const usual = new Set(eventsIn("sent", idle).map(kindSent));
         const sent = eventsIn("sent", { ...idle, happens: [...request, ...at(0, kill(0))] });
         const late = sent.filter((each) => each.at > PATIENCE_MS_MIN && each.at - STEP_MS < PATIENCE_MS_MAX);

@@ -1,16 +1,17 @@
 import type { RequestName } from "@bft/core";
 import { type ClientId, clientPrincipal, messageIdOf, type Principal, type ReplicaId, replicaPrincipal } from "@bft/core";
+import { mapFields } from "../collections.js";
 import { simPorts } from "../world/keys.js";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type JsonObject = Extract<Json, { readonly [name: string]: Json }>;
 
-/** A request, as a program reads it. Its `id` is the client and the client's own number for it, such as `c0.1`. */
+/** `id` is the client and the client's own number for the request, such as `c0.1`. */
 export type RequestLine = Readonly<{ type: "request"; from: string; id: string; op: string; sig: string }>;
-/** What another replica said, as a program reads it. `sig` proves who said it, even if the line is passed on. */
+/** `sig` proves who said it, even if the line is passed on. */
 export type MessageLine = Readonly<{ type: "message"; from: number; body: Json; sig: string }>;
 
-/** Only programs that declare what they tolerate get `appended` and `seed`. So the line is unchanged for all other programs. */
+/** Only programs that declare what they tolerate get `appended` and `seed`. */
 type InitLine = Readonly<{ type: "init"; id: number; n: number; f: number; saved: Json; executed: readonly string[] }> &
   Readonly<{ appended?: readonly Json[]; seed?: number }>;
 
@@ -21,7 +22,7 @@ export function idOf({ client, timestamp }: RequestName): string {
   return `c${client}.${timestamp}`;
 }
 
-/** True for a line that somebody signed. Programs can use the names `sig` and `from` in their own objects, but not both in one. */
+/** Programs can use the names `sig` and `from` in their own objects, but not both in one. */
 export function isSigned(value: Json): value is JsonObject & { readonly from: Json; readonly sig: string } {
   return isObject(value) && typeof value["sig"] === "string" && value["from"] !== undefined;
 }
@@ -30,29 +31,23 @@ export function isObject(value: Json | undefined): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** True if a program could mistake `value` for a line. In such a value, only `withMarks` can set `valid`, so a liar can't fake that field. */
+/** In a value that a program could mistake for a line, only `withMarks` can set `valid`. So a liar can't fake that field. */
 function looksLikeLine(value: JsonObject): boolean {
   return isSigned(value) || value["op"] !== undefined || value["body"] !== undefined;
 }
 
-/**
- * The same text for the same value, whatever the order of its keys. Some languages sort the keys of what they pass on. `valid` is
- * left out of lines, because `withMarks` adds it.
- */
+/** Ignores the order of keys, because some languages sort them. Omits the `valid` that `withMarks` adds. */
 export function canonical(value: Json): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
   if (!isObject(value)) return JSON.stringify(value);
   const hidden = looksLikeLine(value) ? "valid" : null;
   const names = Object.keys(value).filter((name) => name !== hidden && value[name] !== undefined);
-  return `{${names
-    .sort()
-    .map((name) => `${JSON.stringify(name)}:${canonical(value[name] as Json)}`)
-    .join(",")}}`;
+  const fields = names.sort().map((name) => `${JSON.stringify(name)}:${canonical(value[name] as Json)}`);
+  return `{${fields.join(",")}}`;
 }
 
 const utf8 = new TextEncoder();
 
-/** The bytes that the sender of a line signs: everything except the signature itself. */
 export function signedBytes(line: JsonObject): Uint8Array {
   const { sig, valid, ...said } = line;
   return utf8.encode(canonical(said));
@@ -70,11 +65,11 @@ function signerOf(from: Json | undefined): Principal | null {
   return client === undefined ? null : clientPrincipal(Number(client) as ClientId);
 }
 
-/** Adds the field `valid` to every signed line inside a message. The field is true if the line's sender really said exactly that. */
+/** Adds `valid` to every signed line inside a message: true if the line's sender really said exactly that. */
 export function withMarks(value: Json): Json {
   if (Array.isArray(value)) return value.map(withMarks);
   if (!isObject(value)) return value;
-  const { valid, ...marked } = Object.fromEntries(Object.entries(value).map(([name, each]) => [name, withMarks(each)]));
+  const { valid, ...marked } = mapFields(value, withMarks);
   if (isSigned(value)) return { ...marked, valid: signatureOf(value) === value.sig };
   return valid === undefined || looksLikeLine(value) ? marked : { ...marked, valid };
 }
@@ -102,7 +97,7 @@ function fieldsText(body: JsonObject, isNested = false): string {
   return fields.map(([name, value]) => (hasOperation(value) ? valueText(value) : `${name} ${textOf(value)}`)).join(", ");
 }
 
-/** Shows the contents of a short list of objects, because what a view change proves matters more than how many proofs it has. */
+/** Shows the contents of a short list, because what a view change proves matters more than how many proofs it has. */
 function listText(value: Json): string {
   const isShort = Array.isArray(value) && value.length > 0 && value.length <= ELEMENTS_SHOWN && value.every(isObject);
   return isShort ? `(${value.map((each) => fieldsText(each, true)).join("; ")})` : valueText(value);

@@ -1,20 +1,10 @@
+import type { ClientId, Effect, Input, Machine, MachineStatus, Ports, Protocol, ReplicaId, SeqNum } from "@bft/core";
 import {
-  type ClientId,
   callService,
   clientCodec,
-  type Effect,
-  type Input,
-  type Machine,
-  type MachineStatus,
   MerkleStore,
-  type Ports,
   PrefixStore,
-  type ReplicaConfig,
-  type ReplicaId,
   replicaPrincipal,
-  type SavedState,
-  type SeqNum,
-  type Service,
   type SessionId,
   type SignedOf,
   type Timestamp,
@@ -27,10 +17,7 @@ import { idOf, type Json, type Line } from "./lines.js";
 import { codec, lineOf, type ProgramMessage, requestLine, type Said } from "./messages.js";
 import { type Program, ProgramError, shown } from "./program.js";
 
-/** A program must not send itself messages forever. */
 const TURNS_MAX = 1_000;
-/** The error for a message that is nested too deeply. Encoding takes one call for each level, so the stack would overflow. */
-const TOO_DEEP = "nests lists or objects too deeply";
 
 const UNDECLARED =
   'can "append" only if it has answered "init" with what it tolerates, such as {"do":"declare","tolerates":"crashes"}';
@@ -39,150 +26,127 @@ const UNDECLARED =
 export const NOTHING_RETAINED = { slots: 0, votes: 0, requests: 0, batches: 0, viewChanges: 0, checkpointVotes: 0, snapshots: 0 };
 
 type Reply = Extract<Effect<ProgramMessage>, { readonly kind: "reply" }>;
-
 type Executed = Extract<Action, { readonly do: "execute" }>;
 
-/** A record on a program's disk, as JSON. Each `save`, `append` and `execute` action writes one. */
+/** A record on a program's disk, as JSON. */
 type SavedRecord = { readonly save: Json } | { readonly append: Json } | { readonly execute: Executed };
 
 const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
-/** Runs a user's program as a replica. The program only decides the order of the requests. This class executes and answers them. */
-export class ProgramMachine implements Machine<ProgramMessage> {
-  readonly #program: Program;
-  readonly #journal: Journal;
-  readonly #config: ReplicaConfig;
-  readonly #ports: Ports;
-  readonly #service: Service;
-  readonly #store = new MerkleStore();
-  readonly #values = new PrefixStore(this.#store, "s/");
-  readonly #executed: string[] = [];
-  readonly #replies = new Map<string, Reply>();
-  /** The names of all timers that the program has ever set. */
-  readonly #timers = new Set<string>();
-  #saved: Json = null;
+/** Runs a user's program as a replica. The program only orders the requests. The machine executes and answers them. */
+export function programMachine(
+  program: Program,
+  journal: Journal,
+  ...[{ self, replicas, faults }, ports, service, disk]: Parameters<Protocol["replica"]>
+): Machine<ProgramMessage> {
+  const seed = journal.seedOf(self, disk.session ?? 0);
+  const store = new MerkleStore();
+  const values = new PrefixStore(store, "s/");
+  const executed: string[] = [];
+  const replies = new Map<string, Reply>();
+  const timersEverSet = new Set<string>();
+  let saved: Json = null;
   /** What the program has appended since it last saved something. */
-  #appended: Json[] = [];
-  /** Null if the program has not declared what it tolerates. */
-  readonly #seed: number | null;
-  #effects: Effect<ProgramMessage>[] = [];
-  /** What the program has not read yet. Its messages to itself arrive at once. */
-  #unread: string[] = [];
+  let appended: Json[] = [];
+  let effects: Effect<ProgramMessage>[] = [];
+  /** The program's messages to itself arrive at once. */
+  let unread: string[] = [];
 
-  constructor(program: Program, journal: Journal, config: ReplicaConfig, ports: Ports, service: Service, saved: SavedState) {
-    this.#program = program;
-    this.#journal = journal;
-    this.#config = config;
-    this.#ports = ports;
-    this.#service = service;
-    this.#seed = journal.seedOf(config.self, saved.session ?? 0);
-    for (const record of saved.records) {
-      const read = JSON.parse(decoder.decode(record)) as SavedRecord;
-      if ("save" in read) [this.#saved, this.#appended] = [read.save, []];
-      else if ("append" in read) this.#appended.push(read.append);
-      else this.#execute(read.execute);
-    }
+  for (const record of disk.records) {
+    const read = JSON.parse(decoder.decode(record)) as SavedRecord;
+    if ("save" in read) [saved, appended] = [read.save, []];
+    else if ("append" in read) appended.push(read.append);
+    else execute(read.execute);
   }
+  return { step, inspect, reasonToDrop: () => null, state: () => store.snapshot() };
 
   /** @throws ProgramError if the program breaks the rules */
-  step(input: Input<ProgramMessage>): readonly Effect<ProgramMessage>[] {
-    // Ignore timers that the program never set. They belong to a liar.
-    if (input.kind === "timer-fired" && !this.#timers.has(input.timer)) return [];
-    this.#effects = [];
-    this.#unread = [this.#lineOf(input)];
-    for (let turns = 0; this.#unread.length > 0; turns++) {
+  function step(input: Input<ProgramMessage>): readonly Effect<ProgramMessage>[] {
+    // Other timers belong to a liar.
+    if (input.kind === "timer-fired" && !timersEverSet.has(input.timer)) return [];
+    effects = [];
+    unread = [lineFor(input)];
+    for (let turns = 0; unread.length > 0; turns++) {
       if (turns === TURNS_MAX) throw new ProgramError("sends messages to itself without end");
-      const line = this.#unread.shift() as string;
-      for (const action of readActions(this.#program.ask(line), line, this.#config.replicas)) this.#carryOut(action);
+      const line = unread.shift() as string;
+      for (const action of readActions(program.ask(line), line, replicas)) carryOut(action);
     }
-    return this.#effects;
+    return effects;
   }
 
-  #lineOf(input: Input<ProgramMessage>): string {
-    const { self, replicas, faults } = this.#config;
+  function lineFor(input: Input<ProgramMessage>): string {
     const text = (line: Line) => JSON.stringify(line);
     if (input.kind === "start") {
-      const more = this.#seed === null ? {} : { appended: this.#appended, seed: this.#seed };
-      return text({ type: "init", id: self, n: replicas, f: faults, saved: this.#saved, executed: this.#executed, ...more });
+      const more = seed === null ? {} : { appended, seed };
+      return text({ type: "init", id: self, n: replicas, f: faults, saved, executed, ...more });
     }
     if (input.kind === "timer-fired") return text({ type: "timer", name: input.timer });
     const { signed } = input;
     if (signed.kind === "request") {
-      // If the client asks again, the answer was lost. Send the answer again, so that the program need not do so.
-      const reply = this.#replies.get(idOf(signed.message));
-      if (reply !== undefined) this.#effects.push(reply);
-      this.#journal.hearRequest(requestLine(signed));
+      // If the client asks again, the answer was lost.
+      const reply = replies.get(idOf(signed.message));
+      if (reply !== undefined) effects.push(reply);
+      journal.hearRequest(requestLine(signed));
     }
-    if (signed.kind === "message") this.#journal.hear(self, signed);
+    if (signed.kind === "message") journal.hear(self, signed);
     return lineOf(signed);
   }
 
-  #carryOut(action: Action): void {
+  function carryOut(action: Action): void {
     switch (action.do) {
       case "send":
-        return this.#send(action.to, action.body);
+        return send(action.to, action.body);
       case "execute":
-        this.#journal.actionsBefore = this.#effects.length;
-        this.#persist({ execute: action });
-        this.#effects.push(...this.#execute(action));
+        journal.actionsBefore = effects.length;
+        persist({ execute: action });
+        effects.push(...execute(action));
         return;
       case "timer": {
         const { name: timer, ms: delayMs } = action;
-        this.#timers.add(timer);
-        this.#effects.push(delayMs === null ? { kind: "cancel-timer", timer } : { kind: "start-timer", timer, delayMs });
+        timersEverSet.add(timer);
+        effects.push(delayMs === null ? { kind: "cancel-timer", timer } : { kind: "start-timer", timer, delayMs });
         return;
       }
       case "save":
-        return this.#persist({ save: action.state }, action.sync);
+        return persist({ save: action.state }, action.sync);
       case "append":
-        if (this.#seed === null) throw new ProgramError(UNDECLARED);
-        return this.#persist({ append: action.entry }, action.sync);
+        if (seed === null) throw new ProgramError(UNDECLARED);
+        return persist({ append: action.entry }, action.sync);
       case "declare":
     }
   }
 
-  #send(to: readonly number[], body: Json): void {
-    const { self, replicas } = this.#config;
-    const signed = signedBy(self, body, this.#ports);
-    this.#journal.spoke(self, replicas, body);
+  function send(to: readonly number[], body: Json): void {
+    const signed = signedBy(self, body, ports);
+    journal.spoke(self, replicas, body);
     const others = to.filter((id) => id !== self);
-    if (others.length === replicas - 1) this.#effects.push({ kind: "broadcast", signed });
-    else this.#effects.push(...others.map((id) => ({ kind: "send", to: id as ReplicaId, signed }) as const));
-    if (to.includes(self)) this.#unread.push(lineOf(signed));
+    if (others.length === replicas - 1) effects.push({ kind: "broadcast", signed });
+    else effects.push(...others.map((id) => ({ kind: "send", to: id as ReplicaId, signed }) as const));
+    if (to.includes(self)) unread.push(lineOf(signed));
   }
 
-  #persist(record: SavedRecord, sync = true): void {
-    this.#effects.push({ kind: "persist", record: utf8.encode(JSON.stringify(record)), sync });
+  function persist(record: SavedRecord, sync = true): void {
+    effects.push({ kind: "persist", record: utf8.encode(JSON.stringify(record)), sync });
   }
 
   /** Doesn't filter duplicates: if a program executes a request twice, the checkers must see that. */
-  #execute({ client, number, op }: Executed): readonly Effect<ProgramMessage>[] {
+  function execute({ client, number, op }: Executed): readonly Effect<ProgramMessage>[] {
     const id = idOf({ client, timestamp: number });
     const operations = op.split("; ");
-    const [seq, view] = [this.#executed.push(id) as SeqNum, 0 as View];
-    const host = { service: this.#service, store: this.#store };
-    const results = callService(host, this.#values, { client: client as ClientId, seq }, operations);
+    const [seq, view] = [executed.push(id) as SeqNum, 0 as View];
+    const results = callService({ service, store }, values, { client: client as ClientId, seq }, operations);
     const request = { client: client as ClientId, timestamp: number as Timestamp, operations, results };
     const message = { ...request, kind: "reply", session: 0 as SessionId, view, seq, ordered: true } as const;
-    const signed = signAs(replicaPrincipal(this.#config.self), this.#ports, message, clientCodec.encode(message));
+    const signed = signAs(replicaPrincipal(self), ports, message, clientCodec.encode(message));
     const reply: Reply = { kind: "reply", to: request.client, signed };
-    this.#replies.set(id, reply);
-    const digest = this.#ports.hash(utf8.encode(`${id} ${op}`));
+    replies.set(id, reply);
+    const digest = ports.hash(utf8.encode(`${id} ${op}`));
     return [{ kind: "executed", seq, view, digest, requests: [request] }, reply];
   }
 
-  reasonToDrop(): null {
-    return null;
-  }
-
-  state() {
-    return this.#store.snapshot();
-  }
-
-  inspect(): MachineStatus {
-    const { replicas, faults, self } = this.#config;
-    const lastExecuted = this.#executed.length;
-    const { view } = this.#journal;
+  function inspect(): MachineStatus {
+    const lastExecuted = executed.length;
+    const { view } = journal;
     const primary = view % replicas;
     return {
       view,
@@ -200,23 +164,23 @@ export class ProgramMachine implements Machine<ProgramMessage> {
       abstaining: null,
       transfer: null,
       slots: [],
-      quorum: this.#journal.quorums(replicas, faults).quorum,
+      quorum: journal.quorums(replicas, faults).quorum,
       retained: NOTHING_RETAINED,
     };
   }
 }
 
-/** @throws ProgramError if the body is nested too deeply */
 function signedBy(self: ReplicaId, body: Json, ports: Ports): SignedOf<Said> {
   const message = { kind: "message", from: self, body } as const;
   try {
     return signAs(replicaPrincipal(self), ports, message, codec.encode(message));
   } catch (error) {
-    throw error instanceof RangeError ? new ProgramError(TOO_DEEP) : error;
+    // Encoding takes one call for each level, so the stack can overflow.
+    throw error instanceof RangeError ? new ProgramError("nests lists or objects too deeply") : error;
   }
 }
 
-/** Only this many bytes of a record are shown, because a program can save megabytes with each answer. */
+/** A program can save megabytes with each answer. */
 const DESCRIBED_BYTES = 512;
 
 export function describeRecord(record: Uint8Array) {

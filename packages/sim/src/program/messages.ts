@@ -1,17 +1,9 @@
-import {
-  type ClientMessage,
-  clientCodec,
-  HAND_OVER_TIMER,
-  messageIdOf,
-  type Protocol,
-  type Signed,
-  type SignedOf,
-  tellingOf,
-} from "@bft/core";
+import type { ClientMessage, Protocol, Signed, SignedOf } from "@bft/core";
+import { clientCodec, HAND_OVER_TIMER, messageIdOf, tellingOf } from "@bft/core";
 import { getOrCreate } from "../collections.js";
 import { idOf, type Json, type MessageLine, type RequestLine, signatureOf, signedBytes, summaryOf, withMarks } from "./lines.js";
 
-/** What one program says to others. The simulator carries it and does not understand it. */
+/** What one program says to others. */
 export interface Said {
   readonly kind: "message";
   readonly from: number;
@@ -46,26 +38,24 @@ const toldOfAll = tellingOf<ProgramMessage>((message) => ({
 export const telling: typeof toldOfAll = {
   ...toldOfAll,
   ofInput(input, ...context) {
-    // Leave out the timer that announces a stop, because programs never get it.
+    // Programs never get the timer that announces a stop.
     const isUnheard = input.kind === "timer-fired" && input.timer === HAND_OVER_TIMER;
     return isUnheard ? null : toldOfAll.ofInput(input, ...context);
   },
 };
 
-/** Caches each message's line, because a message goes to several replicas. */
+/** A cache, because a message goes to several replicas. */
 const written = new WeakMap<Uint8Array, string>();
 
-/** Returns the line that a program reads when it gets this message. */
 export function lineOf(signed: SignedOf<ProgramMessage>): string {
   return getOrCreate(written, signed.payload, () =>
     JSON.stringify(signed.kind === "request" ? requestLine(signed) : sayingOf(signed as Signed<Said>, true)),
   );
 }
 
-/** @param isMarked if true, each signed line inside the message gets the field `valid` */
-export function sayingOf(signed: Signed<Said>, isMarked = false): MessageLine {
+export function sayingOf(signed: Signed<Said>, withValid = false): MessageLine {
   const { from, body } = signed.message;
-  return { type: "message", from, body: isMarked ? withMarks(body) : body, sig: messageIdOf(signed) };
+  return { type: "message", from, body: withValid ? withMarks(body) : body, sig: messageIdOf(signed) };
 }
 
 export function requestLine({ message }: Extract<SignedOf<ProgramMessage>, { readonly kind: "request" }>): RequestLine {

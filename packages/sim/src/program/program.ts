@@ -14,7 +14,6 @@ export class ProgramError extends Error {
 
 const SHOWN_LENGTH = 100;
 
-/** Quotes the beginning of a text that a program wrote or read. */
 export function shown(text: string): string {
   const start = text.trim();
   return start.length > SHOWN_LENGTH ? `${start.slice(0, SHOWN_LENGTH)}…` : start || "an empty line";

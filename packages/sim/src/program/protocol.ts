@@ -1,5 +1,14 @@
-import { byzantineQuorums, majorityQuorums, PLAIN_EXPLANATIONS, PLAIN_WORDS, type Protocol } from "@bft/core";
+import {
+  byzantineQuorums,
+  type Happening,
+  happeningText,
+  majorityQuorums,
+  PLAIN_EXPLANATIONS,
+  PLAIN_WORDS,
+  type Protocol,
+} from "@bft/core";
 import type { Pins } from "../plan/option-list.js";
+import type { Action } from "../plan/plan.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import type { Random } from "../random.js";
 import { readActions } from "./actions.js";
@@ -7,14 +16,12 @@ import { FLOOD, flood, tooEarly } from "./checkers.js";
 import { Journal } from "./journal.js";
 import { liesFor } from "./lies/index.js";
 import type { Line } from "./lines.js";
-import { describeRecord, NOTHING_RETAINED, ProgramMachine } from "./machine.js";
+import { describeRecord, NOTHING_RETAINED, programMachine } from "./machine.js";
 import { codec, type ProgramMessage, telling } from "./messages.js";
 import { type Program, ProgramError, shown } from "./program.js";
-import { canHappen, programText } from "./trace.js";
 
 export const FIRST_LINE = JSON.stringify({ type: "init", id: 0, n: 1, f: 0, saved: null, executed: [] } satisfies Line);
 
-/** Returns what the program says that it tolerates, or what is wrong if it cannot even answer its first line. */
 function firstAnswer(program: Program) {
   try {
     const actions = readActions(program.ask(FIRST_LINE), FIRST_LINE, 1);
@@ -43,14 +50,11 @@ function pinsFor({ replicasFor }: ProgramCore, random: Random, { f = random.pick
 
 export interface ProgramProtocol extends SimProtocol {
   readonly whyDifferent: NonNullable<SimProtocol["whyDifferent"]>;
-  /** Returns the journal of the last run. */
+  /** The journal of the latest run. */
   readonly journal: () => Journal;
 }
 
-/**
- * Makes a user's program work like a built-in protocol. `start` starts a copy of the program for each replica. One extra copy runs first,
- * only to say what the program tolerates.
- */
+/** Makes a user's program work like a built-in protocol. An extra copy runs first, only to say what the program tolerates. */
 export function programProtocol(name: string, start: () => Program): ProgramProtocol {
   const running: Program[] = [];
   const { tolerates } = firstAnswer(start());
@@ -83,13 +87,13 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
     leaderOf: () => null,
     quorums,
     checkpointIntervalMax: () => Number.MAX_SAFE_INTEGER,
-    clientRules: ({ weakQuorum, faults, quorum }) => ({
-      answers: weakQuorum,
+    clientRules: ({ weakQuorum: answers, faults, quorum }) => ({
+      answers,
       liars: toleratesLies ? faults : 0,
       quorum,
       asks: "all",
     }),
-    replica: (...settings) => new ProgramMachine(launch(), journal, ...settings),
+    replica: (...settings) => programMachine(launch(), journal, ...settings),
   };
   const protocol = {
     core,
@@ -118,20 +122,47 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   return { ...(protocol as unknown as ProgramProtocol), journal: () => journal };
 }
 
-/** This many characters that both answers have in common are shown before the difference. */
-const COMMON_LENGTH = 40;
+const SHOWN_BEFORE_DIFFERENCE = 40;
 
-/** Compares two runs of the same world. Returns what a program did differently the second time, or null. */
 function differenceBetween({ answers: first, seed }: Journal, { answers: second }: Journal): string | null {
   const place = first.findIndex(({ answer }, index) => answer !== second[index]?.answer);
   const [before, now] = [first[place], second[place]];
   if (before === undefined || now === undefined || before.line !== now.line) return null;
   const common = [...before.answer].findIndex((letter, index) => letter !== now.answer[index]);
-  const start = Math.max(0, common - COMMON_LENGTH);
+  const start = Math.max(0, common - SHOWN_BEFORE_DIFFERENCE);
   const [one, other] = [before, now].map(({ answer }) => shown(`${start === 0 ? "" : "…"}${answer.slice(start)}`));
   const rule =
     seed !== null
       ? 'Its random numbers must follow from the "seed" in "init", and it must not use a clock, threads, or the order of a map.'
       : "It must not use a clock, random numbers, or the order of a set.";
   return `The program does not always do the same. When it read ${shown(before.line)}, it answered ${one} the first time, and ${other} the second time. ${rule}`;
+}
+
+/** False for a fault that waits for something that no program does, such as a checkpoint. */
+function canHappen(action: Action): boolean {
+  if (action.kind === "ambush") return !["view-entered", "checkpoint-stable"].includes(action.moment);
+  return action.kind !== "lose" || ["message", "request", "reply"].includes(action.message);
+}
+
+/** Leaves out views, checkpoints and votes, because we don't know them for a program. */
+function programText(happening: Happening): string | null {
+  switch (happening.kind) {
+    case "retained":
+    case "never-heard-of":
+      return null;
+    case "started":
+      return `starts: executed ${happening.lastExecuted}`;
+    case "executed":
+      return happeningText(happening).replace(/ in view 0: \w+/, ":");
+    case "replied":
+      return happeningText(happening).replace(/ in view 0$/, "");
+    case "delivered":
+    case "lost":
+      return happeningText({ ...happening, message: happening.message.replace(" view 0 ", " ") });
+    case "broke":
+      // The rest of the error is the program's last output, which is already in the trace.
+      return happeningText({ ...happening, error: happening.error.replace(/^ProgramError: |\n.*$/gs, "") });
+    default:
+      return happeningText(happening);
+  }
 }

@@ -9,15 +9,14 @@ export interface Knowledge {
   readonly replica: number;
   readonly at: number;
   readonly did: string;
-  /** The latest messages, oldest first. If several senders sent the same message, it is listed once. */
+  /** The latest messages, oldest first. Equal messages of several senders are listed once. */
   readonly heard: readonly Readonly<{ at: number; text: string; from: readonly string[] }>[];
-  /** How many other messages the replica had heard before those in `heard`. */
+  /** How many messages came before those in `heard`. */
   readonly earlier: number;
 }
 
 const MESSAGES_SHOWN = 8;
 
-/** Returns what the replicas that broke the rule had heard before. */
 export function knowledgeBehind({ replicas, seq }: Violation, events: readonly TraceEvent[]): readonly Knowledge[] {
   return replicas.flatMap((replica) => {
     const end = events.findLastIndex((event) => event.kind === "executed" && event.replica === replica && event.seq === seq);
@@ -45,7 +44,7 @@ function heardBy(replica: number, events: readonly TraceEvent[]): Pick<Knowledge
   return { heard: heard.slice(-MESSAGES_SHOWN), earlier: Math.max(0, heard.length - MESSAGES_SHOWN) };
 }
 
-/** Returns a sentence for each lie in this world. A chart can't show what is wrong deep inside a message. */
+/** A sentence for each lie, because a chart can't show what is wrong deep inside a message. */
 export function liesIn({ protocol, liars, actions }: Plan): readonly string[] {
   const sentences = [...liars, ...actions.filter((action) => action.kind === "behave")].flatMap(({ replica, behaviour }) =>
     behaviour === null ? [] : `Replica ${replica} is a liar that ${behaviourOf(protocol, behaviour).summary}.`,
@@ -53,10 +52,9 @@ export function liesIn({ protocol, liars, actions }: Plan): readonly string[] {
   return [...new Set(sentences)];
 }
 
-/** The limit for the runs that shrink a world. It is low, because each run starts several programs. */
+/** Low, because each run starts several programs. */
 const RUNS_MAX = 60;
 
-/** Searches for the smallest world in which the same rule is broken. `run` returns the violation in a world, or null. */
 export function smallestWorld(
   plan: Plan,
   violation: Violation,

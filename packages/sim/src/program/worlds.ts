@@ -7,7 +7,7 @@ import { Random } from "../random.js";
 /** What a world can have in addition to a quiet network and correct replicas. */
 export interface Trouble {
   readonly faults?: number;
-  /** 3f+1, unless this says otherwise. */
+  /** By default, 3f+1. */
   readonly replicas?: number;
   readonly clients?: number;
   /** This many requests come at random times before `endsAt`, unless `happens` contains requests. */
@@ -19,28 +19,27 @@ export interface Trouble {
   readonly liars?: Plan["liars"];
   readonly twins?: readonly number[];
   readonly happens?: readonly Action[];
-  /** The replicas that can answer the clients in the end: all correct ones, unless this says otherwise. */
+  /** The replicas that can answer the clients in the end. By default, all correct ones. */
   readonly core?: readonly number[];
   /** The speed of each replica's clock: 2 is twice as fast as it should be. */
   readonly clockRates?: readonly number[];
-  /** If true, all correct replicas must execute everything in the end. Otherwise, only the clients' answers count. */
+  /** All correct replicas must execute everything in the end. Otherwise, only the clients' answers count. */
   readonly catchUp?: boolean;
-  /** If true, clients keep submitting new requests after `endsAt`, until all earlier requests have their answers. */
+  /** Clients keep submitting requests after `endsAt`, until all earlier ones have their answers. */
   readonly busy?: boolean;
   /** Within this time after the last fault, all clients must have their answers. */
   readonly withinMs?: number;
 }
 
-/** The default time limit after the last fault. It is enough for several changes of the leader. */
+/** Enough for several changes of the leader. */
 const ANSWERS_WITHIN_MS = 30_000;
 
-/** Returns a world in which a program runs as every replica. */
 export function worldOf(protocol: string, seed: number, trouble: Trouble): Plan {
   const { faults = 1, clients = 2, endsAt = 1_000, network, retryMs = 400, liars = [], twins = [], happens = [] } = trouble;
   const { replicas = 3 * faults + 1, requests = 6, clockRates = range(replicas).map(() => 1) } = trouble;
   const quiet = quietPlan({ protocol, faults, service: "kv", seed });
   const asks = happens.filter(({ kind }) => kind === "submit");
-  // List the requests first, so that a request comes before a fault that has the same time.
+  // A request comes before a fault that has the same time.
   const actions = [...(asks.length > 0 ? asks : randomRequests(seed, clients, requests, endsAt)), ...without(happens, ...asks)];
   const oneAtATime = { pipelineDepth: 1, batchOperationsMax: 1, clientWindow: 1 };
   // Programs choose their own timeouts. A `viewChangeTimeoutMs` of 1 turns off the checkers that judge how long programs wait.

@@ -30,7 +30,7 @@ export function simProtocolNamed(name: ProtocolName): SimProtocol {
   return core.isHosted ? hostedProtocol(core) : { core, lies: LIES_OF_ANY, checkers: [failed], bounds: crashBounds };
 }
 
-/** The messages that links can lose: for protocols with certificates, each phase is a kind of its own. */
+/** The kinds of messages that links can lose. In protocols with certificates, each phase is a kind of its own. */
 export function losableOf(protocol: ProtocolName): readonly string[] {
   const { codec, isHosted = false, words } = simProtocolNamed(protocol).core;
   return isHosted ? [...codec.kinds, ...words.phases.map(({ name }) => name)] : codec.kinds;
@@ -50,7 +50,7 @@ export function behaviourOf(protocol: ProtocolName, name: string) {
   throw new RangeError(`unknown behaviour "${name.slice(0, 40)}" for ${core.name}; available behaviours: ${known}`);
 }
 
-/** A simulated replica begins to lie. @throws RangeError if there is no such lie */
+/** @throws RangeError if there is no such lie */
 export function simulatedLiar(
   { protocol, seed }: { readonly protocol: ProtocolName; readonly seed: number },
   lie: { readonly name: string; readonly accomplices: readonly number[] },

@@ -12,23 +12,23 @@ export interface SimProtocol<M extends MessageBase = MessageBase> {
   /** The default comes first. */
   readonly lies: readonly Lie<M>[];
   readonly checkers: readonly ((knowledge: Knowledge) => Checker)[];
-  /** Upper bounds on what a correct replica keeps in memory, whatever others send to it. There have been at most `leadersMax` leaders. */
+  /** What a correct replica keeps in memory at most, whatever others send, after at most `leadersMax` leaders. */
   readonly bounds: (facts: ClusterFacts, leadersMax: number) => Retained;
-  /** Options that all random plans for this protocol have, unless the user has pinned other values. */
+  /** Options of all random plans, unless the user has chosen other values. */
   readonly pins?: (random: Random, pinned: Pins) => Pins;
   /** True if replicas can stay behind in random plans, as long as all clients get their answers. */
   readonly canStayBehind?: true;
-  /** True if the protocol's checkers need the detailed events, which the simulator otherwise creates only for people. */
+  /** True if the checkers need the detailed events, which are otherwise created only for people. */
   readonly needsDetail?: true;
-  /** Describes a record on a replica's disk, such as `append` and its value. If this is set, traces show writes and what a crash destroys. */
+  /** With this, traces show each write to a disk, and what a crash destroys. */
   readonly describeRecord?: (record: Uint8Array) => Readonly<Record<"action" | "value", string>>;
-  /** Describes an event in traces, or returns null to leave the event out. The default is the text that all protocols share. */
+  /** Replaces the usual text of an event in traces. Null leaves the event out. */
   readonly textOf?: (happening: Happening) => string | null;
   /** False for faults without effect, which random plans then leave out. */
   readonly canHappen?: (action: Action) => boolean;
   readonly begin?: (plan: Plan) => void;
-  /** Repeats the latest run, and returns what the replicas did differently this time. If this is missing, replicas are deterministic. */
+  /** Repeats the latest run, and returns what the replicas did differently. Deterministic replicas don't need this. */
   readonly whyDifferent?: (repeat: () => void) => string | null;
-  /** Called at the end of each run, to end the programs that its replicas have started. */
+  /** Ends the programs that the replicas of a run have started. */
   readonly end?: () => void;
 }

@@ -1,5 +1,5 @@
-import { type Effect, messageIdOf, type Protocol, type ReplicaId, type SignedOf } from "@bft/core";
-import { type Behaviour, Liar, type LiarContext } from "../../byzantine/lie.js";
+import { type Effect, messageIdOf, type ReplicaId, type SignedOf } from "@bft/core";
+import { type Behaviour, type Effects, Liar } from "../../byzantine/lie.js";
 import type { Journal } from "../journal.js";
 import { canonical, isObject, type Json, type MessageLine, type RequestLine } from "../lines.js";
 import { type ProgramMessage, requestLine, type Said, sayingOf } from "../messages.js";
@@ -17,43 +17,38 @@ export function lie(summary: string, create: (liar: Deceiver) => ProgramBehaviou
 
 const VALUES_KEPT = 20;
 
-/** A liar that runs the user's program. It can replace what the program says, and remembers what it hears. */
+/** A liar that runs the user's program, and changes what the program says. */
 export class Deceiver extends Liar<ProgramMessage> {
   readonly journal: Journal;
-  /** Starts a copy of the program. */
   readonly launch: () => Program;
   /** All requests that the liar has seen, by signature. */
   readonly requests = new Map<string, RequestLine>();
   /** The latest values of each field in the messages of all replicas. */
   readonly heard = new Map<string, readonly Json[]>();
-  /** True once the liar has seen a message that contains evidence. */
   hasSeenProof = false;
 
-  constructor(protocol: Protocol<ProgramMessage>, context: LiarContext, journal: Journal, launch: () => Program) {
+  constructor({ protocol, context }: Liar<ProgramMessage>, journal: Journal, launch: () => Program) {
     super(protocol, context);
     this.journal = journal;
     this.launch = launch;
   }
 
-  /** Returns a line that the liar has signed, for use as evidence in another message. */
+  /** A line that the liar has signed, for use as evidence in another message. */
   line(body: Json): MessageLine {
     return sayingOf(this.sign<Said>({ kind: "message", from: this.config.self, body }));
   }
 
-  /** @param body if undefined, the message has no body */
-  say(to: readonly ReplicaId[], body: Json | undefined): readonly Effect<ProgramMessage>[] {
+  say(to: readonly ReplicaId[], body: Json | undefined): Effects<ProgramMessage> {
     const signed = this.sign<Said>({ kind: "message", from: this.config.self, body: body as Json });
     this.journal.lies.add(messageIdOf(signed));
     return this.send(to, signed);
   }
 
-  /** Sends each of the `versions` of the message in `effect` to the receivers of `effect`. */
-  besides(effect: Effect<ProgramMessage>, versions: (body: Json) => readonly (Json | undefined)[]) {
+  sayVersions(effect: Effect<ProgramMessage>, versions: (body: Json) => readonly (Json | undefined)[]) {
     const own = this.own(effect);
     return own?.kind === "message" ? versions(own.message.body).flatMap((body) => this.say(this.receivers(effect), body)) : [];
   }
 
-  /** Lies by replacing single messages. */
   editing(edit: Edit): ProgramBehaviour {
     const lie = this.replacing((signed, to) => {
       if (signed.kind !== "message") return null;
@@ -71,7 +66,6 @@ export class Deceiver extends Liar<ProgramMessage> {
     };
   }
 
-  /** Remembers the requests and values in `signed`, for later lies. */
   note(signed: SignedOf<ProgramMessage>): void {
     if (signed.kind === "request") {
       const line = requestLine(signed);

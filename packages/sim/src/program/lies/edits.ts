@@ -1,3 +1,4 @@
+import { mapFields } from "../../collections.js";
 import { canonical, isObject, isSigned, type Json, kindOf, type RequestLine } from "../lines.js";
 import { type Deceiver, type Edit, lie } from "./deceiver.js";
 import {
@@ -15,7 +16,7 @@ import {
   withoutEvidence,
 } from "./json.js";
 
-/** The probability that the liar changes a message. If all its messages were false, the other replicas would soon ignore it. */
+/** If all messages of a liar were false, the other replicas would soon ignore it. */
 const OFTEN = 0.6;
 
 const GARBAGE: readonly Json[] = [null, -1, 1e15, "", "?", [], {}, true];
@@ -30,18 +31,15 @@ const OTHER_NUMBER = new Map<Json, Json>([
 
 const wordsOf = (vote: Json | undefined) => (vote as { body: Json }).body;
 const edit = (summary: string, change: Edit) => lie(summary, (liar) => liar.editing(change));
+const editProof = (summary: string, change: Edit) =>
+  edit(summary, (body, ...rest) => (hasEvidence(body) ? change(body, ...rest) : null));
 
-/** Lies about the content of a message. They work without knowing what the message means. */
+/** These lies work without knowing what a message means. */
 export const EDITS = {
-  change: edit("changes a value in its own words", (body, liar) => {
-    if (!liar.random.chance(OFTEN)) return null;
-    const places = placesIn(body).filter((place) => !place.isSigned && isValue(place));
-    return changeOne(body, places, liar);
-  }),
-  forge: edit("changes a value in a line that somebody else has signed", (body, liar) => {
-    const places = placesIn(body).filter((place) => place.isSigned && isValue(place));
-    return changeOne(body, places, liar);
-  }),
+  change: edit("changes a value in its own words", (body, liar) =>
+    liar.random.chance(OFTEN) ? changeOne(body, false, liar) : null,
+  ),
+  forge: edit("changes a value in a line that somebody else has signed", (body, liar) => changeOne(body, true, liar)),
   garbage: edit("writes garbage into a message, or leaves something out", (body, { random }) => {
     if (!random.chance(0.5)) return null;
     const places = placesIn(body);
@@ -60,20 +58,15 @@ export const EDITS = {
     const invented = { ...one, op: "set forged yes", sig: [...one.sig].reverse().join("") };
     return replaced(body, (part) => (isRequest(part) && part.sig === one.sig ? invented : undefined));
   }),
-  "hide-certificates": edit("has nothing to prove, whatever it should prove", (body) =>
-    hasEvidence(body) ? withoutEvidence(body) : null,
-  ),
+  "hide-certificates": editProof("has nothing to prove, whatever it should prove", withoutEvidence),
   confide: edit("shows its proofs only to every second replica, and says nothing else that makes sense", (body, _, to) =>
     !hasEvidence(body) ? {} : to % 2 === 0 ? null : withoutEvidence(body),
   ),
   halfway: edit("asks for a view between the second and the third one", (body) => withNumbers(body, () => 1.5)),
-  disguise: edit("puts a line of its own where a request should be", (body, liar) => {
-    if (found(body, isRequest).length === 0) return null;
-    return replaced(body, (part) => (isRequest(part) ? liar.line("this is no request") : undefined));
-  }),
-  perjure: edit("proves its words with real votes for another request", (body, liar) =>
-    hasEvidence(body) ? aboutAnother(body, liar, false) : null,
+  disguise: edit("puts a line of its own where a request should be", (body, liar) =>
+    replaced(body, (part) => (isRequest(part) ? liar.line("this is no request") : undefined)),
   ),
+  perjure: editProof("proves its words with real votes for another request", (body, liar) => aboutAnother(body, liar, false)),
   smuggle: edit(
     "proves its words, except for the last ones, which it proves with real votes for another request",
     (body, liar) => {
@@ -84,12 +77,11 @@ export const EDITS = {
       return other && changedAt(body, [...(proofs?.path ?? []), last?.[0] ?? ""], other);
     },
   ),
-  reword: edit("shows real votes, but changes the words of the request that they name", (body, liar) => {
-    if (!hasEvidence(body)) return null;
+  reword: editProof("shows real votes, but changes the words of the request that they name", (body, liar) => {
     const forged = (part: Json) => (isRequest(part) ? { ...part, op: "set forged yes" } : undefined);
     const other = replaced(body, (part) => forged(part) ?? (isSigned(part) ? part : undefined));
     if (canonical(other) !== canonical(body)) return other;
-    // The request appears only inside the votes, which the liar can't change. So it signs a changed first vote itself.
+    // The request appears only inside the votes, which the liar can't change. So the liar signs a changed vote itself.
     const isOwn = (vote: Json) => isObject(vote) && vote["from"] === liar.config.self;
     return withLists(body, (votes) => {
       const [first = null, ...others] = [...votes.filter(isOwn), ...votes.filter((vote) => !isOwn(vote))];
@@ -99,34 +91,29 @@ export const EDITS = {
   rewrite: edit("forges votes for another request; if nobody ever proves anything, its word is enough", (body, liar) =>
     hasEvidence(body) || !liar.hasSeenProof ? aboutAnother(body, liar, true) : null,
   ),
-  repeat: edit("shows its own vote several times, in other words, instead of the votes of all others", (body, liar) => {
-    const other = hasEvidence(body) ? aboutAnother(body, liar, true) : null;
+  repeat: editProof("shows its own vote several times, in other words, instead of the votes of all others", (body, liar) => {
+    const other = aboutAnother(body, liar, true);
     const copies = (votes: readonly Json[]) => votes.map((_, index) => liar.line(reworded(wordsOf(votes[0]), index)));
     return other && withLists(other, copies);
   }),
-  alone: edit("says that its own vote is enough", (body, liar) => {
-    const other = hasEvidence(body) ? aboutAnother(body, liar, true) : null;
+  alone: editProof("says that its own vote is enough", (body, liar) => {
+    const other = aboutAnother(body, liar, true);
     return other && withLists(other, ([first]) => [liar.line(wordsOf(first))]);
   }),
-  renumber: edit("shows real votes that were cast at another number", (body) => {
-    if (!hasEvidence(body)) return null;
-    // Leave the top-level fields alone, because they say what the message itself is about.
-    return replacedBelow(body, (part) => replaced(part, (each) => (isSigned(each) ? each : OTHER_NUMBER.get(each))));
-  }),
-  postdate: edit("shows real votes from the first view as if they were from the latest one", (body) => {
+  renumber: editProof("shows real votes that were cast at another number", (body) =>
+    replacedBelow(body, (part) => OTHER_NUMBER.get(part)),
+  ),
+  postdate: editProof("shows real votes from the first view as if they were from the latest one", (body) => {
     const next = partsOf(body).find((part) => typeof part === "number" && part > 0);
-    if (typeof next !== "number" || !hasEvidence(body)) return null;
-    return replacedBelow(body, (part) => replaced(part, (each) => (isSigned(each) ? each : each === 0 ? next - 1 : undefined)));
+    if (typeof next !== "number") return null;
+    return replacedBelow(body, (part) => (part === 0 ? next - 1 : undefined));
   }),
 };
 
-/** `undefined` removes the field, or the whole body. "%" is here because in some languages, `%` formats a string, which fails for this string. */
+/** `undefined` removes the field or the whole body. In some languages, "%" breaks the formatting of a string. */
 const NONSENSE: readonly (Json | undefined)[] = [null, [null], {}, "%", undefined];
 
-/**
- * Returns nonsense to send instead of the message, and copies of the message with nonsense in one place each. Skips the kinds and places
- * in `seen`, and adds the new ones to `seen`.
- */
+/** Nonsense in place of the whole message, and in each of its places. `seen` keeps the kinds and places that have been tried. */
 export function withNonsense(body: Json, seen: Set<string>): readonly (Json | undefined)[] {
   const kind = kindOf(body);
   const instead = seen.has(kind) ? [] : NONSENSE;
@@ -143,12 +130,12 @@ export function withNonsense(body: Json, seen: Set<string>): readonly (Json | un
 /** Higher than any number that replicas reach, but not so high that programs refuse it for its size. */
 export const FAR_AHEAD = 50_000_001;
 
-/** Returns one copy for each unsigned number in the message, with that number far too high. Returns none if the message has no request. */
+/** For a message with a request: one copy for each number, in which that number is far too high. */
 export function farAhead(body: Json): readonly Json[] {
   return found(body, isRequest).length === 0 ? [] : withEachNumber(body, FAR_AHEAD);
 }
 
-/** Returns one copy for each number outside signed lines, with `instead` in place of that number. `undefined` removes the number. */
+/** One copy for each number outside signed lines, with `instead` in its place. `undefined` removes the number. */
 export function withEachNumber(body: Json, instead: Json | undefined): readonly Json[] {
   const numbers = placesIn(body).filter(({ value, isSigned }) => typeof value === "number" && !isSigned);
   return numbers.map(({ path }) => changedAt(body, path, instead));
@@ -156,13 +143,10 @@ export function withEachNumber(body: Json, instead: Json | undefined): readonly 
 
 /** Changes all numbers in the top-level fields of the message. */
 export function withNumbers(body: Json, change: (number: number) => number): Json {
-  if (!isObject(body)) return body;
-  return Object.fromEntries(
-    Object.entries(body).map(([name, value]) => [name, typeof value === "number" ? change(value) : value]),
-  );
+  return isObject(body) ? mapFields(body, (value) => (typeof value === "number" ? change(value) : value)) : body;
 }
 
-/** Returns a message with the same meaning but another signature. It repeats the last element of the first list, or adds a field. */
+/** The same meaning, but another signature: repeats the last element of the first list, or adds a field. */
 function reworded(body: Json, times: number): Json {
   const list = placesIn(body).find(({ value }) => Array.isArray(value) && value.length > 0);
   if (list === undefined) return isObject(body) ? { ...body, copy: times } : body;
@@ -175,7 +159,8 @@ function isValue({ path, value }: Place): boolean {
   return name !== "type" && name !== "kind" && name !== "valid" && (value === null || typeof value !== "object");
 }
 
-function changeOne(body: Json, places: readonly Place[], { random, heard }: Deceiver): Json | null {
+function changeOne(body: Json, inSignedLine: boolean, { random, heard }: Deceiver): Json | null {
+  const places = placesIn(body).filter((place) => place.isSigned === inSignedLine && isValue(place));
   if (places.length === 0) return null;
   const { path, value } = random.pick(places);
   if (typeof value === "number") return changedAt(body, path, random.chance(0.3) ? Math.max(0, value - 1) : value + 1);
@@ -185,7 +170,6 @@ function changeOne(body: Json, places: readonly Place[], { random, heard }: Dece
   return others.length === 0 ? null : changedAt(body, path, random.pick(others));
 }
 
-/** The same message about another request. */
 export function aboutAnother(body: Json, { requests }: Deceiver, everywhere: boolean): Json | null {
   const [one] = found(body, isRequest);
   const known = [...requests.values()];
@@ -207,7 +191,8 @@ function exchanged(body: Json, one: RequestLine, other: RequestLine, everywhere:
   });
 }
 
-function replacedBelow(body: Json, change: (part: Json) => Json): Json {
-  if (partsOf(body).length === 0) return body;
-  return replaced(body, (part) => (part === body ? undefined : typeof part === "object" && part !== null ? change(part) : part));
+/** Like `replaced`, but spares signed lines, and the top-level fields, which say what the message itself is about. */
+function replacedBelow(body: Json, replace: (part: Json) => Json | undefined): Json {
+  const inside = (part: Json) => replaced(part, (each) => (isSigned(each) ? each : replace(each)));
+  return replaced(body, (part) => (part === body ? undefined : typeof part === "object" ? inside(part) : part));
 }

@@ -1,37 +1,41 @@
 import { type Effect, type Input, type Protocol, type ReplicaId, replicaPrincipal } from "@bft/core";
-import { withoutMessages } from "../../byzantine/lie.js";
+import { type Effects, withoutMessages } from "../../byzantine/lie.js";
 import { secondReplica } from "../../byzantine/twin.js";
 import { Journal } from "../journal.js";
 import { type Json, kindOf, type MessageLine, signatureOf } from "../lines.js";
-import { ProgramMachine } from "../machine.js";
+import { programMachine } from "../machine.js";
 import { type ProgramMessage, type Said, sayingOf } from "../messages.js";
 import { type Program, ProgramError } from "../program.js";
 import type { Deceiver, ProgramBehaviour } from "./deceiver.js";
 import { aboutAnother, withNumbers } from "./edits.js";
 import { bodyOf, hasEvidence, isEvidence, replaced, withLists, withoutEvidence } from "./json.js";
 
-/** What is false in the world of a liar's program. The program itself is honest. */
+/** What a liar makes its copy of the program believe. The program itself is honest. */
 export interface FalseWorld {
   /** The program believes that it is this replica. */
   readonly self?: ReplicaId;
   /** The program never hears this client. */
   readonly deafTo?: number;
-  /** The program never hears another replica, and no timer fires. So the program stays in its first view. */
+  /** The program never hears another replica, and no timer fires. So it stays in its first view. */
   readonly isAlone?: true;
   /** If the program quotes a line that it said as replica `self`, the liar signs that line under its real id. */
   readonly signsItself?: true;
   /** The liar's messages name the second view instead of the first one. */
   readonly isEarly?: true;
   /**
-   * The program hears messages without their proofs, so it believes that nothing was decided. The value says which lines its own proofs show:
-   * the stripped ones (`believed`), the real ones (`genuine`), only its own (`own`), its own in every place (`repeated`), those without proof
-   * (`chosen`), a forgery for another request first (`forged`), in between (`smuggled`) or last (`appended`), each sender's first line of that
-   * kind (`old`), or, for senders that have a proof, their latest line of another kind (`other`).
+   * The program hears messages without their proofs, so it believes that nothing was decided. Its own proofs then show:
+   * - `believed`: the lines as the program heard them
+   * - `genuine`: the real lines
+   * - `own`, `repeated`: only its own line, once or in every place
+   * - `chosen`: only lines without a proof
+   * - `forged`, `smuggled`, `appended`: also a forgery for another request, first, in between or last
+   * - `old`: each sender's first line of that kind
+   * - `other`: for senders that have a proof, their latest line of another kind
    */
   readonly proofs?: "believed" | "genuine" | "own" | "repeated" | "chosen" | "forged" | "smuggled" | "appended" | "old" | "other";
   /**
-   * The program hears each of its broadcasts again, as if the last f replicas had said the same. The value says what its proofs contain
-   * in place of these echoes: nothing, forged lines, or what those replicas really said.
+   * The program hears each of its broadcasts again, as if the last f replicas had said the same.
+   * In place of these echoes, its proofs show nothing, forged lines, or what those replicas really said.
    */
   readonly echo?: "nothing" | "forged" | "genuine";
 }
@@ -43,7 +47,7 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
   const start = () => (proofs === undefined ? launch() : gullible(launch()));
   const protocol: Protocol<ProgramMessage> = {
     ...liar.protocol,
-    replica: (...settings) => new ProgramMachine(start(), new Journal(journal.seed, journal.quorums), ...settings),
+    replica: (...settings) => programMachine(start(), new Journal(journal.seed, journal.quorums), ...settings),
   };
   const second = secondReplica({ protocol, context: { ...liar.context, config: { ...liar.config, self } } }, "lie: ");
   /** The lines that other replicas really sent, by signature. */
@@ -60,7 +64,7 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
   }
 
   function firstLike(line: Json): Json | undefined {
-    const old = journal.firstLike(self, line as unknown as Said);
+    const old = journal.firstOfSameKindAndSender(self, line as unknown as Said);
     return old && sayingOf(old);
   }
 
@@ -91,20 +95,20 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
       case "other":
         return replaced(body, (line) => {
           const said = truth(line);
-          return said && knowsMore(said) ? latestUnlike(said) : said;
+          return said && hasProof(said) ? latestUnlike(said) : said;
         });
       case "chosen":
-        return withLists(body, (lines) => lines.map((line) => truth(line) ?? line).filter((line) => !knowsMore(line)));
+        return withLists(body, (lines) => lines.map((line) => truth(line) ?? line).filter((line) => !hasProof(line)));
       case "forged":
       case "smuggled":
       case "appended":
         return withLists(body, (lines) => {
           const others = lines.filter((line) => !own(line)).map((line) => truth(line) ?? line);
-          const proof = bodyOf(others.find(knowsMore) ?? null);
+          const proof = bodyOf(others.find(hasProof) ?? null);
           const forged = liar.line(aboutAnother(proof, liar, true) ?? proof);
           if (proofs === "forged") return [forged, ...others];
           if (proofs === "appended") return [...others, forged];
-          return [...others.filter((line) => !knowsMore(line)), forged, ...others.filter(knowsMore)];
+          return [...others.filter((line) => !hasProof(line)), forged, ...others.filter(hasProof)];
         });
       default:
         return body;
@@ -118,15 +122,12 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
     return liar.others.slice(replicas - 1 - faults).map((from) => {
       const via = replicaPrincipal(from);
       const signature = signed.signature.map((byte) => byte ^ (from + 1));
-      return {
-        kind: "message",
-        via,
-        signed: { ...signed, signer: via, message: { ...signed.message, from }, payload: signed.payload.slice(), signature },
-      };
+      const message = { ...signed.message, from };
+      return { kind: "message", via, signed: { ...signed, signer: via, message, payload: signed.payload.slice(), signature } };
     });
   }
 
-  function spoken(effect: Effect<ProgramMessage>): readonly Effect<ProgramMessage>[] {
+  function spoken(effect: Effect<ProgramMessage>): Effects<ProgramMessage> {
     if (effect.kind === "reply" || (isAlone && effect.kind === "start-timer")) return [];
     if (effect.kind !== "send" && effect.kind !== "broadcast") return [effect];
     return effect.signed.kind === "message" ? liar.say(liar.receivers(effect), shown(effect.signed.message.body)) : [];
@@ -144,19 +145,17 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
       return [...withoutMessages(honest), ...[...said, ...(echoes.length === 0 ? [] : second(...echoes))].flatMap(spoken)];
     } catch (error) {
       if (!(error instanceof ProgramError)) throw error;
-      // The liar falls silent. The failure is no mistake of the program, which need not handle inputs that contradict each other.
+      // The liar falls silent. The program is not to blame, because its inputs contradict each other.
       hasFailed = true;
       return withoutMessages(honest);
     }
   };
 }
 
-/** True if `line` contains evidence, which means that its sender has passed on signed lines. */
-function knowsMore(line: Json): boolean {
+function hasProof(line: Json): boolean {
   return hasEvidence(bodyOf(line));
 }
 
-/** The program believes that all proofs are valid. */
 function gullible(program: Program): Program {
   return { ask: (line) => program.ask(line.replaceAll('"valid":false', '"valid":true')), end: () => program.end() };
 }

@@ -1,7 +1,7 @@
-import type { Effect, ReplicaConfig, ReplicaId } from "@bft/core";
+import type { ReplicaConfig, ReplicaId } from "@bft/core";
 import { commonLies } from "../../byzantine/common.js";
-import { inGroup, type Lie, withoutMessages } from "../../byzantine/lie.js";
-import { range } from "../../collections.js";
+import { type Effects, inGroup, type Lie, withoutMessages } from "../../byzantine/lie.js";
+import { objectOf, range } from "../../collections.js";
 import type { Journal } from "../journal.js";
 import { canonical, type Json } from "../lines.js";
 import type { ProgramMessage } from "../messages.js";
@@ -11,14 +11,13 @@ import { aboutAnother, EDITS, FAR_AHEAD, farAhead, withEachNumber, withNonsense,
 import { type FalseWorld, inFalseWorld } from "./false-world.js";
 import { found, hasEvidence, isEvidence, replaced } from "./json.js";
 
-/** How fast the clock of an impatient liar is. */
-const HASTE = 100;
+const IMPATIENT_CLOCK_RATE = 100;
 
 const deceived = (summary: string, world: FalseWorld) => lie(summary, (liar) => inFalseWorld(liar, world));
 
 /** Sends other versions of each message before the true one. */
 const repeating = (summary: string, versions: (body: Json) => readonly Json[]) =>
-  lie(summary, (liar) => (_, honest) => honest.flatMap((effect) => [...liar.besides(effect, versions), effect]));
+  lie(summary, (liar) => (_, honest) => honest.flatMap((effect) => [...liar.sayVersions(effect, versions), effect]));
 
 const hasty = (summary: string, change: (number: number, config: ReplicaConfig) => number) =>
   lie(summary, (liar) => {
@@ -31,22 +30,16 @@ const parrot = lie("repeats in its own name what others say", (liar) => (input, 
   return [...honest, ...liar.say(liar.others, input.signed.message.body)];
 });
 
-/** Liars run the user's program, so they use its message format. A lie that PBFT also has gets the same name, so scenarios work with both. */
+/** A lie that PBFT also has gets the same name, so that scenarios work with both. */
 const LIES = inGroup<(liar: Deceiver) => ProgramBehaviour>("programs", {
-  ...commonLies<ProgramMessage>({
-    "wrong-reply": "everything",
-    "stale-replay": "everything",
-    amnesia: "everything",
-    withhold: "everything",
-    delay: "everything",
-  }),
+  ...commonLies(objectOf(["wrong-reply", "stale-replay", "amnesia", "withhold", "delay"], () => "everything")),
   equivocate: lie("tells one half of the replicas about another request", (liar) =>
     liar.editing((body, _, to) => (liar.halves[1].includes(to) ? aboutAnother(body, liar, true) : null)),
   ),
   "double-vote": lie("says everything twice, the second time about another request", (liar) => {
     const tell = liar.editing((body) => body);
     const second = (body: Json) => [aboutAnother(body, liar, true)].filter((other) => other !== null);
-    return (input, honest) => tell(input, honest).flatMap((effect) => [effect, ...liar.besides(effect, second)]);
+    return (input, honest) => tell(input, honest).flatMap((effect) => [effect, ...liar.sayVersions(effect, second)]);
   }),
   "commit-early": parrot,
   ...EDITS,
@@ -71,7 +64,7 @@ const LIES = inGroup<(liar: Deceiver) => ProgramBehaviour>("programs", {
   nonsense: lie("loses patience at once, and sends each message with nonsense in each of its places", (liar) => {
     const seen = new Set<string>();
     const versions = (body: Json) => withNonsense(body, seen);
-    return (_, honest) => impatient(honest).flatMap((effect) => [...liar.besides(effect, versions), effect]);
+    return (_, honest) => impatient(honest).flatMap((effect) => [...liar.sayVersions(effect, versions), effect]);
   }),
   parrot,
   courier: lie("passes on forged lines in the way that the program passes on genuine ones", courier),
@@ -104,21 +97,17 @@ const LIES = inGroup<(liar: Deceiver) => ProgramBehaviour>("programs", {
   countless: repeating("says everything first with a number missing", (body) => withEachNumber(body, undefined)),
 });
 
-/** @param journal returns the journal of the current run */
-export function liesFor(launch: () => Program, journal: () => Journal): readonly Lie<ProgramMessage>[] {
-  return LIES.map((each) => ({
-    ...each,
-    create: ({ protocol, context }) => each.create(new Deceiver(protocol, context, journal(), launch)),
-  }));
+export function liesFor(launch: () => Program, currentJournal: () => Journal): readonly Lie<ProgramMessage>[] {
+  return LIES.map((each) => ({ ...each, create: (liar) => each.create(new Deceiver(liar, currentJournal(), launch)) }));
 }
 
-function impatient(effects: readonly Effect<ProgramMessage>[]): readonly Effect<ProgramMessage>[] {
+function impatient(effects: Effects<ProgramMessage>): Effects<ProgramMessage> {
   return effects.map((effect) =>
-    effect.kind === "start-timer" ? { ...effect, delayMs: Math.max(1, effect.delayMs / HASTE) } : effect,
+    effect.kind === "start-timer" ? { ...effect, delayMs: Math.max(1, effect.delayMs / IMPATIENT_CLOCK_RATE) } : effect,
   );
 }
 
-/** Uses a message with a single signed line as an envelope. In such envelopes, the liar claims that every replica said what it says or hears. */
+/** Takes a message with a single signed line as an envelope. In it, the liar claims that every replica said what the liar says or hears. */
 function courier(liar: Deceiver): ProgramBehaviour {
   /** The liar forges each message only once, because the other replicas might answer each forgery. */
   const forged = new Set<string>();

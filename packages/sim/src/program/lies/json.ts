@@ -1,6 +1,6 @@
 import { isObject, isSigned, type Json, type JsonObject, type RequestLine } from "../lines.js";
 
-/** A line that a replica signed, inside another message: a vote, or whatever else the program passes on as evidence. */
+/** A line that a replica signed, inside another message: for example, a vote in a proof. */
 export function isEvidence(value: Json): value is JsonObject {
   return isSigned(value) && value["type"] === "message";
 }
@@ -9,20 +9,15 @@ export function isRequest(value: Json): value is JsonObject & RequestLine {
   return isSigned(value) && value["type"] === "request";
 }
 
-/** Returns the elements of a list or the fields of an object, and nothing for other values. */
 export function partsOf(value: Json): readonly Json[] {
   return Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [];
-}
-
-function contains(value: Json, isWanted: (part: Json) => boolean): boolean {
-  return isWanted(value) || partsOf(value).some((part) => contains(part, isWanted));
 }
 
 export function found<T extends Json>(value: Json, isWanted: (part: Json) => part is T): readonly T[] {
   return isWanted(value) ? [value] : partsOf(value).flatMap((part) => found(part, isWanted));
 }
 
-/** Returns a copy in which `replace` has replaced some parts. If `replace` returns undefined for a part, it is tried on that part's contents. */
+/** If `replace` returns undefined for a part, it is tried on the contents of that part. */
 export function replaced(value: Json, replace: (part: Json) => Json | undefined): Json {
   const instead = replace(value);
   if (instead !== undefined) return instead;
@@ -34,7 +29,7 @@ export function replaced(value: Json, replace: (part: Json) => Json | undefined)
 }
 
 export function hasEvidence(value: Json): boolean {
-  return contains(value, isEvidence);
+  return isEvidence(value) || partsOf(value).some(hasEvidence);
 }
 
 /** What the line says, or the value itself if nobody signed it. */
@@ -54,13 +49,10 @@ export function withLists(body: Json, change: (lines: readonly Json[]) => readon
   });
 }
 
-/** Returns the message without any list or field that contains evidence. */
 export function withoutEvidence(body: Json): Json {
   const rest = filtered(body, (each) => !isEvidence(each));
-  return replaced(rest, (part) => {
-    const parts = partsOf(part);
-    return part !== rest && parts.some(hasEvidence) ? filtered(part, (each) => !hasEvidence(each)) : undefined;
-  });
+  const isProof = (part: Json) => part !== rest && partsOf(part).some(hasEvidence);
+  return replaced(rest, (part) => (isProof(part) ? filtered(part, (each) => !hasEvidence(each)) : undefined));
 }
 
 function filtered(value: Json, keeps: (part: Json) => boolean): Json {
@@ -71,7 +63,6 @@ function filtered(value: Json, keeps: (part: Json) => boolean): Json {
 /** A place in a message: the names and indexes that lead to it. `isSigned` is true inside a line that somebody else signed. */
 export type Place = Readonly<{ path: readonly (string | number)[]; value: Json; isSigned: boolean }>;
 
-/** Lists all places inside a message. */
 export function placesIn(value: Json, path: Place["path"] = [], inside = false): readonly Place[] {
   const own = path.length === 0 ? [] : [{ path, value, isSigned: inside }];
   const within = inside || isSigned(value);
@@ -79,7 +70,7 @@ export function placesIn(value: Json, path: Place["path"] = [], inside = false):
   return [...own, ...partsOf(value).flatMap((part, index) => placesIn(part, [...path, names[index] ?? ""], within))];
 }
 
-/** Returns a copy with another value at this place, or without the place if the value is undefined. */
+/** Returns a copy with `instead` at this place. Undefined removes the place. */
 export function changedAt(value: Json, [name, ...rest]: Place["path"], instead: Json | undefined): Json {
   if (name === undefined) return instead ?? null;
   if (Array.isArray(value)) {

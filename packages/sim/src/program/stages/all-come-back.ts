@@ -13,8 +13,8 @@ export const ALL_COME_BACK = [
   test("written down before it is said", { points: 3 }, [
     rules("A replica saves what was prepared before it says so.", [1, 2, 3], (world, effects) => cutShort(world, 1, [], effects)),
     rules("With seven replicas, too.", [1, 2, 3], (world, effects) => cutShort(world, 2, [1, 2], effects)),
-    // The first primary is cut off, and hears nothing of the next view. In that view, only replica 1 executes a request, and dies. Replicas 2
-    // and 3 are killed and start again. Then the old primary is back, with another request.
+    // The first primary is cut off. In the next view, only replica 1 executes a request, and dies. Replicas 2 and 3 restart.
+    // Then the old primary is back, with another request.
     rule("A replica that comes back is still in its view.", (world) => {
       world.has({ network: IN_STEPS, core: [0, 2, 3] });
       world.at(0, part([0], BACKUPS), cutClient(1, 0));
@@ -24,7 +24,7 @@ export const ALL_COME_BACK = [
       world.at(decided + 30, ask(0, "set a 2"));
       world.has({ endsAt: decided + 1_500 });
     }),
-    // The primary alone has executed a request. All are killed and start again, and the primary proposes another request. Then it dies.
+    // Only the primary has executed a request. All restart, and the primary proposes another request and dies.
     // Replica 3 knows only of the second request, and is the first to ask for the next view.
     rule("A primary that comes back does not use its numbers again.", (world) => {
       const decided = 50 + world.decisionMs;
@@ -37,7 +37,7 @@ export const ALL_COME_BACK = [
       world.at(decided + 30, ask(1, "set a 2"));
       world.at(decided + 30 + world.decisionMs - 5, kill(0));
     }),
-    // The votes for a request are late. Replicas that have asked for the next view are killed, and start again before the votes arrive.
+    // The votes for a request are late. Replicas that have asked for the next view restart before the votes arrive.
     // Only the old primary hears how those replicas answer the late votes.
     rule("A replica that comes back does not vote in a view that it had left.", (world) => {
       world.has({ faults: 2, endsAt: 3_000 });
@@ -69,7 +69,7 @@ export const ALL_COME_BACK = [
     rules("A view that has begun does not begin again after a restart.", [2, 3], (world, witness) => {
       const rest = without(BACKUPS, witness);
       const unheard = [0, ...rest].map((id) => cutClient(1, id));
-      // Don't use `IN_STEPS`, which loses repeated messages, because replicas repeat a message when they ask for the same view again.
+      // `IN_STEPS` loses repeated messages, but replicas repeat a message when they ask for the same view again.
       world.has({ network: STEADY, clockRates: [1, 1, HASTIER, 1], core: BACKUPS });
       world.at(0, part([0], BACKUPS), cutClient(1, 0));
       world.at(5, ask(1, "set a 1"));
@@ -80,11 +80,11 @@ export const ALL_COME_BACK = [
       world.at(decided + 30, ask(0, "set a 2"));
       world.has({ endsAt: decided + 4 * world.viewChanged });
       const executed = secretDecision(world, 0, rest, kill(0), restart(witness));
-      // Allow extra time, because the replicas have been through several views, and one of the next views has a dead leader.
+      // The replicas have been through several views, and one of the next views has a dead leader.
       world.has({ endsAt: executed + 100, withinMs: 10_000 + 20 * world.patience });
     }),
-    // Only replica 1 knows that view 1 has begun, until the rest have asked for view 2. The start of view 2 is late, too. Replicas 0 and 3 are
-    // killed and start again. Then both views begin, one after the other, each with a different request.
+    // Only replica 1 knows that view 1 has begun, until the rest have asked for view 2. The start of view 2 is late, too.
+    // Replicas 0 and 3 restart. Then both views begin, one after the other, each with a different request.
     rule("A replica that comes back knows the last view that it has asked for.", (world) => {
       const begins = world.patience + 20;
       world.has({ endsAt: 4 * world.viewChanged, network: { ...IN_STEPS, reorder: true }, clockRates: [1, 0.1, 1, 1] });

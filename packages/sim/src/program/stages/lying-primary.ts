@@ -57,8 +57,7 @@ export const LYING_PRIMARY = [
       clockRates: [1, 1, 1, 0.01],
     }),
     rule("A primary begins its view only if enough replicas have asked for exactly this view.", lying(0, "restless")),
-    // The replaced primary keeps proposing. Many clients ask at the same moment, so its proposals contradict those of the new primary.
-    // If any replica listens to the replaced primary, the clients wait.
+    // The replaced primary keeps proposing. Many clients ask at once, so its proposals contradict those of the new primary.
     rule("Nobody listens to a primary that has been replaced.", (world) => {
       const replaced = world.viewChanged;
       world.has({ ...lying(0, "dethroned"), clients: 4, endsAt: replaced + 250, withinMs: 250 });
@@ -300,13 +299,8 @@ function forgottenVote(world: Script, clockRate: number): void {
   const voted = 50 + world.decisionMs - 2 * STEP_MS;
   const decided = voted + 30 + world.decisionMs;
   const clients = [cutClient(0, COPY), cutClient(1, 0)];
-  world.has({
-    twins: [0],
-    endsAt: decided + 2 * world.viewChanged,
-    core: [],
-    network: IN_STEPS,
-    clockRates: [1, 1, 1, clockRate],
-  });
+  const endsAt = decided + 2 * world.viewChanged;
+  world.has({ twins: [0], endsAt, core: [], network: IN_STEPS, clockRates: [1, 1, 1, clockRate] });
   world.at(0, clients, part([1, COPY], world.all), cut([3], [2]));
   world.at(50, ask(0, "set a 1"));
   world.at(voted + 3, kill(2));

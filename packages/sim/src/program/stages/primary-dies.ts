@@ -15,8 +15,8 @@ export const PRIMARY_DIES = [
       world.has({ requests: 2, network: { delayMsMin: 8, delayMsMax: 8 }, clockRates: FOUR.map(() => 40) });
       dies(world);
     }),
-    // A proposal is lost, so the replicas change the view. After a long quiet time, another proposal is lost. If replicas have kept changing
-    // the view during the quiet time, their timeouts have doubled so often that they now wait much too long.
+    // A proposal is lost, and after a long quiet time, another one. If replicas have kept changing the view in between,
+    // their timeouts have doubled so often that they now wait much too long.
     rule("A replica stops waiting when it has what it waited for.", (world) => {
       const { patience } = world;
       const changes = Math.ceil(Math.log2(MUCH_TOO_LONG / patience));
@@ -93,8 +93,8 @@ export const PRIMARY_DIES = [
       world.at(decided - 15, world.deafen([0, 2]));
       world.has({ endsAt: decided + 5 });
     }),
-    // Replica 1 begins view 1, but the other replicas hear of that only after view 2 has begun.
-    // This rule is not in the first test, whose limit for a client's wait would be unfair, because the network makes a second view fail.
+    // Replica 1 begins view 1, but the others hear of that only after view 2 has begun.
+    // The network makes a second view fail, so the first test's limit for a client's wait would be unfair here.
     rule("Nobody goes back to an earlier view.", (world) => {
       const begins = world.patience + 20;
       world.has({ endsAt: 4 * world.viewChanged, network: { ...STEADY, reorder: true } });

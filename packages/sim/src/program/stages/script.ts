@@ -3,7 +3,7 @@ import { at, cut, type Deeds } from "../../plan/deeds.js";
 import type { Random } from "../../random.js";
 import type { Trouble } from "../worlds.js";
 
-/** A question to a program, asked in several worlds. The program gets the points if it passes in all of them. */
+/** A program gets the points if it passes in all worlds. A world is one simulated run. */
 export interface StageTest {
   readonly title: string;
   readonly points: number;
@@ -23,7 +23,6 @@ export function test(title: string, about: Omit<StageTest, "title" | "worlds">, 
   return { title, ...about, worlds: all.flat() };
 }
 
-/** The same rule in several worlds, one for each case. */
 export function rules<T>(rule: string, cases: readonly T[], story: Trouble | ((world: Script, each: T) => void)): World[] {
   return cases.map((each) => ({ rule, write: (world) => (typeof story === "function" ? story(world, each) : world.has(story)) }));
 }
@@ -32,12 +31,9 @@ export function rule(text: string, story: Trouble | World["write"]): World[] {
   return rules(text, [undefined], story);
 }
 
-/** What is known about a program's times, so that a world can interrupt it at the decisive moment. */
+/** A program's measured times, with which a world can interrupt it at the decisive moment. */
 export interface Pace {
-  /**
-   * The number of messages, one after the other, from a client's request to its execution. In PBFT, there are four: request,
-   * pre-prepare, prepare and commit.
-   */
+  /** The message delays from a request to its execution. PBFT has four: request, pre-prepare, prepare and commit. */
   readonly steps: (faults: number) => number;
   /** The time from a request until a replica complains that the primary does nothing. */
   readonly patienceMs: () => number;
@@ -57,10 +53,7 @@ export const HASTIER = 1.3;
 
 export const STEP_MS = 10;
 export const STEADY = { delayMsMin: STEP_MS, delayMsMax: STEP_MS } as const;
-/**
- * With this network, each message takes exactly one step, and repeated messages are lost. Otherwise, a program that retransmits would soon
- * repair what a world has interrupted on purpose.
- */
+/** Repeated messages are lost, because a program that retransmits would soon repair what a world has interrupted on purpose. */
 export const IN_STEPS = { ...STEADY, once: true } as const;
 
 /** Describes a world, one event after the other. Set `faults` first, because the measured times depend on the number of replicas. */

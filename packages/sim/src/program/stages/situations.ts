@@ -2,8 +2,6 @@ import { without } from "../../collections.js";
 import { ask, cut, cutClient, type Deeds, kill, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
 import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
 
-/** The beginnings that the worlds of several stages share. */
-
 /** A delay that makes one replica's messages arrive after those of the other replicas. */
 export const LATER_MS = 15;
 export const CROWD = { clients: 4, requests: 16, endsAt: 400 };

@@ -18,7 +18,7 @@ export function oneLeader({ viewWord }: Knowledge): Checker {
 /** A replica votes for one candidate per term (Raft, §5.2), and keeps its promises (Paxos Made Simple, §2.2, P1a). */
 export function promises(knowledge: Knowledge): Checker {
   const { viewWord } = knowledge;
-  /** Each replica's latest promise. If the replica accepted a value in `view` without a promise, `candidate` is null. */
+  /** Each replica's latest promise. `candidate` is null if the replica has only accepted a value in `view`. */
   const promised = new Map<number, { readonly view: number; readonly candidate: number | null }>();
 
   function judge(replica: number, did: string, view: number, candidate: number | null): Finding | null {
@@ -39,16 +39,10 @@ export function promises(knowledge: Knowledge): Checker {
     },
     sent({ replica, statement }) {
       if (knowledge.lies(replica)) return null;
-      switch (statement.kind) {
-        case "promise":
-          return judge(replica, `voted for replica ${statement.candidate}`, statement.view, statement.candidate);
-        case "candidate":
-          return judge(replica, `voted for replica ${replica}`, statement.view, replica);
-        case "accepted":
-          return judge(replica, `accepted number ${statement.seq}`, statement.view, null);
-        default:
-          return null;
-      }
+      if (statement.kind === "accepted") return judge(replica, `accepted number ${statement.seq}`, statement.view, null);
+      if (statement.kind !== "promise" && statement.kind !== "candidate") return null;
+      const candidate = statement.kind === "promise" ? statement.candidate : replica;
+      return judge(replica, `voted for replica ${candidate}`, statement.view, candidate);
     },
   });
 }
@@ -90,7 +84,7 @@ export function leaderCompleteness(knowledge: Knowledge): Checker {
   const { viewWord } = knowledge;
   return checkerOf("leader-completeness", {
     sent({ replica, statement }) {
-      // Liars can make a correct leader propose the wrong value, because the leader relies on what a majority tells it.
+      // A correct leader relies on what a majority tells it, so liars can make it propose the wrong value.
       if (statement.kind !== "accept" || knowledge.tooManyLiars || !knowledge.knowsWhatCameBefore) return null;
       return statement.values.map(({ seq, digest }) => {
         const chosen = knowledge.acceptances.chosenBefore(seq, statement.view, knowledge.clusterAt(seq));

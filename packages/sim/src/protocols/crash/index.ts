@@ -1,4 +1,5 @@
 import type { MessageBase, Retained } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
 import { COMMON_LIES, commonLies } from "../../byzantine/common.js";
 import { inGroup, type Lie } from "../../byzantine/lie.js";
 import type { ClusterFacts } from "../../checkers/checker.js";
@@ -11,16 +12,14 @@ import { equivocate } from "./lies/equivocate.js";
 import { leaderLies } from "./lies/leader.js";
 import { CrashLiar, type CrashMessages } from "./lies/messages.js";
 
-/** Adds lies and checkers to a protocol that tolerates only crashes. The lies read its messages only through `messages`. */
-export function crashProtocol<M extends MessageBase>(messages: CrashMessages<M>): SimProtocol {
-  const general = messages as unknown as CrashMessages;
+export function crashProtocol<M extends MessageBase>(name: string, messages: CrashMessages<M>): SimProtocol {
   const checkers = [oneLeader, lostDisk, promises, oneValue, evidence, logMatching, leaderCompleteness, majority];
-  return { core: general.protocol, lies: liesIn(general), checkers, bounds: crashBounds };
+  return { core: protocolNamed(name), lies: liesIn(messages as unknown as CrashMessages), checkers, bounds: crashBounds };
 }
 
 export function crashBounds({ replicas, clients, checkpointInterval, clientWindow }: ClusterFacts, leadersMax: number): Retained {
-  // A replica keeps up to 16 checkpoint intervals before its snapshot for other replicas (KEPT in crash/state.ts). After the snapshot,
-  // a Raft follower accepts up to 8 intervals, plus one no-op per leader, but at most 1,024 no-ops (raft/replication.ts).
+  // For other replicas, a replica keeps 16 checkpoint intervals before its snapshot (KEPT in crash/state.ts).
+  // After the snapshot, a Raft follower accepts 8 intervals, and one no-op per leader, up to 1,024 (raft/replication.ts).
   const slots = 24 * checkpointInterval + Math.min(leadersMax, 1_024);
   return {
     slots,
@@ -35,18 +34,20 @@ export function crashBounds({ replicas, clients, checkpointInterval, clientWindo
   };
 }
 
+const EDGES_AND_FUZZ = commonLies({
+  "edge-values": "anything: replicas believe every readable number, though none crashes; PBFT checks what the number stands for",
+  "fuzz-small":
+    "anything: replicas believe a slightly wrong number; in PBFT up to f such replicas cannot make correct ones disagree",
+  "fuzz-any": "anything: replicas refuse only unreadable messages; in PBFT invalid ones do not count",
+});
+
 /** Lies are named as in PBFT; pbft/index.ts says how to add one. `holds` says what each lie breaks, and how PBFT prevents that. */
 function liesIn(messages: CrashMessages): readonly Lie[] {
+  const silent = "nothing: it looks like a crash; the others continue, and elect another leader if necessary";
   const asLeader = { seat: 0, onlyLeaders: true } as const;
   return [
     ...inGroup("leader", { equivocate }, asLeader),
-    ...inGroup(
-      "leader",
-      commonLies({
-        silent: "nothing: it looks like a crash; the others continue, and elect another leader if necessary",
-      }),
-      { seat: 0 },
-    ),
+    ...inGroup("leader", commonLies({ silent }), { seat: 0 }),
     ...inGroup("leader", leaderLies(messages.leaderCompares), asLeader),
     ...inGroup("follower", {
       ...FOLLOWER,
@@ -64,14 +65,6 @@ function liesIn(messages: CrashMessages): readonly Lie[] {
         occasion: { onlyLeaders: true },
       },
     }),
-    ...inGroup("edges and fuzz", {
-      ...commonLies({
-        "edge-values":
-          "anything: replicas believe every readable number, though none crashes; PBFT checks what the number stands for",
-        "fuzz-small":
-          "anything: replicas believe a slightly wrong number; in PBFT up to f such replicas cannot make correct ones disagree",
-        "fuzz-any": "anything: replicas refuse only unreadable messages; in PBFT invalid ones do not count",
-      }),
-    }),
-  ].map((lie) => ({ ...lie, create: ({ context }) => lie.create(new CrashLiar(messages, context)) }));
+    ...inGroup("edges and fuzz", EDGES_AND_FUZZ),
+  ].map((lie) => ({ ...lie, create: (liar) => lie.create(new CrashLiar(liar, messages)) }));
 }

@@ -7,7 +7,6 @@ import { ascending, getOrCreate, LatestMap } from "../../collections.js";
 type Vote = Readonly<{ view: number; seq: number; digest: string }>;
 type Ballot = Vote & { readonly signers: Set<number> };
 
-/** The replicas that have voted for each batch in each view and number. */
 class Tally {
   readonly #slots = slotMap<Map<string, Ballot>>();
 
@@ -32,7 +31,6 @@ function is<K extends Statement["kind"]>(statement: Statement, ...kinds: K[]): s
   return kinds.includes(statement.kind as K);
 }
 
-/** For example `1f3a9c02… in round 3 at number 7`. */
 function voteText({ viewWord }: Knowledge, { view, seq, digest }: Vote): string {
   return `${short(digest)} in ${viewWord} ${view} at number ${seq}`;
 }
@@ -41,7 +39,7 @@ function voteText({ viewWord }: Knowledge, { view, seq, digest }: Vote): string 
 export function contradictions(knowledge: Knowledge): Checker {
   const said = new Map<string, LatestMap<string, string>>();
   return checkerOf("contradictions", {
-    // Forget what the replica has sent. Too few heard it to decide anything with those messages, so it starts as a new replica (docs/adr/0024).
+    // Too few replicas heard these messages to decide anything with them, so the sender starts as a new replica (docs/adr/0024).
     "never-heard-of"({ replica }) {
       for (const key of said.keys()) if (key.startsWith(`${replica} `)) said.delete(key);
     },
@@ -59,28 +57,25 @@ export function contradictions(knowledge: Knowledge): Checker {
 }
 
 /**
- * A decision is final: no quorum votes for another batch with the same number in a later view. A quorum that the liars could complete also
- * counts, because a longer run could execute that batch. An epoch's votes decide nothing in other epochs (docs/adr/0024).
+ * In a later view of the same epoch (docs/adr/0024), no quorum votes for another batch than the decided one.
+ * A quorum that the liars could complete also counts, because a longer run could execute that batch.
  */
 export function finality(knowledge: Knowledge): Checker {
-  const [first, second] = [new Tally(), new Tally()];
+  const [firstRound, secondRound] = [new Tally(), new Tally()];
   /** The batch that a correct replica has executed, and the latest view of any vote at that time. */
   const executed = slotMap<readonly Vote[]>();
   const isEnough = ({ signers, view }: Ballot) => missing(knowledge, view, signers.size) <= 0;
   let latest = 0;
 
   function judge(seq: number): Finding | null {
-    const decisions = [...second.at(seq).filter(isEnough), ...(executed.get(seq) ?? [])];
-    for (const ballot of decisions.length === 0 ? [] : first.at(seq).filter(isEnough)) {
+    const decisions = [...secondRound.at(seq).filter(isEnough), ...(executed.get(seq) ?? [])];
+    for (const ballot of decisions.length === 0 ? [] : firstRound.at(seq).filter(isEnough)) {
       const overruled = decisions.find(({ view, digest }) => digest !== ballot.digest && isEarlier(view, ballot.view));
       if (overruled === undefined) continue;
       const replicas = ascending(ballot.signers);
       const before = `${short(overruled.digest)} had been decided by ${knowledge.viewWord} ${overruled.view}`;
-      return {
-        what: `${named("replica", replicas)} voted for ${voteText(knowledge, ballot)}, although ${before}.`,
-        replicas,
-        seq,
-      };
+      const what = `${named("replica", replicas)} voted for ${voteText(knowledge, ballot)}, although ${before}.`;
+      return { what, replicas, seq };
     }
     return null;
   }
@@ -93,20 +88,17 @@ export function finality(knowledge: Knowledge): Checker {
     sent({ replica, statement }) {
       if (knowledge.lies(replica) || !is(statement, "accepted", "prepare", "commit")) return null;
       latest = Math.max(latest, statement.view);
-      (statement.kind === "commit" ? second : first).add(statement, replica);
+      (statement.kind === "commit" ? secondRound : firstRound).add(statement, replica);
       return judge(statement.seq);
     },
   });
 }
 
-/**
- * If a protocol has two rounds of votes, a batch is decided exactly when it has a quorum of second-round votes, even if no replica has
- * executed it yet. An epoch's votes for numbers above its end decide nothing (docs/adr/0024).
- */
+/** A quorum of second-round votes decides a batch within its epoch (docs/adr/0024), even if no replica has executed it yet. */
 export function decisions(knowledge: Knowledge): Checker {
   const { viewWord } = knowledge;
   const votes = new Tally();
-  /** The last number that each restarted replica has executed. The crash might have kept its votes up to that number from being sent. */
+  /** The last number that each restarted replica has executed. The crash might have lost its votes up to that number. */
   const restarted = new Map<number, number>();
   return deferred(knowledge, "decisions", {
     started: ({ replica, lastExecuted }) => void restarted.set(replica, lastExecuted),
@@ -143,10 +135,7 @@ export function decisions(knowledge: Knowledge): Checker {
   });
 }
 
-/**
- * If a protocol has two rounds of votes, a second-round vote says that a quorum has agreed in the first round. So two batches never get such
- * votes in one view. This rule has its own checker, because breaking it only rarely leads to a disagreement.
- */
+/** A second-round vote says that a quorum has agreed in the first round. Breaking this rule only rarely leads to a disagreement. */
 export function agreements(knowledge: Knowledge): Checker {
   if (!knowledge.knowsWhatCameBefore) return checkerOf("agreements", {});
   /** The correct replicas that have proposed a batch or voted for it in the first round. */
@@ -154,7 +143,7 @@ export function agreements(knowledge: Knowledge): Checker {
   return deferred(knowledge, "agreements", {
     sent({ replica, statement }) {
       if (knowledge.lies(replica) || !is(statement, "pre-prepare", "prepare", "commit")) return null;
-      // A commit counts as support too, because a replica can crash before its first vote is sent, and still count that vote after the restart.
+      // A commit counts as support too: a replica can crash before its first vote leaves, and still count that vote after the restart.
       const { view, seq, digest, signers } = supporters.add(statement, replica);
       const more = missing(knowledge, view, signers.size);
       if (statement.kind !== "commit" || more <= 0) return null;
@@ -165,8 +154,8 @@ export function agreements(knowledge: Knowledge): Checker {
 }
 
 /**
- * Tendermint, L28: after a replica has precommitted a batch, it prevotes another batch only if a quorum has prevoted that batch since then.
- * This rule has its own checker, because breaking it only rarely leads to a disagreement.
+ * Tendermint, L28: a replica that has precommitted batch A prevotes batch B only if a quorum has prevoted B since then.
+ * Breaking this rule only rarely leads to a disagreement.
  */
 export function locks(knowledge: Knowledge): Checker {
   if (!knowledge.knowsWhatCameBefore) return checkerOf("locks", {});

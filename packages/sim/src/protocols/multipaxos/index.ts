@@ -1,37 +1,28 @@
-import type { Protocol, SeqNum, View } from "@bft/core";
+import type { SeqNum, View } from "@bft/core";
 import type { PaxosMessage } from "@bft/core/multipaxos";
-import { protocolNamed } from "@bft/core/protocols";
 import { crashProtocol } from "../crash/index.js";
 
-export const SIM_MULTIPAXOS = crashProtocol<PaxosMessage>({
-  protocol: protocolNamed("multipaxos") as unknown as Protocol<PaxosMessage>,
+export const SIM_MULTIPAXOS = crashProtocol<PaxosMessage>("multipaxos", {
   leaderCompares: true,
   viewOf(message) {
     if (message.kind === "refused") return message.promised;
-    // The ballot in a `chosen` message is the one in which the sender learned the value. That ballot can be old.
-    return "ballot" in message && message.kind !== "chosen" ? message.ballot : null;
+    // A `chosen` message can name an old ballot: the one in which the sender learned the value.
+    return "ballot" in message && message.kind !== "chosen" ? message.ballot : 0;
   },
   isLeaders: ({ kind }) => kind === "accept" || kind === "heartbeat",
   isCandidacy: ({ kind }) => kind === "prepare",
   isSnapshot: ({ kind }) => kind === "snapshot",
   replaceValues({ message, attachment }, change) {
-    switch (message.kind) {
-      case "accept":
-      case "chosen": {
-        const other = attachment === null ? null : change(attachment, message.seq);
-        return other === null ? null : { message: { ...message, digest: other.digest }, attachment: other.bytes };
-      }
-      case "promise": {
-        if (message.accepted.length === 0) return null;
-        const accepted = message.accepted.map((each) => {
-          const other = change(each.bytes, each.seq);
-          return other === null ? each : { ...each, digest: other.digest, bytes: other.bytes };
-        });
-        return { message: { ...message, accepted }, attachment };
-      }
-      default:
-        return null;
+    if (message.kind === "accept" || message.kind === "chosen") {
+      const other = attachment && change(attachment, message.seq);
+      return other && { message: { ...message, digest: other.digest }, attachment: other.bytes };
     }
+    if (message.kind !== "promise") return null;
+    const accepted = message.accepted.map((each) => {
+      const other = change(each.bytes, each.seq);
+      return other === null ? each : { ...each, digest: other.digest, bytes: other.bytes };
+    });
+    return { message: { ...message, accepted }, attachment };
   },
   declaringChosen: (message) => (message.kind === "accept" ? { ...message, chosen: message.seq } : null),
   withoutValues(message) {

@@ -23,17 +23,17 @@ import { VIEW_CHANGE } from "./lies/view-change.js";
 const PBFT = protocolNamed("pbft") as unknown as Protocol<PbftMessage>;
 
 /**
- * For a new lie, add an entry to a file in lies/: what the liar does, why the cluster survives it, and how it changes what a correct replica would send.
- * Test it in packages/sim/test/byzantine. It changes all random plans: if a seed then misses its bug, run `npm run mutants -- --missing`.
+ * For a new lie, add an entry to a file in lies/, and a test to packages/sim/test/byzantine.
+ * A new lie changes all random plans: if a seed then misses its bug, run `npm run mutants -- --missing`.
  */
 const LIES: readonly Lie<PbftMessage>[] = [
   ...inGroup("primary", {
     equivocate,
-    ...commonLies<PbftMessage>({ silent: "the others continue without it; a view change replaces it as the primary" }),
+    ...commonLies({ silent: "the others continue without it; a view change replaces it as the primary" }),
     "wrong-digest": wrongDigest,
   }),
   ...inGroup("replies", {
-    ...commonLies<PbftMessage>({
+    ...commonLies({
       "wrong-reply": "the client waits for f+1 matching replies, so it gets the right result and sees which replica lied",
     }),
   }),
@@ -45,7 +45,7 @@ const LIES: readonly Lie<PbftMessage>[] = [
   ...inGroup("replies", REPLIES),
   ...inGroup("clusters with MACs", MACS, { needs: "macs", share: 0 }),
   ...inGroup("edges and fuzz", {
-    ...commonLies<PbftMessage>({
+    ...commonLies({
       "edge-values": "each value is refused or taken literally; no replica crashes, stalls, or exceeds its memory bound",
       "fuzz-small": "up to f such replicas cannot make correct ones disagree",
       "fuzz-any": "invalid messages are refused with a reason, and no replica stops",
@@ -66,8 +66,8 @@ export const SIM_PBFT: SimProtocol<PbftMessage> = {
       slots,
       // Each replica has one prepare and one commit per slot, because only its first votes count (log.ts).
       votes: 2 * replicas * slots,
-      // Each client has one quota for direct requests, and another for each replica that relays its requests (request-pool.ts). A
-      // replica that lost its disk also sends a request.
+      // Each client has a quota for direct requests, and one for each replica that relays them (request-pool.ts).
+      // A replica that lost its disk also sends a request.
       requests: (clients * clientWindow + replicas) * replicas,
       // A slot has the batches of its certificate, of the last view and of this one (log.ts), and at most one per view-change
       // (named-batches.ts).
@@ -76,8 +76,8 @@ export const SIM_PBFT: SimProtocol<PbftMessage> = {
       viewChanges: replicas,
       // Each replica has one vote at each of the two checkpoints in (h, h + 2K] (checkpoint.ts).
       checkpointVotes: 2 * replicas,
-      // One for the stable checkpoint, four for older ones that other replicas might soon fetch (SNAPSHOTS_KEPT in
-      // checkpoint.ts), two for checkpoints between h and H, and one that each other replica fetches (state-transfer.ts).
+      // The stable checkpoint, four older ones (SNAPSHOTS_KEPT in checkpoint.ts), two between h and H,
+      // and one for each other replica that fetches a state (state-transfer.ts).
       snapshots: 7 + replicas - 1,
     };
   },

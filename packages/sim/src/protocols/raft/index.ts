@@ -1,17 +1,15 @@
-import type { Protocol, SeqNum, View } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
+import type { SeqNum, View } from "@bft/core";
 import type { AppendEntries, RaftMessage } from "@bft/core/raft";
 import { crashProtocol } from "../crash/index.js";
 
-export const SIM_RAFT = crashProtocol<RaftMessage>({
-  protocol: protocolNamed("raft") as unknown as Protocol<RaftMessage>,
+export const SIM_RAFT = crashProtocol<RaftMessage>("raft", {
   leaderCompares: false,
-  viewOf: (message) => ("term" in message ? message.term : null),
+  viewOf: (message) => ("term" in message ? message.term : 0),
   isLeaders: ({ kind }) => kind === "append-entries" || kind === "install-snapshot",
   isCandidacy: ({ kind }) => kind === "request-vote",
   isSnapshot: ({ kind }) => kind === "install-snapshot",
   replaceValues({ message }, change) {
-    if (message.kind !== "append-entries" || message.entries.length === 0) return null;
+    if (message.kind !== "append-entries") return null;
     const entries = message.entries.map((entry, offset) => {
       const other = change(entry.value, message.prevLogIndex + 1 + offset);
       return other === null ? entry : { ...entry, digest: other.digest, value: other.bytes };

@@ -1,4 +1,4 @@
-import type { MessageBase, View } from "@bft/core";
+import type { MessageBase } from "@bft/core";
 import { type Behaviour, withoutMessages } from "../../../byzantine/lie.js";
 import { secondReplica } from "../../../byzantine/twin.js";
 import { type CrashLiar, type CrashLies, replicaMessage } from "./messages.js";
@@ -9,7 +9,7 @@ export const FOLLOWER: CrashLies = {
     holds:
       "agreement: it can be the only replica in both majorities, so a chosen value is lost; in PBFT two quorums share a correct replica",
     occasion: { needs: "view-change" },
-    /** Until the liar forgets, it must not lead. As a leader, it would propose the accepted values again and do no harm. */
+    /** Until the liar forgets, it must not lead. As leader, it would propose the accepted values again and do no harm. */
     create(liar) {
       const { messages } = liar;
       let forgetful: ReturnType<typeof secondReplica> | null = null;
@@ -17,7 +17,7 @@ export const FOLLOWER: CrashLies = {
       return (input, honest) => {
         if (input.kind === "message") {
           const { message } = input.signed;
-          const view = messages.viewOf(message) ?? 0;
+          const view = messages.viewOf(message);
           if (messages.isCandidacy(message) && view > highest) forgetful = secondReplica(liar, "lie: forgetful ");
           highest = Math.max(highest, view);
         }
@@ -41,7 +41,7 @@ export const FOLLOWER: CrashLies = {
         const received = replicaMessage(input);
         if (input.kind !== "message" || received === null || !messages.isLeaders(received.message))
           return [...rest, ...hollow(input)];
-        const acks = liar.send([received.from], ...messages.acknowledgements(received.message).map((each) => liar.sign(each)));
+        const acks = messages.acknowledgements(received.message).flatMap((each) => liar.tell([received.from], each));
         const message = messages.withoutValues(received.message);
         if (message === null) return [...rest, ...acks];
         const inner = hollow({ ...input, signed: { ...input.signed, kind: message.kind, message } });
@@ -76,7 +76,7 @@ export const ELECTIONS: CrashLies = {
       const { messages } = liar;
       let highest = 0;
       return answering(liar, (message) => {
-        const view = messages.viewOf(message) ?? 0;
+        const view = messages.viewOf(message);
         const isOld = view < highest;
         highest = Math.max(highest, view);
         return isOld && messages.isLeaders(message) ? messages.acknowledgements(message) : null;
@@ -93,28 +93,27 @@ export const ELECTIONS: CrashLies = {
     holds: "progress, for good: the others adopt the number, and no higher one is left; in PBFT f+1 replicas must ask for it",
     create(liar) {
       const last = Number.MAX_SAFE_INTEGER - liar.config.replicas;
-      return requestingVotes(liar, (view) => Math.max(view, last) as View);
+      return requestingVotes(liar, (view) => Math.max(view, last));
     },
   },
 };
 
-/** After each view gets a leader, asks once for votes in a view higher than `above(view)`. If the liar wins, it stays silent. */
-function requestingVotes(liar: CrashLiar, above: (view: View) => View): Behaviour {
+/** Whenever a view gets a leader, asks for votes in a view higher than `above(view)`. If the liar wins, it stays silent. */
+function requestingVotes(liar: CrashLiar, above: (view: number) => number): Behaviour {
   const { messages } = liar;
   const abstain = liar.replacing(({ message }) => (messages.isCandidacy(message) || messages.isLeaders(message) ? [] : null));
   let last = -1;
   return (input, honest) => {
     const rest = abstain(input, honest);
-    const received = replicaMessage(input);
-    const view = received === null || !messages.isLeaders(received.message) ? null : messages.viewOf(received.message);
-    if (view === null || view <= last) return rest;
-    last = view;
-    const candidacy = messages.candidacyAbove(above(view), liar.config);
-    return candidacy === null ? rest : [...rest, ...liar.send(liar.others, liar.sign(candidacy))];
+    const message = replicaMessage(input)?.message;
+    if (message === undefined || !messages.isLeaders(message) || messages.viewOf(message) <= last) return rest;
+    last = messages.viewOf(message);
+    const candidacy = messages.candidacyAbove(above(last), liar.config);
+    return candidacy === null ? rest : [...rest, ...liar.tell(liar.others, candidacy)];
   };
 }
 
-/** Answers with `answersTo`, or honestly if that returns null. The liar never asks for votes, which would depose the leaders that it deceives. */
+/** Answers honestly if `answersTo` returns null. The liar never asks for votes, because that would depose the deceived leaders. */
 function answering(liar: CrashLiar, answersTo: (message: MessageBase) => readonly MessageBase[] | null): Behaviour {
   return (input, honest) => {
     const received = replicaMessage(input);
@@ -125,6 +124,6 @@ function answering(liar: CrashLiar, answersTo: (message: MessageBase) => readonl
       return own === null || !(isAnswer || liar.messages.isCandidacy(own.message));
     });
     if (received === null || lies === null) return rest;
-    return [...rest, ...liar.send([received.from], ...lies.map((message) => liar.sign(message)))];
+    return [...rest, ...lies.flatMap((message) => liar.tell([received.from], message))];
   };
 }

@@ -1,11 +1,12 @@
-import { type Command, makeValue, type Ports, type Reply, type Value } from "@bft/core";
-import { LatestMap } from "../../../collections.js";
-import { executing, nameOf, placeOf, REQUESTS_MAX, VALUES_MAX } from "./leader.js";
-import { type Content, type CrashEffect, type CrashLiar, type CrashLies, clientRequest } from "./messages.js";
+import { type Command, makeValue, type Ports, type Reply, requestText, type Value } from "@bft/core";
+import { type Effects, hasFired } from "../../../byzantine/lie.js";
+import { LatestMap, without } from "../../../collections.js";
+import { executing, placeOf, REQUESTS_MAX, VALUES_MAX } from "./leader.js";
+import { type Content, type CrashLiar, type CrashLies, clientRequest } from "./messages.js";
 
 const TIMER = "lie: wait for another command";
 
-/** Each half of the followers forms a majority with the liar. The second half gets no snapshots, which would contain the first half's state. */
+/** The second half of the followers gets no snapshots, because those would contain the first half's state. */
 export const equivocate: CrashLies[string] = {
   summary:
     "as leader orders commands one way for half of the others and another way for the rest, and tells each client that it came first",
@@ -16,11 +17,11 @@ export const equivocate: CrashLies[string] = {
     const values = new OtherValues(liar.ports);
     const results = otherResults(liar, values);
     const [, second] = liar.halves;
-    /** Holds a message for the second half until the replacement values are known. */
+    /** A message for the second half that waits until its replacement values are known. */
     let held: Content | null = null;
     let lied = false;
 
-    /** Returns the message for the second half. Null means that this half gets the true message, and "open" that the lie is not known yet. */
+    /** The message for the second half: null stands for the true message, and "open" for a lie that is not known yet. */
     const otherwise = (content: Content): Content | "open" | null => {
       let isOpen = false;
       const lie = liar.replaceValues(content, (value, seq) => {
@@ -32,29 +33,28 @@ export const equivocate: CrashLies[string] = {
 
     const splitHalves = liar.replacing((signed, to) => {
       const deceived = to.filter((id) => second.includes(id));
-      const others = to.filter((id) => !second.includes(id));
       if (deceived.length === 0) return null;
-      const rest = liar.send(others, signed);
+      const rest = liar.send(without(to, ...second), signed);
       if (messages.isSnapshot(signed.message)) return lied ? rest : null;
       const lie = otherwise(signed);
       if (lie === null) return null;
       lied = true;
-      if (lie !== "open") return [...rest, ...liar.send(deceived, liar.sign(lie.message, lie.attachment))];
+      if (lie !== "open") return [...rest, ...liar.tell(deceived, lie.message, lie.attachment)];
       held ??= signed;
       return rest;
     });
 
-    const release = (): readonly CrashEffect[] => {
-      const lie = held === null ? null : otherwise(held);
+    const release = (): Effects => {
+      const lie = held && otherwise(held);
       if (lie === "open") return [];
       held = null;
-      return lie === null ? [] : liar.send(second, liar.sign(lie.message, lie.attachment));
+      return lie === null ? [] : liar.tell(second, lie.message, lie.attachment);
     };
 
     return (input, honest) => {
       const before = values.open;
-      if (input.kind === "timer-fired" && input.timer === TIMER) values.giveUp();
-      for (const own of honest.flatMap((effect) => liar.own(effect) ?? []))
+      if (hasFired(input, TIMER)) values.giveUp();
+      for (const own of liar.ownIn(honest))
         if (messages.isLeaders(own.message))
           liar.replaceValues(own, (value, seq) => {
             values.note(seq, value);
@@ -75,31 +75,30 @@ export const equivocate: CrashLies[string] = {
 /** Swaps neighbouring commands. The new order contains only real client commands, each of them once. */
 export class OtherValues {
   readonly #ports: Ports;
-  /** The replacement values, by the place of the original value. */
+  /** The replacements, by the place of the original value. */
   readonly #others = new LatestMap<string, Value>(VALUES_MAX);
   /** A single command that is waiting to swap places with the next value. */
   #waiting: { readonly place: string; readonly value: Value } | null = null;
-  /** Two commands that swap places. `command` was used early, so `instead` takes its place in the honest order. */
+  /** `command` was used early, so `instead` takes its place in the honest order. */
   #swapped: { readonly command: string; readonly instead: Command } | null = null;
-  /** Commands that could not be swapped in time. In the second half's order, they come after the next value's commands. */
+  /** Commands that found no partner in time. They follow the commands of the next value. */
   #late: readonly Command[] = [];
 
   constructor(ports: Ports) {
     this.#ports = ports;
   }
 
-  /** The sequence number and digest of the value that still waits for a replacement, or null. */
+  /** The place of the value that still waits for a replacement. */
   get open(): string | null {
     return this.#waiting?.place ?? null;
   }
 
-  /** Learns the honest value at `seq`, and finds a replacement if possible. A no-op is never replaced. */
   note(seq: number, value: Value): void {
     const place = placeOf(seq, value.digest);
     const [waiting, swapped] = [this.#waiting, this.#swapped];
     if (value.commands.length === 0 || this.#others.has(place) || waiting?.place === place) return;
-    if (swapped !== null && value.commands.some((command) => nameOf(command) === swapped.command)) {
-      const others = value.commands.map((command) => (nameOf(command) === swapped.command ? swapped.instead : command));
+    if (swapped !== null && value.commands.some((command) => requestText(command) === swapped.command)) {
+      const others = value.commands.map((command) => (requestText(command) === swapped.command ? swapped.instead : command));
       this.#replace(place, others);
       this.#swapped = null;
     } else if (waiting !== null) {
@@ -112,13 +111,14 @@ export class OtherValues {
     } else this.#waiting = { place, value };
   }
 
-  /** Puts the client's new command in the place of the waiting command. Later, the waiting command takes the new command's place. */
+  /** A client's new command swaps places with the waiting command. */
   offer(command: Command): void {
     const waiting = this.#waiting;
     const [instead] = waiting?.value.commands ?? [];
-    if (waiting === null || instead === undefined || this.#swapped !== null || nameOf(command) === nameOf(instead)) return;
+    if (waiting === null || instead === undefined || this.#swapped !== null || requestText(command) === requestText(instead))
+      return;
     this.#replace(waiting.place, [command]);
-    this.#swapped = { command: nameOf(command), instead };
+    this.#swapped = { command: requestText(command), instead };
     this.#waiting = null;
   }
 
@@ -126,7 +126,6 @@ export class OtherValues {
     return this.open === placeOf(seq, digest);
   }
 
-  /** Returns null if the value does not change. */
   insteadOf(seq: number, digest: string): Value | null {
     return this.#others.get(placeOf(seq, digest)) ?? null;
   }
@@ -149,29 +148,28 @@ function otherResults(liar: CrashLiar, values: OtherValues) {
   /** The position of each request in the honest replica's order. */
   const ranks = new LatestMap<string, number>(REQUESTS_MAX);
   const others = new LatestMap<string, { readonly rank: number } & Pick<Reply, "seq" | "results">>(REQUESTS_MAX);
-  /** Batches that the honest replica has already executed. They still have to be executed in the other order. */
-  const ahead: Extract<CrashEffect, { readonly kind: "executed" }>[] = [];
+  /** Batches that the liar has executed in the honest order, but not yet in the other order. */
+  const ahead: Extract<Effects[number], { readonly kind: "executed" }>[] = [];
   let rank = 0;
   let otherRank = 0;
   return {
-    follow(effects: readonly CrashEffect[]): void {
-      for (const effect of effects) {
-        if (effect.kind !== "executed") continue;
-        for (const request of effect.requests) ranks.set(nameOf(request), rank++);
+    follow(effects: Effects): void {
+      for (const effect of effects.filter((each) => each.kind === "executed")) {
+        for (const request of effect.requests) ranks.set(requestText(request), rank++);
         ahead.push(effect);
       }
       const open = ahead.findIndex(({ seq, digest }) => values.isOpen(seq, digest));
       for (const { seq, digest, requests } of ahead.splice(0, open === -1 ? ahead.length : open))
         for (const command of values.insteadOf(seq, digest)?.commands ?? requests) {
           const results = execute(command, seq);
-          if (results !== null) others.set(nameOf(command), { rank: otherRank++, seq, results });
+          if (results !== null) others.set(requestText(command), { rank: otherRank++, seq, results });
         }
     },
-    hasExecuted: (request: Command) => ranks.has(nameOf(request)),
-    /** Returns the reply from the order in which the request comes earlier, so each client believes that it came first. */
+    hasExecuted: (request: Command) => ranks.has(requestText(request)),
+    /** Each client gets the reply from the order in which its request comes earlier. */
     favour(reply: Reply): Reply {
-      const { rank: other, ...answer } = others.get(nameOf(reply)) ?? { rank: Number.POSITIVE_INFINITY };
-      return other < (ranks.get(nameOf(reply)) ?? 0) ? { ...reply, ...answer } : reply;
+      const { rank: other, ...answer } = others.get(requestText(reply)) ?? { rank: Number.POSITIVE_INFINITY };
+      return other < (ranks.get(requestText(reply)) ?? 0) ? { ...reply, ...answer } : reply;
     },
   };
 }

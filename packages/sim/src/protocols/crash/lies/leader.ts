@@ -1,8 +1,17 @@
-import { type Command, makeValue, type ReplicaId, type Reply, type Request, type SeqNum, type View } from "@bft/core";
-import { type Behaviour, type Liar, withOldRequests, withoutMessages } from "../../../byzantine/lie.js";
+import {
+  type Command,
+  makeValue,
+  type ReplicaId,
+  type Reply,
+  type Request,
+  requestText,
+  type SeqNum,
+  type View,
+} from "@bft/core";
+import { type Behaviour, type Effects, hasFired, type Liar, withOldRequests, withoutMessages } from "../../../byzantine/lie.js";
 import { getOrCreate, LatestMap } from "../../../collections.js";
 import { modelOf } from "../../../linearizability/model.js";
-import { type CrashEffect, type CrashInput, type CrashLiar, type CrashLies, clientRequest, replicaMessage } from "./messages.js";
+import { type CrashInput, type CrashLiar, type CrashLies, clientRequest, replicaMessage } from "./messages.js";
 
 const TIMER = "lie: lead on";
 
@@ -16,17 +25,17 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         const silence = liar.replacing(({ message }, to) => {
           if (!liar.messages.isLeaders(message)) return null;
           const heartbeat = liar.messages.withoutValues(message);
-          return heartbeat === null ? [] : liar.send(to, liar.sign(heartbeat));
+          return heartbeat === null ? [] : liar.tell(to, heartbeat);
         });
         let isTimed = false;
         return (input, honest) => {
           const effects = silence(input, honest);
           leadership.observe(input, effects);
-          isTimed &&= !isDue(input);
+          isTimed &&= !hasFired(input, TIMER);
           if (leadership.view === null || leadership.isDeposed || isTimed) return effects;
           isTimed = true;
           // An honest leader stops its heartbeats if nobody answers its proposals. So the liar must repeat them itself.
-          return [...effects, ...leadership.repeat(input)];
+          return [...effects, ...leadership.resendPeriodically(input)];
         };
       },
     },
@@ -34,7 +43,6 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
       summary: `as leader adds operations that no client asked for, in its messages to ${leaderCompares ? "half of the others" : "the others"}`,
       holds:
         "validity: replicas execute what nobody asked for, because values carry no client signatures; in PBFT each backup checks them",
-      /** Copies the operations from each proposal's last command into the last command of the next proposal. */
       create(liar) {
         let earlier: readonly string[] | null = null;
         return replacingCommands(liar, (commands) => {
@@ -46,8 +54,8 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         });
       },
     },
-    // If a leader counts only acknowledgements of its true proposal, it can deceive only half of the others, because it still
-    // needs a majority. In such a protocol, `repeatRequest` would have the same effect as `equivocate`, so it is left out.
+    // A leader that compares acknowledgements still needs a majority for its true proposal, so it can deceive only half
+    // of the others. Then `repeatRequest` would have the same effect as `equivocate`.
     ...(leaderCompares ? {} : { "repeat-request": repeatRequest }),
     "commit-early": {
       summary:
@@ -59,7 +67,7 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         const answers = answering(liar);
         const early = liar.replacing(({ message, attachment }, to) => {
           const declaration = liar.messages.declaringChosen(message);
-          return declaration === null ? null : liar.send(to, liar.sign(declaration, attachment));
+          return declaration && liar.tell(to, declaration, attachment);
         });
         return (input, honest) => {
           leadership.observe(input, honest);
@@ -84,7 +92,7 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
             return honest;
           }
           const given = answers.give(clientRequest(input), leadership.view);
-          return [...withoutMessages(honest), ...given, ...leadership.repeat(input)];
+          return [...withoutMessages(honest), ...given, ...leadership.resendPeriodically(input)];
         };
       },
     },
@@ -100,10 +108,10 @@ const repeatRequest: CrashLies[string] = {
   },
 };
 
-/** How many replacements a liar remembers. A window holds fewer values, so a value that is sent again gets the same replacement. */
+/** This is more than a window holds, so a value that is sent again gets the same replacement. */
 export const VALUES_MAX = 2048;
 
-/** Replaces the commands in a leader's proposals. If `replacing` returns the same array, the liar tells the truth. */
+/** To tell the truth about a proposal, `replacing` returns the same array. */
 function replacingCommands(liar: CrashLiar, replacing: (commands: readonly Command[]) => readonly Command[]): Behaviour {
   const deceived = liar.messages.leaderCompares ? liar.halves[1] : liar.others;
   const replaced = new LatestMap<string, readonly Command[]>(VALUES_MAX);
@@ -116,18 +124,13 @@ function replacingCommands(liar: CrashLiar, replacing: (commands: readonly Comma
   });
 }
 
-function isDue(input: CrashInput): boolean {
-  return input.kind === "timer-fired" && input.timer === TIMER;
-}
-
-/** Determines whether the liar leads, based on the messages that it sends and receives. */
 class Leadership {
   readonly #liar: CrashLiar;
-  /** The latest ballot or term in which the liar was the leader, or null if there is none. */
+  /** The latest ballot or term that the liar has led. */
   view: View | null = null;
   #highest = 0;
   /** The latest message that the liar sent as leader to each replica. */
-  readonly #latest = new LatestMap<ReplicaId, CrashEffect>(256);
+  readonly #latest = new LatestMap<ReplicaId, Effects[number]>(256);
 
   constructor(liar: CrashLiar) {
     this.#liar = liar;
@@ -137,21 +140,20 @@ class Leadership {
     return this.view !== null && this.#highest > this.view;
   }
 
-  observe(input: CrashInput, sent: readonly CrashEffect[]): void {
+  observe(input: CrashInput, sent: Effects): void {
     const { messages } = this.#liar;
     const received = replicaMessage(input);
-    if (received !== null) this.#highest = Math.max(this.#highest, messages.viewOf(received.message) ?? 0);
+    if (received !== null) this.#highest = Math.max(this.#highest, messages.viewOf(received.message));
     for (const effect of sent) {
       const own = this.#liar.own(effect);
       if (own === null || !messages.isLeaders(own.message)) continue;
       for (const to of this.#liar.receivers(effect)) this.#latest.set(to, { kind: "send", to, signed: own });
-      this.view = Math.max(this.view ?? 0, messages.viewOf(own.message) ?? 0) as View;
+      this.view = Math.max(this.view ?? 0, messages.viewOf(own.message)) as View;
     }
   }
 
-  /** Sends the latest messages again each time the timer fires. */
-  repeat(input: CrashInput): readonly CrashEffect[] {
-    const again = isDue(input) ? this.#latest.values() : [];
+  resendPeriodically(input: CrashInput): Effects {
+    const again = hasFired(input, TIMER) ? this.#latest.values() : [];
     return [...again, { kind: "start-timer", timer: TIMER, delayMs: this.#liar.config.statusIntervalMs }];
   }
 }
@@ -159,22 +161,18 @@ class Leadership {
 /** All clients together usually have fewer outstanding requests than this. */
 export const REQUESTS_MAX = 4096;
 
-export function nameOf({ client, timestamp }: Pick<Request, "client" | "timestamp">): string {
-  return `${client} ${timestamp}`;
-}
-
 export function placeOf(seq: number, digest: string): string {
   return `${seq}/${digest}`;
 }
 
-/** Returns a function that executes a request on the liar's own copy of the state, or returns null if it was executed before. */
+/** The returned function executes a request on the liar's own copy of the state. It returns null for a repeated request. */
 export function executing({ context }: Liar) {
   const model = modelOf(context.service);
   const executed = new LatestMap<string, true>(REQUESTS_MAX);
   let { state } = context;
   return (request: Pick<Request, "client" | "timestamp" | "operations">, seq: SeqNum): Reply["results"] | null => {
-    if (executed.has(nameOf(request))) return null;
-    executed.set(nameOf(request), true);
+    if (executed.has(requestText(request))) return null;
+    executed.set(requestText(request), true);
     const after = model.run(state, { ...request, seq });
     state = after.state;
     return after.results;
@@ -186,18 +184,18 @@ function answering(liar: Liar) {
   const execute = executing(liar);
   let last = 0;
   return {
-    follow(effects: readonly CrashEffect[]): void {
-      for (const effect of effects) {
-        if (effect.kind !== "executed") continue;
-        last = Math.max(last, effect.seq);
-        for (const request of effect.requests) execute(request, effect.seq);
+    follow(effects: Effects): void {
+      for (const { seq, requests } of effects.filter((each) => each.kind === "executed")) {
+        last = Math.max(last, seq);
+        for (const request of requests) execute(request, seq);
       }
     },
-    /** Answers a client as if its request were ordered next, unless the request was executed before. */
-    give(request: Request | null, view: View | null): readonly CrashEffect[] {
+    /** Answers a client as if its request were ordered next. */
+    give(request: Request | null, view: View | null): Effects {
+      if (request === null || view === null) return [];
       const seq = Math.min(last + 1, Number.MAX_SAFE_INTEGER) as SeqNum;
-      const results = request === null || view === null ? null : execute(request, seq);
-      if (request === null || view === null || results === null) return [];
+      const results = execute(request, seq);
+      if (results === null) return [];
       const { client, session, timestamp } = request;
       const reply: Reply = { kind: "reply", view, client, session, timestamp, seq, ordered: true, results };
       return [{ kind: "reply", to: client, signed: liar.sign(reply) }];

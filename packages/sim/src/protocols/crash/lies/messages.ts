@@ -1,53 +1,38 @@
-import {
-  type Digest,
-  type Effect,
-  type Input,
-  type MessageBase,
-  type Protocol,
-  type ReplicaConfig,
-  type ReplicaId,
-  type Request,
-  readValue,
-  type Signed,
-  type Value,
-  type View,
-} from "@bft/core";
-import { type Behaviour, Liar, type LiarContext, type Lies } from "../../../byzantine/lie.js";
+import type { Input, MessageBase, ReplicaConfig, ReplicaId, Request, Signed, Value } from "@bft/core";
+import { readValue } from "@bft/core";
+import { type Behaviour, Liar, type Lies } from "../../../byzantine/lie.js";
 
 export type Content<M extends MessageBase = MessageBase> = Pick<Signed<M>, "message" | "attachment">;
 
-/** Returns the replacement for an encoded value, or null if the bytes are not a value. `seq` is the value's instance or index. */
-export type Change = (bytes: Uint8Array, seq: number) => { readonly digest: Digest; readonly bytes: Uint8Array } | null;
-
-/** What liars know about a crash-tolerant protocol's messages. A "leader's message" is one that only a leader sends. */
+/** What liars know about the messages of a protocol that tolerates only crashes. */
 export interface CrashMessages<M extends MessageBase = MessageBase> {
-  readonly protocol: Protocol<M>;
   /** True if the leader checks that an acknowledgement matches its proposal. */
   readonly leaderCompares: boolean;
-  /** Returns the ballot or term that the sender has reached, or null if the message does not say. */
-  viewOf(message: M): View | null;
+  /** The ballot or term that the sender has reached, or 0 if the message does not say. */
+  viewOf(message: M): number;
+  /** True if only a leader sends this message. */
   isLeaders(message: M): boolean;
-  /** True if a candidate sends this message to ask for votes or promises. */
+  /** True if the message asks for votes or promises. */
   isCandidacy(message: M): boolean;
   isSnapshot(message: M): boolean;
-  /** Returns the message with its values replaced, or null if it has none. */
-  replaceValues(content: Content<M>, change: Change): Content<M> | null;
-  /** Changes a leader's message to say that the values in the message are chosen. Returns null if the message has no values. */
+  /** `change` gets each encoded value with its instance or index, and returns null if the bytes are no value. */
+  replaceValues(content: Content<M>, change: (bytes: Uint8Array, seq: number) => Value | null): Content<M> | null;
+  /** Makes a leader's message say that its values are chosen. Null if it has no values. */
   declaringChosen(message: M): M | null;
-  /** Returns a leader's message without its values, so that it looks like a heartbeat. Returns null if nothing is left. */
+  /** Turns a leader's message into a heartbeat, if possible. */
   withoutValues(message: M): M | null;
   acknowledgements(message: M): readonly M[];
-  /** Returns a vote as if the liar had never accepted anything, or null if this message does not ask for one. */
+  /** If the message asks for a vote, returns one that says that the liar has never accepted anything. */
   voteFor(message: M): M | null;
-  /** Returns a request for votes in a higher view, from a candidate with an empty log. Returns null if no higher view is left. */
-  candidacyAbove(view: View, config: ReplicaConfig): M | null;
+  /** A request for votes from a candidate with an empty log. Null if no higher view is left. */
+  candidacyAbove(view: number, config: ReplicaConfig): M | null;
 }
 
 export class CrashLiar extends Liar {
   readonly messages: CrashMessages;
 
-  constructor(messages: CrashMessages, context: LiarContext) {
-    super(messages.protocol, context);
+  constructor({ protocol, context }: Liar, messages: CrashMessages) {
+    super(protocol, context);
     this.messages = messages;
   }
 
@@ -65,7 +50,6 @@ export class CrashLiar extends Liar {
 }
 
 export type CrashLies = Lies<(liar: CrashLiar) => Behaviour>;
-export type CrashEffect = Effect<MessageBase>;
 export type CrashInput = Input<MessageBase>;
 
 export function replicaMessage(input: CrashInput): { readonly message: MessageBase; readonly from: ReplicaId } | null {
@@ -74,7 +58,7 @@ export function replicaMessage(input: CrashInput): { readonly message: MessageBa
   return signer.role === "replica" ? { message, from: signer.id } : null;
 }
 
-/** Returns a request that a client sent directly to this replica, or null for any other input. */
+/** A request that comes directly from a client. */
 export function clientRequest(input: CrashInput): Request | null {
   if (input.kind !== "message" || input.via.role !== "client" || input.signed.kind !== "request") return null;
   return input.signed.message as Request;

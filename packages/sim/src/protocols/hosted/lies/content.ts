@@ -1,25 +1,27 @@
 import type { ReplicaId } from "@bft/core";
+import { makeBatch } from "@bft/core/pbft";
 import { type Behaviour, inGroup, type Liar, type Lies } from "../../../byzantine/lie.js";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { getOrCreate, LatestMap, objectOf, without } from "../../../collections.js";
 import { hasty } from "./hasty.js";
-import { forgetting, isReport, numbersIn, otherProof, proofFor, withPadding } from "./proofs.js";
-import { Certificate, type Deceit, fieldsWith, isHash, Proposed, type Said, Speaker, say, withFields } from "./speaker.js";
+import { forgetting, otherProof, proofFor, withPadding } from "./proofs.js";
+import { batchOf, Certificate, type Deceit, fieldsWith, isHash, numbersIn, type Said, say, sayTo, withFields } from "./said.js";
+import { Speaker } from "./speaker.js";
 
-/** The probability that the liar changes a message. If all its messages were false, the other replicas would soon ignore it. */
+/** If all messages of a liar were false, the other replicas would soon ignore it. */
 const OFTEN = 0.5;
 const FAR_AHEAD = 1_000;
 
 type ContentLies = Lies<(liar: Liar, speaker: Speaker) => Deceit>;
 
 const DECEITS: ContentLies = {
-  /** Some attacks stop a cluster only if the liar does the same in each round. A liar that chooses anew for each message rarely does so. */
+  /** Some attacks stop a cluster only if the liar does the same in each round. */
   habits: {
     summary: "always hides the same kinds of messages from the same replicas, and gives up on some views before they begin",
     holds: "each attempt ends after a while, and soon a correct replica leads that hears all others",
     create({ random, others, config }, speaker) {
       const view = speaker.word("view");
       const favourite = random.pick(others);
-      const rest = others.filter((id) => id !== favourite);
+      const rest = without(others, favourite);
       const onlyAsLeader = random.chance(0.5);
       const habits = new Map<string, Readonly<{ hear: readonly ReplicaId[]; isEarly: boolean }>>();
       return (truth, toAll) => {
@@ -78,9 +80,9 @@ const DECEITS: ContentLies = {
         if (!speaker.isProposal(truth, toAll)) {
           const proposals = leader.ahead(truth);
           const vote = speaker.supporting(truth);
-          // The liar often hides a certificate of votes, so that it can show the certificate much later.
+          // A hidden certificate can be shown much later.
           const hides = speaker.provesVotes(truth) && liar.random.chance(0.7);
-          const claim = isReport(speaker, truth) ? speaker.changed(truth, otherProof(liar, speaker, truth)) : null;
+          const claim = speaker.isReport(truth) ? speaker.changed(truth, otherProof(liar, speaker, truth)) : null;
           const said = vote ?? claim;
           const instead = said ? say(said) : hides ? say() : divide(truth, toAll);
           return proposals.length === 0 ? instead : (to) => [...proposals, ...(instead?.(to) ?? [truth])];
@@ -105,7 +107,7 @@ const DECEITS: ContentLies = {
           return lie && say(lie);
         }
         if (speaker.provesVotes(truth)) return say();
-        if (isReport(speaker, truth)) return null;
+        if (speaker.isReport(truth)) return null;
         const vote = speaker.agreeing(truth);
         if (vote === null) return null;
         const proposals = isQuiet ? [] : leader.ahead(truth);
@@ -118,37 +120,30 @@ const DECEITS: ContentLies = {
     summary:
       "replaces the certificates in its messages by earlier ones, by those of other replicas or for other batches, or by none",
     holds: "replicas check what a certificate is about, and the latest one wins",
-    create(liar, speaker) {
-      return (truth) => {
-        const changes = liar.random.chance(isReport(speaker, truth) ? 0.9 : OFTEN) ? otherProof(liar, speaker, truth) : {};
-        return Object.keys(changes).length === 0 ? null : say(speaker.changed(truth, changes));
-      };
+    create: (liar, speaker) => (truth) => {
+      const changes = liar.random.chance(speaker.isReport(truth) ? 0.9 : OFTEN) ? otherProof(liar, speaker, truth) : {};
+      return Object.keys(changes).length === 0 ? null : say(speaker.changed(truth, changes));
     },
   },
   "padded-certificates": {
     summary: "counts votes twice: its certificates repeat votes until they look like a quorum, or it votes under all names",
     holds: "a certificate needs valid votes of different replicas, so the others refuse the message",
-    create(liar) {
-      return (truth) => {
-        const names = fieldsWith(truth, (value) => value instanceof Certificate);
-        return names.length === 0
-          ? null
-          : say(withFields(truth, names, (name) => withPadding(liar, truth.fields[name] as Certificate)));
-      };
+    create: (liar) => (truth) => {
+      const names = fieldsWith(truth, (value) => value instanceof Certificate);
+      if (names.length === 0) return null;
+      return say(withFields(truth, names, (name) => withPadding(liar, truth.fields[name] as Certificate)));
     },
   },
   "wrong-requests": {
     summary: "sends some of the others proposals and decisions with other requests than those that were proposed or decided",
     holds: "replicas check that a batch has the right digest, and that a proof is about this batch",
-    create(liar, speaker) {
-      const { random, others } = liar;
+    create({ random, others }, speaker) {
       return (truth) => {
-        const { batch } = truth.fields;
-        if (!(batch instanceof Proposed)) return null;
+        const batch = batchOf(truth);
+        if (batch === null) return null;
         const other = { batch: speaker.otherBatch(batch) };
         const lie = random.chance(0.5) ? speaker.changed(truth, other) : { ...truth, fields: { ...truth.fields, ...other } };
-        const deceived = random.sample(others, random.below(others.length + 1));
-        return (to) => (deceived.includes(to) ? [lie] : undefined);
+        return sayTo(random.sample(others, random.below(others.length + 1)), lie);
       };
     },
   },
@@ -158,19 +153,15 @@ const DECEITS: ContentLies = {
     create({ random, others }, speaker) {
       return (truth) => {
         if (!random.chance(OFTEN)) return null;
-        const same = speaker.heard.get(truth.name) ?? [];
+        const same = speaker.heardOf(truth.name);
         const decisions = random.chance(0.3) ? speaker.decisions : [];
         const similar = random.chance(0.7) && same.length > 0 ? same : random.pick([...speaker.heard.values()]);
         const earlier = random.pick(decisions.length > 0 ? decisions : similar);
         const labels = numbersIn(earlier).filter(() => random.chance(0.8));
-        const changes = labels.map((name) => [name, truth.fields[name] ?? speaker.highest.get(name)] as const);
-        const lie = speaker.changed(earlier, {
-          ...Object.fromEntries(changes),
-          ...(random.chance(0.5) && proofFor(speaker, earlier)),
-        });
+        const proof = random.chance(0.5) && proofFor(speaker, earlier);
+        const lie = speaker.changed(earlier, { ...presentNumbers(speaker, truth, labels), ...proof });
         const said = random.pick([[lie], [truth, lie], [lie, truth]]);
-        const deceived: readonly ReplicaId[] = random.chance(0.5) ? others : random.sample(others, 1);
-        return (to) => (deceived.includes(to) ? said : undefined);
+        return sayTo(random.chance(0.5) ? others : random.sample(others, 1), ...said);
       };
     },
   },
@@ -183,14 +174,14 @@ const DECEITS: ContentLies = {
         if (vote !== null) return say(vote);
         const numbers = numbersIn(truth);
         // Always falsify an answer with a batch, because a replica that got the true answer would not ask again.
-        const isAnswer = !toAll && truth.fields["batch"] instanceof Proposed;
+        const isAnswer = !toAll && batchOf(truth) !== null;
         if (numbers.length === 0 || !(isAnswer || random.chance(OFTEN))) return null;
         const name = random.pick(numbers);
         const number = Number(truth.fields[name]);
-        const changes = {
-          [name]: random.chance(0.2) ? random.pick([`${number + 0.5}`, `${number}`, true, null]) : number + random.pick([-1, 1]),
-        };
-        const lie = speaker.changed(truth, changes);
+        const other = random.chance(0.2)
+          ? random.pick([`${number + 0.5}`, `${number}`, true, null])
+          : number + random.pick([-1, 1]);
+        const lie = speaker.changed(truth, { [name]: other });
         if (speaker.isProposal(truth, toAll)) speaker.insisting(truth, lie);
         return say(lie);
       };
@@ -199,13 +190,13 @@ const DECEITS: ContentLies = {
   "hasty-votes": {
     summary: "votes in all rounds as soon as it knows a proposal, and often only some of the others hear it",
     holds: "replicas count only the votes for one batch in one view and one round",
-    create({ random, others }, speaker) {
-      const isNew = novelty();
-      const some = random.chance(0.5) ? others : random.sample(others, 1 + random.below(others.length));
+    create(liar, speaker) {
+      const isNew = firstTimeCheck();
+      const some = someOrAll(liar);
       return (truth) => {
-        const votes = (speaker.heard.get(speaker.proposal) ?? []).slice(-3).flatMap((proposal) => {
-          return isNew(numbersIn(proposal).map((name) => proposal.fields[name])) ? speaker.votesFor(proposal) : [];
-        });
+        const latest = speaker.heardOf(speaker.proposalName).slice(-3);
+        const unseen = latest.filter((proposal) => isNew(numbersIn(proposal).map((name) => proposal.fields[name])));
+        const votes = unseen.flatMap((proposal) => speaker.votesFor(proposal));
         return votes.length === 0 ? null : (to) => (some.includes(to) ? [truth, ...votes] : [truth]);
       };
     },
@@ -217,13 +208,13 @@ const DECEITS: ContentLies = {
     create({ random, config }, speaker) {
       const victim = random.below(config.clients);
       return (truth, toAll) => {
-        const { batch } = truth.fields;
+        const batch = batchOf(truth);
         const vote = speaker.supporting(truth);
         if (vote !== null) return say(vote);
-        if (!speaker.isProposal(truth, toAll) || !(batch instanceof Proposed)) return null;
+        if (!toAll || batch === null) return null;
         const others = batch.requests.filter(({ message }) => message.client !== victim);
         if (others.length === batch.requests.length) return null;
-        const lie = speaker.insisting(truth, speaker.changed(truth, { batch: speaker.batchOf(others) }));
+        const lie = speaker.insisting(truth, speaker.changed(truth, { batch: makeBatch(others, speaker.ports) }));
         return () => [lie, ...speaker.votesFor(lie)];
       };
     },
@@ -235,18 +226,17 @@ const DECEITS: ContentLies = {
       const view = speaker.word("view");
       const ahead = random.pick([0, 0, 1, 1, 1, 2, FAR_AHEAD, Number.MAX_SAFE_INTEGER]);
       const [votesForNothing, isSilent] = [random.chance(0.7), random.chance(0.5)];
-      const isNew = novelty();
+      const isNew = firstTimeCheck();
       return (truth) => {
         const now = truth.fields[view];
-        if (typeof now !== "number" || truth.fields["batch"] instanceof Proposed) return null;
+        if (typeof now !== "number" || batchOf(truth) !== null) return null;
         const lies = [...speaker.heard.values()].flatMap((same): readonly Said[] => {
           const earlier = same.at(-1);
           if (earlier === undefined || !(view in earlier.fields)) return [];
-          if (speaker.provesVotes(earlier) || earlier.name === speaker.proposal) return [];
-          const numbers = numbersIn(earlier).map((name) => [name, truth.fields[name] ?? speaker.highest.get(name)] as const);
-          const nothing = votesForNothing ? fieldsWith(earlier, isHash).map((name) => [name, null] as const) : [];
+          if (speaker.provesVotes(earlier) || earlier.name === speaker.proposalName) return [];
           const lie = speaker.changed(earlier, {
-            ...Object.fromEntries([...numbers, ...nothing]),
+            ...presentNumbers(speaker, truth, numbersIn(earlier)),
+            ...(votesForNothing && objectOf(fieldsWith(earlier, isHash), () => null)),
             [view]: Math.min(now + ahead, Number.MAX_SAFE_INTEGER),
           });
           return isNew(lie) ? [lie] : [];
@@ -261,14 +251,13 @@ const versatile: ContentLies[string] = {
   summary: "tells several of these lies about proposals, votes and certificates, each time another one",
   holds: "what holds despite each of these lies also holds despite all of them",
   create(liar, speaker) {
-    // Usually choose only a few lies. With all lies in one run, each would be too rare.
+    // With all lies in one run, each would be too rare.
     const some = liar.random.sample(Object.values(DECEITS), liar.random.pick([2, 3, 4, 16]));
     const all = some.map((each) => each.create(liar, speaker));
     return (truth, toAll) => {
       const vote = speaker.supporting(truth);
       if (vote !== null && liar.random.chance(0.6)) return say(truth, vote);
       if (liar.random.chance(0.3)) return null;
-      // Try the lies in random order, because some of them leave this message unchanged.
       for (const lie of liar.random.sample(all, all.length)) {
         const instead = lie(truth, toAll);
         if (instead !== null) return instead;
@@ -278,42 +267,46 @@ const versatile: ContentLies[string] = {
   },
 };
 
-/** Lies about what messages say. They work with every protocol that declares its certificates. */
+/** These lies work with every protocol that declares its certificates. */
 export const CONTENT_LIES = inGroup("leaders, votes and certificates", { ...DECEITS, versatile }).map((each) => ({
   ...each,
   create: (liar: Liar) => forgetful(liar, Speaker.of(liar), each.create),
 }));
 
-/** Most of these liars also hide what they know from the next leader, because that makes their other lies more harmful. */
+/** Most liars also hide what they know from the next leader, which makes their other lies more harmful. */
 function forgetful(liar: Liar, speaker: Speaker, create: ContentLies[string]["create"]): Behaviour {
   const lie = create(liar, speaker);
   let forgets: boolean | null = null;
   return speaker.saying((truth, toAll) => {
     const instead = lie(truth, toAll);
-    if (instead !== null || !isReport(speaker, truth)) return instead;
+    if (instead !== null || !speaker.isReport(truth)) return instead;
     forgets ??= liar.random.chance(0.6);
     return forgets ? say(forgetting(speaker, truth)) : null;
   });
 }
 
-/** Returns a function that returns true the first time that it is called with a value. */
-function novelty(): (value: unknown) => boolean {
+function firstTimeCheck(): (value: unknown) => boolean {
   const known = new LatestMap<string, true>(256);
   return (value) => !known.has(JSON.stringify(value)) && Boolean(known.set(JSON.stringify(value), true));
 }
 
-function twoFaced({ random, others }: Liar): Deceit {
-  return (truth) => {
-    if (truth.fields["batch"] instanceof Proposed || !Object.values(truth.fields).some(isHash)) return null;
-    const lie = forNothing(truth);
-    const deceived = random.chance(0.5) ? others : random.sample(others, 1 + random.below(others.length));
-    return (to) => (deceived.includes(to) ? [lie] : undefined);
-  };
+/** The present values of these numeric fields: as in `truth`, or else the highest so far. */
+function presentNumbers(speaker: Speaker, truth: Said, names: readonly string[]) {
+  return objectOf(names, (name) => truth.fields[name] ?? speaker.highestOfField.get(name));
+}
+
+function someOrAll({ random, others }: Liar): readonly ReplicaId[] {
+  return random.chance(0.5) ? others : random.sample(others, 1 + random.below(others.length));
+}
+
+function twoFaced(liar: Liar): Deceit {
+  const isVote = (said: Said) => batchOf(said) === null && Object.values(said.fields).some(isHash);
+  return (truth) => (isVote(truth) ? sayTo(someOrAll(liar), forNothing(truth)) : null);
 }
 
 const forNothing = (said: Said) => withFields(said, fieldsWith(said, isHash), () => null);
 
-/** True if the message neither names nor proves anything, for example if it only says that its sender gives up on a view. */
+/** For example, a message that only says that its sender gives up on a view. */
 function saysOnlyNumbers({ fields }: Said): boolean {
   return !Object.values(fields).some((value) => isHash(value) || (typeof value === "object" && value !== null));
 }

@@ -1,12 +1,10 @@
 import type { Liar } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
-import { isReport, listsIn, otherProof, proofFor } from "./proofs.js";
-import type { Certificate, Said, Speaker } from "./speaker.js";
+import { otherProof, proofFor } from "./proofs.js";
+import { type Certificate, listsIn, type Said } from "./said.js";
+import type { Speaker } from "./speaker.js";
 
-/**
- * Proposes for views that have not begun yet, and ignores locks. So the proposals arrive in time, even if the liar itself is late.
- * Replicas refuse the proposals for views that the liar does not lead.
- */
+/** Proposes for views that have not begun yet, so that the proposals arrive in time even if the liar is late. Ignores locks. */
 export function hasty(liar: Liar, speaker: Speaker) {
   const { random, config } = liar;
   const [view, seq] = [speaker.word("view"), speaker.word("seq")];
@@ -17,8 +15,8 @@ export function hasty(liar: Liar, speaker: Speaker) {
   const keyOf = (number: unknown, inView: unknown) => (areApart ? `${number} ${inView}` : `${inView}`);
 
   function plan(number: number, inView: number): Said {
-    const earlier = speaker.heard.get(speaker.proposal) ?? [];
-    // Sometimes repeat an earlier proposal with its own certificate, so that it looks like a batch that a replica has locked.
+    const earlier = speaker.heardOf(speaker.proposalName);
+    // An earlier proposal with its own certificate looks like a batch that a replica has locked.
     const isOld = random.chance(0.4);
     const rivals = earlier.filter(({ fields }) => fields[seq] === number);
     const template = isOld ? random.pick(rivals.length > 0 && random.chance(0.6) ? rivals : earlier) : (earlier.at(-1) as Said);
@@ -28,25 +26,24 @@ export function hasty(liar: Liar, speaker: Speaker) {
       : speaker.withOtherRequests(about, otherProof(liar, speaker, about));
   }
 
-  /** In some protocols, a leader must first prove that its view begins. Sometimes returns an earlier such proof, relabelled for `inView`. */
+  /** In some protocols, a leader must first prove that its view begins. Sometimes relabels an earlier proof for `inView`. */
   function opening(inView: number): readonly Said[] {
-    const isOpening = (said: Said) => listsIn(said).length === 0 && isReport(speaker, said);
+    const isOpening = (said: Said) => listsIn(said).length === 0 && speaker.isReport(said);
     const earlier = [...speaker.heard.values()].flat().findLast(isOpening);
     return earlier === undefined || random.chance(0.5) ? [] : [speaker.changed(earlier, { [view]: inView })];
   }
 
   return {
-    /** Returns proposals for the views that follow this message. */
     ahead({ fields }: Said): readonly Said[] {
       const [now, number] = [fields[view], fields[seq]];
-      if (typeof now !== "number" || typeof number !== "number" || !speaker.heard.has(speaker.proposal)) return [];
+      if (typeof now !== "number" || typeof number !== "number" || !speaker.heard.has(speaker.proposalName)) return [];
       areApart ||= (now < latest.view && number > latest.seq) || (now === latest.view && number !== latest.seq);
       Object.assign(latest, { view: now, seq: number });
       return Array.from({ length: config.replicas }, (_, index) => now + 1 + index).flatMap((each) => {
         const key = keyOf(number, each);
         const known = planned.get(key);
         const latest = speaker.certificates.at(-1);
-        // Sometimes repeat a known proposal, for replicas that have restarted. But a new certificate might allow a more convincing proposal.
+        // Replicas that have restarted need a known proposal again. But a new certificate might allow a more convincing one.
         if (known !== undefined && (known.latest === latest || random.chance(0.5)))
           return random.chance(0.3) ? [known.proposal] : [];
         const proposal = plan(number, each);
@@ -54,7 +51,7 @@ export function hasty(liar: Liar, speaker: Speaker) {
         return [...opening(each), proposal];
       });
     },
-    /** Returns what the liar has already proposed for the view of `truth`, or null. The liar's later votes support that proposal. */
+    /** What the liar has already proposed for the view of `truth`. Its later votes support that proposal. */
     instead(truth: Said): Said | null {
       const { proposal } = planned.get(keyOf(truth.fields[seq], truth.fields[view])) ?? {};
       return proposal === undefined ? null : speaker.insisting(truth, proposal);

@@ -1,25 +1,16 @@
 import type { Liar } from "../../../byzantine/lie.js";
-import { getOrCreate, isObject } from "../../../collections.js";
-import { Certificate, type Fields, fieldsWith, isHash, type Said, type Speaker, withFields } from "./speaker.js";
+import { ascending, getOrCreate, isObject, mapFields } from "../../../collections.js";
+import { Certificate, type Fields, isHash, listsIn, type Said } from "./said.js";
+import type { Speaker } from "./speaker.js";
 
-/** True for a report: a message with a list or certificate, but no direct proof of votes. Reports tell the next leader what replicas know. */
-export function isReport(speaker: Speaker, said: Said): boolean {
-  return (
-    fieldsWith(said, (value) => Array.isArray(value) || value instanceof Certificate).length > 0 && !speaker.provesVotes(said)
-  );
-}
-
-/** Returns `truth` as a replica that knows less would report it: with empty lists, and with certificates from other signers. */
+/** The report of a replica that knows less: with empty lists, and with certificates from other signers. */
 export function forgetting(speaker: Speaker, truth: Said): Said {
   const forget = (value: unknown) => {
     if (Array.isArray(value)) return [];
     return value instanceof Certificate ? (speaker.recounted(value) ?? value) : value;
   };
-  return withFields(truth, Object.keys(truth.fields), (name) => forget(truth.fields[name]));
+  return { ...truth, fields: mapFields(truth.fields, forget) };
 }
-
-export const listsIn = (said: Said) => fieldsWith(said, Array.isArray);
-export const numbersIn = (said: Said) => fieldsWith(said, (value) => typeof value === "number");
 
 /** The latest certificate that is about the same batch as this message. */
 export function proofFor(speaker: Speaker, { fields }: Said): Fields {
@@ -31,15 +22,15 @@ export function proofFor(speaker: Speaker, { fields }: Said): Fields {
 }
 
 /**
- * Chooses other certificates for a message: any known ones, or none. To keep the message plausible, its number often keeps the usual
- * distance from the certificate's number: in a chain of blocks, for example, the height follows from the certificate.
+ * Chooses other known certificates for a message, or none. In a chain of blocks, the height follows from the certificate.
+ * So the message's number usually keeps its distance from the certificate's number, to stay plausible.
  */
 export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: Said): Fields {
   const { name, fields } = said;
   const declared = protocol.plain?.certificates ?? {};
   const places = Object.keys(fields).filter((place) => place in declared || fields[place] instanceof Certificate);
   const seq = speaker.word("seq");
-  const earlier = speaker.heard.get(name) ?? [];
+  const earlier = speaker.heardOf(name);
   const changes: Record<string, unknown> = {};
   for (const list of listsIn(said)) changes[list] = otherProofs(random, speaker, said, list);
   for (const place of places) {
@@ -50,7 +41,7 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: S
     const distance = random.chance(0.9) ? distances.at(-1) : undefined;
     const all = speaker.certificates.filter(({ proof }) => proof.name === place);
     const known = distance === 0 ? all.filter(({ common }) => common[seq] === fields[seq]) : all;
-    // Certificates about the same number as the present one. They can contradict it.
+    // These can contradict the present certificate.
     const rivals = known.filter(({ common }) => common[seq] === numberIn(fields[place], seq));
     const present = fields[place];
     const isReported = present instanceof Certificate && present.proof.payloads.length > 1;
@@ -66,10 +57,13 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: S
   return changes;
 }
 
-/** Returns a false `list` of proofs, as if the liar had heard less: for each number, any known certificate about it, or none. */
+/** A false list of proofs, as if the liar had heard less: for each number, any known certificate, or none. */
 function otherProofs(random: Liar["random"], speaker: Speaker, { name, fields }: Said, list: string): readonly unknown[] {
   const seq = speaker.word("seq");
-  const like = (speaker.heard.get(name) ?? []).flatMap((each) => each.fields[list]).findLast(isObject);
+  const like = speaker
+    .heardOf(name)
+    .flatMap((each) => each.fields[list])
+    .findLast(isObject);
   const place = Object.keys(like ?? {}).find((field) => like?.[field] instanceof Certificate);
   if (like === undefined || place === undefined || random.chance(0.2)) return [];
   const low = Math.max(0, ...Object.values(fields).map((value) => numberIn(value, seq) ?? 0));
@@ -79,7 +73,7 @@ function otherProofs(random: Liar["random"], speaker: Speaker, { name, fields }:
     if (number !== null && number > low) getOrCreate(known, number, () => []).push(each);
   }
   const share = random.pick([0.5, 1, 1]);
-  const numbers = [...known.keys()].filter(() => random.chance(share)).sort((a, b) => a - b);
+  const numbers = ascending([...known.keys()].filter(() => random.chance(share)));
   const [hasBatches, areTrue] = [random.chance(0.8), random.chance(0.7)];
   return numbers.map((number) => {
     const proof = random.pick(known.get(number) ?? []);

@@ -5,16 +5,9 @@ import { deferred, type Knowledge } from "../../../checkers/knowledge.js";
 import { isEarlier, signersSeenBy, type VoteStatement, votesIn } from "../../../checkers/votes.js";
 import { getOrCreate, LatestMap } from "../../../collections.js";
 
-interface Certificate {
-  readonly view: number;
-  readonly digest: string;
-  readonly signers: readonly number[];
-}
+type Certificate = Readonly<{ view: number; digest: string; signers: readonly number[] }>;
 
-/**
- * At most one digest is prepared per view and sequence number, and at most one is committed per epoch and sequence number (§4.5.1).
- * An epoch's votes for numbers above its end decide nothing (docs/adr/0024), so these rules don't compare two epochs.
- */
+/** At most one digest is prepared per view and number. At most one is committed per number (§4.5.1) in each epoch (docs/adr/0024). */
 export function certificates(knowledge: Knowledge): Checker {
   const judge = (vote: VoteStatement) => (vote.kind === "commit" ? committedTwice : preparedTwice)(knowledge, vote);
   return deferred(knowledge, "certificates", { sent: ({ statement }) => votesIn(statement).map(judge) });
@@ -25,9 +18,9 @@ export function carryOver(knowledge: Knowledge): Checker {
   const judge = (vote: VoteStatement, replica: number) => {
     if (knowledge.votes.views(vote.seq).size < 2) return null;
     const committed = committedAt(knowledge, vote.seq);
-    // A commit might complete a certificate that contradicts a vote in a later view.
+    // A late commit can complete a certificate that contradicts a vote in a later view.
     const own = committed.find(({ view, digest }) => view === vote.view && digest === vote.digest);
-    const later = vote.kind === "commit" && own ? laterVote(knowledge, own, vote.seq) : null;
+    const later = vote.kind === "commit" && own ? contraryLaterVote(knowledge, own, vote.seq) : null;
     if (later !== null) return later;
     const earlier = committed.find(({ view, digest }) => isEarlier(view, vote.view) && digest !== vote.digest);
     return earlier === undefined || knowledge.lies(replica) ? null : notKept(earlier, vote, replica);
@@ -37,8 +30,7 @@ export function carryOver(knowledge: Knowledge): Checker {
   });
 }
 
-/** Finds a correct replica's vote in a later view that contradicts this certificate. */
-function laterVote(knowledge: Knowledge, certificate: Certificate, seq: number): Finding | null {
+function contraryLaterVote(knowledge: Knowledge, certificate: Certificate, seq: number): Finding | null {
   for (const [view, votes] of knowledge.votes.views(seq)) {
     if (!isEarlier(certificate.view, view)) continue;
     for (const kind of ["pre-prepare", "prepare", "commit"] as const)
@@ -94,7 +86,6 @@ function preparedTwice(knowledge: Knowledge, { view, seq, digest }: VoteStatemen
   return own && other ? conflict(knowledge, "prepared", other, own, seq) : null;
 }
 
-/** The primary's pre-prepare and the backups' prepares must form a quorum. */
 function preparedBy(knowledge: Knowledge, view: number, seq: number, digest: string): Certificate | null {
   const { votes } = knowledge;
   const primary = votes.ballot("pre-prepare", view, seq, digest)?.signers ?? [];
@@ -128,9 +119,8 @@ function conflict(knowledge: Knowledge, phase: string, one: Certificate, other: 
 }
 
 /**
- * A correct replica commits a batch only after a quorum prepared it (§4.2), and executes it only after a quorum committed it. It
- * accepts a state only after a quorum signed it (§4.3). The trace might lack some commits and checkpoint messages. So liars count
- * as signers, and so does each replica that executed the same batch or accepted the same state.
+ * A correct replica needs a quorum to commit a batch, to execute it (§4.2), and to accept a state (§4.3). The trace might lack some
+ * votes. So liars count as signers, and so does each replica that executed the same batch or accepted the same state.
  */
 export function proof(knowledge: Knowledge): Checker {
   /** The replicas that executed each batch, and those that signed each state, by sequence number and digest. */
@@ -138,10 +128,9 @@ export function proof(knowledge: Knowledge): Checker {
   const attested = new LatestMap<string, Set<number>>(20_000);
   const replicasIn = (known: typeof executors, seq: number, digest: string) =>
     getOrCreate(known, `${seq}/${digest}`, () => new Set<number>());
-  /** Each replica's latest `started` event. It shows how far the replica got, even if the trace lacks some of its votes. */
+  /** Shows how far each replica got before its latest start, even if the trace lacks some of its votes. */
   const started = new Map<number, EventOf<"started">>();
 
-  /** Counts the signers and the liars, and if necessary the replicas that took this step before their latest start. */
   function isQuorum(signers: Set<number>, { quorum, liars }: Knowledge["cluster"], done: (start: EventOf<"started">) => boolean) {
     for (const liar of liars) signers.add(liar);
     if (signers.size >= quorum) return true;

@@ -5,71 +5,69 @@ import { votesIn } from "../../../checkers/votes.js";
 import { getOrCreate, LatestMap } from "../../../collections.js";
 
 /**
- * In each view, a correct replica votes at most once per slot and phase, and sends at most one view-change and one new-view. It
- * never goes back to an old view (§4.2, §4.4). After it loses its disk, it can contradict its earlier view-changes and new-views,
- * but not its earlier votes (docs/adr/0024).
+ * In each view, a correct replica votes at most once per slot and phase, and sends at most one view-change and one new-view.
+ * It never goes back to an old view (§4.2, §4.4). After it loses its disk, only the rule for votes still holds (docs/adr/0024).
  */
 export function equivocation(knowledge: Knowledge): Checker {
-  /** The highest view in each replica's votes, view-changes and new-views. The replica has left all lower views (§4.4). */
-  const views = new Map<number, number>();
+  const highestViews = new Map<number, number>();
   /** The latest view-changes and new-views, by kind and replica, then by view. */
   const announced = new Map<string, LatestMap<number, Statement>>();
   const forgetful = new Set<number>();
-  /** Evidence against a replica that seems correct. If the order of events is approximate, it is judged at the end: the accused might be a liar. */
+  /** If the order of events is approximate, evidence is judged at the end, because the accused might turn out to be a liar. */
   let accusation: EventOf<"evidence"> | null = null;
 
-  return checkerOf(
-    "equivocation",
-    {
-      sent({ replica, statement }) {
-        const { kind } = statement;
-        const view = kind === "view-change" ? statement.newView : "view" in statement ? statement.view : null;
-        if (view === null || knowledge.lies(replica)) return null;
-        const found = (what: string, seq: number | null = null) => finding(replica, `sent ${what}`, seq);
+  function sent({ replica, statement }: EventOf<"sent">) {
+    const { kind } = statement;
+    const view = kind === "view-change" ? statement.newView : "view" in statement ? statement.view : null;
+    if (view === null || knowledge.lies(replica)) return null;
+    const found = (what: string, seq: number | null = null) => finding(replica, `sent ${what}`, seq);
 
-        // Only the primary of a view sends pre-prepares (§4.2) and the new-view (§4.4), and it sends no prepares.
-        const isPrimary = knowledge.primaryOf(view) === replica;
-        if (kind !== "commit" && kind !== "view-change" && isPrimary === (kind === "prepare"))
-          return found(`a ${kind} in view ${view}, although it ${isPrimary ? "is" : "is not"} the primary there`);
+    // Only the primary of a view sends pre-prepares (§4.2) and the new-view (§4.4), and it sends no prepares.
+    const isPrimary = knowledge.primaryOf(view) === replica;
+    if (kind !== "commit" && kind !== "view-change" && isPrimary === (kind === "prepare"))
+      return found(`a ${kind} in view ${view}, although it ${isPrimary ? "is" : "is not"} the primary there`);
 
-        const highest = views.get(replica) ?? 0;
-        if (view < highest) return found(`a ${kind} for view ${view} after it had sent messages for view ${highest}`);
-        views.set(replica, view);
+    const highest = highestViews.get(replica) ?? 0;
+    if (view < highest) return found(`a ${kind} for view ${view} after it had sent messages for view ${highest}`);
+    highestViews.set(replica, view);
 
-        if (kind === "view-change" || kind === "new-view") {
-          const known = getOrCreate(announced, `${kind} ${replica}`, () => new LatestMap<number, Statement>(100));
-          const before = getOrCreate(known, view, () => statement);
-          const what =
-            kind === "view-change" && before.kind === "view-change"
-              ? `two view-changes for view ${view}: one with the stable checkpoint ${before.stableSeq} and ${before.prepared.length} certificates, the other with ${statement.stableSeq} and ${statement.prepared.length}`
-              : `two different new-views for view ${view}`;
-          if (!isSame(before, statement)) return found(what);
-        }
+    if (kind === "view-change" || kind === "new-view") {
+      const known = getOrCreate(announced, `${kind} ${replica}`, () => new LatestMap<number, Statement>(100));
+      const before = getOrCreate(known, view, () => statement);
+      const what =
+        kind === "view-change" && before.kind === "view-change"
+          ? `two view-changes for view ${view}: one with the stable checkpoint ${before.stableSeq} and ${before.prepared.length} certificates, the other with ${statement.stableSeq} and ${statement.prepared.length}`
+          : `two different new-views for view ${view}`;
+      if (!isSame(before, statement)) return found(what);
+    }
 
-        return votesIn(statement).map((vote) => {
-          // The new vote is already recorded. If it contradicts an earlier one, the replica has now signed two ballots.
-          const ballots = knowledge.votes.ballots(vote.kind, view, vote.seq);
-          const other = ballots.find(({ digest, signers }) => digest !== vote.digest && signers.includes(replica));
-          if (other === undefined) return null;
-          const what = `two ${vote.kind}s in view ${view} at sequence number ${vote.seq}: one for ${short(other.digest)} and one for ${short(vote.digest)}`;
-          return found(what, vote.seq);
-        });
-      },
-      "disk-lost"({ replica }) {
-        forgetful.add(replica);
-        views.delete(replica);
-        for (const kind of ["view-change", "new-view"]) announced.delete(`${kind} ${replica}`);
-      },
-      evidence(event) {
-        const { accused, first } = event;
-        const isForgotten = forgetful.has(accused) && (first.kind === "view-change" || first.kind === "new-view");
-        if (knowledge.lies(accused) || isForgotten) return null;
-        if (knowledge.facts.exactOrder) return convicted(event);
-        accusation ??= event;
-        return null;
-      },
-    },
-    () => (accusation === null || knowledge.lies(accusation.accused) ? null : { ...convicted(accusation), at: accusation.at }),
+    return votesIn(statement).map((vote) => {
+      // `knowledge` already has the new vote, so a contradiction shows as two ballots with this signer.
+      const ballots = knowledge.votes.ballots(vote.kind, view, vote.seq);
+      const other = ballots.find(({ digest, signers }) => digest !== vote.digest && signers.includes(replica));
+      if (other === undefined) return null;
+      const what = `two ${vote.kind}s in view ${view} at sequence number ${vote.seq}: one for ${short(other.digest)} and one for ${short(vote.digest)}`;
+      return found(what, vote.seq);
+    });
+  }
+
+  function forget({ replica }: EventOf<"disk-lost">): void {
+    forgetful.add(replica);
+    highestViews.delete(replica);
+    for (const kind of ["view-change", "new-view"]) announced.delete(`${kind} ${replica}`);
+  }
+
+  function evidence(event: EventOf<"evidence">): Finding | null {
+    const { accused, first } = event;
+    const isForgotten = forgetful.has(accused) && (first.kind === "view-change" || first.kind === "new-view");
+    if (knowledge.lies(accused) || isForgotten) return null;
+    if (knowledge.facts.exactOrder) return convicted(event);
+    accusation ??= event;
+    return null;
+  }
+
+  return checkerOf("equivocation", { sent, "disk-lost": forget, evidence }, () =>
+    accusation === null || knowledge.lies(accusation.accused) ? null : { ...convicted(accusation), at: accusation.at },
   );
 }
 

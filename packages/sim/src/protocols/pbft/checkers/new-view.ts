@@ -14,22 +14,21 @@ export function newView(knowledge: Knowledge): Checker {
   const viewChanges = new LatestMap<number, Map<number, ViewChangeClaim>>(VIEWS_KEPT);
   /** For each view, the faults in the new-views that the primary sent. Null stands for a valid new-view. */
   const verdicts = new LatestMap<number, (string | null)[]>(VIEWS_KEPT);
-  /** Liars that sent a short new-view, which doesn't show the contents of its view-changes (core/src/pbft/hardening/short-new-view.ts). */
+  /** Liars that sent a short new-view, which doesn't show its view-changes (core/src/pbft/hardening/short-new-view.ts). */
   const unclear = new Set<number>();
-  /** The sequence number at which each epoch began. Everything up to that number is decided, so O begins above it. */
+  /** The number at which each epoch began (docs/adr/0024). Everything up to that number is decided, so O begins above it. */
   const epochs = new Map([[0, 0]]);
 
   return checkerOf("new-view", {
     "epoch-began"({ replica, epoch, seq }) {
       const start = knowledge.lies(replica) ? seq : getOrCreate(epochs, epoch, () => seq);
-      return start === seq
-        ? null
-        : finding(replica, `began epoch ${epoch} after ${seq}, but another replica after ${start}`, seq);
+      if (start === seq) return null;
+      return finding(replica, `began epoch ${epoch} after ${seq}, but another replica after ${start}`, seq);
     },
     "cluster-entered": ({ seq }) => void getOrCreate(epochs, knowledge.clusterAt(seq + 1).epoch, () => seq),
     "view-entered"({ replica, view, primary }) {
       const sent = verdicts.get(view);
-      // Don't blame the replica if it might have used a valid new-view, either from the primary or forwarded by a liar.
+      // Don't blame the replica if it might have used a valid new-view.
       if (!knowledge.knowsWhatCameBefore || sent === undefined || sent.includes(null) || unclear.has(primary)) return null;
       return finding(replica, `entered view ${view} with a new-view from replica ${primary} ${sent[0]}`);
     },
@@ -88,8 +87,8 @@ function whyWrong(
 }
 
 /**
- * For each sequence number above `low`, O has the batch that was prepared in the highest view, or else a null request (§4.4). This repeats
- * `computeO` in core/src/pbft/new-view.ts on purpose, because a checker must not call the function that it checks. Liars use this copy, too.
+ * For each number above `low`, O has the batch that was prepared in the highest view, or else a null request (§4.4).
+ * This repeats `computeO` in core/src/pbft/new-view.ts, because a checker must not call the function that it checks.
  */
 export function orderFrom<D>(
   prepared: readonly Readonly<{ view: number; seq: number; digest: D }>[],

@@ -1,5 +1,7 @@
+import { requestText } from "@bft/core";
 import { type Checker, checkerOf, finding } from "../../../checkers/checker.js";
 import type { Knowledge } from "../../../checkers/knowledge.js";
+import { range } from "../../../collections.js";
 
 /** A backup judges its primary after this many requests. Each view change can double the number. */
 const REQUESTS_JUDGED = 16;
@@ -8,20 +10,19 @@ const REQUESTS_JUDGED = 16;
 export function slowPrimary(knowledge: Knowledge): Checker {
   const { timing, replicas } = knowledge.facts;
   if (timing === null) return checkerOf("slow-primary", {});
-  const correct = Array.from({ length: replicas }, (_, id) => id).filter((id) => !knowledge.lies(id));
+  const correct = range(replicas).filter((id) => !knowledge.lies(id));
   const invoked = new Map<string, number>();
   const executedBy = new Map<number, number>();
   const viewChanges = new Map<number, number>();
   let highest = 0;
-  /** The last time a client's request was executed. */
-  let workedAt = 0;
+  let lastExecutionAt = 0;
   /** Consecutive requests in this view that waited while the primary had nothing else to do, and the largest batch of them. */
   let late = 0;
   let largestBatch = 0;
   let lateView = 0;
 
   return checkerOf("slow-primary", {
-    invoked: ({ client, timestamp, at }) => void invoked.set(`${client}/${timestamp}`, at),
+    invoked: (event) => void invoked.set(requestText(event), event.at),
     "view-change-started": ({ replica }) => void viewChanges.set(replica, (viewChanges.get(replica) ?? 0) + 1),
     "state-installed"() {
       // This replica was behind, so it did not blame the primary.
@@ -32,10 +33,10 @@ export function slowPrimary(knowledge: Knowledge): Checker {
       if (seq <= highest) return null;
       highest = seq;
       if (requests.length === 0) return null;
-      const idleSince = workedAt;
-      workedAt = at;
-      const isLate = requests.every(({ client, timestamp }) => {
-        const asked = invoked.get(`${client}/${timestamp}`) ?? Number.POSITIVE_INFINITY;
+      const idleSince = lastExecutionAt;
+      lastExecutionAt = at;
+      const isLate = requests.every((request) => {
+        const asked = invoked.get(requestText(request)) ?? Number.POSITIVE_INFINITY;
         return at - timing.batchMs > Math.max(idleSince, asked + timing.clientRetryMs) + 3 * timing.statusIntervalMs;
       });
       const allFollow = correct.every((id) => (executedBy.get(id) ?? 0) >= seq - 1);

@@ -1,5 +1,6 @@
 import { encodeNode, type SeqNum, treeOf, WIRE_LIMITS } from "@bft/core";
 import { claimOf, type StateNodes } from "@bft/core/pbft";
+import { range } from "../../../collections.js";
 import { otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.js";
 
 type Nodes = StateNodes["nodes"];
@@ -11,7 +12,7 @@ export const CHECKPOINT: PbftLies = {
   "wrong-checkpoint": {
     summary: "signs checkpoints with the digest of a state that nobody has",
     holds: "a checkpoint is stable only when a quorum signed the same digest, so the right one becomes stable without it",
-    // All colluding liars sign the same wrong state.
+    // All liars sign the same wrong state.
     create: (liar) => liar.rewriting({ checkpoint: (truth) => ({ ...truth, stateDigest: otherDigest(truth.stateDigest) }) }),
   },
   "far-checkpoint": {
@@ -68,7 +69,7 @@ export const CHECKPOINT: PbftLies = {
         }
         const bytes = first?.bytes.slice(0, 1024) ?? new Uint8Array(0);
         const more = Math.max(0, WIRE_LIMITS.pathsMax - nodes.length);
-        return [...nodes, ...Array.from({ length: more }, (_, i) => ({ path: `z${i}`, bytes }))];
+        return [...nodes, ...range(more).map((i) => ({ path: `z${i}`, bytes }))];
       }),
   },
   "stalled-chunks": {
@@ -82,7 +83,7 @@ function givingNodes(liar: PbftLiar, lie: (nodes: Nodes) => Nodes): PbftBehaviou
   return liar.rewriting({ "state-nodes": (truth) => ({ ...truth, nodes: lie(truth.nodes) }) });
 }
 
-/** Returns a multiple of the checkpoint interval K: one just beyond the window L = 2K, one far beyond it, or the largest possible one. */
+/** A multiple of the checkpoint interval K: just beyond the window L = 2K, far beyond it, or the largest possible one. */
 function farFrom({ config, random }: PbftLiar, seq: SeqNum): SeqNum {
   const interval = config.checkpointInterval;
   const last = Math.floor(Number.MAX_SAFE_INTEGER / interval);

@@ -1,9 +1,9 @@
 import type { Digest, ReplicaId, Reply, Signed } from "@bft/core";
 import { type Batch, type Claimed, claimOf, type PrePrepare, type Request, type Vote } from "@bft/core/pbft";
-import { inHalves } from "../../../byzantine/lie.js";
-import { LatestMap } from "../../../collections.js";
+import { hasFired, inHalves } from "../../../byzantine/lie.js";
+import { LatestMap, without } from "../../../collections.js";
 import { modelOf } from "../../../linearizability/model.js";
-import { batchOf, otherDigest, type PbftBehaviour, type PbftEffect, type PbftLiar, type PbftLie, slotName } from "./tools.js";
+import { batchOf, otherDigest, type PbftBehaviour, type PbftEffects, type PbftLiar, type PbftLie, slotName } from "./tools.js";
 
 const SLOTS_MAX = 1024;
 
@@ -12,26 +12,19 @@ export const equivocate: PbftLie = {
   holds: "no two correct replicas execute different batches; at worst the view changes",
   create(liar) {
     const second = new SecondBatches();
-    /** For each slot in which the liar proposed two batches, the digest that the second half of the replicas gets. */
+    /** For each slot with two proposals, the digest that the second half gets. */
     const digests = new LatestMap<string, Digest>(SLOTS_MAX);
     const replaceOwn = liar.replacing((signed, to, toAll) => {
       if (!toAll) return null;
-      switch (signed.kind) {
-        case "pre-prepare": {
-          const batch = batchOf(signed);
-          if (batch === null) return null;
-          const lie = liar.rebatched(signed, second.of(batch));
-          digests.set(slotName(signed.message), lie.message.digest);
-          return liar.split(to, signed, liar.halves[1], lie);
-        }
-        case "prepare":
-        case "commit": {
-          const digest = digests.get(slotName(signed.message)) ?? otherDigest(signed.message.digest);
-          return liar.split(to, signed, liar.halves[1], liar.sign({ ...signed.message, digest }));
-        }
-        default:
-          return null;
+      if (signed.kind === "prepare" || signed.kind === "commit") {
+        const digest = digests.get(slotName(signed.message)) ?? otherDigest(signed.message.digest);
+        return liar.split(to, signed, liar.halves[1], liar.sign({ ...signed.message, digest }));
       }
+      if (signed.kind !== "pre-prepare") return null;
+      const lie = second.proposalFor(liar, signed);
+      if (lie === null) return null;
+      digests.set(slotName(signed.message), lie.message.digest);
+      return liar.split(to, signed, liar.halves[1], lie);
     });
     return awaitingAnother(liar, second, replaceOwn);
   },
@@ -43,15 +36,15 @@ export const collude: PbftLie = {
     "sends one batch to half of the correct replicas and another to the rest; its accomplices vote for both, and confirm both to clients",
   holds: "up to f accomplices cannot make two correct replicas execute different batches; f+1 can",
   create(liar) {
-    const { self, replicas } = liar.config;
+    const { replicas } = liar.config;
     const accomplices = liar.others.filter((id) => liar.context.accomplices.includes(id));
-    const halves = inHalves(liar.others.filter((id) => !accomplices.includes(id)));
+    const halves = inHalves(without(liar.others, ...accomplices));
     const victims = halves.flat();
     const second = new SecondBatches();
-    /** For each slot in which the accomplices propose two batches, the digests that the liar knows so far (one or two), sorted. */
+    /** For each slot with two proposals, the digests that the liar knows so far, sorted. */
     const digests = new LatestMap<string, readonly Digest[]>(SLOTS_MAX);
     const proposals = new LatestMap<string, readonly Signed<PrePrepare>[]>(64);
-    /** By digest: the answer to the first request in a batch, if that batch is executed on the liar's current state. */
+    /** By digest: the answer to the first request of the batch, if the batch is executed next. */
     const answers = new LatestMap<string, Reply>(2 * SLOTS_MAX);
     const model = modelOf(liar.context.service, liar.context.state);
     let state = model.initial;
@@ -65,8 +58,8 @@ export const collude: PbftLie = {
       answers.set(digest, { kind: "reply", view, client, session, timestamp, seq, ordered: true, results });
     };
 
-    /** When a correct replica commits, sends the client the answer that this replica will soon send. The client believes f+1 equal answers. */
-    const confirm = ({ message: { digest }, signer }: Signed<Vote>): readonly PbftEffect[] => {
+    /** A correct replica that commits will soon answer. The liar sends the same answer, because the client believes f+1 equal ones. */
+    const confirm = ({ message: { digest }, signer }: Signed<Vote>): PbftEffects => {
       const reply = answers.get(digest);
       if (reply === undefined || !victims.some((id) => id === signer.id)) return [];
       return [{ kind: "reply", to: reply.client, signed: liar.sign(reply) }];
@@ -75,47 +68,41 @@ export const collude: PbftLie = {
     const forHalf = <T>(items: readonly T[], replica: ReplicaId): T | undefined => items[halves[1].includes(replica) ? 1 : 0];
 
     /** Votes for the batch that was proposed to each replica. The primary sends no prepares (§4.2). */
-    const vote = ({ view, seq }: Vote, to: readonly ReplicaId[]): readonly PbftEffect[] => {
+    const vote = ({ view, seq }: Vote, to: readonly ReplicaId[]): PbftEffects => {
       const known = digests.get(slotName({ view, seq })) ?? [];
-      const kinds = view % replicas === self ? (["commit"] as const) : (["prepare", "commit"] as const);
+      const kinds = liar.leads(view) ? (["commit"] as const) : (["prepare", "commit"] as const);
       return to.flatMap((replica) => {
         const digest = forHalf(known, replica);
         if (digest === undefined || known.length < 2 || !victims.includes(replica)) return [];
-        return liar.send([replica], ...kinds.map((kind) => liar.sign({ kind, view, seq, digest })));
+        return kinds.flatMap((kind) => liar.tell([replica], { kind, view, seq, digest }));
       });
     };
 
-    const propose = (to: readonly ReplicaId[], two: readonly Signed<PrePrepare>[]): readonly PbftEffect[] =>
+    const propose = (to: readonly ReplicaId[], two: readonly Signed<PrePrepare>[]): PbftEffects =>
       to.flatMap((replica) =>
         liar.send([replica], ...two.filter((each) => accomplices.includes(replica) || each === forHalf(two, replica))),
       );
 
     const replaceOwn = liar.replacing((signed, to, toAll) => {
-      switch (signed.kind) {
-        case "pre-prepare": {
-          const slot = slotName(signed.message);
-          const known = proposals.get(slot);
-          if (!toAll) return known === undefined ? null : propose(to, known);
-          const batch = batchOf(signed);
-          const lie = batch && liar.rebatched(signed, second.of(batch));
-          if (lie === null || lie.message.digest === signed.message.digest) return null;
-          const two = [signed, lie].sort((a, b) => (a.message.digest < b.message.digest ? -1 : 1));
-          proposals.set(slot, two);
-          two.forEach(foresee);
-          digests.set(slot, [signed.message.digest, lie.message.digest].sort());
-          return [...propose([...accomplices, ...victims], two), ...vote(signed.message, victims)];
-        }
-        case "prepare":
-        case "commit":
-          if (!digests.has(slotName(signed.message))) return null;
-          // The liar has already voted. From now on, it only resends its votes to replicas that lack them.
-          return toAll ? [] : vote(signed.message, to);
-        default:
-          return null;
+      if (signed.kind === "prepare" || signed.kind === "commit") {
+        if (!digests.has(slotName(signed.message))) return null;
+        // The liar has already voted, so it only resends its votes to replicas that lack them.
+        return toAll ? [] : vote(signed.message, to);
       }
+      if (signed.kind !== "pre-prepare") return null;
+      const slot = slotName(signed.message);
+      const known = proposals.get(slot);
+      if (!toAll) return known === undefined ? null : propose(to, known);
+      const lie = second.proposalFor(liar, signed);
+      if (lie === null || lie.message.digest === signed.message.digest) return null;
+      const two = [signed, lie].sort((a, b) => (a.message.digest < b.message.digest ? -1 : 1));
+      proposals.set(slot, two);
+      two.forEach(foresee);
+      digests.set(slot, [signed.message.digest, lie.message.digest].sort());
+      return [...propose([...accomplices, ...victims], two), ...vote(signed.message, victims)];
     });
 
-    const receive = (proposal: Signed<PrePrepare>): readonly PbftEffect[] => {
+    const receive = (proposal: Signed<PrePrepare>): PbftEffects => {
       const { message, signer } = proposal;
       const known = digests.get(slotName(message)) ?? [];
       const isAccomplices = signer.role === "replica" && accomplices.includes(signer.id) && signer.id === message.view % replicas;
@@ -142,7 +129,6 @@ export class SecondBatches {
   waiting: Claimed<Request> | null = null;
   #earlier: Claimed<Request> | null = null;
 
-  /** True if a waiting request is not in this batch. */
   hasAnotherThan(batch: Batch): boolean {
     return this.waiting !== null && !this.#isWaitingIn(batch);
   }
@@ -157,30 +143,32 @@ export class SecondBatches {
     return other === null ? [...requests, ...requests] : [other];
   }
 
+  proposalFor(liar: PbftLiar, truth: Signed<PrePrepare>): Signed<PrePrepare> | null {
+    const batch = batchOf(truth);
+    return batch && liar.rebatched(truth, this.of(batch));
+  }
+
   #isWaitingIn({ requests }: Batch): boolean {
     const waiting = this.waiting?.message;
     return requests.some(({ message }) => message.client === waiting?.client && message.timestamp === waiting.timestamp);
   }
 }
 
-/** How long a liar waits for another request, as a fraction of the view-change timeout. */
-const PATIENCE = 0.02;
 const TIMER = "lie: wait for another request";
 
-/** Briefly holds back a proposal with only one request. If a second request arrives, each half of the replicas can get a different one. */
+/** Briefly holds back a proposal with a single request. If another request arrives, each half can get a different one. */
 function awaitingAnother(liar: PbftLiar, batches: SecondBatches, lie: PbftBehaviour): PbftBehaviour {
-  const delayMs = Math.max(1, Math.floor(PATIENCE * liar.config.viewChangeTimeoutMs));
-  let held: { readonly effect: PbftEffect; readonly batch: Batch } | null = null;
+  const delayMs = Math.max(1, Math.floor(0.02 * liar.config.viewChangeTimeoutMs));
+  let held: { readonly effect: PbftEffects[number]; readonly batch: Batch } | null = null;
   return (input, honest) => {
     if (input.kind === "message" && input.signed.kind === "request" && input.via.role === "client")
       batches.waiting = claimOf(input.signed);
-    const effects: PbftEffect[] = [];
+    const effects: PbftEffects[number][] = [];
     const release = (): void => {
       if (held !== null) effects.push(...lie(input, [held.effect]));
       held = null;
     };
-    const isOver = input.kind === "timer-fired" && input.timer === TIMER;
-    if (isOver || (held !== null && batches.hasAnotherThan(held.batch))) release();
+    if (hasFired(input, TIMER) || (held !== null && batches.hasAnotherThan(held.batch))) release();
     for (const effect of honest) {
       const signed = effect.kind === "broadcast" ? liar.own(effect) : null;
       const batch = signed?.kind === "pre-prepare" ? batchOf(signed) : null;

@@ -1,38 +1,38 @@
-import type { ReplicaId, SeqNum, Signed, View } from "@bft/core";
+import { type ReplicaId, requestText, type SeqNum, type Signed, type View } from "@bft/core";
 import { type Checkpoint, type Claimed, claimOf, makeBatch, type PrePrepare, type Request } from "@bft/core/pbft";
+import { hasFired } from "../../../byzantine/lie.js";
 import { getOrCreate, LatestMap } from "../../../collections.js";
 import type { Random } from "../../../random.js";
-import { batchOf, type PbftBehaviour, type PbftEffect, type PbftInput, type PbftLiar, type PbftLie } from "./tools.js";
+import { batchOf, type PbftBehaviour, type PbftEffects, type PbftInput, type PbftLiar, type PbftLie } from "./tools.js";
 
 export interface Tactics {
   readonly victim: number | null;
-  /** The primary's reaction to a new request from a client other than the victim. */
+  /** The reaction to a new request from any client but the victim. */
   readonly onArrival: "order it" | "wait";
-  /** The reactions shortly before a backup's timer expires: for one of the victim's requests, and for any other request. */
+  /** The reactions shortly before a backup's timer fires for a request of the victim, or of another client. */
   readonly onVictimsExpiry: Reaction;
   readonly onExpiry: Reaction;
-  /** The time from such a reaction until the backup's timer expires, as a fraction of the timeout. */
+  /** How long before that timer the primary reacts, as a fraction of the timeout. */
   readonly lead: number;
   /** The content of batches that the primary orders just to look busy. */
   readonly filler: "empty batches" | "old requests" | "waiting requests";
-  /** The pause between such batches, in status intervals. Null if the primary orders them only when it leaves out a backup. */
+  /** The pause between fillers, in status intervals. With null, the primary orders them only when it leaves out a backup. */
   readonly fillsEvery: number | null;
-  /** If true, the primary orders a request before an earlier one that must execute first. The replicas then skip the later request. */
+  /** The primary orders a request before the client's previous one, so the replicas skip the later request. */
   readonly ordersTooEarly: boolean;
 }
 
-/** A left-out backup gets no batches until its timer has fired. Since it is then behind, it blames no primary (docs/maintainers/patience.md). */
+/** A left-out backup gets no batches until its timer has fired. It is then behind, so it blames no primary (docs/maintainers/patience.md). */
 type Reaction = "order the request" | "order everything" | "leave it out" | "nothing";
 
-/** Often draws tactics that leave out each backup in turn. Otherwise draws each field on its own, to find other combinations. */
 function drawTactics(random: Random): Tactics {
   const hasVictim = random.chance(0.7);
-  const takesTurns = hasVictim && random.chance(0.5);
+  const leavesOutEachInTurn = hasVictim && random.chance(0.5);
   return {
     victim: hasVictim ? 0 : null,
-    onArrival: takesTurns ? "wait" : random.pick(["order it", "wait"]),
-    onVictimsExpiry: takesTurns ? "leave it out" : random.pick(["leave it out", "order the request", "nothing"]),
-    onExpiry: takesTurns ? "order the request" : random.pick(["order the request", "order everything", "leave it out"]),
+    onArrival: leavesOutEachInTurn ? "wait" : random.pick(["order it", "wait"]),
+    onVictimsExpiry: leavesOutEachInTurn ? "leave it out" : random.pick(["leave it out", "order the request", "nothing"]),
+    onExpiry: leavesOutEachInTurn ? "order the request" : random.pick(["order the request", "order everything", "leave it out"]),
     lead: random.pick([0.04, 0.1, 0.2]),
     filler: random.pick(["empty batches", "old requests", "waiting requests"]),
     fillsEvery: random.pick([null, 0.4, 0.8]),
@@ -43,7 +43,7 @@ function drawTactics(random: Random): Tactics {
 /** Estimates when backups will give up on the primary. A backup's timer runs for the oldest request that it relayed (§4.4). */
 export class BackupTimers {
   readonly #timeoutMs: number;
-  /** The requests that each backup is waiting for, oldest first, and the time at which its timer started. */
+  /** The requests that each backup waits for, oldest first, and when its timer started. */
   readonly #waiting = new Map<ReplicaId, { readonly requests: Set<string>; since: number }>();
 
   constructor(timeoutMs: number) {
@@ -54,7 +54,7 @@ export class BackupTimers {
     getOrCreate(this.#waiting, backup, () => ({ requests: new Set<string>(), since: now })).requests.add(request);
   }
 
-  /** The request is about to be executed. If a backup's timer runs for it, the timer restarts for the next request. */
+  /** If a backup's timer runs for this request, the timer restarts for the next one. */
   served(request: string, now: number): void {
     for (const [backup, waiting] of this.#waiting) {
       const [oldest] = waiting.requests;
@@ -70,7 +70,6 @@ export class BackupTimers {
     if (waiting !== undefined) waiting.since = now;
   }
 
-  /** Returns the backups whose timers will have fired by `time`, and the requests for which these timers run. */
   dueBy(time: number) {
     return [...this.#waiting].flatMap(([backup, { requests, since }]) => {
       const at = since + this.#timeoutMs;
@@ -84,7 +83,6 @@ export class BackupTimers {
 function steeredPrimary(liar: PbftLiar, view: View, next: number) {
   /** K in §4.3. The window is 2K. */
   const interval = liar.config.checkpointInterval;
-  /** The proposals that this primary has sent. If a replica missed one, the primary sends it again. */
   const proposals = new LatestMap<number, Signed<PrePrepare>>(2 * interval);
   const checkpointVotes = new LatestMap<number, Set<number>>(4);
   let stable = Math.floor((next - 1) / interval) * interval;
@@ -93,34 +91,33 @@ function steeredPrimary(liar: PbftLiar, view: View, next: number) {
     proposals,
     acrossCheckpoint: () => interval - ((next - 1) % interval) + 1,
 
-    /** Sends the proposal only to the replicas in `to`, but a commit to all. Does nothing if the window is full. */
-    order(requests: readonly Claimed<Request>[], to: readonly ReplicaId[]): readonly PbftEffect[] {
+    /** Only the replicas in `to` get the proposal. Does nothing if the window is full. */
+    order(requests: readonly Claimed<Request>[], to: readonly ReplicaId[]): PbftEffects {
       if (next > stable + 2 * interval) return [];
       const { digest, bytes } = makeBatch(requests, liar.ports);
       const slot = { view, seq: next++ as SeqNum, digest };
       const proposal = liar.sign<PrePrepare>({ kind: "pre-prepare", ...slot }, bytes);
       proposals.set(slot.seq, proposal);
-      return [...liar.send(to, proposal), ...liar.send(liar.others, liar.sign({ kind: "commit", ...slot }))];
+      return [...liar.send(to, proposal), ...liar.tell(liar.others, { kind: "commit", ...slot })];
     },
 
-    /** Votes for another replica's checkpoint without comparing it with the liar's own state. */
-    onCheckpoint(checkpoint: Checkpoint, from: ReplicaId): readonly PbftEffect[] {
+    /** Votes for any checkpoint that another replica has voted for. */
+    onCheckpoint(checkpoint: Checkpoint, from: ReplicaId): PbftEffects {
       const votes = getOrCreate(checkpointVotes, checkpoint.seq, () => new Set<number>());
       const isFirst = votes.size === 0;
       votes.add(from);
       if (votes.size + 1 >= liar.quorums.quorum) stable = Math.max(stable, checkpoint.seq);
-      return isFirst ? liar.send(liar.others, liar.sign(checkpoint)) : [];
+      return isFirst ? liar.tell(liar.others, checkpoint) : [];
     },
   };
 }
 
 const TICK = "lie: tick";
-/** Ticks per view-change timeout. */
-const TICKS = 50;
+const TICKS_PER_TIMEOUT = 50;
 const REQUESTS_MAX = 256;
-/** Limits the filler batches. Otherwise, new checkpoints would keep replacing old ones, and a replica might never finish fetching a state. */
+/** With endless fillers, new checkpoints would keep replacing old ones, and a replica might never finish fetching a state. */
 const FILLERS_MAX = 1000;
-/** A left-out replica does not get these messages. So it can tell that the others make progress, but not what they execute. */
+/** A left-out backup does not get these messages. It can tell that the others make progress, but not what they execute. */
 const NEWS: ReadonlySet<string> = new Set(["pre-prepare", "committed", "batch", "state-nodes"]);
 
 export const justInTime: PbftLie = {
@@ -132,21 +129,21 @@ export const justInTime: PbftLie = {
 
 export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   const { viewChangeTimeoutMs, statusIntervalMs, faults } = liar.config;
-  const tickMs = Math.max(1, Math.round(viewChangeTimeoutMs / TICKS));
+  const tickMs = Math.max(1, Math.round(viewChangeTimeoutMs / TICKS_PER_TIMEOUT));
   let now = 0;
   let ticking = false;
-  /** Null until the honest replica that the liar runs makes its first proposal in the current view. */
+  /** Null until the liar's honest replica makes its first proposal in the current view. */
   let primary: ReturnType<typeof steeredPrimary> | null = null;
   let timers = new BackupTimers(viewChangeTimeoutMs);
-  /** Received requests that the liar has not ordered yet, by name, oldest first. */
+  /** Requests that the liar has not ordered yet, oldest first. */
   const held = new LatestMap<string, Claimed<Request>>(REQUESTS_MAX);
   const ordered = new LatestMap<string, Claimed<Request>>(REQUESTS_MAX);
-  /** The left-out backups, with the times at which their timers fire. */
+  /** When the timer of each left-out backup fires. */
   const leftOut = new Map<ReplicaId, number>();
   let nextFiller = 0;
   let fillers = 0;
 
-  const isVictims = (name: string) => tactics.victim !== null && name.startsWith(`${tactics.victim}/`);
+  const isVictims = (name: string) => tactics.victim !== null && name.startsWith(`${tactics.victim}:`);
   const waiting = () => [...held.keys()].filter((name) => !isVictims(name));
   const present = (replicas: readonly ReplicaId[]) => replicas.filter((replica) => !leftOut.has(replica));
   const propose = (requests: readonly Claimed<Request>[]) => primary?.order(requests, present(liar.others)) ?? [];
@@ -154,15 +151,14 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   return (input, honest) => {
     for (const effect of honest) follow(effect);
     const effects = [...honest, ...onMessage(input)].flatMap(replace);
-    const isTick = input.kind === "timer-fired" && input.timer === TICK;
+    const isTick = hasFired(input, TICK);
     if (isTick) now += tickMs;
     if (!isTick && ticking && input.kind !== "start") return effects;
     ticking = true;
     return [...effects, { kind: "start-timer", timer: TICK, delayMs: tickMs }, ...onTick()];
   };
 
-  /** Watches the honest replica that the liar runs. That replica's first proposal in a view gives the number at which the liar starts. */
-  function follow(effect: PbftEffect): void {
+  function follow(effect: PbftEffects[number]): void {
     if (effect.kind === "view-entered" || effect.kind === "view-change-started") {
       primary = null;
       leftOut.clear();
@@ -175,43 +171,40 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
     for (const request of batchOf(own)?.requests ?? []) hold(request);
   }
 
-  function onMessage(input: PbftInput): readonly PbftEffect[] {
+  function onMessage(input: PbftInput): PbftEffects {
     if (input.kind !== "message") return [];
     const { signed, via } = input;
     if (signed.kind === "checkpoint" && via.role === "replica") return primary?.onCheckpoint(signed.message, via.id) ?? [];
     if (signed.kind !== "request" || signed.message.readOnly) return [];
     const request = claimOf(signed);
-    const name = nameOf(request);
+    const name = requestText(request.message);
     if (via.role === "replica" && !ordered.has(name)) timers.relayed(via.id, name, now);
     hold(request);
-    if (tactics.ordersTooEarly && isTooEarly(request)) {
+    const { client, previous } = request.message;
+    if (tactics.ordersTooEarly && previous !== null && held.has(requestText({ client, timestamp: previous }))) {
       timers.served(name, now);
       return propose([request]);
     }
     return primary !== null && tactics.onArrival === "order it" && !isVictims(name) ? order([name]) : [];
   }
 
-  function isTooEarly({ message: { client, previous } }: Claimed<Request>): boolean {
-    return previous !== null && held.has(`${client}/${previous}`);
-  }
-
   function hold(request: Claimed<Request>): void {
-    const name = nameOf(request);
+    const name = requestText(request.message);
     if (!held.has(name) && !ordered.has(name)) held.set(name, request);
   }
 
-  function replace(effect: PbftEffect): readonly PbftEffect[] {
+  function replace(effect: PbftEffects[number]): PbftEffects {
     const signed = liar.own(effect);
     if (signed === null) return [effect];
     const receivers = present(liar.receivers(effect));
     if (signed.kind !== "pre-prepare" || primary === null || signed.message.view !== primary.view)
       return leftOut.size === 0 || !NEWS.has(signed.kind) ? [effect] : liar.send(receivers, signed);
-    // `order` already sends the liar's proposals. So drop the honest ones, or replace them if the honest replica resends them.
+    // Drop the honest proposals. If the honest replica resends one, resend the liar's own proposal instead.
     const proposal = effect.kind === "send" ? primary.proposals.get(signed.message.seq) : undefined;
     return proposal === undefined ? [] : liar.send(receivers, proposal);
   }
 
-  function onTick(): readonly PbftEffect[] {
+  function onTick(): PbftEffects {
     if (primary === null) return [];
     for (const [backup, firesAt] of leftOut) {
       if (firesAt + 2 * tickMs > now) continue;
@@ -229,7 +222,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
           // If the liar left out more than f backups, there would be no quorum.
           if (leftOut.size >= faults) return [];
           leftOut.set(backup, at);
-          // Order enough filler batches to pass a checkpoint, so that the left-out backup counts as behind.
+          // Pass a checkpoint, so that the left-out backup counts as behind.
           return Array.from({ length: primary?.acrossCheckpoint() ?? 0 }, fill).flat();
         default:
           return [];
@@ -241,27 +234,23 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
     return [...reactions, ...fill()];
   }
 
-  function fill(): readonly PbftEffect[] {
+  function fill(): PbftEffects {
     const [next] = tactics.filler === "waiting requests" ? waiting() : [];
     if (next !== undefined) return order([next]);
     const [old] = tactics.filler === "old requests" ? ordered.values() : [];
     return propose(old === undefined ? [] : [old]);
   }
 
-  function order(names: readonly string[]): readonly PbftEffect[] {
+  function order(names: readonly string[]): PbftEffects {
     const requests = new Set(names.flatMap((name) => held.get(name) ?? []));
     const effects = requests.size === 0 ? [] : propose([...requests]);
     if (effects.length === 0) return [];
     for (const request of requests) {
-      const name = nameOf(request);
+      const name = requestText(request.message);
       held.delete(name);
       ordered.set(name, request);
       timers.served(name, now);
     }
     return effects;
   }
-}
-
-function nameOf({ message }: Claimed<Request>): string {
-  return `${message.client}/${message.timestamp}`;
 }

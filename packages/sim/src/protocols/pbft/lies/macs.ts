@@ -20,9 +20,9 @@ export const MACS: PbftLies = {
     create(liar) {
       const { digest, bytes } = makeBatch([], liar.ports);
       return liar.replacing(({ message }, to) => {
-        if (message.kind === "committed") return liar.send(to, liar.sign(message, bytes));
+        if (message.kind === "committed") return liar.tell(to, message, bytes);
         if (message.kind !== "decided") return null;
-        return liar.send(to, liar.sign({ ...message, batches: message.batches.map(({ view }) => ({ view, digest })) }));
+        return liar.tell(to, { ...message, batches: message.batches.map(({ view }) => ({ view, digest })) });
       });
     },
   },

@@ -7,12 +7,11 @@ import type { Random } from "../../../random.js";
 import { equivocate } from "./equivocate.js";
 import { batchOf, type PbftLie } from "./tools.js";
 
-/** Number of votes to remember for each kind of message: enough for four replicas and twelve slots. */
+/** For each kind of message: enough for four replicas and twelve slots. */
 const CLAIMS_MAX = 48;
 /** The kinds of messages in certificates and in V. */
 const CLAIMED: ReadonlySet<string> = new Set(["pre-prepare", "prepare", "commit", "checkpoint", "view-change"]);
 
-/** The votes and view-changes that the liar has seen in any message, with their batches. */
 class SeenVotes {
   readonly #claims = new Map<PbftMessage["kind"], LatestMap<string, Claimed<PbftMessage>>>();
   readonly batches = new LatestMap<string, Batch>(16);
@@ -35,7 +34,7 @@ class SeenVotes {
   }
 }
 
-/** Returns genuine votes from `size` replicas, at least one of them for a place other than `place`. Null if there are too few. */
+/** Genuine votes of `size` replicas, of which at least one is not for `place`. Null if there are too few. */
 export function misplaced<V extends MessageBase, F extends keyof V>(
   votes: readonly Claimed<V>[],
   place: Pick<V, F>,
@@ -49,21 +48,20 @@ export function misplaced<V extends MessageBase, F extends keyof V>(
   const [other] = random.sample(wrong, 1);
   if (other !== undefined && random.chance(0.3)) {
     const elsewhere = wrong.filter(({ message }) => fields.every((field) => message[field] === other.message[field]));
-    const whole = bySigners(elsewhere, size);
+    const whole = oneOfEachSigner(elsewhere, size);
     if (whole !== null) return whole;
   }
   const almostRight = random
     .sample(fields, fields.length)
     .map((field) => wrong.filter((vote) => differsIn(vote).join() === String(field)));
   for (const some of [...almostRight, wrong]) {
-    const mixed = some.length === 0 ? null : bySigners([...random.sample(some, 1), ...right, ...some], size);
+    const mixed = some.length === 0 ? null : oneOfEachSigner([...random.sample(some, 1), ...right, ...some], size);
     if (mixed !== null) return mixed;
   }
   return null;
 }
 
-/** Returns one vote from each of `size` replicas, or null if there are too few. */
-function bySigners<V extends MessageBase>(votes: readonly Claimed<V>[], size: number): readonly Claimed<V>[] | null {
+function oneOfEachSigner<V extends MessageBase>(votes: readonly Claimed<V>[], size: number): readonly Claimed<V>[] | null {
   const chosen = new Map<number, Claimed<V>>();
   for (const vote of votes) if (chosen.size < size && !chosen.has(vote.signerId)) chosen.set(vote.signerId, vote);
   return chosen.size < size ? null : [...chosen.values()];
@@ -77,11 +75,11 @@ export const misplacedVotes: PbftLie = {
   occasion: { share: 0.1 },
   create(liar) {
     const { random, config, quorums } = liar;
-    const { replicas, self, checkpointInterval } = config;
+    const { replicas, checkpointInterval } = config;
     const seen = new SeenVotes();
-    /** The first node that the liar sent for each path. These nodes are soon out of date. */
+    /** The first version of each node of the state that the liar has sent. It is soon out of date. */
     const nodes = new LatestMap<string, Uint8Array>(256);
-    // Sometimes also equivocate, because votes for other batches exist only if some replicas received a different proposal.
+    // Votes for other batches exist only if some replicas get another proposal.
     const propose = random.chance(0.5) ? equivocate.create(liar) : null;
     const replaceOwn = liar.rewriting({
       "view-change": falseViewChange,
@@ -101,15 +99,14 @@ export const misplacedVotes: PbftLie = {
       const proposed = propose?.(input, honest) ?? honest;
       for (const signed of liar.seen(input, proposed)) seen.note(signed);
       const effects = replaceOwn(input, proposed);
-      if (input.kind !== "message" || input.signed.kind !== "status") return effects;
-      const { via } = input;
-      if (via.role !== "replica" || via.id === self) return effects;
-      const proof = falseProof(input.signed.message);
+      const status = liar.statusOfOther(input);
+      if (status === null) return effects;
+      const proof = falseProof(status);
       // The lie must arrive before the truth, because a replica ignores a proof of something that it already knows.
-      return proof === null ? effects : [...liar.send([via.id], proof), ...effects];
+      return proof === null ? effects : [...liar.send([status.from], proof), ...effects];
     };
 
-    /** Falsely proves that a batch is committed at the replica's next sequence number, or that a later checkpoint is stable. */
+    /** Falsely proves that the receiver's next batch is committed, or that a later checkpoint is stable. */
     function falseProof({ view, lastExecuted, stableSeq }: Status): Signed<PbftMessage> | null {
       if (random.chance(0.5)) {
         const checkpoints = falseCheckpoints(stableSeq);
@@ -129,7 +126,7 @@ export const misplacedVotes: PbftLie = {
       if (later === undefined) return null;
       const { seq, stateDigest } = later.message;
       const proof = misplaced(all, { seq, stateDigest }, quorums.quorum, random);
-      // To see whether a proof is new, a replica looks only at its first message. So the highest sequence number comes first.
+      // A replica looks only at the first message to see whether a proof is new.
       return proof?.toSorted((a, b) => b.message.seq - a.message.seq) ?? null;
     }
 
@@ -140,10 +137,10 @@ export const misplacedVotes: PbftLie = {
         const prepared = truth.prepared.filter(({ prePrepare }) => prePrepare.message.seq > stableSeq);
         return { ...truth, stableSeq, checkpoints: falseCheckpoints(truth.stableSeq) ?? truth.checkpoints, prepared };
       }
-      // The liar also signs a null request for each prepared slot that it proposed itself. As support, it shows the original proposal's prepares.
+      // In each prepared slot that the liar proposed itself, it can also claim a null request, with the prepares of the true proposal.
       const own = truth.prepared
         .map(({ prePrepare }) => prePrepare.message)
-        .filter(({ view }) => view % replicas === self)
+        .filter(({ view }) => liar.leads(view))
         .map(({ view, seq }) => liar.proposal(view, seq, liar.nullDigest));
       const isPossible = ({ message: { view, seq } }: Claimed<PrePrepare>) =>
         view < truth.newView && seq > truth.stableSeq && seq <= truth.stableSeq + 2 * checkpointInterval;
@@ -158,9 +155,9 @@ export const misplacedVotes: PbftLie = {
       return { ...truth, prepared: prepared.sort((a, b) => a.prePrepare.message.seq - b.prePrepare.message.seq) };
     }
 
-    /** Adds the primary's own prepare if exactly one is missing. That prepare must not count: the pre-prepare is the primary's vote (§4.2). */
+    /** Fills a missing prepare with the primary's own. It must not count, because the pre-prepare is the primary's vote (§4.2). */
     function withOwnPrepare({ message }: Claimed<PrePrepare>, prepares: readonly Claimed<Prepare>[]) {
-      if (message.view % replicas !== self || random.chance(0.5)) return null;
+      if (!liar.leads(message.view) || random.chance(0.5)) return null;
       const right = prepares.filter(({ message: vote }) => vote.view === message.view && vote.digest === message.digest);
       if (right.length !== quorums.quorum - 2) return null;
       return [...right, claimOf(liar.sign<Prepare>({ ...message, kind: "prepare" }))];

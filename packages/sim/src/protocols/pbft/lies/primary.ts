@@ -1,9 +1,9 @@
 import { type ClientId, INTEGER_MAX, type ReplicaId, type Signed, type Timestamp, type View } from "@bft/core";
 import { type Claimed, makeBatch, type PrePrepare, pbftCodec, type Request, type Vote } from "@bft/core/pbft";
 import { withOldRequests } from "../../../byzantine/lie.js";
-import { LatestMap } from "../../../collections.js";
+import { LatestMap, range } from "../../../collections.js";
 import { SecondBatches } from "./equivocate.js";
-import { batchOf, later, otherDigest, type PbftEffect, type PbftLiar, type PbftLie, type PbftLies, slotName } from "./tools.js";
+import { batchOf, later, otherDigest, type PbftEffects, type PbftLiar, type PbftLie, type PbftLies, slotName } from "./tools.js";
 
 export const wrongDigest: PbftLie = {
   summary: "signs pre-prepares, prepares, commits and checkpoints with wrong digests",
@@ -19,11 +19,6 @@ export const wrongDigest: PbftLie = {
   },
 };
 
-/** How long a slow primary delays each proposal, as a fraction of the view-change timeout. */
-const SLOWNESS = 0.8;
-const TIMER = "lie: propose ";
-
-/** Lies that only a primary can tell. As a backup, the liar at most withholds messages. */
 export const PRIMARY: PbftLies = {
   "silent-primary": {
     summary: "as primary sends no pre-prepares and no new-views; votes like the others as backup",
@@ -37,7 +32,6 @@ export const PRIMARY: PbftLies = {
       const second = new SecondBatches();
       return proposing(liar, (truth) => {
         const batch = batchOf(truth);
-        // Like the right batch, the wrong one contains only requests that clients really signed.
         return batch && liar.sign(truth.message, makeBatch(second.of(batch), liar.ports).bytes);
       });
     },
@@ -80,7 +74,7 @@ export const PRIMARY: PbftLies = {
     summary: "as primary sends its pre-prepares to so few backups that nothing can prepare",
     holds: "nothing commits without a quorum; the view changes, and the new primary orders the requests",
     create(liar) {
-      // To become prepared, a batch needs the primary and quorum - 1 backups (§4.2). This list of receivers is one backup short.
+      // A batch needs quorum - 1 backups to become prepared (§4.2).
       const receivers = liar.others.slice(0, liar.quorums.quorum - 2);
       return proposing(liar, (truth) => (to) => (receivers.includes(to) ? truth : null));
     },
@@ -101,10 +95,7 @@ export const PRIMARY: PbftLies = {
   "invent-operation": {
     summary: "as primary proposes operations that no client signed",
     holds: "backups check each request's signature, so replicas execute only real requests",
-    /**
-     * In half of the cases, one backup gets the true proposal, and that backup's vote must not count as support for the lie. The liar itself
-     * supports the lie with a commit.
-     */
+    /** Sometimes one backup gets the true proposal. Its vote must not count for the lie, which the liar supports with a commit. */
     create(liar) {
       const { random } = liar;
       const propose = proposing(liar, (truth) => {
@@ -112,14 +103,11 @@ export const PRIMARY: PbftLies = {
         const last = requests.at(-1);
         if (last === undefined) return null;
         const { operations, timestamp } = last.message;
+        const forged = (change: Partial<Request>) => signedByNobody(liar, last, change);
+        const following = (index: number) => forged({ timestamp: (timestamp + 1 + index) as Timestamp });
         const invented = random.chance(0.5)
-          ? [...requests.slice(0, -1), signedByNobody(liar, last, { operations: [...operations, ...operations] })]
-          : [
-              ...requests,
-              ...Array.from({ length: 1 + random.below(3) }, (_, index) =>
-                signedByNobody(liar, last, { timestamp: (timestamp + 1 + index) as Timestamp }),
-              ),
-            ];
+          ? requests.with(-1, forged({ operations: [...operations, ...operations] }))
+          : [...requests, ...range(1 + random.below(3)).map(following)];
         const lie = liar.rebatched(truth, invented);
         const [spared] = random.chance(0.5) ? random.sample(liar.others, 1) : [];
         return (to) => (to === spared ? truth : lie);
@@ -128,7 +116,7 @@ export const PRIMARY: PbftLies = {
         propose(input, honest).flatMap((effect) => {
           const signed = effect.kind === "send" ? liar.own(effect) : null;
           if (effect.kind !== "send" || signed?.kind !== "pre-prepare") return [effect];
-          return [effect, ...liar.send([effect.to], liar.sign({ ...signed.message, kind: "commit" }))];
+          return [effect, ...liar.tell([effect.to], { ...signed.message, kind: "commit" })];
         });
     },
   },
@@ -155,7 +143,7 @@ export const PRIMARY: PbftLies = {
         return rest.length === requests.length ? null : liar.rebatched(truth, rest);
       });
       return (input, honest) => {
-        if (input.kind === "message" && input.signed.kind === "request") victim ??= input.signed.message.client;
+        victim ??= liar.received(input, "request")?.message.client ?? null;
         return propose(input, honest).filter(
           (effect) => effect.kind !== "send" || effect.signed.kind !== "request" || effect.signed.message.client !== victim,
         );
@@ -166,13 +154,13 @@ export const PRIMARY: PbftLies = {
     summary: "as primary delays each pre-prepare until just before the backups would replace it",
     holds: "results are late but correct; after many late requests the backups replace it, even if none waited too long",
     create(liar) {
-      const held = new LatestMap<string, PbftEffect>(64);
-      const delayMs = Math.max(1, Math.floor(SLOWNESS * liar.config.viewChangeTimeoutMs));
+      const held = new LatestMap<string, PbftEffects[number]>(64);
+      const delayMs = Math.max(1, Math.floor(0.8 * liar.config.viewChangeTimeoutMs));
       return (input, honest) => {
-        const effects = honest.flatMap((effect): readonly PbftEffect[] => {
+        const effects = honest.flatMap((effect): PbftEffects => {
           const signed = liar.own(effect);
           if (signed?.kind !== "pre-prepare") return [effect];
-          const timer = TIMER + slotName(signed.message);
+          const timer = `lie: propose ${slotName(signed.message)}`;
           // A retransmission must not deliver a delayed proposal early.
           if (effect.kind === "send") return held.has(timer) ? [] : [effect];
           held.set(timer, effect);
@@ -187,10 +175,10 @@ export const PRIMARY: PbftLies = {
   },
 };
 
-/** What to propose instead: the same to all replicas, or the function's result for each one. Null means no proposal. */
+/** One proposal for all replicas, or a function that chooses one, or none, for each replica. */
 type Proposal = Signed<PrePrepare> | ((to: ReplicaId) => Signed<PrePrepare> | null);
 
-/** Lies only in proposals. Retransmissions repeat the lie (TOCS '02 §5.2). `lie` returns null to tell the truth. */
+/** `lie` returns null to tell the truth. Retransmissions repeat the lie (TOCS '02 §5.2). */
 function proposing(liar: PbftLiar, lie: (truth: Signed<PrePrepare>) => Proposal | null) {
   const lies = new LatestMap<string, Proposal>(64);
   return liar.replacing((signed, to, toAll) => {
@@ -210,7 +198,7 @@ function renumbering(liar: PbftLiar, number: (message: PrePrepare) => PrePrepare
   return proposing(liar, ({ message, attachment }) => liar.sign(number(message), attachment));
 }
 
-/** Changes a request. The signature is either the liar's own, or the client's signature from the original request. */
+/** The changed request has the liar's signature, or the client's signature of the original. */
 function signedByNobody({ ports, random }: PbftLiar, original: Claimed<Request>, change: Partial<Request>): Claimed<Request> {
   const message = { ...original.message, ...change };
   const payload = pbftCodec.encode(message);

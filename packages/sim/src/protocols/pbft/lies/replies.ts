@@ -1,7 +1,16 @@
-import type { ClientId, ExecutedRequest, OperationResult, ReplicaId, SeqNum, Service, Timestamp } from "@bft/core";
+import {
+  type ClientId,
+  type ExecutedRequest,
+  type OperationResult,
+  type ReplicaId,
+  requestText,
+  type SeqNum,
+  type Service,
+  type Timestamp,
+} from "@bft/core";
 import { LatestMap, sameResults } from "../../../collections.js";
 import { type Model, modelOf, type State } from "../../../linearizability/model.js";
-import type { PbftEffect, PbftLiar, PbftLies } from "./tools.js";
+import type { PbftEffects, PbftLiar, PbftLies } from "./tools.js";
 
 export const REPLIES: PbftLies = {
   "wrong-timestamp": {
@@ -21,37 +30,37 @@ export const REPLIES: PbftLies = {
     create(liar) {
       const states = new EarlierStates(liar.context.service);
       const staggered = staggering(liar);
-      /** The stale results of ordered reads. If a client repeats a request, it gets the same stale results again. */
+      /** For ordered reads, so that a repeated request gets the same stale results. */
       const staleResults = new LatestMap<string, readonly OperationResult[]>(256);
 
       return (input, honest) => {
-        const request = input.kind === "message" && input.signed.kind === "request" ? input.signed.message : null;
-        const read = request?.readOnly === true ? request : null;
+        const request = liar.received(input, "request")?.message;
+        const fastRead = request?.readOnly === true ? request : null;
         // The replies to a batch come before its `executed` effect.
         for (const effect of honest) {
           if (effect.kind === "checkpoint-stable") states.install(effect.seq, effect.state);
           if (effect.kind !== "executed") continue;
-          for (const { client, timestamp, operations, results } of states.execute(effect.seq, effect.requests)) {
-            const stale = states.before(client, operations, results);
-            if (stale !== null) staleResults.set(`${client}/${timestamp}`, stale);
+          for (const read of states.execute(effect.seq, effect.requests)) {
+            const stale = states.before(read.client, read.operations, read.results);
+            if (stale !== null) staleResults.set(requestText(read), stale);
           }
         }
         const effects = liar.changeReplies(staggered.hold(honest), (reply) => {
           const { client, timestamp } = reply;
-          const isFast = read?.client === client && read.timestamp === timestamp;
-          // Answer half of the fast reads truthfully. The harm comes when one read returns the new value, and the next read the old one.
-          const stale = isFast && liar.random.chance(0.5) ? states.before(client, read.operations, reply.results) : null;
-          const results = stale ?? staleResults.get(`${client}/${timestamp}`);
+          const isFast = fastRead?.client === client && fastRead.timestamp === timestamp;
+          // The harm comes when one read returns the new value and the next read the old one. So half of the answers are true.
+          const stale = isFast && liar.random.chance(0.5) ? states.before(client, fastRead.operations, reply.results) : null;
+          const results = stale ?? staleResults.get(requestText(reply));
           return results === undefined ? reply : { ...reply, results };
         });
         if (input.kind === "timer-fired") return [...effects, ...staggered.releaseAll()];
-        return read === null ? effects : [...effects, ...staggered.catchUp()];
+        return fastRead === null ? effects : [...effects, ...staggered.catchUp()];
       };
     },
   },
 };
 
-/** The chance that some backups catch up by one batch after a read. It is low, to keep the states different for several reads. */
+/** Backups rarely catch up after a read, so that their states stay different for several reads. */
 const STEP_CHANCE = 0.2;
 
 /** Keeps the correct replicas in different states: f get commits late, and f others get pre-prepares and commits late. */
@@ -59,10 +68,12 @@ function staggering(liar: PbftLiar) {
   const { faults } = liar.config;
   const correct = liar.others.filter((replica) => !liar.context.accomplices.includes(replica));
   const heldFrom = (backups: readonly ReplicaId[]) =>
-    new Map<ReplicaId, { readonly seq: number; readonly effects: PbftEffect[] }[]>(backups.map((backup) => [backup, []]));
+    new Map<ReplicaId, { readonly seq: number; readonly effects: PbftEffects[number][] }[]>(
+      backups.map((backup) => [backup, []]),
+    );
   const [middle, lower] = [heldFrom(correct.slice(0, faults)), heldFrom(correct.slice(-faults))];
   return {
-    hold: (effects: readonly PbftEffect[]): readonly PbftEffect[] =>
+    hold: (effects: PbftEffects): PbftEffects =>
       effects.flatMap((effect) => {
         const signed = liar.own(effect);
         if (signed?.kind !== "pre-prepare" && signed?.kind !== "commit") return [effect];
@@ -77,23 +88,23 @@ function staggering(liar: PbftLiar) {
         });
       }),
     /** Sometimes lets one group catch up by one batch: `lower` if it is more than one batch behind, or else `middle`. */
-    catchUp(): readonly PbftEffect[] {
+    catchUp(): PbftEffects {
       if (!liar.random.chance(STEP_CHANCE)) return [];
       const isTwoBehind = [...lower.values()].some((steps) => steps.length > 1);
       return [...(isTwoBehind ? lower : middle).values()].flatMap((steps) => steps.shift()?.effects ?? []);
     },
-    /** Releases all messages that were held back. Otherwise, the backups would wait too long and replace the primary. */
-    releaseAll: (): readonly PbftEffect[] =>
+    /** Without this, the backups would wait too long and replace the primary. */
+    releaseAll: (): PbftEffects =>
       [...middle.values(), ...lower.values()].flatMap((steps) => steps.splice(0).flatMap(({ effects }) => effects)),
   };
 }
 
 const STATES_KEPT = 8;
 
-/** The service's states after the most recent batches, which the liar computes itself. */
+/** The service's states after the latest batches. */
 export class EarlierStates {
   readonly #model: Model;
-  /** Oldest first. The final item is the current state. */
+  /** The current state comes last. */
   #states: readonly State[] = [null];
   #seq = 0;
 
@@ -122,7 +133,7 @@ export class EarlierStates {
     this.#states = [...this.#states, state].slice(-STATES_KEPT);
   }
 
-  /** Runs the operations on earlier states, newest first. Returns the first results that differ from `truth`, or null. */
+  /** The results from the newest earlier state in which they differ from `truth`. */
   before(client: ClientId, operations: readonly string[], truth: readonly OperationResult[]): readonly OperationResult[] | null {
     for (const state of this.#states.slice(0, -1).reverse()) {
       const { results } = this.#model.run(state, { client, operations, seq: this.#seq });

@@ -1,27 +1,40 @@
-import { type Digest, type Effect, INTEGER_MAX, type Input, type SeqNum, type Signed, type View } from "@bft/core";
+import { type Digest, INTEGER_MAX, type Input, noOp, type SeqNum, type Signed, type View } from "@bft/core";
 import type { Batch, Claimed, NewView, PbftMessage, PrePrepare, Request, ViewChange, Vote } from "@bft/core/pbft";
 import { claimOf, makeBatch, readBatch } from "@bft/core/pbft";
-import { type Behaviour, Liar, type Lies } from "../../../byzantine/lie.js";
+import { type Behaviour, type Effects, Liar, type Lies } from "../../../byzantine/lie.js";
 import { orderFrom } from "../checkers/new-view.js";
 
 export type PbftBehaviour = Behaviour<PbftMessage>;
 export type PbftLies = Lies<(liar: PbftLiar) => PbftBehaviour>;
 export type PbftLie = PbftLies[string];
-export type PbftEffect = Effect<PbftMessage>;
+export type PbftEffects = Effects<PbftMessage>;
 export type PbftInput = Input<PbftMessage>;
 
 /** What to send instead of a message. Null tells the truth. */
 type Instead = PbftMessage | readonly PbftMessage[] | null;
+type ByKind = { readonly [K in PbftMessage["kind"]]?: (truth: Extract<PbftMessage, { kind: K }>) => Instead };
 
 export class PbftLiar extends Liar<PbftMessage> {
-  /** Replaces the liar's own messages to other replicas. Each kind of message has its own lie, or none. */
-  rewriting(
-    lies: { readonly [K in PbftMessage["kind"]]?: (truth: Extract<PbftMessage, { kind: K }>) => Instead },
-  ): PbftBehaviour {
+  get nullDigest(): Digest {
+    return noOp(this.ports).digest;
+  }
+
+  leads(view: number): boolean {
+    return view % this.config.replicas === this.config.self;
+  }
+
+  statusOfOther(input: PbftInput) {
+    if (input.kind !== "message" || input.signed.kind !== "status") return null;
+    const { via, signed } = input;
+    return via.role === "replica" && via.id !== this.config.self ? { ...signed.message, from: via.id } : null;
+  }
+
+  /** Replaces the liar's own messages to other replicas. */
+  rewriting(lies: ByKind): PbftBehaviour {
     return this.replacing(({ message, attachment }, to) => {
       const lie = (lies[message.kind] as ((truth: PbftMessage) => Instead) | undefined)?.(message) ?? null;
       if (lie === null) return null;
-      return this.send(to, ...[lie].flat().map((each) => this.sign(each, each.kind === message.kind ? attachment : null)));
+      return [lie].flat().flatMap((each) => this.tell(to, each, each.kind === message.kind ? attachment : null));
     });
   }
 
@@ -35,7 +48,7 @@ export class PbftLiar extends Liar<PbftMessage> {
     return claimOf(this.sign<PrePrepare>({ kind: "pre-prepare", view, seq, digest }));
   }
 
-  /** Returns a new-view with this V and the O that follows from V (§4.4). Ignores certificates beyond the window. */
+  /** A new-view with this V and the O that follows from V (§4.4). Ignores certificates beyond the window. */
   newViewOf(view: View, viewChanges: readonly Claimed<ViewChange>[]): NewView {
     const low = Math.max(0, ...viewChanges.map(({ message }) => message.stableSeq));
     const high = low + 2 * this.config.checkpointInterval;
@@ -47,7 +60,7 @@ export class PbftLiar extends Liar<PbftMessage> {
     return { kind: "new-view", view, viewChanges, prePrepares };
   }
 
-  /** Replaces the liar's view-change in V with a false one. Returns null if `falsify` does, or if V has no such view-change. */
+  /** Replaces the liar's own view-change in V. Null if V has none, or if `falsify` returns null. */
   withFalseViewChange({ view, viewChanges }: NewView, falsify: (truth: ViewChange) => ViewChange | null): NewView | null {
     const own = viewChanges.find(({ signerId }) => signerId === (this.config.self as number));
     const lie = own === undefined ? null : falsify(own.message);
@@ -70,7 +83,6 @@ export function otherDigest(digest: Digest): Digest {
   return `${digest.startsWith("f") ? "0" : "f"}${digest.slice(1)}` as Digest;
 }
 
-/** Returns null if the batch is missing or unreadable. */
 export function batchOf({ message, attachment }: Signed<PrePrepare>): Batch | null {
-  return attachment === null ? null : readBatch(attachment, message.digest);
+  return attachment && readBatch(attachment, message.digest);
 }

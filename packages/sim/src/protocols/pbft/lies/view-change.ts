@@ -1,7 +1,7 @@
 import { epochOf, type SeqNum, type View } from "@bft/core";
 import { type Claimed, claimOf, type NewView, type PrePrepare, type ViewChange } from "@bft/core/pbft";
 import { replicaIds } from "../../../byzantine/lie.js";
-import { LatestMap } from "../../../collections.js";
+import { LatestMap, range } from "../../../collections.js";
 import { misplacedVotes } from "./misplaced-votes.js";
 import { later, otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.js";
 
@@ -26,7 +26,7 @@ export const VIEW_CHANGE: PbftLies = {
         const { stableSeq, prepared } = truth;
         if (prepared.length === 0 && stableSeq === 0) return null;
         const fromZero = { ...truth, stableSeq: 0 as SeqNum, checkpoints: [] };
-        // P must fit into the window above the stable checkpoint. Otherwise, the message would be invalid.
+        // A valid P must fit into the window above the stable checkpoint.
         const inWindow = prepared.filter(({ prePrepare }) => prePrepare.message.seq <= window);
         const lies = [withoutPrepared(truth), { ...fromZero, prepared: inWindow }, withoutPrepared(fromZero)];
         return liar.random.pick(stableSeq === 0 ? lies.slice(0, 1) : lies);
@@ -36,7 +36,7 @@ export const VIEW_CHANGE: PbftLies = {
   "forge-certificates": {
     summary: "sends view-changes with forged certificates: its own signature under other replicas' names",
     holds: "the others check every signature in a certificate, refuse the view-change, and continue without it",
-    /** Claims that null requests were prepared (P), or reports a stable checkpoint that no replica took (C). See §4.4. */
+    /** Claims prepared null requests (P), or a stable checkpoint that no replica took (C, §4.4). */
     create: (liar) =>
       falsifying(liar, (truth) => {
         const { replicas } = liar.config;
@@ -44,7 +44,7 @@ export const VIEW_CHANGE: PbftLies = {
         if (liar.random.chance(0.5)) {
           const view = Math.max(0, truth.newView - 1) as View;
           const signerId = view % replicas;
-          const backups = Array.from({ length: quorum - 1 }, (_, index) => (signerId + 1 + index) % replicas);
+          const backups = range(quorum - 1).map((index) => (signerId + 1 + index) % replicas);
           const prepared = seqsIn(truth, 1).map((seq) =>
             certificate(liar, { ...liar.proposal(view, seq, liar.nullDigest), signerId }, backups),
           );
@@ -57,7 +57,7 @@ export const VIEW_CHANGE: PbftLies = {
   "duplicate-signer": {
     summary: "sends view-changes whose certificates repeat its own vote until they look like a quorum",
     holds: "a certificate needs distinct signers, so the others refuse the view-change and continue without it",
-    /** Claims that proposals are prepared (P), either its own or all that it received, or that the next checkpoint is stable (C). */
+    /** Claims prepared proposals (P), or that the next checkpoint is stable (C). */
     create: (liar) =>
       claimingPrepared(liar, (truth, own, proposals) => {
         const quorum = new Array<number>(liar.quorums.quorum).fill(liar.config.self);
@@ -70,7 +70,7 @@ export const VIEW_CHANGE: PbftLies = {
   "thin-certificates": {
     summary: "sends view-changes whose certificates have too few votes, so proposed batches look prepared",
     holds: "a certificate needs a quorum, so the others refuse the view-change and continue without it",
-    /** A certificate has only the liar's prepare, or no prepare at all if the pre-prepare is the liar's own (§4.4). */
+    /** The liar's own pre-prepare gets no prepare at all (§4.4). */
     create: (liar) =>
       claimingPrepared(liar, (truth, own, proposals) => {
         const [claimed, signers] = own.length > 0 ? [own, []] : [proposals, [liar.config.self]];
@@ -80,7 +80,7 @@ export const VIEW_CHANGE: PbftLies = {
   "huge-view": {
     summary: "asks again and again for a view with an enormous number, and never starts a view itself",
     holds: "a correct replica follows only f+1 others, and only to the smallest view that they ask for",
-    // This lie does the most harm if the liar is the primary of the last view, and that can be any replica.
+    // The best liar is the primary of the last view, which can be any replica.
     occasion: { seat: null },
     create(liar) {
       const huge = (view: View) => (liar.random.chance(0.5) ? lastOfEpoch(view) : liar.random.pick(ENORMOUS));
@@ -143,7 +143,7 @@ export const VIEW_CHANGE: PbftLies = {
       liar.replacing((signed, to) => {
         if (signed.kind !== "new-view") return null;
         const { viewChanges } = liar.withFalseViewChange(signed.message, withoutPrepared) ?? signed.message;
-        // Also reverse the order of V. This makes the two new-views different even if the liar's P was already empty.
+        // With V reversed, the two new-views differ even if the liar's P was already empty.
         const other = liar.sign(liar.newViewOf(signed.message.view, viewChanges.toReversed()));
         return liar.split(to, signed, liar.halves[1], other);
       }),
@@ -151,15 +151,15 @@ export const VIEW_CHANGE: PbftLies = {
   "new-view-forged": {
     summary: "as primary of a new view starts it alone, with copies of its own view-change in place of a quorum",
     holds: "a new-view needs the signed view-changes of a quorum, so the view begins only when they really ask",
-    /** V consists of copies of the liar's own view-change, under one name or under different ones. P can be empty (§4.4). */
+    /** The copies in V have one name or different names, and their P can be empty (§4.4). */
     create(liar) {
       const { random, config } = liar;
       return liar.rewriting({
         "view-change"(truth) {
-          if (truth.newView % config.replicas !== config.self) return null;
+          if (!liar.leads(truth.newView)) return null;
           const own = claimOf(liar.sign(random.chance(0.5) ? truth : withoutPrepared(truth)));
           const underOtherNames = random.chance(0.5);
-          const quorum = Array.from({ length: liar.quorums.quorum }, (_, i) =>
+          const quorum = range(liar.quorums.quorum).map((i) =>
             underOtherNames ? { ...own, signerId: (own.signerId + i) % config.replicas } : own,
           );
           return [truth, liar.newViewOf(truth.newView, quorum)];
@@ -172,25 +172,22 @@ export const VIEW_CHANGE: PbftLies = {
     holds: "f+1 replicas might not know what committed, so the others wait until a quorum has asked",
     /** Everything in V is genuine, and O follows from it. Only the size of V is wrong (§4.4). */
     create(liar) {
-      const { replicas, self } = liar.config;
       const { weakQuorum } = liar.quorums;
-      /** The latest view-change from each replica, including the liar, for a view in which the liar is the primary. */
+      /** Each replica's latest view-change for a view that the liar leads. */
       const viewChanges = new Map<number, Claimed<ViewChange>>();
-      /** The view that a replica most recently asked the liar to start, and the view that the liar most recently started. */
       let wanted: View | null = null;
       let begun: View | null = null;
 
       return (input, honest) => {
         for (const signed of liar.seen(input, honest)) {
-          if (signed.kind !== "view-change" || signed.signer.role !== "replica") continue;
-          if (signed.message.newView % replicas !== self) continue;
+          if (signed.kind !== "view-change" || signed.signer.role !== "replica" || !liar.leads(signed.message.newView)) continue;
           wanted = signed.message.newView;
           viewChanges.set(signed.signer.id, claimOf(signed));
         }
         const asked = [...viewChanges.values()].filter(({ message }) => message.newView === wanted);
         if (wanted === null || wanted === begun || asked.length < weakQuorum) return honest;
         begun = wanted;
-        return [...liar.send(liar.others, liar.sign(liar.newViewOf(wanted, asked.slice(0, weakQuorum)))), ...honest];
+        return [...liar.tell(liar.others, liar.newViewOf(wanted, asked.slice(0, weakQuorum))), ...honest];
       };
     },
   },
@@ -201,7 +198,7 @@ function withoutPrepared(truth: ViewChange): ViewChange {
   return { ...truth, prepared: [] };
 }
 
-/** Each time the liar broadcasts its status, it also broadcasts a view-change for another view. `other` chooses that view. */
+/** With each status, the liar broadcasts a view-change for the view that `other` chooses. */
 function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour {
   return (_input, honest) =>
     honest.flatMap((effect) => {
@@ -228,15 +225,15 @@ function falsifying(liar: PbftLiar, falsify: (truth: ViewChange, proposals: Prop
     "new-view": (truth) => liar.withFalseViewChange(truth, lieAbout),
   });
   return (input, honest) => {
-    if (input.kind === "message" && input.signed.kind === "pre-prepare")
-      received.set(input.signed.message.seq, claimOf(input.signed));
+    const proposal = liar.received(input, "pre-prepare");
+    if (proposal !== null) received.set(proposal.message.seq, claimOf(proposal));
     return replaceOwn(input, honest);
   };
 }
 
 /**
- * In half of the runs, the liar never starts the views in which it is the primary. Then no correct replica has certificates from those
- * views, so the liar's false certificates would win if they were accepted (§4.4, case 1 for O).
+ * In half of the runs, the liar never starts its views. Then no correct replica has certificates from those views,
+ * so the false certificates would win if they were accepted (§4.4, case 1 for O).
  */
 function claimingPrepared(liar: PbftLiar, claim: (truth: ViewChange, own: Proposals, received: Proposals) => ViewChange) {
   const lie = falsifying(liar, (truth, received) =>
@@ -249,33 +246,33 @@ function withoutNewViews(liar: PbftLiar, behaviour: PbftBehaviour): PbftBehaviou
   return (input, honest) => behaviour(input, honest).filter((effect) => liar.own(effect)?.kind !== "new-view");
 }
 
-/** Null requests that the liar could have proposed in the latest earlier view in which it was the primary, if there is one. */
+/** Null requests that the liar could have proposed in the latest earlier view that it led. */
 function ownProposals(liar: PbftLiar, truth: ViewChange): Proposals {
   const { self, replicas } = liar.config;
   const view = truth.newView - 1 - ((truth.newView - 1 - self + replicas) % replicas);
   return view < 0 ? [] : seqsIn(truth, 2).map((seq) => liar.proposal(view as View, seq, liar.nullDigest));
 }
 
-/** Returns the prepared sequence numbers. If there are none, returns the first `count` numbers after the stable checkpoint. */
+/** The prepared sequence numbers, or else the first `count` numbers after the stable checkpoint. */
 function seqsIn({ stableSeq, prepared }: ViewChange, count: number): readonly SeqNum[] {
   if (prepared.length > 0) return prepared.map(({ prePrepare }) => prePrepare.message.seq);
-  return Array.from({ length: count }, (_, index) => (stableSeq + 1 + index) as SeqNum);
+  return range(count).map((index) => (stableSeq + 1 + index) as SeqNum);
 }
 
-/** The prepares are copies of the liar's own prepare, one under the name of each signer. */
+/** Copies the liar's own prepare under the name of each signer. */
 function certificate(liar: PbftLiar, prePrepare: Claimed<PrePrepare>, signers: readonly number[]) {
   const own = claimOf(liar.sign({ ...prePrepare.message, kind: "prepare" }));
   return { prePrepare, prepares: signers.map((signerId) => ({ ...own, signerId })) };
 }
 
-/** Claims that the next checkpoint is stable. As proof, it copies the liar's own message, once under the name of each signer. */
+/** Claims that the next checkpoint is stable, with a copy of the liar's own vote under the name of each signer. */
 function withLaterCheckpoint(liar: PbftLiar, truth: ViewChange, signers: readonly number[]): ViewChange {
   const stableSeq = (truth.stableSeq + liar.config.checkpointInterval) as SeqNum;
   const own = claimOf(liar.sign({ kind: "checkpoint", seq: stableSeq, stateDigest: liar.nullDigest }));
   return { ...truth, stableSeq, checkpoints: signers.map((signerId) => ({ ...own, signerId })) };
 }
 
-/** A primary whose new-view has an O that does not follow from its V. `lie` returns null to tell the truth. */
+/** Sends an O that does not follow from V. `lie` returns null to tell the truth. */
 function withFalseOrder(liar: PbftLiar, lie: (truth: NewView) => NewView["prePrepares"] | null): PbftBehaviour {
   return liar.rewriting({
     "new-view"(truth) {

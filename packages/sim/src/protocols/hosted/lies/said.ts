@@ -1,0 +1,94 @@
+import type { Digest, Own, PackedCertificate, Ports, Protocol, ReplicaId } from "@bft/core";
+import { Batch, readBatch } from "@bft/core/pbft";
+import { isObject, mapFields, objectOf } from "../../../collections.js";
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+/** A message as the author of the protocol sees it, with batches and certificates as values. */
+export type Said = Readonly<{ name: string; fields: Fields }>;
+
+/** What to say to each replica instead of a message. Undefined stands for the truth. */
+export type Instead = (to: ReplicaId) => readonly Said[] | undefined;
+
+/** Null tells everybody the truth. */
+export type Deceit = (truth: Said, toAll: boolean) => Instead | null;
+
+export function say(...said: readonly Said[]): Instead {
+  return () => said;
+}
+
+export function sayTo(deceived: readonly ReplicaId[], ...said: readonly Said[]): Instead {
+  return (to) => (deceived.includes(to) ? said : undefined);
+}
+
+export class Certificate {
+  readonly proof: PackedCertificate;
+  /** The fields that all votes have in common. */
+  readonly common: Fields;
+  /** What the certificate is about, regardless of its signers. */
+  readonly topic: string;
+
+  constructor(proof: PackedCertificate, common: Fields) {
+    this.proof = proof;
+    this.common = common;
+    this.topic = `${proof.name} ${JSON.stringify(common)}`;
+  }
+}
+
+export const [BATCH, CERTIFICATE] = ["(batch)", "(certificate)"];
+
+export function read(own: Own, { plain, codec }: Protocol, ports: Ports): Said {
+  const batches = new Map<unknown, Batch | null>();
+  for (const bytes of own.batches) {
+    const digest = ports.hash(bytes);
+    batches.set(digest, readBatch(bytes, digest));
+  }
+  // The protocol doesn't declare the certificates of checkpoints. All their votes have the same payload.
+  const checkpointIn = ({ payloads: [payload] }: PackedCertificate): Fields => {
+    const vote = payload && codec.decode(payload);
+    return vote?.ok ? { ...vote.message } : {};
+  };
+  const parts = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(parts);
+    if (!isObject(value)) return value;
+    const { [BATCH]: digest, [CERTIFICATE]: index, ...rest } = value;
+    if (digest !== undefined) return batches.get(digest) ?? null;
+    const proof = own.certificates[Number(index)];
+    if (proof === undefined) return mapFields(value, parts);
+    return new Certificate(proof, proof.name in (plain?.certificates ?? {}) ? rest : checkpointIn(proof));
+  };
+  const { kind: _, ...fields } = plain?.read(own) ?? { kind: own.name };
+  return { name: own.name, fields: parts(fields) as Fields };
+}
+
+export function write({ name, fields }: Said, truth: Own): Own {
+  const batches = new Map<string, Uint8Array>();
+  const certificates: PackedCertificate[] = [];
+  const body = JSON.stringify(fields, (_, part: unknown) => {
+    if (part instanceof Batch) {
+      batches.set(part.digest, part.bytes);
+      return { [BATCH]: part.digest };
+    }
+    return part instanceof Certificate ? { [CERTIFICATE]: certificates.push(part.proof) - 1 } : part;
+  });
+  return { ...truth, name, body, batches: [...batches.values()], certificates };
+}
+
+export function isHash(value: unknown): value is Digest {
+  return typeof value === "string" && /^[0-9a-f]{64}$/.test(value);
+}
+
+export function batchOf({ fields: { batch } }: Said): Batch | null {
+  return batch instanceof Batch ? batch : null;
+}
+
+export function withFields({ name, fields }: Said, names: readonly string[], change: (name: string) => unknown): Said {
+  return { name, fields: { ...fields, ...objectOf(names, change) } };
+}
+
+export function fieldsWith({ fields }: Said, isWanted: (value: unknown, name: string) => boolean): readonly string[] {
+  return Object.keys(fields).filter((name) => isWanted(fields[name], name));
+}
+
+export const listsIn = (said: Said) => fieldsWith(said, Array.isArray);
+export const numbersIn = (said: Said) => fieldsWith(said, (value) => typeof value === "number");
