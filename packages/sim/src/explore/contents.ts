@@ -1,11 +1,12 @@
-import { type MessageBase, type Protocol, type Signed, toHex } from "@bft/core";
+import { type Claimed, type MessageBase, type Own, type PackedCertificate, type Protocol, type Signed, toHex } from "@bft/core";
+import { mapFields } from "../collections.js";
 
 /** PBFT's lists of signed votes. For correct code, it makes no difference which replicas of a quorum have signed them. */
 const PROOFS: ReadonlySet<string> = new Set(["prepares", "commits", "checkpoints", "viewChanges"]);
 
 /**
- * Returns a function that writes any value as text, so that equal contents have equal texts. Signatures and the encoded bytes do not count.
- * @param merges false if certificates with different signers are different
+ * The returned function writes any value as text, so that equal contents have equal texts. Signatures and encoded bytes don't count.
+ * @param merges false if the signers of a certificate count
  */
 export function contentsOf({ plain, codec }: Protocol, merges = true): (value: unknown) => string {
   const known = new WeakMap<object, string>();
@@ -22,12 +23,8 @@ export function contentsOf({ plain, codec }: Protocol, merges = true): (value: u
 
   function write(value: object): string {
     if (value instanceof Uint8Array) return toHex(value);
-    if (value instanceof Set) return `{${[...new Set([...value].map(textOf))].sort().join()}}`;
-    if (value instanceof Map)
-      return `{${[...value]
-        .map(([key, each]) => `${textOf(key)}=${textOf(each)}`)
-        .sort()
-        .join()}}`;
+    if (value instanceof Set) return unordered(new Set([...value].map(textOf)));
+    if (value instanceof Map) return unordered([...value].map(([key, each]) => `${textOf(key)}=${textOf(each)}`));
     if (Array.isArray(value)) return `[${value.map(textOf).join()}]`;
     if ("payload" in value && "message" in value) return `<${signerOf(value)} ${messageIn(value as Signed)}>`;
     if (merges && "votes" in value && Array.isArray(value.votes)) {
@@ -37,9 +34,9 @@ export function contentsOf({ plain, codec }: Protocol, merges = true): (value: u
     return "requests" in value && "digest" in value ? `batch ${value.digest}` : fields(value);
   }
 
-  /** With what the votes in its certificates say, because votes with the same topic can contain different proofs. */
+  /** Includes what the votes in the message's certificates say, because votes on the same topic can contain different proofs. */
   function messageIn({ message }: Signed): string {
-    const { certificates = [] } = message as { readonly certificates?: readonly { readonly payloads: readonly Uint8Array[] }[] };
+    const { certificates = [] } = message as Partial<Own>;
     const votes = certificates.map(({ payloads }) => textOf(new Set(payloads.map(voteIn))));
     return `${fields(plain?.read(message) ?? message)}${votes.length === 0 ? "" : ` with ${votes.join(" and ")}`}`;
   }
@@ -57,25 +54,24 @@ export function contentsOf({ plain, codec }: Protocol, merges = true): (value: u
   return textOf;
 }
 
+function unordered(texts: Iterable<string>): string {
+  return `{${[...texts].sort().join()}}`;
+}
+
 /** Messages, votes in certificates, and what a protocol has heard name their signers differently. */
 function signerOf(value: object): unknown {
   const { signer, signerId = signer?.id, from = signerId } = value as Partial<Signed> & { signerId?: number; from?: number };
   return from;
 }
 
-/** A signed message inside another one. */
-export type Vote = Pick<Signed, "message" | "payload" | "signature"> & { readonly signerId: number };
+export type Vote = Claimed<MessageBase>;
 
 /** The votes of a quorum, or with `isQuorum` false, a message that only its signer can sign, such as a pre-prepare. */
 export type Proof = { readonly votes: readonly Vote[]; readonly isQuorum: boolean };
 
-/** A certificate of a protocol that declares them. */
-interface Packed {
-  readonly payloads: readonly Uint8Array[];
-  readonly votes: readonly { readonly signer: number; readonly payload: number; readonly signature: Uint8Array }[];
-}
+type Packed = Pick<PackedCertificate, "payloads" | "votes">;
 
-/** Returns a copy of a message in which `change` has replaced the votes of each proof. It does not look into these votes. */
+/** Returns a copy of the message in which `change` has replaced the votes of each outermost proof. */
 export function withProofs({ codec }: Protocol, message: MessageBase, change: (proof: Proof) => readonly Vote[]): MessageBase {
   function copy(value: unknown, name = ""): unknown {
     if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
@@ -83,7 +79,7 @@ export function withProofs({ codec }: Protocol, message: MessageBase, change: (p
       return PROOFS.has(name) ? change({ votes: value, isQuorum: true }) : value.map((each) => copy(each));
     if ("signerId" in value) return change({ votes: [value as Vote], isQuorum: false })[0];
     if ("payloads" in value) return { ...value, ...packed(change({ votes: unpacked(value as Packed), isQuorum: true })) };
-    return Object.fromEntries(Object.entries(value).map(([field, part]) => [field, copy(part, field)]));
+    return mapFields({ ...value }, copy);
   }
 
   function unpacked({ payloads, votes }: Packed): readonly Vote[] {
@@ -111,8 +107,4 @@ export function proofsIn(protocol: Protocol, message: MessageBase): readonly Pro
     return proof.votes;
   });
   return proofs;
-}
-
-export function voteOf({ signer, message, payload, signature }: Signed): Vote {
-  return { signerId: signer.id, message, payload, signature };
 }

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../collections.js";
+import { getOrCreate, range } from "../collections.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Plan } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";
@@ -7,17 +7,16 @@ import { type Bound, Replicas } from "./replicas.js";
 import { type Counts, search } from "./search.js";
 import { findSteps } from "./steps.js";
 
-/** How far a search has come. The states are those with the latest number of views. */
+/** `states` and `depth` count only the search with the latest number of views. */
 export interface Progress extends Counts {
-  /** Everything within so many views has been tried. */
+  /** Everything within this many views has been tried. */
   views: number;
   replicaStates: number;
   liars: readonly (readonly number[])[];
 }
 
 /**
- * Searches everything that can happen to a cluster within one view, then within two, and so on up to the bound. Yields its progress now and
- * then. Returns the shortest run that breaks a rule with the fewest views, as a plan, or null if there is none.
+ * Tries everything that can happen within one view, then within two, and so on. Returns the first run that breaks a rule, or null.
  * @throws RangeError if states of the protocol cannot be compared
  */
 export function* explore(pins: Pins, bound: Bound): Generator<Readonly<Progress>, Plan | null> {
@@ -36,16 +35,13 @@ export function* explore(pins: Pins, bound: Bound): Generator<Readonly<Progress>
   return null;
 }
 
-/**
- * Returns who can lie: each choice of so many replicas, except that those that lead none of the views are alike. If the number of the view does not
- * determine its leader, each replica can be special.
- */
+/** Each choice of `liars` replicas. Replicas that lead none of the views are interchangeable, if a view's number determines its leader. */
 function choicesOfLiars({ protocol, replicas }: Plan, views: number, liars: number): readonly (readonly number[])[] {
   const { leaderOf } = simProtocolNamed(protocol).core;
-  const leaders = Array.from({ length: views }, (_, view) => leaderOf(view, replicas));
+  const leaders = range(views).map((view) => leaderOf(view, replicas));
   const choices = new Map<string, readonly number[]>();
   for (let bits = 0; bits < 2 ** replicas; bits++) {
-    const chosen = Array.from({ length: replicas }, (_, id) => id).filter((id) => (bits >> id) & 1);
+    const chosen = range(replicas).filter((id) => (bits >> id) & 1);
     const roles = chosen.map((id) => (leaders.includes(null) || leaders.includes(id) ? id : "follower"));
     if (chosen.length === liars) getOrCreate(choices, roles.join(), () => chosen);
   }

@@ -1,25 +1,25 @@
 import { getOrCreate } from "../collections.js";
-import { type Choices, Lies } from "./liar.js";
+import { type Choices, liesOf } from "./liar.js";
 import { isPublic, type Message, type Said } from "./messages.js";
 import type { Cause } from "./processes.js";
 import type { Replicas, State, Step } from "./replicas.js";
 
-/** What must have been said, as alternatives. Each needs some messages of correct replicas, as bits, and other conditions. */
+/** Holds if any of its `ways` does. A way needs some messages of correct replicas, as bits, and other conditions. */
 interface Condition {
   readonly id: number;
   readonly ways: readonly { readonly bits: bigint; readonly parts: readonly Condition[] }[];
-  /** All bits on which it depends. */
+  /** All bits on which the condition depends. */
   readonly bits: bigint;
 }
 
-/** A step, what it needs, and those of its messages that any step needs, as bits. */
+/** `says` has the bits of the messages that the step sends. */
 interface Move {
   readonly step: Step;
   readonly needs: Condition;
   readonly says: bigint;
 }
 
-/** States of one replica that have executed the same, and can say the same under the same conditions from now on. */
+/** Equivalent states of one replica: they have executed the same, and will send the same under the same conditions. */
 export interface Role {
   readonly id: number;
   /** The conditions of all later steps. */
@@ -33,10 +33,10 @@ export class Graph {
   readonly moves = new Map<State, readonly Move[]>();
   readonly roles = new Map<State, Role>();
   readonly #correct: readonly number[];
-  readonly #lies: Lies;
-  /** To whom correct replicas can send each message with these liars. */
+  readonly #lies: ReturnType<typeof liesOf>;
+  /** The possible receivers of each message of a correct replica, as bits. */
   readonly #sent = new Map<Message, number>();
-  /** A bit stands for a message that a replica can get. Only those that any step needs have one. */
+  /** Each message to a receiver gets a bit, if any step needs that message. */
   #bits = new Map<string, bigint>();
   #conditions = new Map<string, Condition>();
   #ofLies = new Map<Message, Condition>();
@@ -44,14 +44,14 @@ export class Graph {
 
   constructor(replicas: Replicas, correct: readonly number[]) {
     this.#correct = correct;
-    this.#lies = new Lies(replicas);
+    this.#lies = liesOf(replicas);
     this.unborn = replicas.unborn.filter(({ replica }) => correct.includes(replica));
     const moveOf = ([step, needs]: readonly [Step, Condition]): Move => ({ step, needs, says: this.#bitsOf(step.said) });
     for (const [state, steps] of this.#possibleSteps()) this.moves.set(state, steps.map(moveOf));
     this.#findRoles();
   }
 
-  /** Leaves out what needs a message that no correct replica can send with these liars. */
+  /** Leaves out steps that need a message that no correct replica can send with these liars. */
   #possibleSteps(): ReadonlyMap<State, readonly (readonly [Step, Condition])[]> {
     for (;;) {
       [this.#bits, this.#conditions, this.#ofLies] = [new Map(), new Map(), new Map()];
@@ -149,7 +149,7 @@ export class Graph {
     return { id, future: [...future], bits: union([...future]) };
   }
 
-  /** The messages that have not been said, but could still let a replica in this role do more. */
+  /** The messages that have not been sent, but could still let a replica in this role do more. */
   missing({ id, future, bits }: Role, said: bigint): bigint {
     return getOrCreate(this.#missing, `${id} ${(said & bits).toString(32)}`, () => {
       let wanted = 0n;
@@ -163,7 +163,7 @@ export class Graph {
     });
   }
 
-  /** Causes that lead to this step after these messages. */
+  /** Causes that lead to this step, and that are possible after the messages in `said`. */
   causesOf({ before, causes }: Step, said: bigint): readonly Cause[] {
     return causes.find((each) => this.#needsOf(each, before.replica).every((part) => holds(part, said))) as readonly Cause[];
   }

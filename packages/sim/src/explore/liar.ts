@@ -1,6 +1,7 @@
 import type { Signed } from "@bft/core";
+import { claimOf } from "@bft/core/pbft";
 import { getOrCreate } from "../collections.js";
-import { type Proof, type Vote, voteOf, withProofs } from "./contents.js";
+import { type Proof, type Vote, withProofs } from "./contents.js";
 import type { Message } from "./messages.js";
 import { signedBy } from "./processes.js";
 import type { Replicas } from "./replicas.js";
@@ -9,29 +10,18 @@ import type { Replicas } from "./replicas.js";
 export type Choices = readonly (readonly Message[])[];
 
 /**
- * A liar hears everything, and signs whatever any replica says in any run: so it votes for both sides, shows each replica another proposal, and hides
- * or shows old certificates. But it can't forge the votes of others. So it needs no state: a lie is possible once the votes in it have been signed.
+ * A liar hears everything, and signs whatever any replica says in any run. So it can vote for both sides, or show old certificates.
+ * It needs no state: a lie is possible once the other replicas have signed the votes in it.
  */
-export class Lies {
-  readonly #replicas: Replicas;
-  readonly #choices = new Map<Proof, Choices>();
+export function liesOf({ messages, protocol }: Replicas) {
+  const known = new Map<Proof, Choices>();
 
-  constructor(replicas: Replicas) {
-    this.#replicas = replicas;
-  }
-
-  /** For each form of this lie, the choices for each of its proofs. */
-  partsOf({ content }: Message): readonly (readonly Choices[])[] {
-    const forms = [...content.forms.values()].map(({ proofs }) => proofs.map((proof) => this.#choicesFor(proof)));
-    return content.isSent ? forms : [[]];
-  }
-
-  /** Other replicas can sign the votes of a quorum, if they would ever say the same. */
-  #choicesFor(proof: Proof): Choices {
-    return getOrCreate(this.#choices, proof, () => {
+  /** In a quorum, any replica that would ever sign the same vote can replace the original signer. */
+  function choicesFor(proof: Proof): Choices {
+    return getOrCreate(known, proof, () => {
       let choices: Choices = [[]];
       for (const vote of proof.votes) {
-        const { bySigner } = this.#replicas.messages.contentIn(vote);
+        const { bySigner } = messages.contentIn(vote);
         const alike = bySigner.filter(({ isHonest }, signer) => signer === vote.signerId || (proof.isQuorum && isHonest));
         const isNew = (chosen: readonly Message[], { signer }: Message) => chosen.every((each) => each.signer !== signer);
         choices = choices.flatMap((chosen) => alike.filter((each) => isNew(chosen, each)).map((each) => [...chosen, each]));
@@ -40,17 +30,22 @@ export class Lies {
     });
   }
 
-  /** Makes a lie from the votes that `real` returns, which are those of one run. Returns null if too few have been signed. */
-  made(lie: Message, real: (vote: Message) => Signed | null): Signed | null {
-    const { protocol } = this.#replicas;
-    if (!lie.content.isSent) return lie.signed;
-    for (const { signed, proofs } of lie.content.forms.values()) {
-      const chosen = proofs.map((proof) => this.#choicesFor(proof).find((votes) => votes.every((vote) => real(vote) !== null)));
-      if (chosen.includes(undefined)) continue;
-      const next = (): readonly Vote[] => (chosen.shift() ?? []).map((vote) => voteOf(real(vote) as Signed));
-      const message = withProofs(protocol, signed.message, next);
-      return signedBy(lie.signer, { ...signed, message, payload: protocol.codec.encode(message) });
-    }
-    return null;
-  }
+  return {
+    /** For each form of this lie, the choices for each of its proofs. */
+    partsOf({ content }: Message): readonly (readonly Choices[])[] {
+      return content.isSent ? [...content.forms.values()].map(({ proofs }) => proofs.map(choicesFor)) : [[]];
+    },
+    /** Builds a lie from the votes of one run, which `real` returns. Null if too few votes have been signed. */
+    made(lie: Message, real: (vote: Message) => Signed | null): Signed | null {
+      if (!lie.content.isSent) return lie.signed;
+      for (const { signed, proofs } of lie.content.forms.values()) {
+        const chosen = proofs.map((proof) => choicesFor(proof).find((votes) => votes.every((vote) => real(vote) !== null)));
+        if (chosen.includes(undefined)) continue;
+        const next = (): readonly Vote[] => (chosen.shift() ?? []).map((vote) => claimOf(real(vote) as Signed));
+        const message = withProofs(protocol, signed.message, next);
+        return signedBy(lie.signer, { ...signed, message, payload: protocol.codec.encode(message) });
+      }
+      return null;
+    },
+  };
 }

@@ -1,32 +1,27 @@
 import type { Signed } from "@bft/core";
+import { claimOf } from "@bft/core/pbft";
 import { getOrCreate } from "../collections.js";
-import { contentsOf, type Proof, proofsIn, type Vote, voteOf } from "./contents.js";
-import { arrivalOf, type Cause, type Processes, signedBy, type Words } from "./processes.js";
+import { contentsOf, type Proof, proofsIn, type Vote } from "./contents.js";
+import { type Arrival, arrivalOf, type Processes, signedBy, type Topic, type Words } from "./processes.js";
 
 /** All messages with the same content from the same signer count as one. */
-export interface Message extends Cause {
+export interface Message extends Arrival, Topic {
   readonly id: number;
-  readonly signed: Signed;
   readonly signer: number;
-  readonly view: number;
-  readonly isProposal: boolean;
-  /** Votes with the same topic can cause something together. */
-  readonly topic: string;
   readonly content: Content;
-  /** Whether its signer signs it in some run without lying. */
+  /** True if the signer signs this message in some run without lying. */
   isHonest: boolean;
-  /** The replicas to which it then sends it, as bits. The others can get it only as a lie. */
+  /** The replicas that get the message from an honest signer, as bits. The others can get it only as a lie. */
   receivers: number;
 }
 
 /** What a message says, whoever signs it. */
 export interface Content {
   readonly bySigner: readonly Message[];
-  /** Real messages with this content: one for each way to prove it with votes that say something else. */
+  /** A real message with this content for each different way to prove it. */
   readonly forms: Map<string, { readonly signed: Signed; readonly proofs: readonly Proof[] }>;
-  /** False if it appears only inside other messages. */
+  /** False if the content appears only inside other messages. */
   isSent: boolean;
-  /** True if any replica sends it to a single other one, not to all. */
   isSentToOne: boolean;
 }
 
@@ -61,8 +56,8 @@ export class Messages {
     });
   }
 
-  /** Notes that a correct replica sends this. Returns the message, and those inside it that this replica has signed. */
-  say({ signed, receivers }: Pick<Words, "signed" | "receivers">): readonly Said[] {
+  /** Notes what a correct replica sends. Returns the message, and the messages inside it that the same replica has signed. */
+  say({ signed, receivers }: Words): readonly Said[] {
     const { id } = signed.signer;
     const proofs = proofsIn(this.#processes.protocol, signed.message);
     const content = this.contentIn(signed, signed.attachment);
@@ -74,7 +69,7 @@ export class Messages {
     content.isSent = true;
     content.isSentToOne ||= receivers > 0;
     // Certificates contain a proposal without its attachment.
-    const inside = [...(signed.attachment === null ? [] : [voteOf(signed)]), ...proofs.flatMap(({ votes }) => votes)];
+    const inside = [...(signed.attachment === null ? [] : [claimOf(signed)]), ...proofs.flatMap(({ votes }) => votes)];
     const own = inside.filter(({ signerId }) => signerId === id).map((vote) => this.contentIn(vote).bySigner[id] as Message);
     for (const each of [message, ...own]) each.isHonest = true;
     const hidden = own.filter((each) => !isPublic(each.content));
@@ -82,7 +77,7 @@ export class Messages {
   }
 }
 
-/** Whether replicas always send this to all others. */
+/** True if replicas always send this content to all others. */
 export function isPublic({ isSent, isSentToOne }: Content): boolean {
   return isSent && !isSentToOne;
 }

@@ -1,15 +1,5 @@
-import {
-  type Effect,
-  type Happening,
-  type Input,
-  type Machine,
-  type MessageBase,
-  NOTHING_SAVED,
-  type ReplicaId,
-  replicaPrincipal,
-  type SessionId,
-  type Signed,
-} from "@bft/core";
+import type { Effect, Happening, Input, Machine, MessageBase, ReplicaId, SessionId, Signed } from "@bft/core";
+import { NOTHING_SAVED, replicaPrincipal } from "@bft/core";
 import { getOrCreate } from "../collections.js";
 import type { Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";
@@ -23,12 +13,13 @@ export interface Cause {
   readonly input: Input<MessageBase>;
 }
 
-/** What a replica can hear. */
-export interface Words extends Cause {
-  readonly signed: Signed;
-  /** The replicas that can get it, as bits. */
-  readonly receivers: number;
-}
+export type Arrival = Cause & { readonly signed: Signed };
+
+/** A message, and the replicas that can get it, as bits. */
+export type Words = Readonly<{ signed: Signed; receivers: number }>;
+
+/** Proposals and votes with the same `topic` can cause something together. */
+export type Topic = Readonly<{ view: number; isProposal: boolean; topic: string }>;
 
 /** The process of a replica, with its disk. */
 export interface Live {
@@ -41,7 +32,7 @@ export type Effects = readonly (Effect<MessageBase> | { readonly kind: "broke"; 
 
 export const [START, RESTART] = ["start", "restart"].map((name): Cause => ({ name, input: { kind: "start" } })) as [Cause, Cause];
 
-/** Messages that only repeat or confirm what others say. Nobody needs them if messages can arrive at any time. */
+/** These messages only repeat or confirm other ones. No replica needs them if messages can arrive at any time. */
 const BACKGROUND: ReadonlySet<string> = new Set(["status", "request", "checkpoint", "reply", "last-session"]);
 
 /** Runs single replicas without a network or a clock. */
@@ -63,16 +54,20 @@ export class Processes {
     return getOrCreate(this.#timers, timer, () => ({ name: `timer ${timer}`, input: { kind: "timer-fired", timer } }));
   }
 
-  start(replica: number, records: readonly Uint8Array[] = []): Live {
+  partsOf(replica: number) {
     const { replicas, faults } = this.plan;
     const self = replica as ReplicaId;
     const config = { ...settingsOf(this.plan, self), replicas, faults };
+    return { config, ports: simPorts(replicaPrincipal(self)), service: serviceOf(this.plan) };
+  }
+
+  start(replica: number, records: readonly Uint8Array[] = []): Live {
+    const { config, ports, service } = this.partsOf(replica);
     const saved = { ...NOTHING_SAVED, records: [...records], session: 1 as SessionId };
-    const machine = this.protocol.replica(config, simPorts(replicaPrincipal(self)), serviceOf(this.plan), saved);
+    const machine = this.protocol.replica(config, ports, service, saved);
     return { machine, records: [...records], timers: new Set() };
   }
 
-  /** Runs the real code. */
   run({ machine, records, timers }: Live, { input }: Cause): Effects {
     try {
       if (input.kind === "timer-fired") timers.delete(input.timer);
@@ -87,27 +82,23 @@ export class Processes {
     }
   }
 
-  /** The replica's own message in an effect, and who can get it, as bits. Null if there is none, or if others can do without it. */
-  saidIn(replica: number, effect: Effects[number]): Pick<Words, "signed" | "receivers"> | null {
+  /** The replica's own message in an effect, unless the other replicas can do without it. */
+  saidIn(replica: number, effect: Effects[number]): Words | null {
     if (effect.kind !== "send" && effect.kind !== "broadcast") return null;
     const { signed } = effect;
     if (!isFrom(replica, signed) || BACKGROUND.has(signed.kind)) return null;
     return { signed, receivers: effect.kind === "send" ? 1 << effect.to : ~(1 << replica) };
   }
 
-  /** Proposals and votes with the same topic can cause something together. */
-  topicOf(signed: Signed): { readonly view: number; readonly isProposal: boolean; readonly topic: string } {
+  topicOf(signed: Signed): Topic {
     const { kind, seq, view } = this.fieldsOf(signed);
     const statement = this.protocol.telling.statementOf(signed.message, { to: 0, replicas: this.plan.replicas }).kind;
     const isProposal = statement === "pre-prepare" || statement === "accept";
-    return {
-      view: Number(view),
-      isProposal,
-      topic: `${seq === undefined ? "" : `${view} ${seq}`}${isProposal ? "" : ` ${kind}`}`,
-    };
+    const slot = seq === undefined ? "" : `${view} ${seq}`;
+    return { view: Number(view), isProposal, topic: isProposal ? slot : `${slot} ${kind}` };
   }
 
-  /** The fields of a message, with the names `view` and `seq` for what the protocol calls differently. `view` can be the next one. */
+  /** Adds `view` and `seq`, whatever the protocol calls them. In a view-change, `view` is the new view. */
   fieldsOf({ message }: Signed): Readonly<Record<string, unknown>> {
     const { plain, words } = this.protocol;
     const fields = (plain?.read(message) ?? message) as unknown as Readonly<Record<string, unknown>>;
@@ -125,7 +116,7 @@ export class Processes {
     return [{ kind: "started", replica, view: 0, lastExecuted: 0, lowWaterMark: 0, abstaining: false }, ...events];
   }
 
-  /** The event in which a liar of this plan sends this message. No event if the cause is anything else. */
+  /** If the cause is a liar's message, returns the event in which the liar sends it. */
   lieIn({ liars, replicas }: Plan, receiver: number, { input }: Cause): readonly Happening[] {
     if (input.kind !== "message" || !liars.some(({ replica }) => isFrom(replica, input.signed))) return [];
     const { signed } = input;
@@ -144,6 +135,6 @@ export function signedBy(liar: number, signed: Omit<Signed, "signer" | "signatur
   return { ...signed, signer, signature: simPorts(signer).sign(signed.payload) };
 }
 
-export function arrivalOf(signed: Signed): Omit<Words, "receivers"> {
+export function arrivalOf(signed: Signed): Arrival {
   return { name: signed.kind, input: { kind: "message", signed, via: signed.signer } as Cause["input"], signed };
 }

@@ -1,15 +1,15 @@
 import type { Happening } from "@bft/core";
 import { sha256 } from "#sha256";
-import { getOrCreate } from "../collections.js";
+import { getOrCreate, range } from "../collections.js";
 import type { Plan } from "../plan/plan.js";
 import { type Message, Messages, type Said } from "./messages.js";
 import { requestsIn } from "./plan.js";
-import { arrivalOf, type Cause, type Effects, type Live, Processes, RESTART, START, type Words } from "./processes.js";
+import { type Arrival, arrivalOf, type Cause, type Effects, type Live, Processes, RESTART, START } from "./processes.js";
 
 export interface Bound {
   readonly views: number;
   readonly liars: number;
-  /** Timers fire only in so many views, from the first one on. */
+  /** Timers fire only in this many views, counted from the first one. */
   readonly timeouts: number;
 }
 
@@ -24,22 +24,21 @@ export interface State {
   readonly steps: Map<string, Step>;
 }
 
-/** A replica starts, gets the requests in this order, and then some causes. It restarts until that changes nothing any more. */
+/** A replica starts, gets the requests in this order, and then some causes. Then it restarts until a restart changes nothing. */
 export interface Step {
   readonly before: State;
   readonly after: State;
   readonly requests: readonly Cause[];
-  /** Each of these sequences leads to this step. Only its last cause has a visible effect. */
+  /** Each of these sequences leads to this step. Only the last cause of a sequence has a visible effect. */
   readonly causes: (readonly Cause[])[];
   readonly restarts: number;
   readonly said: readonly Said[];
   readonly events: readonly Happening[];
 }
 
-/** `timers` are those that the inputs have started. It is null if the inputs have a visible effect, or if the replica drops one. */
+/** `timers` has the timers that the inputs started. It is null if the inputs have a visible effect, or if the replica drops one. */
 export type Outcome = { readonly steps: readonly Step[]; readonly timers: readonly string[] | null };
 
-/** Causes and their effects, in order. */
 type History = (readonly [Cause, Effects])[];
 
 const RESTARTS_MAX = 20;
@@ -52,16 +51,15 @@ export class Replicas extends Processes {
   readonly states: State[] = [];
   /** For each replica, its state before the first start. */
   readonly unborn: readonly State[];
-  readonly requests: readonly Omit<Words, "receivers">[];
+  readonly requests: readonly Arrival[];
   readonly firstView: number;
   readonly #byMemory = new Map<string, State>();
   readonly #byEffects = new Map<string, Step | null>();
   readonly #refused = new Map<string, boolean>();
   #twins = 0;
-  /** True if the protocol needs later numbers to decide the first one, as HotStuff does. Then each view can have its own. */
+  /** True if the protocol needs later numbers to decide the first one, as HotStuff does. Then the bound allows one number per view. */
   #isChained = false;
 
-  /** @throws RangeError if states of the protocol cannot be compared */
   constructor(plan: Plan, bound: Bound) {
     super(plan);
     this.bound = bound;
@@ -74,7 +72,7 @@ export class Replicas extends Processes {
       );
     this.requests = requestsIn(plan).map(arrivalOf);
     const empty = { view: this.firstView, executed: "", broke: null, records: [] };
-    this.unborn = Array.from({ length: plan.replicas }, (_, replica) => this.#state(`${replica}`, { ...empty, replica }));
+    this.unborn = range(plan.replicas).map((replica) => this.#state(`${replica}`, { ...empty, replica }));
     for (const state of this.unborn)
       for (const requests of [this.requests, this.requests.toReversed()]) {
         const live = this.start(state.replica);
@@ -105,14 +103,14 @@ export class Replicas extends Processes {
     return effects.some((effect) => lasts(effect) || this.saidIn(replica, effect) !== null);
   }
 
-  /** Whether the protocol's `accepts` refuses this lie. That does not depend on the state. */
+  /** Whether the protocol's `accepts` refuses this lie. The answer is the same in every state. */
   isRefused(state: State, lie: Message): boolean {
     return getOrCreate(this.#refused, `${state.replica} ${lie.id}`, () =>
       this.run(this.awake(state), lie).some((effect) => effect.kind === "dropped" && effect.reason === "refused"),
     );
   }
 
-  /** Gives a replica these inputs. If they have a visible effect, that becomes a step, unless it leads beyond the bound. */
+  /** If these inputs have a visible effect within the bound, they become a step. */
   attempt(before: State, causes: readonly Cause[], requests: readonly Cause[] = this.requests): Outcome {
     const live = this.awake(before, requests);
     live.timers.clear();
@@ -121,7 +119,7 @@ export class Replicas extends Processes {
     if (this.#twins++ < TWINS_MAX) this.#compareTwin(before, requests, causes, effects);
     if (!this.isVisible(before.replica, effects))
       return { steps: [], timers: effects.some(({ kind }) => kind === "dropped") ? null : [...live.timers] };
-    // Many inputs have the same effects, and then the restart need not be repeated.
+    // Many inputs have the same effects, so the restarts need to run only once.
     const name = `${before.id} ${requests === this.requests} ${effects.flatMap(nameOf)}`;
     const step = getOrCreate(this.#byEffects, name, () => this.#stepAfter(before, requests, live, history));
     // The order of the requests matters only for what a leader proposes.
@@ -130,21 +128,19 @@ export class Replicas extends Processes {
     return { steps: step === null ? [] : [...new Set([step, ...others])], timers: null };
   }
 
-  /** @throws RangeError if a replica acts differently when messages arrive twice, because then it remembers more than the search can see */
+  /** @throws RangeError if messages that arrive twice make a difference. The replica then remembers more than the search can see. */
   #compareTwin(before: State, requests: readonly Cause[], causes: readonly Cause[], effects: Effects): void {
     const twice = (all: readonly Cause[]) => all.flatMap((each) => ("signed" in each ? [each, each] : each));
     const twin = effectsIn(this.#history(this.awake(before, twice(requests)), twice(causes)));
     const shown = (each: Effects[number]) => (each.kind === "executed" ? each.digest : (this.saidIn(before.replica, each) ?? []));
-    if (
-      this.messages.contentOf(new Set(twin.flatMap<unknown>(shown))) !==
-      this.messages.contentOf(new Set(effects.flatMap<unknown>(shown)))
-    )
+    const textOf = (all: Effects) => this.messages.contentOf(new Set(all.flatMap<unknown>(shown)));
+    if (textOf(twin) !== textOf(effects))
       throw new RangeError(
         `the states of ${this.plan.protocol} cannot be compared: replicas act differently when messages arrive twice, so they keep something outside of remember()`,
       );
   }
 
-  /** What a replica says within the bound. Null if it says only other things. */
+  /** What a replica says within the bound. Null if all of its messages are beyond the bound. */
   #saidBy({ replica, executed }: Pick<State, "replica" | "executed">, effects: Effects): readonly Said[] | null {
     const words = effects.flatMap((effect) => this.saidIn(replica, effect) ?? []);
     const said = words.flatMap((each) => {
@@ -157,7 +153,7 @@ export class Replicas extends Processes {
     return words.length > 0 && said.length === 0 ? null : said;
   }
 
-  /** Restarts a replica until that changes nothing any more. Returns null if it has left the bound, and executed nothing. */
+  /** Restarts the replica until a restart changes nothing. Null if the replica has left the bound without executing anything. */
   #stepAfter(before: State, requests: readonly Cause[], ended: Live, history: History): Step | null {
     const { replica } = before;
     const brokeIn = (effects: Effects) => effects.find((each) => each.kind === "broke")?.error ?? null;

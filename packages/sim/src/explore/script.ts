@@ -1,20 +1,17 @@
 import type { Signed } from "@bft/core";
 import type { Action, Plan } from "../plan/plan.js";
-import { World } from "../world/world.js";
 import { proofsIn } from "./contents.js";
-import { Lies } from "./liar.js";
+import { liesOf } from "./liar.js";
 import type { Message } from "./messages.js";
-import { extend, withScript } from "./plan.js";
+import { begun, extend, withScript } from "./plan.js";
 import { arrivalOf, type Cause, RESTART, signedBy } from "./processes.js";
 import type { Replicas, Step } from "./replicas.js";
 
-/** A step, and the causes that lead to it in one run. */
 export type Taken = { readonly step: Step; readonly causes: readonly Cause[] };
 
 /**
- * Returns the plan with a script that repeats a run of the search. The search does not distinguish certificates by their signers. So the
- * script uses the messages that the replicas really send in this run, and the liars build theirs from those. Returns null if that is impossible.
- * @param hasRestarts false if no replica restarts. Most runs are possible without that, too.
+ * Returns a plan that repeats a run of the search, or null if that is impossible. The search ignores who signed a certificate.
+ * So the script uses the messages that the replicas really send in this run, and the liars build their messages from those.
  */
 export function scripted(plan: Plan, replicas: Replicas, run: readonly Taken[], hasRestarts: boolean): Plan | null {
   const { messages, protocol } = replicas;
@@ -26,14 +23,12 @@ export function scripted(plan: Plan, replicas: Replicas, run: readonly Taken[], 
       if (!sent.has(messages.contentOf(inside))) sent.set(messages.contentOf(inside), inside);
     }
   };
-  const lies = new Lies(replicas);
+  const lies = liesOf(replicas);
   const real = (message: Message): Signed | null =>
     plan.heal.core.includes(message.signer) ? (sent.get(messages.contentOf(message.signed)) ?? null) : lies.made(message, real);
 
-  const world = new World(plan, () => {}, false, onSent);
+  const world = begun(plan, onSent);
   const script: Action[] = [...plan.actions];
-  world.begin();
-  for (const action of script) world.carryOut(action);
   for (const { step, causes } of run)
     for (const cause of hasRestarts ? withRestarts(step, causes) : withoutRestarts(step, causes, run)) {
       const signed = "content" in cause ? real(cause as Message) : undefined;

@@ -23,15 +23,15 @@ export interface Cluster {
   readonly from: { readonly cluster: Cluster; readonly step: Step } | null;
 }
 
-/** After each sampled state, the next one is so many times as far from the beginning. */
+/** Each sampled state is this many times as far from the beginning as the previous one. */
 const SAMPLED_EVERY = 1.5;
-/** A checker can find fault with the signers of a certificate, which the search does not keep apart. After so many false alarms, a finding is ignored. */
+/** The search ignores who signed a certificate, so checkers can raise false alarms. After this many, a finding is ignored. */
 const REFUTATIONS_MAX = 5;
 
-/** Combines the steps of single replicas into runs of the cluster, the shortest first. Returns the first one that breaks a rule, or null. */
+/** Combines the steps of single replicas into runs of the cluster, shortest first. Returns a run that breaks a rule, or null. */
 export function* search<C extends Counts>(plan: Plan, replicas: Replicas, counts: C): Generator<C, Plan | null> {
   const graph = new Graph(replicas, plan.heal.core);
-  const judge = new Judge(plan, replicas, graph);
+  const judge = judgeOf(plan, replicas, graph);
   let [count, nextSample] = [0, 1];
   let found: Plan | null = null;
   for (const { cluster, depth, isNew } of clustersOf(graph)) {
@@ -54,65 +54,57 @@ export function* search<C extends Counts>(plan: Plan, replicas: Replicas, counts
   return found;
 }
 
-/** The ordinary simulator has the last word, because the search merges messages that differ only in the signers of their certificates. */
-class Judge {
-  readonly #plan: Plan;
-  readonly #replicas: Replicas;
-  readonly #graph: Graph;
-  readonly #checked = new Set<Step | undefined>();
-  readonly #refutations = new Map<string, number>();
+/** The ordinary simulator has the last word, because the search ignores who signed a certificate. */
+function judgeOf(plan: Plan, replicas: Replicas, graph: Graph) {
+  const checkedSteps = new Set<Step | undefined>();
+  const refutations = new Map<string, number>();
+  return { confirmed, continued, checked };
 
-  constructor(plan: Plan, replicas: Replicas, graph: Graph) {
-    this.#plan = plan;
-    this.#replicas = replicas;
-    this.#graph = graph;
+  /** The run to this state, if it breaks a rule in the simulator. A run without restarts is preferred. */
+  function confirmed(cluster: Cluster): Plan | null {
+    return failing(cluster, false) ?? failing(cluster, true);
   }
 
-  /** The run to this state, if it breaks a rule in the simulator: without restarts if that is enough. */
-  confirmed(cluster: Cluster): Plan | null {
-    return this.#failing(cluster, false) ?? this.#failing(cluster, true);
-  }
-
-  /** After the run to this state, the simulator continues without faults. Returns the run if the cluster then does not answer its clients. */
-  continued(cluster: Cluster): Plan | null {
-    return this.#failing(cluster, true) && this.confirmed(cluster);
+  /** The run to this state, if the cluster then leaves clients unanswered, even without further faults. */
+  function continued(cluster: Cluster): Plan | null {
+    return failing(cluster, true) && confirmed(cluster);
   }
 
   /** All checkers see one run to each step of a replica. */
-  checked(cluster: Cluster, counts: Counts): Plan | null {
-    if (this.#checked.has(cluster.from?.step)) return null;
-    this.#checked.add(cluster.from?.step);
-    const run = runTo(this.#graph, cluster);
-    const checks = new Checks(factsOf(this.#plan));
-    for (const event of this.#eventsIn(run)) {
+  function checked(cluster: Cluster, counts: Counts): Plan | null {
+    if (checkedSteps.has(cluster.from?.step)) return null;
+    checkedSteps.add(cluster.from?.step);
+    const run = runTo(graph, cluster);
+    const checks = new Checks(factsOf(plan));
+    for (const event of eventsIn(run)) {
       // The same finding can have other numbers and digests.
       const finding = checks.observe({ at: 0, ...event })?.what.replaceAll(/\w*\d\w*/g, "");
-      if (finding === undefined || this.#refutations.get(finding) === REFUTATIONS_MAX) continue;
-      const found = this.confirmed(cluster);
-      if (found === null && scripted(this.#plan, this.#replicas, run, true) === null) counts.unconfirmed += 1;
-      else this.#refutations.set(finding, (this.#refutations.get(finding) ?? 0) + 1);
+      if (finding === undefined || refutations.get(finding) === REFUTATIONS_MAX) continue;
+      const found = confirmed(cluster);
+      if (found === null && scripted(plan, replicas, run, true) === null) counts.unconfirmed += 1;
+      else refutations.set(finding, (refutations.get(finding) ?? 0) + 1);
       return found;
     }
     return null;
   }
 
-  *#eventsIn(run: readonly Taken[]): Iterable<Happening> {
-    for (const { signed } of this.#replicas.requests) yield { ...signed.message, kind: "invoked" } as never;
+  function* eventsIn(run: readonly Taken[]): Iterable<Happening> {
+    for (const { signed } of replicas.requests) yield { ...signed.message, kind: "invoked" } as never;
     for (const { step, causes } of run) {
-      for (const cause of causes) yield* this.#replicas.lieIn(this.#plan, step.before.replica, cause);
+      for (const cause of causes) yield* replicas.lieIn(plan, step.before.replica, cause);
       yield* step.events;
     }
   }
 
-  #failing(cluster: Cluster, hasRestarts: boolean): Plan | null {
-    const script = scripted(this.#plan, this.#replicas, runTo(this.#graph, cluster), hasRestarts);
+  function failing(cluster: Cluster, hasRestarts: boolean): Plan | null {
+    const script = scripted(plan, replicas, runTo(graph, cluster), hasRestarts);
     return script === null || simulate(script).violation === null ? null : script;
   }
 }
 
 /**
- * Yields the result of each possible step, breadth first. It is new unless an earlier state can do everything that it can: the replicas had the
- * same roles there, and all messages that were missing there are missing here, too.
+ * Yields the result of each possible step, breadth first. A result is not new if an earlier one allows all the same steps:
+ * the replicas had the same roles, and each message that was missing then is still missing.
  */
 export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: number; isNew: boolean }> {
   const { unborn } = graph;
@@ -133,11 +125,8 @@ export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: 
         if (depth <= 0 && place !== depth + unborn.length - 1) continue;
         for (const { step, needs, says } of graph.moves.get(state) ?? []) {
           if (!holds(needs, before.said)) continue;
-          const cluster = {
-            states: before.states.with(place, step.after),
-            said: before.said | says,
-            from: { cluster: before, step },
-          };
+          const from = { cluster: before, step };
+          const cluster = { states: before.states.with(place, step.after), said: before.said | says, from };
           const isNew = add(cluster);
           if (isNew) next.push(cluster);
           if (depth >= 0) yield { cluster, depth, isNew };
@@ -148,9 +137,8 @@ export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: 
 }
 
 export function runTo(graph: Graph, { from }: Cluster): readonly Taken[] {
-  return from === null
-    ? []
-    : [...runTo(graph, from.cluster), { step: from.step, causes: graph.causesOf(from.step, from.cluster.said) }];
+  if (from === null) return [];
+  return [...runTo(graph, from.cluster), { step: from.step, causes: graph.causesOf(from.step, from.cluster.said) }];
 }
 
 /** Two replicas have executed different batches, or one has stopped because of a bug. */

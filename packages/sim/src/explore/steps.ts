@@ -1,94 +1,87 @@
+import { groupBy } from "@bft/core";
 import { getOrCreate } from "../collections.js";
 import type { Content, Message } from "./messages.js";
 import type { Cause } from "./processes.js";
 import type { Outcome, Replicas, State } from "./replicas.js";
 
 /**
- * Finds all states and steps of each replica on its own, as if each message that any replica says in any run were always there. Many of them are
- * impossible in a cluster, but only this part runs the real code, and it does so once for each step. Yields after each state.
+ * Finds all states and steps of each replica on its own, as if every message of every run were always available.
+ * Many of these steps are impossible in a cluster, but this way the real code runs only once for each step.
  */
 export function* findSteps(replicas: Replicas): Generator<void> {
-  const tried = new Map<State, Attempts>();
+  const updates = new Map<State, () => void>();
   for (let known = -1; known < replicas.messages.changes; ) {
     known = replicas.messages.changes;
     // The loop also visits the states that it adds.
     for (const state of replicas.states) {
-      if (state.broke === null && !replicas.unborn.includes(state))
-        getOrCreate(tried, state, () => new Attempts(replicas, state)).update();
+      if (state.broke === null && !replicas.unborn.includes(state)) {
+        const update = getOrCreate(updates, state, () => attemptsIn(replicas, state));
+        update();
+      }
       yield;
     }
   }
 }
 
-/** What has been tried with one state. */
-class Attempts {
-  readonly #replicas: Replicas;
-  readonly #state: State;
+/** Each call of the returned function tries what new messages have made possible in this state. */
+function attemptsIn(replicas: Replicas, state: State): () => void {
   /** For each sequence of messages, the timers that it starts. Null if no more messages can follow. */
-  readonly #timers = new Map<string, readonly string[] | null>();
+  const timersAfter = new Map<string, readonly string[] | null>();
   /** The results of the real code. Sequences that differ only in their signers can share one. */
-  readonly #outcomes = new Map<string, Outcome>();
+  const outcomes = new Map<string, Outcome>();
   /** For each topic, how many messages there were when it was last tried. */
-  readonly #tried = new Map<string, number>();
-  /** After these messages, the replica asks for something and saves nothing. It reads an answer only while it still knows them. */
-  readonly #questions: (readonly Message[])[] = [];
-  readonly #hasTimers: boolean;
+  const tried = new Map<string, number>();
+  /** After these messages, the replica asks for something but saves nothing. So an answer counts only right after them. */
+  const questions: (readonly Message[])[] = [];
+  const hasTimers = state.view < replicas.firstView + replicas.bound.timeouts;
+  if (hasTimers) for (const timer of replicas.awake(state).timers) outcomeOf([], timer);
+  return update;
 
-  constructor(replicas: Replicas, state: State) {
-    this.#replicas = replicas;
-    this.#state = state;
-    this.#hasTimers = state.view < replicas.firstView + replicas.bound.timeouts;
-    if (this.#hasTimers) for (const timer of replicas.awake(state).timers) this.#outcomeOf([], timer);
-  }
-
-  /** Tries what has become possible with new messages. */
-  update(): void {
-    const readable = this.#readableAfter([]);
-    const proposals = readable.filter((message) => message.isProposal && this.#attempt([message]));
-    const topics = new Map<string, Message[]>();
-    for (const message of readable) if (!message.isProposal) getOrCreate(topics, message.topic, () => []).push(message);
-    for (const [topic, votes] of topics) {
+  function update(): void {
+    const readable = readableAfter([]);
+    const proposals = readable.filter((message) => message.isProposal && attempt([message]));
+    const allVotes = readable.filter((message) => !message.isProposal);
+    for (const [topic, votes] of groupBy(allVotes, (vote) => vote.topic)) {
       const about = proposals.filter((proposal) => topic.startsWith(`${proposal.topic} `));
-      const size = about.length + votes.length + votes.filter((vote) => !this.#isLie(vote)).length;
-      if (this.#tried.get(topic) === size) continue;
-      this.#tried.set(topic, size);
-      const silent = this.#causeAnything(votes) ? this.#combine([], votes, this.#canMix(votes)) : votes;
-      for (const proposal of about) if (this.#causeAnything(silent, [proposal])) this.#combine([proposal], votes, false);
+      const size = about.length + votes.length + votes.filter((vote) => !isLie(vote)).length;
+      if (tried.get(topic) === size) continue;
+      tried.set(topic, size);
+      const silent = causeAnything(votes) ? combine([], votes, countTogether(votes)) : votes;
+      for (const proposal of about) if (causeAnything(silent, [proposal])) combine([proposal], votes, false);
     }
-    for (const heard of this.#questions)
-      for (const answer of this.#readableAfter(heard).filter((message) => !readable.includes(message)))
-        getOrCreate(this.#timers, keyOf([...heard, answer]), () => this.#outcomeOf([...heard, answer], null).timers);
+    for (const heard of questions)
+      for (const answer of readableAfter(heard).filter((message) => !readable.includes(message)))
+        getOrCreate(timersAfter, keyOf([...heard, answer]), () => outcomeOf([...heard, answer], null).timers);
   }
 
-  #readableAfter(heard: readonly Message[]): readonly Message[] {
-    const replicas = this.#replicas;
-    const { machine } = replicas.awake(this.#state, [...replicas.requests, ...heard]);
+  function readableAfter(heard: readonly Message[]): readonly Message[] {
+    const { machine } = replicas.awake(state, [...replicas.requests, ...heard]);
     return replicas.messages.all.filter((message) => {
       const { content, signed } = message;
       const canLie = replicas.bound.liars > 0 && content.isSent;
-      const arrives = !this.#isLie(message) || (canLie && !replicas.isRefused(this.#state, message));
+      const arrives = !isLie(message) || (canLie && !replicas.isRefused(state, message));
       return arrives && machine.reasonToDrop(signed.signer, signed.message) === null;
     });
   }
 
-  #isLie({ receivers }: Message): boolean {
-    return ((receivers >> this.#state.replica) & 1) === 0;
+  function isLie({ receivers }: Message): boolean {
+    return ((receivers >> state.replica) & 1) === 0;
   }
 
-  /** Whether votes that say different things can count together. If there are many, one replica after the other says the next thing. */
-  #canMix(votes: readonly Message[]): boolean {
+  /** Whether votes with different contents can count together. If there are many contents, the signers take turns. */
+  function countTogether(votes: readonly Message[]): boolean {
     const contents = [...new Set(votes.map(({ content }) => content))];
     const signers = [...new Set(votes.map(({ signer }) => signer))];
     if (contents.length <= signers.length || new Set(votes.map(({ view }) => view)).size > 1) return true;
-    return this.#causeAnything(contents.map(({ bySigner }, i) => bySigner[signers[i % signers.length] as number] as Message));
+    return causeAnything(contents.map(({ bySigner }, i) => bySigner[signers[i % signers.length] as number] as Message));
   }
 
   /**
-   * Tries each set of votes from different replicas whose subsets have no visible effect, after a proposal or without one. Returns as many
-   * equal votes of each content as have no such effect.
+   * Tries each set of votes from different replicas whose subsets have no visible effect.
+   * Returns, for each content, the most equal votes that have no visible effect.
    */
-  #combine(proposal: readonly Message[], votes: readonly Message[], canMix: boolean): readonly Message[] {
-    const { quorum, bound } = this.#replicas;
+  function combine(proposal: readonly Message[], votes: readonly Message[], canMix: boolean): readonly Message[] {
+    const { quorum, bound } = replicas;
     const most = new Map<Content, readonly Message[]>();
     let [silent, left]: [readonly (readonly Message[])[], readonly Message[]] = [[[]], votes];
     for (let size = 1; size <= quorum && silent.length > 0; size++) {
@@ -96,53 +89,52 @@ class Attempts {
         left.filter((vote) => heard.every((earlier) => canFollow(earlier, vote, canMix))).map((vote) => [...heard, vote]),
       );
       silent = longer
-        .filter((heard) => heard.filter((vote) => this.#isLie(vote)).length <= bound.liars)
-        .filter((heard) => this.#attempt([...proposal, ...heard]));
+        .filter((heard) => heard.filter((vote) => isLie(vote)).length <= bound.liars)
+        .filter((heard) => attempt([...proposal, ...heard]));
       for (const heard of silent) {
         const { content } = heard[0] as Message;
         if (heard.every((vote) => vote.content === content)) most.set(content, heard);
       }
       if (size > 1) continue;
       left = silent.flat();
-      if (!this.#causeAnything(left, proposal)) return left;
+      if (!causeAnything(left, proposal)) return left;
     }
     return [...most.values()].flat();
   }
 
-  /** Tries these messages, unless fewer have an effect, and then each timer that only all of them start. Returns whether more can follow. */
-  #attempt(heard: readonly Message[]): boolean {
-    const started = getOrCreate(this.#timers, keyOf(heard), () => {
-      const earlier = heard.flatMap((_, i) => this.#timers.get(keyOf(heard.toSpliced(i, 1))));
+  /** Tries these messages, unless a subset has an effect, and then each timer that no subset starts. Returns whether more can follow. */
+  function attempt(heard: readonly Message[]): boolean {
+    const started = getOrCreate(timersAfter, keyOf(heard), () => {
+      const earlier = heard.flatMap((_, i) => timersAfter.get(keyOf(heard.toSpliced(i, 1))));
       if (earlier.includes(null)) return null;
-      const { steps, timers } = this.#outcomeOf(heard, null);
-      if (heard.length > 1 && steps.some(({ after }) => after === this.#state)) this.#questions.push(heard);
-      for (const timer of timers ?? []) if (this.#hasTimers && !earlier.includes(timer)) this.#outcomeOf(heard, timer);
+      const { steps, timers } = outcomeOf(heard, null);
+      if (heard.length > 1 && steps.some(({ after }) => after === state)) questions.push(heard);
+      for (const timer of timers ?? []) if (hasTimers && !earlier.includes(timer)) outcomeOf(heard, timer);
       return timers;
     });
     return started !== null;
   }
 
-  #outcomeOf(heard: readonly Message[], timer: string | null): Outcome {
-    const causes = timer === null ? heard : [...heard, this.#replicas.timer(timer)];
+  function outcomeOf(heard: readonly Message[], timer: string | null): Outcome {
+    const causes = timer === null ? heard : [...heard, replicas.timer(timer)];
     // The host counts votes in the order of their arrival, whoever has signed them. PBFT sorts them by their signers.
-    const isAlike = heard.length > 1 && this.#replicas.protocol.isHosted === true;
+    const isAlike = heard.length > 1 && replicas.protocol.isHosted === true;
     const key = isAlike ? keyOf(heard.map(({ content }) => content.bySigner[0] as Message)) : keyOf(heard);
-    const outcome = getOrCreate(this.#outcomes, `${key} ${timer}`, () => this.#replicas.attempt(this.#state, causes));
+    const outcome = getOrCreate(outcomes, `${key} ${timer}`, () => replicas.attempt(state, causes));
     for (const step of outcome.steps) step.causes.push(causes);
     return outcome;
   }
 
   /** Whether all these votes together have a visible effect. If not, no part of them is tried. */
-  #causeAnything(votes: readonly Message[], proposal: readonly Message[] = []): boolean {
-    const replicas = this.#replicas;
-    // Equal votes follow each other. The host shows the latest vote of each replica, but PBFT keeps the first, so each must come first once.
+  function causeAnything(votes: readonly Message[], proposal: readonly Message[] = []): boolean {
+    // The host keeps the latest vote of each replica, but PBFT keeps the first one. So in PBFT, each content must come first once.
     const firsts = replicas.protocol.isHosted === true ? [null] : new Set(votes.map(({ content }) => content));
     return [...firsts].some((first) => {
-      const live = replicas.awake(this.#state);
-      const isVisible = (cause: Cause) => replicas.isVisible(this.#state.replica, replicas.run(live, cause));
+      const live = replicas.awake(state);
+      const isVisible = (cause: Cause) => replicas.isVisible(state.replica, replicas.run(live, cause));
       return [...proposal, ...votes.filter(({ content }) => content === first), ...votes].some((message) => {
         live.timers.clear();
-        return isVisible(message) || (this.#hasTimers && [...live.timers].some((timer) => isVisible(replicas.timer(timer))));
+        return isVisible(message) || (hasTimers && [...live.timers].some((timer) => isVisible(replicas.timer(timer))));
       });
     });
   }

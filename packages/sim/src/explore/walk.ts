@@ -1,4 +1,4 @@
-import { messageIdOf, type ReplicaId, replicaPrincipal, type Signed } from "@bft/core";
+import { messageIdOf, type ReplicaId, type Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Behaviour } from "../byzantine/lie.js";
 import { Checks } from "../checkers/checks.js";
@@ -6,25 +6,29 @@ import { getOrCreate } from "../collections.js";
 import { factsOf } from "../plan/facts.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
-import { serviceOf } from "../plan/service.js";
 import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import { simulate } from "../run/simulate.js";
-import { asReceived, simPorts } from "../world/keys.js";
-import { settingsOf } from "../world/sim-replica.js";
+import { asReceived } from "../world/keys.js";
 import { extend, planFor, requestsIn, withScript } from "./plan.js";
-import { arrivalOf, type Cause, type Live, Processes, RESTART, START, signedBy, type Words } from "./processes.js";
+import {
+  type Arrival,
+  arrivalOf,
+  type Cause,
+  type Live,
+  Processes,
+  RESTART,
+  START,
+  signedBy,
+  type Topic,
+  type Words,
+} from "./processes.js";
 
 /** After this share of the runs, the ordinary simulator continues without faults, and the cluster must answer its clients. */
 const CONTINUED = 0.1;
-/** In its turn, a replica hears about so many topics. */
-const TOPICS_MAX = 4;
+const TOPICS_PER_TURN_MAX = 4;
 
-interface Sent extends Words {
-  readonly view: number;
-  readonly topic: string;
-  readonly isProposal: boolean;
-}
+type Sent = Arrival & Words & Topic;
 
 /** The process of a correct replica, or one of two that a liar runs with the same key. */
 interface Actor {
@@ -33,19 +37,19 @@ interface Actor {
   readonly lie: Behaviour | null;
   readonly requests: readonly Sent[];
   readonly heard: Set<Sent>;
-  /** How likely it is to act in a round. */
+  /** The probability that the actor acts in a round. */
   readonly diligence: number;
   live: Live;
-  /** It hears and says nothing before this round. */
+  /** The actor is cut off before this round. */
   backIn: number;
 }
 
 /** What is likely in one run. Without such habits, all runs would be alike. */
 const habitsOf = (random: Random) => ({
   rounds: random.pick([8, 16, 24, 40]),
-  /** In the last one, no timer fires. */
+  /** No timer fires in the last view. */
   views: random.pick([2, 3, 4]),
-  /** How many of the messages that can be missed are missed. */
+  /** The probability that a replica misses a message that it can miss. */
   misses: random.pick([0.3, 0.6, 1]),
   impatience: random.pick([0.02, 0.1, 0.3]),
   restarts: random.pick([0, 0, 0.02, 0.1]),
@@ -55,184 +59,155 @@ const habitsOf = (random: Random) => ({
 
 const honest: Behaviour = (_input, effects) => effects;
 
-/** A random run of a cluster in which messages arrive in any order, late, twice or never, and timers fire at any time. */
-class Walk {
-  /** What happened to the correct replicas, as a script for the ordinary simulator. */
-  readonly actions: Action[];
-  isSuspicious = false;
-  readonly #plan: Plan;
-  readonly #processes: Processes;
-  readonly #random: Random;
-  readonly #habits;
-  readonly #checks: Checks;
-  readonly #actors: Actor[] = [];
-  readonly #known = new Map<string, Sent>();
-  readonly #said = new Set<Sent>();
-  /** In each view, one replica hears everything while others miss votes, or only this one misses something, and others miss what it says. */
-  readonly #special = new Map<number, { readonly replica: number; readonly hearsAll: boolean }>();
-  readonly #missed = new Map<string, boolean>();
-  #round = 0;
+/**
+ * A random run in which messages arrive in any order, late, twice or never, and timers fire at any time.
+ * Returns what happened to the correct replicas, as a script for the ordinary simulator.
+ */
+function walked(processes: Processes, signedRequests: readonly Signed[], random: Random) {
+  const { plan, protocol } = processes;
+  const habits = habitsOf(random);
+  const checks = new Checks(factsOf(plan));
+  const actions: Action[] = [...plan.actions];
+  const actors: Actor[] = [];
+  const known = new Map<string, Sent>();
+  const said = new Set<Sent>();
+  /** A special replica for each view. With `hearsAll`, only the others miss votes. Without, only its own links lose messages. */
+  const special = new Map<number, { readonly replica: number; readonly hearsAll: boolean }>();
+  const missed = new Map<string, boolean>();
+  let round = 0;
+  let isSuspicious = false;
 
-  constructor(plan: Plan, processes: Processes, random: Random) {
-    this.#plan = plan;
-    this.#processes = processes;
-    this.#random = random;
-    this.#habits = habitsOf(random);
-    this.#checks = new Checks(factsOf(plan));
-    this.actions = plan.actions.map((action) => ({ ...action, at: 0 }));
+  const requests = signedRequests.map((signed) => sentAs(signed, 0));
+  for (const { signed } of requests) observe({ ...signed.message, kind: "invoked" });
+  // Each leader can propose another request first.
+  for (const id of plan.heal.core) add(id, null, random.sample(requests, requests.length));
+  for (const { replica } of plan.liars) {
+    add(replica, honest, requests);
+    add(replica, random.chance(0.5) ? lieOf(replica) : honest, requests.toReversed());
   }
-
-  run(signedRequests: readonly Signed[]): void {
-    const random = this.#random;
-    const requests = signedRequests.map((signed) => this.#sentAs(signed, 0));
-    for (const { signed } of requests) this.#observe({ ...signed.message, kind: "invoked" });
-    // Each leader can propose another request first.
-    for (const id of this.#plan.heal.core) this.#add(id, null, random.sample(requests, requests.length));
-    for (const { replica } of this.#plan.liars) {
-      this.#add(replica, honest, requests);
-      this.#add(replica, random.chance(0.5) ? this.#lieOf(replica) : honest, requests.toReversed());
-    }
-    for (; this.#round < this.#habits.rounds && !this.isSuspicious; this.#round++) {
-      const acting = random.sample(this.#actors, this.#actors.length).filter(({ diligence }) => random.chance(diligence));
-      const active = acting.filter((actor) => this.#takeTurn(actor));
-      if (active.length === 0) for (const actor of acting) this.#wait(actor);
-    }
+  for (; round < habits.rounds && !isSuspicious; round++) {
+    const acting = random.sample(actors, actors.length).filter(({ diligence }) => random.chance(diligence));
+    const active = acting.filter(takeTurn);
+    if (active.length === 0) acting.forEach(wait);
   }
+  return { actions, isSuspicious };
 
-  #add(id: number, lie: Behaviour | null, requests: readonly Sent[]): void {
-    const diligence = this.#random.pick([0.1, 0.5, 0.9, 1]);
-    const live = this.#processes.start(id);
+  function add(id: number, lie: Behaviour | null, requests: readonly Sent[]): void {
+    const diligence = random.pick([0.1, 0.5, 0.9, 1]);
+    const live = processes.start(id);
     const actor: Actor = { id, lie, requests, heard: new Set(), diligence, live, backIn: 0 };
-    this.#actors.push(actor);
-    for (const cause of [START, ...requests]) this.#happens(actor, cause);
+    actors.push(actor);
+    for (const cause of [START, ...requests]) happens(actor, cause);
   }
 
-  #lieOf(replica: number): Behaviour {
-    const self = replica as ReplicaId;
-    const { protocol, replicas, faults, liars } = this.#plan;
-    const { name } = this.#random.pick(simProtocolNamed(protocol).lies);
-    return behaviourOf(protocol, name).create({
-      config: { ...settingsOf(this.#plan, self), replicas, faults },
-      ports: simPorts(replicaPrincipal(self)),
-      service: serviceOf(this.#plan),
-      state: null,
-      random: this.#random,
-      accomplices: liars.map((liar) => liar.replica as ReplicaId),
-    });
+  function lieOf(replica: number): Behaviour {
+    const { name } = random.pick(simProtocolNamed(plan.protocol).lies);
+    const accomplices = plan.liars.map((liar) => liar.replica as ReplicaId);
+    return behaviourOf(plan.protocol, name).create({ ...processes.partsOf(replica), state: null, random, accomplices });
   }
 
   /** Returns whether the replica has heard anything. */
-  #takeTurn(actor: Actor): boolean {
-    const random = this.#random;
-    if (actor.backIn > this.#round) return false;
-    if (random.chance(this.#habits.restarts)) {
-      actor.live = this.#processes.start(actor.id, actor.live.records);
+  function takeTurn(actor: Actor): boolean {
+    if (actor.backIn > round) return false;
+    if (random.chance(habits.restarts)) {
+      actor.live = processes.start(actor.id, actor.live.records);
       actor.heard.clear();
-      for (const cause of [RESTART, ...actor.requests]) this.#happens(actor, cause);
+      for (const cause of [RESTART, ...actor.requests]) happens(actor, cause);
     }
-    if (random.chance(this.#habits.impatience)) this.#wait(actor);
+    if (random.chance(habits.impatience)) wait(actor);
     let topics = 0;
-    for (; topics < TOPICS_MAX && actor.backIn <= this.#round; topics++) {
-      const readable = [...this.#said].filter((sent) => this.#canHear(actor, sent));
+    for (; topics < TOPICS_PER_TURN_MAX && actor.backIn <= round; topics++) {
+      const readable = [...said].filter((sent) => canHear(actor, sent));
       if (readable.length === 0) break;
-      this.#hear(actor, readable);
+      hear(actor, readable);
     }
     return topics > 0;
   }
 
-  /** A random topic: at most a quorum of votes, with a proposal before or after them. Ends with the first effect that others can see. */
-  #hear(actor: Actor, readable: readonly Sent[]): void {
-    const random = this.#random;
+  /** Hears at most a quorum of votes on a random topic, and a proposal before or after them. Stops at the first visible effect. */
+  function hear(actor: Actor, readable: readonly Sent[]): void {
     const { topic } = random.pick(readable);
     const about = topic.split(" ").slice(0, 2).join(" ");
     const votes = readable.filter((sent) => !sent.isProposal && sent.topic === topic);
     const proposals = readable.filter((sent) => sent.isProposal && sent.topic === about);
-    const chosen = random.sample(votes, this.#processes.quorum);
+    const chosen = random.sample(votes, processes.quorum);
     if (proposals.length > 0) chosen.splice(random.pick([0, chosen.length]), 0, random.pick(proposals));
     for (const sent of chosen) {
       actor.heard.add(sent);
-      if (this.#happens(actor, sent)) return;
+      if (happens(actor, sent)) return;
     }
   }
 
-  #canHear(actor: Actor, sent: Sent): boolean {
+  function canHear(actor: Actor, sent: Sent): boolean {
     const { signer, message } = sent.signed;
-    const isForIt = (sent.receivers >> actor.id) & 1 && !actor.heard.has(sent) && !this.#isMissed(actor, sent);
+    const isForIt = (sent.receivers >> actor.id) & 1 && !actor.heard.has(sent) && !isMissed(actor, sent);
     return Boolean(isForIt) && actor.live.machine.reasonToDrop(signer, message) === null;
   }
 
-  #isMissed(actor: Actor, { topic, view, isProposal, signed: { signer } }: Sent): boolean {
-    const random = this.#random;
-    const { replica, hearsAll } = getOrCreate(this.#special, view, () => ({
-      replica: random.pick(this.#plan.heal.core),
+  function isMissed(actor: Actor, { topic, view, isProposal, signed: { signer } }: Sent): boolean {
+    const { replica, hearsAll } = getOrCreate(special, view, () => ({
+      replica: random.pick(plan.heal.core),
       hearsAll: random.chance(0.5),
     }));
     const canMiss = hearsAll ? replica !== actor.id && !isProposal : replica === actor.id || replica === signer.id;
     if (!canMiss) return false;
-    const key = `${this.#actors.indexOf(actor)} ${topic} ${signer.id}`;
-    return getOrCreate(this.#missed, key, () => random.chance(this.#habits.misses));
+    const key = `${actors.indexOf(actor)} ${topic} ${signer.id}`;
+    return getOrCreate(missed, key, () => random.chance(habits.misses));
   }
 
-  #wait(actor: Actor): void {
-    if (actor.backIn > this.#round) return;
+  function wait(actor: Actor): void {
+    if (actor.backIn > round) return;
     // Whatever was said can arrive again.
-    if (this.#random.chance(0.3)) actor.heard.clear();
+    if (random.chance(0.3)) actor.heard.clear();
     for (const timer of [...actor.live.timers])
-      if (this.#random.chance(0.7) && actor.live.machine.inspect().view + 1 < this.#habits.views)
-        this.#happens(actor, this.#processes.timer(timer));
+      if (random.chance(0.7) && actor.live.machine.inspect().view + 1 < habits.views) happens(actor, processes.timer(timer));
   }
 
-  /** Returns whether this has an effect that others can see. */
-  #happens(actor: Actor, cause: Cause): boolean {
+  /** Returns whether the cause has an effect that other replicas can see. */
+  function happens(actor: Actor, cause: Cause): boolean {
     const { live, id, lie } = actor;
     const before = live.records.length;
-    const effects = this.#processes.run(live, cause);
+    const effects = processes.run(live, cause);
     if (lie === null) {
-      extend(this.actions, this.#plan, id, cause);
-      for (const event of this.#processes.lieIn(this.#plan, id, cause)) this.#observe(event);
-      for (const event of this.#processes.eventsOf(id, cause, effects)) this.#observe(event);
+      extend(actions, plan, id, cause);
+      for (const event of processes.lieIn(plan, id, cause)) observe(event);
+      for (const event of processes.eventsOf(id, cause, effects)) observe(event);
     }
     let isVisible = live.records.length > before;
     for (const effect of lie === null ? effects : lie(cause.input, effects as Parameters<Behaviour>[1])) {
       isVisible ||= effect.kind === "executed";
-      const words = this.#processes.saidIn(id, effect);
-      if (words !== null && this.#say(words, lie === null)) isVisible = true;
+      const words = processes.saidIn(id, effect);
+      if (words !== null && say(words, lie === null)) isVisible = true;
     }
-    if (lie === null && isVisible && this.#random.chance(this.#habits.cuts)) this.#cutOff(actor);
+    if (lie === null && isVisible && random.chance(habits.cuts)) cutOff(actor);
     return isVisible;
   }
 
-  /** Returns whether this is new. */
-  #say({ signed, receivers }: Pick<Words, "signed" | "receivers">, isTrue: boolean): boolean {
-    const { codec } = simProtocolNamed(this.#plan.protocol).core;
-    const received = isTrue ? signed : asReceived(signed, signed.signer, codec);
+  /** Returns whether the message is new. */
+  function say({ signed, receivers }: Words, isTrue: boolean): boolean {
+    const received = isTrue ? signed : asReceived(signed, signed.signer, protocol.codec);
     if (typeof received === "string") return false;
-    const sent = this.#sentAs(received, receivers);
-    if (this.#said.has(sent)) return false;
-    this.#said.add(sent);
+    const sent = sentAs(received, receivers);
+    if (said.has(sent)) return false;
+    said.add(sent);
     // A liar votes for whatever others vote for.
-    if (isTrue)
-      for (const { replica } of this.#plan.liars) this.#said.add(this.#sentAs(signedBy(replica, signed), ~(1 << replica)));
+    if (isTrue) for (const { replica } of plan.liars) said.add(sentAs(signedBy(replica, signed), ~(1 << replica)));
     return true;
   }
 
-  /** Often, the others lose what is on its way, too. */
-  #cutOff(actor: Actor): void {
-    const random = this.#random;
-    actor.backIn = this.#round + random.pick([2, 4, 8, Number.POSITIVE_INFINITY]);
-    if (random.chance(0.7)) for (const each of this.#actors) for (const sent of this.#said) each.heard.add(sent);
+  /** Often, all messages that are on their way are lost too. */
+  function cutOff(actor: Actor): void {
+    actor.backIn = round + random.pick([2, 4, 8, Number.POSITIVE_INFINITY]);
+    if (random.chance(0.7)) for (const each of actors) for (const sent of said) each.heard.add(sent);
   }
 
-  #sentAs(signed: Signed, receivers: number): Sent {
-    return getOrCreate(this.#known, `${messageIdOf(signed)} ${receivers}`, () => ({
-      ...this.#processes.topicOf(signed),
-      ...arrivalOf(signed),
-      receivers,
-    }));
+  function sentAs(signed: Signed, receivers: number): Sent {
+    const key = `${messageIdOf(signed)} ${receivers}`;
+    return getOrCreate(known, key, () => ({ ...processes.topicOf(signed), ...arrivalOf(signed), receivers }));
   }
 
-  #observe(event: object): void {
-    this.isSuspicious ||= this.#checks.observe({ at: 0, ...event } as never) !== null;
+  function observe(event: object): void {
+    isSuspicious ||= checks.observe({ at: 0, ...event } as never) !== null;
   }
 }
 
@@ -241,7 +216,7 @@ export class Walks {
   readonly #pins: Pins;
   readonly #liars: number;
   readonly #replicas: readonly number[];
-  readonly #clusters = new Map<string, { plan: Plan; processes: Processes; requests: readonly Signed[] }>();
+  readonly #clusters = new Map<string, { processes: Processes; requests: readonly Signed[] }>();
 
   /** @param liars by default, as many as the protocol tolerates */
   constructor(pins: Pins, liars?: number) {
@@ -251,18 +226,17 @@ export class Walks {
     this.#replicas = heal.core;
   }
 
-  /** The same number always gives the same run. Returns it as a plan if it breaks a rule, or null. */
+  /** The same number always gives the same run. Returns the run if it breaks a rule. */
   walk(number: number): Plan | null {
     const random = new Random(number, "walk");
     const liars = random.sample(this.#replicas, this.#liars);
-    const { plan, processes, requests } = getOrCreate(this.#clusters, liars.join(), () => {
-      const made = planFor(this.#pins, liars);
-      return { plan: made, processes: new Processes(made), requests: requestsIn(made) };
+    const { processes, requests } = getOrCreate(this.#clusters, liars.join(), () => {
+      const plan = planFor(this.#pins, liars);
+      return { processes: new Processes(plan), requests: requestsIn(plan) };
     });
-    const walk = new Walk(plan, processes, random);
-    walk.run(requests);
-    if (!walk.isSuspicious && !random.chance(CONTINUED)) return null;
-    const script = withScript(plan, walk.actions);
+    const { actions, isSuspicious } = walked(processes, requests, random);
+    if (!isSuspicious && !random.chance(CONTINUED)) return null;
+    const script = withScript(processes.plan, actions);
     return simulate(script).violation === null ? null : script;
   }
 }
