@@ -11,10 +11,10 @@ import { operationsText } from "../cluster/operation-text.js";
 import { chartPage } from "../play/page.js";
 import { counted } from "../terminal/text.js";
 
-/** For a long run, the chart shows only this many events at the beginning and at the end. */
+/** The chart of a long run shows only its first and last events. */
 const [FIRST_MAX, LAST_MAX] = [200, 200];
 
-/** Draws a world in which users' programs run. Their messages have no phases that we know, so the rows follow the clock. */
+/** We don't know the phases of a program's messages, so the rows follow the clock. */
 export function chartOfWorld(plan: Plan, all: readonly TraceEvent[], title: string): Chart {
   const events = withRetries(withoutTicks(all.filter(isShown)), plan.settings.clientRetryMs);
   const requests = requestsByKey(events.filter((event) => event.kind === "invoked"));
@@ -26,7 +26,7 @@ export function chartOfWorld(plan: Plan, all: readonly TraceEvent[], title: stri
     invoked: (event) => asks("asks", event),
     "fell-back": (event) => asks("asks again", event),
   });
-  // Omit messages that are still under way at the end, because they had no effect.
+  // Messages that are still under way at the end had no effect.
   return { ...chart, messages: chart.messages.filter(({ fate }) => fate !== "unknown") };
 }
 
@@ -77,7 +77,7 @@ function copyIn(event: TraceEvent): string {
   return event.kind === "lost" ? `${event.id} ${event.from} ${event.to}` : "";
 }
 
-/** Adds an event for each retry, which the trace lacks. A client has retried if its request arrives after `retryMs` without an answer. */
+/** The trace lacks retries. A client has retried if its request arrives again after `retryMs` without an answer. */
 function withRetries(events: readonly TraceEvent[], retryMs: number): readonly TraceEvent[] {
   const waiting = new Map<string, { readonly client: number; readonly timestamp: number; due: number }>();
   return events.flatMap((event): TraceEvent[] => {
@@ -91,7 +91,7 @@ function withRetries(events: readonly TraceEvent[], retryMs: number): readonly T
   });
 }
 
-/** If a timer fires at least this often without causing a message, those firings are not drawn. Some programs have a timer that ticks constantly. */
+/** Some programs have a timer that ticks constantly. If it fires this often without causing a message, those ticks are not drawn. */
 const TICKS_MIN = 10;
 
 function withoutTicks(events: readonly TraceEvent[]): readonly TraceEvent[] {
@@ -115,7 +115,7 @@ function behaviourOf(id: number, { liars, twins, actions }: Plan): string | null
   return last?.behaviour ?? (twins.includes(id) ? "runs twice" : null);
 }
 
-/** Returns a page that plays a short recorded run: a browser cannot run the program itself. */
+/** A page with a short recorded run, because a browser cannot run the program itself. */
 export function programPage(pageFile: string, protocol: ProgramProtocol): string {
   const plan = shortStory(protocol.core.name);
   const events: TraceEvent[] = [];
@@ -124,7 +124,7 @@ export function programPage(pageFile: string, protocol: ProgramProtocol): string
   return chartPage(pageFile, chart, failure && { ...failure.violation, what: failure.because });
 }
 
-/** Returns a page that plays a run of the simulator, with the names that the program gives to its messages. */
+/** A page with a simulated run, in which messages have the program's own names. */
 export function programRunPage(pageFile: string, plan: Plan, violation: Violation | null): string {
   const events: TraceEvent[] = [];
   simulate(plan, (event) => events.push(event));

@@ -1,18 +1,18 @@
 import { execFileSync } from "node:child_process";
 import { accessSync, constants, statSync } from "node:fs";
 import path from "node:path";
-import { shellWord } from "@bft/replica";
+import { orNull, shellWord } from "@bft/replica";
 import { misuse, reasonOf } from "../command-line/errors.js";
 import { textIn } from "./notes.js";
 
 const PYTHON = /^python[\d.]*(?=\s|$)/;
 
-/** The interpreter for each extension, for programs without a usable `#!` line. */
+/** For programs without a usable `#!` line. */
 const INTERPRETERS: Readonly<Record<string, () => string>> = {
   ".py": () => directPython("python3"),
-  ".js": () => quoted(process.execPath),
-  ".mjs": () => quoted(process.execPath),
-  ".cjs": () => quoted(process.execPath),
+  ".js": () => shellWord(process.execPath),
+  ".mjs": () => shellWord(process.execPath),
+  ".cjs": () => shellWord(process.execPath),
   ".pl": () => "perl",
   ".rb": () => "ruby",
   ".sh": () => "sh",
@@ -28,7 +28,7 @@ const BUILDS: Readonly<Record<string, (file: string, name: string) => readonly [
 
 /** Returns the shell command that runs this file. @throws CliError if it cannot be run */
 export function commandFor(file: string): string {
-  const program = quoted(path.resolve(file));
+  const program = shellWord(path.resolve(file));
   const [isExecutable, firstLine] = lookAt(file);
   const isScript = isExecutable && firstLine.startsWith("#!");
   const isFromWindows = firstLine.endsWith("\r");
@@ -47,19 +47,16 @@ export function commandFor(file: string): string {
   );
 }
 
-/** Returns the user's command, but runs Python without a shim of pyenv or asdf. A shim takes much longer to start than Python itself. */
+/** Bypasses the Python shims of pyenv and asdf, which take much longer to start than Python itself. */
 export function directCommand(command: string): string {
   return command.replace(PYTHON, directPython);
 }
 
 function directPython(name: string): string {
-  try {
-    const found = execFileSync(name, ["-c", "import sys; print(sys.executable)"], { encoding: "utf8", stdio: "pipe" }).trim();
-    return found === "" ? name : quoted(found);
-  } catch {
-    // Keep the name. If Python cannot run, the program fails to start too, and the shell says why.
-    return name;
-  }
+  const options = { encoding: "utf8", stdio: "pipe" } as const;
+  const found = orNull(() => execFileSync(name, ["-c", "import sys; print(sys.executable)"], options).trim());
+  // If Python cannot run, the program fails to start too, and the shell says why.
+  return found ? shellWord(found) : name;
 }
 
 const FIRST_LINE_BYTES = 256;
@@ -72,14 +69,5 @@ function lookAt(file: string): readonly [isExecutable: boolean, firstLine: strin
   } catch (error) {
     throw misuse(`${file} cannot be read: ${reasonOf(error)}`);
   }
-  try {
-    accessSync(file, constants.X_OK);
-    return [true, firstLine];
-  } catch {
-    return [false, firstLine];
-  }
-}
-
-function quoted(text: string): string {
-  return `'${text.replaceAll("'", "'\\''")}'`;
+  return [orNull(() => accessSync(file, constants.X_OK)) !== null, firstLine];
 }

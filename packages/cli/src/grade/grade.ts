@@ -1,19 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import type { TraceEvent } from "@bft/core";
 import { lyingReplicas, type Plan } from "@bft/sim";
-import {
-  addSimProtocol,
-  type Judgement,
-  judge,
-  type Line,
-  type Program,
-  type ProgramProtocol,
-  planOf,
-  programProtocol,
-  STAGES,
-  type StageTest,
-  smallestWorld,
-} from "@bft/sim/program";
+import type { Judgement, Line, Program, ProgramProtocol, StageTest } from "@bft/sim/program";
+import { addSimProtocol, judge, planOf, programProtocol, STAGES, smallestWorld } from "@bft/sim/program";
 import { counted } from "../terminal/text.js";
 import { LIMITS } from "./limits.js";
 import type { Programs } from "./programs.js";
@@ -27,14 +16,13 @@ export interface TestResult {
   readonly title: string;
   readonly points: number;
   readonly maximum: number;
-  /** The first world in which the program failed. `world` is null if the program passed every world but did too little, or if time ran out. */
+  /** `world` is the first one that failed. It is null if the program passed every world but did too little, or if time ran out. */
   readonly failed: { readonly world: number | null; readonly because: string; readonly isUnfinished?: true } | null;
 }
 
-/** What a replica printed for people, line by line, and when. */
+/** A line that a replica printed to stderr. */
 export type Print = Readonly<{ at: number; replica: number; text: string }>;
 
-/** Returns the chosen tests before any of them has run. */
 export function ungraded({ stage: onlyStage, test: onlyTest, world }: Choice, because: string): readonly TestResult[] {
   return STAGES.flatMap(({ tests }, index) =>
     tests.flatMap(({ title, points }, place) => {
@@ -55,20 +43,16 @@ function testOf({ stage, test }: Pick<TestResult, "stage" | "test">): StageTest 
 const NOT_LIED_TO = "No correct replica heard a lie, because the replicas say too little to each other.";
 const NOT_ANSWERED = "No client got an answer";
 const UNTESTED = { world: null, because: "The time was over before this test.", isUnfinished: true } as const;
-/** How long to search for a smaller world. */
 const SHRINK_MS_MAX = 15_000;
 
-/** Grades one program. */
 export class Grader {
   readonly #protocol: ProgramProtocol;
   readonly #choice: Choice;
   readonly #programs: Programs;
-  /** True if a copy of the program took too long to answer in the latest world. */
   #hasHung = false;
-  /** Receives what the copies of the program print to stderr. Null if nobody needs it. */
+  /** Receives what the copies of the program print to stderr. */
   #onPrint: ((replica: number, text: string) => void) | null = null;
 
-  /** @param command the shell command that runs the program */
   constructor(name: string, command: string, programs: Programs, choice: Choice) {
     this.#protocol = programProtocol(name, () => this.#recorded(programs.start(command)));
     this.#choice = choice;
@@ -101,7 +85,7 @@ export class Grader {
       const plan = planOf(this.#protocol, test, world - 1, seed);
       const { failure, wasLiedTo, answered: count } = this.#judge(plan, test);
       if (failure !== null && this.#programs.isTimeUp) return this.#unfinished(passed, only === null ? test.worlds.length : 1);
-      // Do not repeat a world in which the program hung, because that would only take time.
+      // Repeating a world in which the program hung would only take time.
       const difference = failure === null || this.#hasHung ? null : this.#protocol.whyDifferent(() => this.#judge(plan, test));
       if (failure !== null) return { world, because: difference ?? failure.because };
       lies += Number(wasLiedTo);
@@ -113,15 +97,12 @@ export class Grader {
     return test.hasLiars === true && lies === 0 ? { world: null, because: NOT_LIED_TO } : null;
   }
 
-  /** Reports that time ran out, without blaming the program: it might be slow, but the machine might also be busy. */
+  /** Doesn't blame the program, because the machine might be busy. */
   #unfinished(passed: number, worlds: number): TestResult["failed"] {
-    const when =
-      passed === 0
-        ? "before this test had ended"
-        : `after ${passed} of ${counted(worlds, "world")}, which the program had passed`;
-    const advice =
-      this.#choice.stage === null ? "Allow more with --budget, or grade one --stage at a time." : "Allow more with --budget.";
-    return { ...UNTESTED, because: `The time was over ${when}. ${advice}` };
+    const progress = `after ${passed} of ${counted(worlds, "world")}, which the program had passed`;
+    const when = passed === 0 ? "before this test had ended" : progress;
+    const alternative = this.#choice.stage === null ? ", or grade one --stage at a time" : "";
+    return { ...UNTESTED, because: `The time was over ${when}. Allow more with --budget${alternative}.` };
   }
 
   #judge(plan: Plan, test: StageTest, onEvent?: (event: TraceEvent) => void): Judgement {
@@ -148,8 +129,8 @@ export class Grader {
   }
 
   /**
-   * Runs the chosen world once more, and returns everything that happens. If the program fails there, searches for a smaller failing world.
-   * If the program passes, `missing` says what never happened in the world, such as an answer to a client.
+   * Runs a world again, and returns all events. If the program fails there, uses the smallest failing world that can be found.
+   * If the program passes, `missing` says what never happened, such as an answer to a client.
    */
   story(stage: number, test: number, world: number) {
     const about = testOf({ stage, test });
@@ -167,11 +148,10 @@ export class Grader {
     };
     try {
       const { failure, answered, wasLiedTo } = this.#judge(plan, about, (event) => events.push(event));
-      const missing = [
-        ...(answered === 0 ? [`${NOT_ANSWERED}.`] : []),
-        ...(about.hasLiars === true && !wasLiedTo ? [NOT_LIED_TO] : []),
-      ];
-      return { plan, failure, events, prints, missing: failure === null ? missing : [] };
+      const missing: string[] = [];
+      if (failure === null && answered === 0) missing.push(`${NOT_ANSWERED}.`);
+      if (failure === null && about.hasLiars && !wasLiedTo) missing.push(NOT_LIED_TO);
+      return { plan, failure, events, prints, missing };
     } finally {
       this.#onPrint = null;
     }

@@ -7,11 +7,8 @@ export const LIMITS = {
   notesBytes: 16 << 20,
 } as const;
 
-/** Why the watchdog ended a program. The empty string means that the watchdog did not end it. */
+/** Why the watchdog ended a program, or "" if it did not. */
 export const REASONS = ["", "time", "memory", "notes"] as const;
 
-/**
- * The indexes in the memory that the main thread shares with the watchdog: the process that the main thread waits for (or 0), the deadline
- * for its answer, and the reason why the watchdog ended the process (an index into `REASONS`).
- */
+/** Indexes in the memory that the main thread shares with the watchdog. `process` is 0 while no answer is due. `reason` indexes `REASONS`. */
 export const PLACES = { process: 0, deadline: 1, reason: 2 } as const;

@@ -11,7 +11,7 @@ export function stageLine(stage: number): Line {
   return [span(`Stage ${stage}  ${STAGES[stage - 1]?.title}`, "strong")];
 }
 
-/** @param again the command that shows the failing world; null if there is none, or if the world is shown below anyway */
+/** @param again the command that shows the failing world, if one is worth suggesting */
 export function testLines(result: TestResult, again: string | null, columns: number): readonly Line[] {
   const { title, points, maximum, failed } = result;
   const score = maximum === 0 ? "" : `${`${points}/${maximum}`.padStart(5)} points`;
@@ -24,7 +24,7 @@ export function testLines(result: TestResult, again: string | null, columns: num
   ];
 }
 
-/** If an earlier test failed with the same stack trace, refers to that test instead of printing the trace again. */
+/** Refers to an earlier test instead of printing the same stack trace again. */
 export function withoutRepetition(result: TestResult, earlier: readonly TestResult[]): TestResult {
   const { failed } = result;
   const [first = "", ...trace] = failed?.because.split("\n") ?? [];
@@ -34,9 +34,8 @@ export function withoutRepetition(result: TestResult, earlier: readonly TestResu
   return { ...result, failed: { ...failed, because: `${first}, as in stage ${same.stage}, test ${same.test}` } };
 }
 
-/** Returns the command that grades the same program, but only in the world in which it failed. */
 export function againCommand(program: string, { seed }: Choice, { stage, test, failed }: TestResult): string {
-  // If no single world failed, because the program did too little in all of them, use world 1.
+  // No single world fails if the program does too little in all of them.
   return `bft grade ${program} --stage ${stage} --test ${test} --world ${failed?.world ?? 1}${seed === 1 ? "" : ` --seed ${seed}`}`;
 }
 
@@ -46,23 +45,19 @@ export function scoreLine(results: readonly TestResult[], { world }: Choice): Li
   const without = results.some(({ failed }) => failed?.isUnfinished) ? "no result" : "failed";
   if (world !== null) return [span(`${passed === results.length ? "passed" : without} in world ${world}`, tone)];
   const [points, maximum] = [sum(results, (result) => result.points), sum(results, (result) => result.maximum)];
-  return [
-    span(maximum === 0 ? `${passed} of ${counted(results.length, "test")} passed` : `${points} of ${maximum} points`, tone),
-  ];
+  const score = maximum === 0 ? `${passed} of ${counted(results.length, "test")} passed` : `${points} of ${maximum} points`;
+  return [span(score, tone)];
 }
 
-/** One line for each program of a class. */
 export function gradeLine(grade: Grade, columns: number): Line {
   const first = grade.results.find(({ failed }) => failed !== null);
   const why = headline(grade.unusable ?? (first === undefined ? "" : `stage ${first.stage}: ${first.failed?.because}`));
   const points = pointsOf(grade);
-  return fitLine(
-    [span(String(points).padStart(3), points === 100 ? "good" : "strong"), span(`  ${grade.program}  `), span(why, "dim")],
-    columns,
-  );
+  const score = span(String(points).padStart(3), points === 100 ? "good" : "strong");
+  return fitLine([score, span(`  ${grade.program}  `), span(why, "dim")], columns);
 }
 
-/** Shortens a failure to one line. For an exception, keeps the message and drops the stack trace. */
+/** One line of a failure: for an exception, its message without the stack trace. */
 function headline(text: string): string {
   const [first = "", ...more] = text.split("\n");
   const error = more.findLast((line) => /^\w*(Error|Exception|panic)\b/.test(line)) ?? more[0];
@@ -80,12 +75,10 @@ export function storyLines(story: ReturnType<Grader["story"]>, failed: TestResul
   ];
 }
 
-/** Formats the time at the beginning of a line. */
 const timeText = (at: number) => `${String(Math.round(at)).padStart(8)} ms  `;
 
 const PRINTS_SHOWN = 100;
 
-/** What the replicas printed to standard error. */
 function printLines(prints: readonly Print[], columns: number): readonly Line[] {
   if (prints.length === 0) return [];
   const [shown, omitted] = [prints.slice(-PRINTS_SHOWN), prints.length - PRINTS_SHOWN];
@@ -99,7 +92,6 @@ function printLines(prints: readonly Print[], columns: number): readonly Line[] 
   ];
 }
 
-/** For each replica involved in the violation, lists what it had heard, and from whom. */
 function knowledgeLines(violation: Violation, events: readonly TraceEvent[], columns: number): readonly Line[] {
   return knowledgeBehind(violation, events).flatMap(({ replica, at, did, heard, earlier }) => [
     [],

@@ -3,14 +3,12 @@ import { closeSync, openSync, readSync, statSync } from "node:fs";
 /** What a program writes to stderr. The file grows while the program runs. */
 export function notesIn(file: string) {
   const size = () => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-  /** The offset up to which `next` has returned the file's content. */
-  let place = 0;
+  let returned = 0;
   return {
-    /** Returns what has been written since the last call. */
-    next(): string {
-      const start = place;
-      place = size();
-      return textIn(file, start, place);
+    unread(): string {
+      const start = returned;
+      returned = size();
+      return textIn(file, start, returned);
     },
     /** Returns the end of the file, which usually has an exception's message and stack trace. */
     end(): string {
@@ -34,16 +32,15 @@ const END_BYTES = 1 << 16;
 const LINES_SHOWN = 12;
 const LENGTH_SHOWN = 1_500;
 
-/** Show only the first frames of a stack, which are in the user's program. More frames would push the exception's message out of sight. */
+/** The first frames of a stack are in the user's program. More frames would push the exception's message out of sight. */
 const FRAMES_SHOWN = 2;
 
 const PANIC = /^(panic: |fatal error: |thread '.*' .*panicked at )/;
-/** Maximum number of calls to show from a panic, starting with the innermost. */
 const CALLS_SHOWN = 20;
 
 /**
- * Returns the last panic of a Go or Rust program, or null. Both languages write two lines per call: the function, then its location. The
- * result has one line per call, without Go's arguments, and without the calls inside Rust's own library.
+ * The last panic of a Go or Rust program. Both write two lines per call: the function, then its location.
+ * The result has one line per call, without Go's arguments, and without calls inside Rust's library.
  */
 export function panicIn(text: string): readonly string[] | null {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
@@ -53,7 +50,7 @@ export function panicIn(text: string): readonly string[] | null {
   const calls: string[] = [];
   for (const [index, line] of lines.entries()) {
     if (index < start || /^(stack backtrace:|note: |exit status )/.test(line)) continue;
-    // Stop at the second goroutine, because only the first one has panicked.
+    // Only the first goroutine has panicked.
     if (/^goroutine \d/.test(line) && calls.length > 0) break;
     const [, place] = /^(?:\t| {13}at )(.+:\d+)(?: \+0x[\da-f]+)?$/.exec(line) ?? [];
     if (place === undefined) message.push(line);
@@ -65,7 +62,6 @@ export function panicIn(text: string): readonly string[] | null {
   return [...message, ...calls.slice(0, CALLS_SHOWN)];
 }
 
-/** Returns the lines of `text`, without empty lines and without most stack frames. */
 export function withoutFrames(text: string): readonly string[] {
   let frames = 0;
   return withoutPythonFrames(text.split("\n")).filter((line) => {

@@ -4,11 +4,12 @@ import { closeSync, constants, mkdtempSync, openSync, readFileSync, readSync, rm
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
+import { orNull } from "@bft/replica";
 import { FIRST_LINE, type Program, ProgramError, shown, whyUnusable } from "@bft/sim/program";
 import { LIMITS, PLACES, REASONS } from "./limits.js";
 import { notesIn } from "./notes.js";
 
-/** This many copies of a program start in advance. A world needs at least four, and starting them takes most of the world's time. */
+/** Copies that start in advance. A world needs at least four, and starting them takes most of its time. */
 const SPARE = 5;
 
 const ENDED_BY_WATCHDOG: Readonly<Record<Exclude<(typeof REASONS)[number], "time">, string>> = {
@@ -19,8 +20,8 @@ const ENDED_BY_WATCHDOG: Readonly<Record<Exclude<(typeof REASONS)[number], "time
 const STARTS_TOO_SLOWLY = `did not answer its first line within ${LIMITS.startMs / 1000} s`;
 
 /**
- * A shell script that kills all programs and deletes the folder when its input closes, which happens even if bft itself is killed. The folder
- * has one file for each program, named after the process id, with what the program writes to stderr.
+ * Kills all programs and deletes the folder when its input closes, which happens even if bft is killed.
+ * The folder has a file with each program's stderr, named after the process id.
  */
 const CLEANER = 'cat >/dev/null; cd "$1" && for each in [0-9]*; do kill -9 "-$each"; done 2>/dev/null; rm -rf "$1"';
 /** The shell redirects stderr to the program's file. Then the command replaces the shell, unless it consists of several commands. */
@@ -39,15 +40,12 @@ export class Programs {
   #command: string | null = null;
   #isTimeUp = () => false;
 
-  /** @param spare how many copies to start in advance */
   constructor(watchdogFile: string, spare = SPARE) {
     this.#spareMax = spare;
     this.#watchdog = new Worker(watchdogFile, { workerData: { shared: this.#places.buffer, folder: this.#folder } });
     this.#watchdog.unref();
-    this.#cleaner = spawn("sh", ["-c", CLEANER, "cleaner", this.#folder], {
-      detached: true,
-      stdio: ["pipe", "ignore", "ignore"],
-    });
+    const cleaner = ["-c", CLEANER, "cleaner", this.#folder];
+    this.#cleaner = spawn("sh", cleaner, { detached: true, stdio: ["pipe", "ignore", "ignore"] });
     this.#cleaner.unref();
   }
 
@@ -60,7 +58,6 @@ export class Programs {
     return this.#isTimeUp();
   }
 
-  /** Starts a copy of the program that this shell command runs. */
   start(command: string): Program {
     if (command !== this.#command) this.#endSpare();
     this.#command = command;
@@ -68,9 +65,8 @@ export class Programs {
     return this.#spare.shift() as Program;
   }
 
-  /** Returns what is wrong with a program that cannot even answer its first line, or null. */
   whyUnusable(command: string): string | null {
-    // No budget applies to this check, because the first answer has its own time limit.
+    // The first answer has its own time limit.
     this.allow(Number.POSITIVE_INFINITY);
     const why = whyUnusable(this.start(command));
     return why?.startsWith(STARTS_TOO_SLOWLY) === true ? (whySilent(command) ?? why) : why;
@@ -78,15 +74,14 @@ export class Programs {
 
   #launch(command: string): Program {
     const [input, output] = [this.#pipe(), this.#pipe()];
-    // The program gets a process group of its own, so that everything that it starts ends with it. Python's sets have the same order
-    // in each run only with a fixed seed. Node starts faster without extra certificates, and programs need no network.
+    // The program gets its own process group, so that everything that it starts ends with it.
+    // Python's sets keep their order only with a fixed seed. Node starts faster without extra certificates.
     const env = { ...process.env, PYTHONHASHSEED: "0", NODE_EXTRA_CA_CERTS: undefined };
     const starter = ["-c", STARTER, "starter", this.#folder, SEVERAL.test(command) ? command : `exec ${command}`];
-    const stdio = [input.read, output.write, "ignore"] as const;
-    const child = spawn("sh", starter, { detached: true, stdio: [...stdio], env });
+    const child = spawn("sh", starter, { detached: true, stdio: [input.read, output.write, "ignore"], env });
     child.unref();
     for (const unused of [input.read, input.peek, output.write]) closeSync(unused);
-    return running(child.pid ?? 0, input.write, output, this.#folder, this.#places, () => this.isTimeUp);
+    return running(child.pid ?? 0, { ...output, write: input.write }, this.#folder, this.#places, () => this.isTimeUp);
   }
 
   #endSpare(): void {
@@ -100,7 +95,7 @@ export class Programs {
   }
 }
 
-/** Finds out whether a silent program forgot to flush, by closing its input. Returns null if it still prints no answer, so it is just slow. */
+/** Closes a silent program's input, to see whether it forgot to flush. Null if it is just slow. */
 function whySilent(command: string): string | null {
   const options = { input: `${FIRST_LINE}\n`, timeout: LIMITS.startMs, killSignal: "SIGKILL", encoding: "utf8" } as const;
   const { stdout } = spawnSync("sh", ["-c", command], { ...options, stdio: ["pipe", "pipe", "ignore"] });
@@ -114,22 +109,14 @@ const BYTE_ORDER_MARK = "\uFEFF";
 
 const buffer = Buffer.alloc(1 << 16);
 
-function running(
-  pid: number,
-  input: number,
-  output: Pipe,
-  folder: string,
-  places: BigInt64Array,
-  isTimeUp: () => boolean,
-): Program {
+function running(pid: number, pipe: Pipe, folder: string, places: BigInt64Array, isTimeUp: () => boolean): Program {
   const file = path.join(folder, String(pid));
   const notes = notesIn(file);
-  /** The latest line that the program had to answer. */
   let asked = "";
   let [hasAnswered, hasEnded] = [false, false];
-  /** What the program wrote to stderr before it failed, and `notes` had not returned yet. */
+  /** What the program wrote to stderr between the last call of `notes` and its failure. */
   let lastWords = "";
-  return { ask, end, notes: () => (hasEnded ? lastWords : notes.next()) };
+  return { ask, end, notes: () => (hasEnded ? lastWords : notes.unread()) };
 
   function ask(line: string): string {
     asked = line;
@@ -152,7 +139,7 @@ function running(
   function write(text: string): void {
     const bytes = Buffer.from(text);
     try {
-      for (let written = 0; written < bytes.length; ) written += writeSync(input, bytes, written);
+      for (let written = 0; written < bytes.length; ) written += writeSync(pipe.write, bytes, written);
     } catch {
       fail();
     }
@@ -162,7 +149,7 @@ function running(
     const parts: Buffer[] = [];
     let size = 0;
     for (;;) {
-      const count = readSync(output.read, buffer, 0, buffer.length, null);
+      const count = readSync(pipe.read, buffer, 0, buffer.length, null);
       if (count === 0) fail();
       const part = Buffer.from(buffer.subarray(0, count));
       const newline = part.indexOf("\n");
@@ -174,29 +161,27 @@ function running(
       const answer = bytes.toString("utf8");
       if (!isUtf8(bytes)) fail(NOT_UTF8);
       if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
-      // If the first line is not JSON, return it even if more lines have arrived, so that the caller always reports the same error.
+      // Return a line that is not JSON even if more has arrived, so that the error doesn't depend on timing.
       if (newline === part.length - 1 || !isJson(answer)) return answer;
       const more = part.toString("utf8", newline + 1);
       fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print what is for you to stderr`);
     }
   }
 
-  /** Fails if the program has printed an extra line. Otherwise, that line would be taken as the answer to the next input. */
+  /** An extra line would be taken as the answer to the next input. */
   function refuseUnasked(): void {
     try {
-      const count = readSync(output.peek, buffer, 0, buffer.length, null);
+      const count = readSync(pipe.peek, buffer, 0, buffer.length, null);
       if (count > 0) fail(`printed a line that nobody asked for: ${shown(buffer.toString("utf8", 0, count))}`);
     } catch (error) {
-      // There is nothing to read, as it should be.
       if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
     }
   }
 
-  /** @throws ProgramError always */
   function fail(what?: string): never {
     const why = what ?? whyEnded();
     const last = notes.end();
-    lastWords = notes.next();
+    lastWords = notes.unread();
     end();
     throw new ProgramError(last === "" ? why : `${why}\n${last}`);
   }
@@ -210,12 +195,9 @@ function running(
   function end(): void {
     if (hasEnded) return;
     hasEnded = true;
-    try {
-      process.kill(-pid, "SIGKILL");
-    } catch {
-      // The process has already ended.
-    }
-    for (const pipe of [input, output.read, output.peek]) closeSync(pipe);
+    // The process might have ended already.
+    orNull(() => process.kill(-pid, "SIGKILL"));
+    for (const each of Object.values(pipe)) closeSync(each);
     rmSync(file, { force: true });
   }
 }
@@ -232,10 +214,7 @@ function isJson(text: string): boolean {
 /** On a busy machine, grading can take up to this many times its budget. */
 const SLOWNESS_MAX = 4;
 
-/**
- * Starts the time budget for one program. The returned function says whether the budget is used up. If other processes keep the processors
- * busy, the budget grows, so that a correct program does not lose points.
- */
+/** The returned function says whether the time is used up. On a busy machine, the budget grows, so that a correct program keeps its points. */
 function budgetOf(ms: number): () => boolean {
   const [began, before] = [Date.now(), processorTimes()];
   /** The factor by which waiting for a processor has slowed bft down. */
@@ -249,24 +228,16 @@ function budgetOf(ms: number): () => boolean {
 
 /** How long the main thread has used a processor, and how long it has waited for one. Only Linux reports these times. */
 function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
-  try {
-    const [ran = 0, waited = 0] = readFileSync("/proc/self/schedstat", "utf8").split(" ").map(Number);
-    return { ran, waited };
-  } catch {
-    return { ran: 0, waited: 0 };
-  }
+  const [ran = 0, waited = 0] = orNull(() => readFileSync("/proc/self/schedstat", "utf8").split(" ").map(Number)) ?? [];
+  return { ran, waited };
 }
 
-/** One call of `mkfifo` makes this many pipes, because starting `mkfifo` takes much longer than making a pipe. */
+/** Starting `mkfifo` takes much longer than making a pipe. */
 const MADE_AT_ONCE = 64;
 
-/**
- * The ends of a pipe. Unlike Node's pipes to child processes, they can be read and written synchronously. `peek` reads without
- * waiting.
- */
+/** Unlike Node's pipes to child processes, these can be read and written synchronously. `peek` reads without waiting. */
 type Pipe = Readonly<Record<"read" | "write" | "peek", number>>;
 
-/** Makes pipes in this folder. */
 function pipesIn(folder: string): () => Pipe {
   const spare: string[] = [];
   let made = 0;
@@ -276,7 +247,7 @@ function pipesIn(folder: string): () => Pipe {
       execFileSync("mkfifo", spare);
     }
     const file = spare.pop() as string;
-    // Opening one end of a pipe waits for the other end. Open it for both reading and writing first, so that the next calls do not wait.
+    // Opening one end of a pipe waits for the other end, unless the pipe is already open for both.
     const both = openSync(file, constants.O_RDWR);
     const read = openSync(file, constants.O_RDONLY);
     const write = openSync(file, constants.O_WRONLY);

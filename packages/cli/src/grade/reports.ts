@@ -1,11 +1,10 @@
 import { appendFileSync, writeFileSync } from "node:fs";
-import { STAGES } from "@bft/sim/program";
 import { sum } from "../command-line/median.js";
 import { writingTo } from "../command-line/output.js";
 import { csvText } from "../terminal/table.js";
-import type { TestResult } from "./grade.js";
+import { type TestResult, ungraded } from "./grade.js";
 
-/** The grade of one program. `unusable` says why it could not be graded at all. */
+/** `unusable` says why the program could not be graded at all. */
 export interface Grade {
   readonly program: string;
   readonly unusable: string | null;
@@ -17,15 +16,12 @@ export function pointsOf({ results }: Grade): number {
   return sum(results, ({ points }) => points);
 }
 
-function nameOf({ stage, test }: Pick<TestResult, "stage" | "test">): string {
+function nameOf({ stage, test }: TestResult): string {
   return `${stage}.${test}`;
 }
 
-/** One row for each program, with the points of each test, and the first thing that went wrong. */
 export function gradesCsv(grades: readonly Grade[]): string {
-  const tests = STAGES.flatMap(({ tests: all }, stage) =>
-    all.flatMap(({ points }, test) => (points === 0 ? [] : [nameOf({ stage: stage + 1, test: test + 1 })])),
-  );
+  const tests = ungraded({ stage: null, test: null, world: null, seed: 1 }, "").map(nameOf);
   const rows = grades.map((grade) => {
     const points = new Map(grade.results.map((result) => [nameOf(result), result.points]));
     const first = grade.results.find(({ failed }) => failed !== null);
@@ -33,7 +29,7 @@ export function gradesCsv(grades: readonly Grade[]): string {
     // A test that was not chosen has no points.
     return [grade.program, pointsOf(grade), ...tests.map((test) => points.get(test) ?? ""), note];
   });
-  // Escape texts that begin like a formula, because a spreadsheet would execute them.
+  // A spreadsheet would execute a text that begins like a formula.
   const safe = (cell: string | number) => (typeof cell === "string" && /^[=+\-@\t\r]/.test(cell) ? `'${cell}` : cell);
   return csvText([["program", "points", ...tests, "first problem"], ...rows.map((row) => row.map(safe))]);
 }
@@ -65,7 +61,7 @@ export function classroomLine(grade: Grade): string {
   return `result=${Buffer.from(JSON.stringify(result)).toString("base64")}\n`;
 }
 
-/** Files for teachers and their tools. @throws CliError if a file cannot be written */
+/** @throws CliError if a file cannot be written */
 export function writeReports(
   grades: readonly Grade[],
   { csv, gradescope }: Readonly<{ csv?: string | undefined; gradescope?: string | undefined }>,
@@ -76,7 +72,7 @@ export function writeReports(
     writingTo(gradescope, "--gradescope", () => writeFileSync(gradescope, gradescopeJson(first)));
 }
 
-/** Reports to GitHub Classroom. @throws CliError if $GITHUB_OUTPUT cannot be written */
+/** @throws CliError if $GITHUB_OUTPUT cannot be written */
 export function reportToClassroom(grade: Grade): void {
   const file = process.env["GITHUB_OUTPUT"];
   if (file === undefined) process.stdout.write(classroomLine(grade));

@@ -15,13 +15,10 @@ const COLUMNS = 110;
 /** `name` is shown in reports, `typed` selects the program in a suggested `bft grade` command, and `command` runs the program. */
 export type Subject = Readonly<Record<"name" | "typed" | "command", string>>;
 
-/** The bundled files that are necessary, and where to draw the world that failed. */
+/** Two files of the bundle, and where to draw the chosen world. */
 export type Files = Readonly<{ watchdog: string; page: string; svgTo?: string | undefined; pageTo?: string | undefined }>;
 
-/**
- * Runs `bft grade`. If there are several programs, prints only one line for each.
- * @param onProgress gets all grades so far, before the first test and after each one
- */
+/** @param onProgress gets all grades so far, before the first test and after each one */
 export async function runGrade(
   subjects: readonly Subject[],
   choice: Choice,
@@ -31,77 +28,68 @@ export async function runGrade(
   onProgress: (grades: readonly Grade[]) => void,
 ): Promise<readonly Grade[]> {
   const programs = new Programs(files.watchdog);
-  const grading = { choice, budgetMs, programs, files, output: subjects.length === 1 ? output : null };
+  /** If there are several programs, each one gets only a single line. */
+  const details = subjects.length === 1 ? output : null;
+  const columns = Math.min(outputWidth(COLUMNS), COLUMNS);
   const grades: Grade[] = [];
   try {
     for (const subject of subjects) {
-      const grade = await gradeOne(subject, grading, (soFar) => onProgress([...grades, soFar]));
+      const grade = await gradeOne(subject);
       const { program, unusable, results } = grade;
       output.object({ program, points: pointsOf(grade), unusable, tests: results });
-      if (subjects.length > 1) output.lines([gradeLine(grade, outputWidth(COLUMNS))]);
+      if (details === null) output.lines([gradeLine(grade, outputWidth(COLUMNS))]);
       grades.push(grade);
     }
     return grades;
   } finally {
     programs.end();
   }
-}
 
-interface Grading {
-  readonly choice: Choice;
-  readonly budgetMs: number;
-  readonly programs: Programs;
-  readonly files: Files;
-  /** Null if the details are not wanted. */
-  readonly output: Output | null;
-}
-
-async function gradeOne({ name, typed, command }: Subject, grading: Grading, onProgress: (grade: Grade) => void): Promise<Grade> {
-  const { choice, budgetMs, programs, output } = grading;
-  const began = Date.now();
-  const columns = Math.min(outputWidth(COLUMNS), COLUMNS);
-  const results: TestResult[] = [];
-  let unusable: string | null = null;
-  let grader: Grader | null = null;
-  const grade = (): Grade => {
-    const because = unusable ?? "not graded yet";
-    const rest = (grader?.ungraded(because) ?? ungraded(choice, because)).slice(results.length);
-    return { program: name, unusable, results: [...results, ...rest], seconds: (Date.now() - began) / 1_000 };
-  };
-  onProgress(grade());
-  unusable = programs.whyUnusable(command);
-  programs.allow(budgetMs);
-  if (unusable !== null) output?.lines(`${name} ${unusable}`.split("\n").map((text) => [span(text, "bad")]));
-  else {
+  async function gradeOne({ name, typed, command }: Subject): Promise<Grade> {
+    const began = Date.now();
+    const results: TestResult[] = [];
+    let unusable: string | null = null;
+    let grader: Grader | null = null;
+    const report = (): Grade => {
+      const because = unusable ?? "not graded yet";
+      const rest = (grader?.ungraded(because) ?? ungraded(choice, because)).slice(results.length);
+      const grade = { program: name, unusable, results: [...results, ...rest], seconds: (Date.now() - began) / 1_000 };
+      onProgress([...grades, grade]);
+      return grade;
+    };
+    report();
+    unusable = programs.whyUnusable(command);
+    programs.allow(budgetMs);
+    if (unusable !== null) {
+      details?.lines(`${name} ${unusable}`.split("\n").map((text) => [span(text, "bad")]));
+      return report();
+    }
     grader = new Grader(name, command, programs, choice);
     for await (const result of grader.results()) {
-      if (results.at(-1)?.stage !== result.stage) output?.lines([...(results.length > 0 ? [[]] : []), stageLine(result.stage)]);
+      if (results.at(-1)?.stage !== result.stage) details?.lines([...(results.length > 0 ? [[]] : []), stageLine(result.stage)]);
       const shown = withoutRepetition(result, results);
       results.push(result);
-      onProgress(grade());
+      report();
       const again = choice.world !== null || result.failed?.isUnfinished ? null : againCommand(typed, choice, result);
-      output?.lines(testLines(shown, again, columns));
-      if (!result.failed?.isUnfinished) showStory(grader, result, grading, columns);
+      details?.lines(testLines(shown, again, columns));
+      if (!result.failed?.isUnfinished) showStory(grader, result);
     }
-    output?.lines([[], scoreLine(results, choice)]);
+    details?.lines([[], scoreLine(results, choice)]);
     const isComplete = choice.stage === null && results.every(({ failed }) => failed === null);
-    if (isComplete) output?.lines([[span(`random worlds, without points: bft grade ${typed} --stage 8`, "dim")]]);
+    if (isComplete) details?.lines([[span(`random worlds, without points: bft grade ${typed} --stage 8`, "dim")]]);
+    return report();
   }
-  const final = grade();
-  onProgress(final);
-  return final;
-}
 
-/** Shows what happened in the chosen world or, if the program fails there, in the smallest one in which it fails. */
-function showStory(grader: Grader, { stage, test, failed }: TestResult, { choice, files, output }: Grading, columns: number) {
-  if (output === null || choice.world === null) return;
-  if (failed !== null) output.progress("looking for a smaller world in which it fails");
-  const story = grader.story(stage, test, choice.world);
-  const { plan, failure, events } = story;
-  const chart = chartOfWorld(plan, events, failure === null ? "What happened" : "The smallest world that was found");
-  const { svgTo, pageTo, page } = files;
-  output.lines([...storyLines(story, failed, columns), [], ...chartLines(chart, outputWidth(COLUMNS))]);
-  if (svgTo !== undefined) writingTo(svgTo, "--svg", () => writeFileSync(svgTo, chartSvg(chart)));
-  const shown = failure && { ...failure.violation, what: failure.because };
-  if (pageTo !== undefined) writingTo(pageTo, "--page", () => writeFileSync(pageTo, chartPage(page, chart, shown)));
+  function showStory(grader: Grader, { stage, test, failed }: TestResult): void {
+    if (details === null || choice.world === null) return;
+    if (failed !== null) details.progress("looking for a smaller world in which it fails");
+    const story = grader.story(stage, test, choice.world);
+    const { plan, failure, events } = story;
+    const chart = chartOfWorld(plan, events, failure === null ? "What happened" : "The smallest world that was found");
+    const { svgTo, pageTo, page } = files;
+    details.lines([...storyLines(story, failed, columns), [], ...chartLines(chart, outputWidth(COLUMNS))]);
+    if (svgTo !== undefined) writingTo(svgTo, "--svg", () => writeFileSync(svgTo, chartSvg(chart)));
+    const shown = failure && { ...failure.violation, what: failure.because };
+    if (pageTo !== undefined) writingTo(pageTo, "--page", () => writeFileSync(pageTo, chartPage(page, chart, shown)));
+  }
 }
