@@ -64,7 +64,7 @@ export {
 } from "./processes/process-file.js";
 export * from "./processes/start-and-stop.js";
 export { markKind } from "./recording/format.js";
-export { calendarTime, inputOf, type ReplayEvent, type ReplayWish, ReplicaReplay, recordedParts } from "./recording/replay.js";
+export * from "./recording/replay.js";
 export * from "./succession/backup.js";
 export * from "./succession/change-members.js";
 export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./succession/earlier-clusters.js";

@@ -5,7 +5,7 @@ import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { clusterCommand } from "../command-line/command.js";
 import { replicaArg, wholeNumberFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
-import { inputJson, inputLines, LISTED_MAX, listInputs, listJson, listLines, replayTo } from "../replay/input.js";
+import { inputLines, LISTED_MAX, listInputs, listLines, replayTo } from "../replay/input.js";
 import { replayAll, replayExitCode, replayJson, replayLines } from "../replay/replay.js";
 import { span } from "../terminal/line.js";
 
@@ -59,11 +59,11 @@ export default clusterCommand({
     const request = { dir, cluster: config, replica, life: flags.run ?? null };
     if (flags.list) {
       const list = listInputs(request, flags.from ?? null, flags.count ?? LISTED);
-      return output.answer(listJson(list), listLines(list, width));
+      return output.answer(list, listLines(list, width));
     }
     if (flags.to !== undefined) {
       const seen = replayTo(request, flags.to);
-      output.answer(inputJson(seen), inputLines(seen, width));
+      output.answer(seen, inputLines(seen, width));
       return seen.divergence === null ? 0 : 1;
     }
     const { report, facts } = replayAll(request, (life) => output.progress(`run ${life}`));

@@ -1,175 +1,124 @@
 import { type MachineStatus, type RequestName, requestText, type SlotStatus, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { dirFlag, inputOf, markKind, type ReplayEvent, type ReplayWish, ReplicaReplay, recordedParts } from "@bft/replica";
+import { dirFlag, inputOf, markKind, type ReplayWish, ReplicaReplay, recordedParts } from "@bft/replica";
 import { CliError } from "../command-line/errors.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { counted, fit, missingText, printable, shorten } from "../terminal/text.js";
-import { effectText, identityOf, inputText, kindsText, notDoneFor, notDoneText, nothingRecorded } from "./replay.js";
-
-interface RecordedLife {
-  readonly life: number;
-  /** The numbers of the first and the last recorded input, or null if there are none. */
-  readonly inputs: { readonly first: number; readonly last: number } | null;
-  /** When the replica received the first of these inputs, on the trace's clock. */
-  readonly began: number | null;
-}
+import { effectText, identityOf, inputText, kindsText, notDoneText, nothingRecorded } from "./replay.js";
 
 export const LISTED_MAX = 10_000;
 
-/** Returns the selected run. If none was selected, returns the latest one. @throws CliError if the run does not exist */
-function lifeIn(request: ReplayWish): RecordedLife {
-  let life: RecordedLife | null = null;
+/** Finds the selected run, or else the latest one. `recorded` has the numbers of its first and last input. */
+function lifeIn(request: ReplayWish) {
+  let life: number | null = null;
+  let recorded = null as { readonly first: number; readonly last: number } | null;
+  let began: number | null = null;
   for (const part of recordedParts(request)) {
-    if (part.kind === "life") life = { life: part.life, inputs: null, began: null };
-    if (part.kind === "input" && life !== null) {
-      const first: number = life.inputs?.first ?? part.number;
-      life = { ...life, inputs: { first, last: part.number }, began: life.began ?? part.recorded.at };
-    }
+    if (part.kind === "life") [life, recorded, began] = [part.life, null, null];
+    if (part.kind !== "input") continue;
+    recorded = { first: recorded?.first ?? part.number, last: part.number };
+    began ??= part.recorded.at;
   }
   if (life === null) throw nothingRecorded(request);
-  return life;
+  return { life, recorded, sinceStartMs: (at: number) => Math.round((at - (began ?? at)) * 1000) / 1000 };
 }
 
-/** Lists up to `count` inputs without replaying them, starting at input `from`. If `from` is null, lists the latest inputs. */
+/** Returns the JSON of `bft replay --list`. If `from` is null, lists the latest inputs. */
 export function listInputs(request: ReplayWish, from: number | null, count: number) {
-  const { codec } = protocolNamed(request.cluster.protocol);
-  const of = lifeIn(request);
-  const first = from ?? Math.max(1, (of.inputs?.last ?? 0) - count + 1);
+  const { replica, protocol } = identityOf(request);
+  const { codec } = protocolNamed(protocol);
+  const { life, recorded, sinceStartMs } = lifeIn(request);
+  const first = from ?? Math.max(1, (recorded?.last ?? 0) - count + 1);
   const inputs = [];
-  for (const part of recordedParts({ ...request, life: of.life })) {
+  for (const part of recordedParts({ ...request, life })) {
     if (part.kind !== "input" || part.number < first) continue;
     if (inputs.length === count) break;
     const { at, input: raw, marks } = part.recorded;
     const input = inputOf(raw, { codec });
-    // If the recorded bytes are not a message of the protocol, `input` is null.
-    inputs.push({ number: part.number, at, input: "code" in input ? null : input, kinds: marks.map(markKind) });
+    const what = "code" in input ? DAMAGED : { kind: input.kind, text: inputText(input, identityOf(request)) };
+    inputs.push({ number: part.number, sinceStartMs: sinceStartMs(at), ...what, effects: marks.map(markKind) });
   }
-  return { ...identityOf(request), of, inputs };
+  return { replica, protocol, life, recorded, inputs };
 }
 
-export type InputList = ReturnType<typeof listInputs>;
+const DAMAGED = { kind: "damaged", text: null } as const;
 
-export type InputView = ReturnType<typeof identityOf> &
-  Extract<ReplayEvent, { kind: "input" }> & {
-    readonly of: RecordedLife;
-    /** Null after a divergence, because the state then no longer matches the recorded run. */
-    readonly status: MachineStatus | null;
-  };
-
-/** Replays a run up to input `number`, or to the first difference. @throws CliError or ClusterError if that is impossible */
-export function replayTo(request: ReplayWish, number: number): InputView {
-  const of = lifeIn(request);
-  const replay = new ReplicaReplay({ ...request, life: of.life });
-  const name = `input ${number} of run ${of.life}`;
+/** Replays up to input `number`, or to the first difference. Returns the JSON of `bft replay --to`. */
+export function replayTo(request: ReplayWish, number: number) {
+  const identity = identityOf(request);
+  const { life, recorded, sinceStartMs } = lifeIn(request);
+  const replay = new ReplicaReplay({ ...request, life });
+  const name = `input ${number} of run ${life}`;
   const restart = `bft restart ${request.replica}${dirFlag(request.dir)}`;
   const not = (why: string) => new CliError("not-replayable", `${name} cannot be replayed: ${why}`, 2);
   for (const event of replay.events()) {
-    if (event.kind === "life" && event.missing !== null)
-      throw not(notDoneText(notDoneFor(event.missing), event.inputsBefore, restart));
+    if (event.kind === "life" && event.notDone !== null) throw not(notDoneText(event.notDone, event.inputsBefore, restart));
     if (event.kind === "skipped")
       throw not(`input ${event.number} is damaged${event.because === null ? "" : ` (${event.because})`}`);
-    if (event.kind !== "input") continue;
-    if (event.number === number || event.divergence !== null)
-      return { ...identityOf(request), ...event, of, status: replay.status() };
+    if (event.kind !== "input" || (event.number !== number && event.divergence === null)) continue;
+    return {
+      replica: identity.replica,
+      protocol: identity.protocol,
+      life,
+      number: event.number,
+      sinceStartMs: sinceStartMs(event.at),
+      input: { kind: event.input.kind, text: inputText(event.input, identity) },
+      effects: event.effects.map((effect) => ({ kind: effect.kind, text: effectText(effect, identity) })),
+      divergence: event.divergence && { ...event.divergence, recordedKinds: event.recorded },
+      status: replay.status(),
+    };
   }
-  const range = of.inputs === null ? "no input is recorded" : `only ${of.inputs.first} to ${of.inputs.last} are recorded`;
+  const range = recorded === null ? "no input is recorded" : `only ${recorded.first} to ${recorded.last} are recorded`;
   throw new CliError("no-such-input", `there is no ${name}; ${range}`, 2);
 }
 
 const INDENT = 2;
 const NUMBER_WIDTH = 4;
-/** Longer effects are shortened, except in the JSON output. */
 const EFFECT_COLUMNS_MAX = 1_000;
 
-export function inputLines(seen: InputView, width: number): readonly Line[] {
-  const { of, number, at, input, effects, divergence, recorded, status } = seen;
-  return [
-    ...paragraph(`run ${of.life}, input ${number}, ${sinceBegin(at, of.began)} after the start`, width, "strong"),
-    ...paragraph(inputText(input, seen), width),
+export function inputLines(seen: ReturnType<typeof replayTo>, width: number): readonly Line[] {
+  const { replica, protocol, life, number, sinceStartMs, input, effects, divergence, status } = seen;
+  const lines: Line[] = [
+    ...paragraph(`run ${life}, input ${number}, ${seconds(sinceStartMs)} after the start`, width, "strong"),
+    ...paragraph(input.text, width),
     [],
     [span(effects.length === 0 ? "no effects" : `${counted(effects.length, "effect")}, in order`, "strong")],
-    ...effects.flatMap((effect, index) => {
-      const text = shorten(printable(effectText(effect, seen)), EFFECT_COLUMNS_MAX);
-      return paragraph(text, width, "plain", span(`${fit(`${index + 1}`, NUMBER_WIDTH, "right")}  `, "dim"));
+    ...effects.flatMap(({ text }, index) => {
+      const label = span(`${fit(`${index + 1}`, NUMBER_WIDTH, "right")}  `, "dim");
+      return paragraph(shorten(printable(text), EFFECT_COLUMNS_MAX), width, "plain", label);
     }),
-    ...(divergence === null
-      ? []
-      : [
-          ...paragraph(`the recorded effects are different: ${kindsText(recorded)}`, width, "bad"),
-          ...(divergence.thrown === null ? [] : paragraph(`it throws: ${divergence.thrown}`, width, "bad")),
-          ...paragraph(`for details: bft replay ${seen.replica} --run ${of.life}`, width),
-        ]),
-    ...(status === null
-      ? []
-      : [
-          [],
-          [span("state after this input", "strong")],
-          ...machineStateLines(status, seen.protocol, width - INDENT).map((row) => [span(" ".repeat(INDENT)), ...row]),
-        ]),
   ];
+  if (divergence !== null) {
+    lines.push(...paragraph(`the recorded effects are different: ${kindsText(divergence.recordedKinds)}`, width, "bad"));
+    if (divergence.thrown !== null) lines.push(...paragraph(`it throws: ${divergence.thrown}`, width, "bad"));
+    lines.push(...paragraph(`for details: bft replay ${replica} --run ${life}`, width));
+  }
+  if (status === null) return lines;
+  const state = machineStateLines(status, protocol, width - INDENT).map((row) => [span(" ".repeat(INDENT)), ...row]);
+  return [...lines, [], [span("state after this input", "strong")], ...state];
 }
 
-export function listLines(list: InputList, width: number): readonly Line[] {
-  const { of, inputs } = list;
-  const { life, inputs: range, began } = of;
-  const head = range === null ? "no recorded inputs" : `inputs ${range.first} to ${range.last} are recorded`;
-  const numberWidth = Math.max(1, String(inputs.at(-1)?.number ?? 0).length);
-  const times = inputs.map(({ at }) => sinceBegin(at, began));
-  const timeWidth = Math.max(0, ...times.map((time) => time.length));
+export function listLines({ life, recorded, inputs }: ReturnType<typeof listInputs>, width: number): readonly Line[] {
+  const head = recorded === null ? "no recorded inputs" : `inputs ${recorded.first} to ${recorded.last} are recorded`;
+  const rows = inputs.map((input) => ({ ...input, time: seconds(input.sinceStartMs), text: input.text ?? "damaged" }));
+  const numberWidth = String(rows.at(-1)?.number ?? 0).length;
+  const timeWidth = Math.max(0, ...rows.map(({ time }) => time.length));
   const room = Math.max(20, width - numberWidth - timeWidth - 4);
-  const texts = inputs.map(({ input }) => (input === null ? "damaged" : inputText(input, list)));
-  const textWidth = Math.min(Math.ceil(room * 0.6), Math.max(0, ...texts.map((text) => text.length)));
+  const textWidth = Math.min(Math.ceil(room * 0.6), Math.max(0, ...rows.map(({ text }) => text.length)));
   return [
     [span(`run ${life}: ${head}`, "strong")],
-    ...inputs.map(({ number, kinds }, index) => [
-      span(`${fit(String(number), numberWidth, "right")}  ${fit(times[index] ?? "", timeWidth, "right")}  `, "dim"),
-      span(fit(printable(texts[index] ?? ""), textWidth)),
-      span(`  ${shorten(kindsText(kinds), Math.max(8, room - textWidth - 2))}`, "dim"),
+    ...rows.map(({ number, time, text, effects }) => [
+      span(`${fit(String(number), numberWidth, "right")}  ${fit(time, timeWidth, "right")}  `, "dim"),
+      span(fit(printable(text), textWidth)),
+      span(`  ${shorten(kindsText(effects), Math.max(8, room - textWidth - 2))}`, "dim"),
     ]),
   ];
 }
 
-function sinceBegin(at: number, began: number | null): string {
-  return `+${(sinceMs(at, began) / 1000).toFixed(3)} s`;
+function seconds(ms: number): string {
+  return `+${(ms / 1000).toFixed(3)} s`;
 }
 
-function sinceMs(at: number, began: number | null): number {
-  return Math.round((at - (began ?? at)) * 1000) / 1000;
-}
-
-export function inputJson(seen: InputView) {
-  const { of, number, at, input, effects, divergence, recorded: recordedKinds, status } = seen;
-  return {
-    replica: seen.replica,
-    protocol: seen.protocol,
-    life: of.life,
-    number,
-    sinceStartMs: sinceMs(at, of.began),
-    input: { kind: input.kind, text: inputText(input, seen) },
-    effects: effects.map((effect) => ({ kind: effect.kind, text: effectText(effect, seen) })),
-    divergence: divergence === null ? null : { ...divergence, recordedKinds },
-    status,
-  };
-}
-
-export function listJson(list: InputList) {
-  const { of, inputs } = list;
-  return {
-    replica: list.replica,
-    protocol: list.protocol,
-    life: of.life,
-    recorded: of.inputs,
-    inputs: inputs.map(({ number, at, input, kinds }) => ({
-      number,
-      sinceStartMs: sinceMs(at, of.began),
-      kind: input?.kind ?? "damaged",
-      text: input === null ? null : inputText(input, list),
-      effects: kinds,
-    })),
-  };
-}
-
-/** Only this many slots are shown, except in the JSON output. */
 const SLOTS_SHOWN_MAX = 12;
 const TITLE_WIDTH = 14;
 const DIGEST_LENGTH = 12;
@@ -208,16 +157,13 @@ function slotLines(slots: readonly SlotStatus[], protocol: string, width: number
 function slotText(slot: SlotStatus, protocol: string): string {
   const { seq, view, digest, requests, contains, executed, contrary } = slot;
   const words = wordsOf(protocol);
-  const phases = words.phases.flatMap(({ name, shows }) => {
+  const parts = words.phases.flatMap(({ name, shows }) => {
     if (shows === "prePrepared") return slot.prePrepared ? [name] : [];
     const isEnough = shows === "prepares" ? slot.prepared : slot.committed;
     return slot[shows].length === 0 ? [] : [`${name} ${ids(slot[shows])}${isEnough ? " (enough)" : ""}`];
   });
-  const parts = [
-    ...phases,
-    ...(executed ? ["executed"] : []),
-    ...(contrary.length === 0 ? [] : [`another batch: ${ids(contrary)}`]),
-  ];
+  if (executed) parts.push("executed");
+  if (contrary.length > 0) parts.push(`another batch: ${ids(contrary)}`);
   const batch = `${digest?.slice(0, DIGEST_LENGTH)} ${counted(requests, "request")}${named(contains)}`;
   return `${seq} ${words.view} ${viewName(view)} ${digest === null ? "nothing yet" : batch} ${parts.join(", ")}`;
 }

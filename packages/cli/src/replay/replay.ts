@@ -1,34 +1,24 @@
 import { type Effect, happeningText, type Input, type MachineStatus, type MessageBase, replicaId, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { calendarTime, dirFlag, hasEnded, type ReplayEvent, type ReplayWish, ReplicaReplay, replicaProcess } from "@bft/replica";
+import type { NotDone, ReplayEvent, ReplayWish } from "@bft/replica";
+import { calendarTime, dirFlag, hasEnded, ReplicaReplay, replicaProcess } from "@bft/replica";
 import { isHere } from "../cluster/cluster.js";
 import { CliError } from "../command-line/errors.js";
 import { sum } from "../command-line/median.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { clockTime, counted, printable, runsOf, timeSpan } from "../terminal/text.js";
 
-/** What a replay has shown about one run. */
-export type ReplayedLife = Readonly<ReturnType<typeof lifeOf>>;
-
-export interface NotDone {
-  readonly kind: "beginning-gone" | "base-too-large" | "damaged" | "unknown-protocol" | "diverged";
-  readonly detail: string | null;
-}
-
 type EventOf<Kind extends ReplayEvent["kind"]> = Extract<ReplayEvent, { kind: Kind }>;
 
+export type ReplayedLife = ReturnType<typeof lifeOf>;
 export type DivergedInput = EventOf<"input"> & { readonly divergence: object };
 
-export interface ReplayReport {
-  readonly lives: readonly ReplayedLife[];
-  readonly unreadable: number;
-}
+export type ReplayReport = ReturnType<typeof reportOf>;
 
 /** @throws CliError if nothing is recorded, ClusterError if the replica's key or service cannot be used */
 export function replayAll(request: ReplayWish, onLife: (life: number) => void) {
   const { dir, cluster, replica } = request;
   const isOurs = isHere({ dir, config: cluster }, replica);
-  /** Null if the replica runs on another machine. */
   const running = isOurs ? replicaProcess(dir, replica)?.state === "running" : null;
   const report = reportOf(new ReplicaReplay(request).events(), onLife);
   if (report.lives.length === 0 && report.unreadable === 0) throw nothingRecorded(request);
@@ -38,7 +28,7 @@ export function replayAll(request: ReplayWish, onLife: (life: number) => void) {
     untilMs: until === null ? null : calendarTime(request, until, boot),
     nowMs: Date.now(),
     running,
-    /** False if the replica's key is on another machine. Its signatures are then not compared. */
+    /** Signatures are compared only if the replica's key is on this machine. */
     signatures: isOurs && !hasEnded(dir),
     dirFlag: dirFlag(request.dir),
   };
@@ -65,8 +55,8 @@ export function identityOf({ cluster, replica }: ReplayWish) {
   return { protocol: cluster.protocol, replica, replicas: cluster.replicas.length };
 }
 
-export function reportOf(events: Iterable<ReplayEvent>, onLife: (life: number) => void): ReplayReport {
-  const lives: ReturnType<typeof lifeOf>[] = [];
+export function reportOf(events: Iterable<ReplayEvent>, onLife: (life: number) => void) {
+  const lives: ReplayedLife[] = [];
   let unreadable = 0;
   for (const event of events) {
     const current = lives.at(-1);
@@ -79,81 +69,67 @@ export function reportOf(events: Iterable<ReplayEvent>, onLife: (life: number) =
   return { lives, unreadable };
 }
 
-function lifeOf({ life, missing, inputsBefore, boot }: EventOf<"life">) {
+function lifeOf({ life, notDone, inputsBefore, boot }: EventOf<"life">) {
   return {
-    /** The number of the run's first segment, which identifies the run. */
     life,
-    notDone: missing === null ? null : notDoneFor(missing),
-    /** Number of inputs that have been deleted from the beginning. */
+    notDone,
     inputsGone: inputsBefore,
     inputs: 0,
     inputsDone: 0,
-    /** Number of replayed effects that match the recorded ones. */
+    /** Counts only the effects that match the recording. */
     effects: 0,
     viewsEntered: 0,
     statesInstalled: 0,
-    /** The time of the run's last input, on the trace's clock, or null if there was none. */
+    /** The time of the last input, on the trace's clock. */
     until: null as number | null,
     boot,
     tornBytes: 0,
     /** The final state, if the run was replayed to its end. */
     reached: null as Pick<MachineStatus, "view" | "lastExecuted" | "lowWaterMark"> | null,
-    /** The first input whose effects differ from the recorded ones. */
     diverged: null as DivergedInput | null,
   };
 }
 
-function addTo(life: ReturnType<typeof lifeOf>, event: EventOf<"input" | "skipped" | "torn" | "ended">): void {
-  if (event.kind === "ended") {
-    life.reached = event.status;
-    return;
-  }
-  if (event.kind === "torn") {
-    // A killed process leaves only one incomplete part, at the end. A second incomplete part means that something is missing in between.
+function addTo(life: ReplayedLife, event: EventOf<"input" | "skipped" | "torn" | "ended">): void {
+  if (event.kind === "ended") life.reached = event.status;
+  else if (event.kind === "torn") {
+    // A killed process leaves only one incomplete part, at the end.
     if (life.tornBytes > 0) life.notDone ??= { kind: "damaged", detail: "a part of it is missing" };
     life.tornBytes += event.bytes;
-    return;
+  } else {
+    life.inputs += 1;
+    life.until = event.at;
+    if (event.kind === "input") addInput(life, event);
+    else life.notDone ??= { kind: "damaged", detail: event.because };
   }
-  life.inputs += 1;
-  life.until = event.at;
-  if (event.kind === "skipped") {
-    life.notDone ??= { kind: "damaged", detail: event.because };
-    return;
-  }
+}
+
+function addInput(life: ReplayedLife, event: EventOf<"input">): void {
   const { effects, divergence } = event;
   life.inputsDone += 1;
   life.effects += divergence?.index ?? effects.length;
-  if (divergence !== null) {
+  if (divergence === null) {
+    life.viewsEntered += effects.filter(({ kind }) => kind === "view-entered").length;
+    life.statesInstalled += effects.filter(({ kind }) => kind === "state-installed").length;
+  } else {
     life.notDone = { kind: "diverged", detail: null };
     life.diverged = { ...event, divergence };
-    return;
   }
-  life.viewsEntered += effects.filter(({ kind }) => kind === "view-entered").length;
-  life.statesInstalled += effects.filter(({ kind }) => kind === "state-installed").length;
 }
 
-export function notDoneFor(missing: string): NotDone {
-  if (missing === "deleted") return { kind: "beginning-gone", detail: null };
-  if (missing === "too-large") return { kind: "base-too-large", detail: null };
-  if (missing === "unknown-protocol") return { kind: "unknown-protocol", detail: null };
-  return { kind: "damaged", detail: /^damaged: (.*)$/s.exec(missing)?.[1] ?? null };
-}
-
-/** A running replica records several inputs per second. After this long without an input, we assume that it no longer records. */
+/** A running replica records several inputs per second, so this long a silence means that its recording has stopped. */
 const SILENT_MS = 10_000;
 
 export function replayLines(report: ReplayReport, facts: ReplayFacts, width: number): readonly Line[] {
   const { lives, unreadable } = report;
+  const unread = `${counted(unreadable, "file")} of the recording cannot be read at all`;
+  const keyless = "the replica's own signatures were not compared, because its key is not here";
   return [
     ...paragraph(headText(report, facts), width),
     ...lives.flatMap((life) => lifeLines(life, facts, width)),
-    ...(unreadable === 0
-      ? []
-      : paragraph(`${counted(unreadable, "file")} of the recording cannot be read at all`, width, "warn")),
+    ...(unreadable === 0 ? [] : paragraph(unread, width, "warn")),
     ...lives.flatMap(({ diverged }) => (diverged === null ? [] : divergenceLines(diverged, facts, width))),
-    ...(facts.signatures
-      ? []
-      : paragraph("the replica's own signatures were not compared, because its key is not here", width, "dim")),
+    ...(facts.signatures ? [] : paragraph(keyless, width, "dim")),
     verdictLine(report),
   ];
 }
@@ -185,11 +161,10 @@ function lifeLines(life: ReplayedLife, facts: ReplayFacts, width: number): reado
     rows.push(...paragraph(text, width, tone, span(label.padEnd("run 000  ".length), "strong")));
   };
   if (inputsDone > 0) {
-    const parts = [
-      `${inputsDone === inputs ? "" : `${inputsDone} of `}${counted(inputs, "input")} and ${counted(effects, "effect")} replayed`,
-      ...(viewsEntered === 0 ? [] : [`entered ${counted(viewsEntered, words.view)}`]),
-      ...(statesInstalled === 0 ? [] : [`installed ${counted(statesInstalled, "state")} from other replicas`]),
-    ];
+    const some = inputsDone === inputs ? "" : `${inputsDone} of `;
+    const parts = [`${some}${counted(inputs, "input")} and ${counted(effects, "effect")} replayed`];
+    if (viewsEntered > 0) parts.push(`entered ${counted(viewsEntered, words.view)}`);
+    if (statesInstalled > 0) parts.push(`installed ${counted(statesInstalled, "state")} from other replicas`);
     if (reached !== null) {
       const { view, lastExecuted, lowWaterMark } = reached;
       parts.push(`ended in ${words.view} ${viewName(view)}`, `executed ${lastExecuted}`, `${words.checkpoint} ${lowWaterMark}`);

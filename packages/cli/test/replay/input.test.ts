@@ -1,18 +1,10 @@
 import type { Effect, MachineStatus, MessageBase } from "@bft/core";
 import { expect } from "chai";
-import {
-  type InputList,
-  type InputView,
-  inputJson,
-  inputLines,
-  listJson,
-  listLines,
-  machineStateLines,
-} from "../../src/replay/input.js";
+import { inputLines, listLines, machineStateLines } from "../../src/replay/input.js";
+import { effectText, inputText } from "../../src/replay/replay.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 
 const identity = { protocol: "pbft", replica: 1, replicas: 4 } as const;
-const of = { life: 2, inputs: { first: 1, last: 40 }, began: 1_000 };
 const status: MachineStatus = {
   view: 1,
   primary: 1,
@@ -46,19 +38,17 @@ const status: MachineStatus = {
   quorum: 3,
   retained: { slots: 14, votes: 3, requests: 2, batches: 1, viewChanges: 1, checkpointVotes: 2, snapshots: 1 },
 };
-const seen: InputView = {
+const effects = [
+  { kind: "persist", record: new Uint8Array(120) },
+  { kind: "view-entered", view: 1, primary: 1 },
+] as Effect<MessageBase>[];
+const seen: Parameters<typeof inputLines>[0] = {
   ...identity,
-  kind: "input",
   life: 2,
-  of,
   number: 17,
-  at: 2_234.567,
-  input: { kind: "timer-fired", timer: "status" },
-  recorded: ["persist"],
-  effects: [
-    { kind: "persist", record: new Uint8Array(120) },
-    { kind: "view-entered", view: 1, primary: 1 },
-  ] as Effect<MessageBase>[],
+  sinceStartMs: 1_234.567,
+  input: { kind: "timer-fired", text: inputText({ kind: "timer-fired", timer: "status" }, identity) },
+  effects: effects.map((effect) => ({ kind: effect.kind, text: effectText(effect, identity) })),
   divergence: null,
   status,
 };
@@ -79,7 +69,7 @@ describe("the report on replayed inputs", () => {
   });
 
   it("omits the state if the effects differ from the recorded ones", () => {
-    const divergence = { index: 0, recorded: "persist", now: null, thrown: "no \u001b batch" };
+    const divergence = { index: 0, recorded: "persist", now: null, thrown: "no \u001b batch", recordedKinds: ["persist"] };
     const lines = inputLines({ ...seen, effects: [], divergence, status: null }, 100).map(lineText);
     expect(lines).to.include("the recorded effects are different: persist");
     expect(lines).to.include("it throws: no \\u001b batch");
@@ -87,19 +77,15 @@ describe("the report on replayed inputs", () => {
     expect(lines).to.not.include("state after this input");
   });
 
-  it("has a JSON form with the whole state", () => {
-    const json = inputJson(seen);
-    expect(json).to.deep.include({ replica: 1, life: 2, number: 17, sinceStartMs: 1_234.567, status });
-    expect(json.effects[0]).to.deep.equal({ kind: "persist", text: "writes 120 bytes" });
-  });
-
   it("lists each input on a separate row", () => {
-    const list: InputList = {
+    const text = inputText({ kind: "start" }, identity);
+    const list: Parameters<typeof listLines>[0] = {
       ...identity,
-      of,
+      life: 2,
+      recorded: { first: 1, last: 40 },
       inputs: [
-        { number: 9, at: 1_000, input: { kind: "start" } as const, kinds: ["start-timer", "broadcast", "broadcast"] },
-        { number: 10, at: 1_010.5, input: null, kinds: [] },
+        { number: 9, sinceStartMs: 0, kind: "start", text, effects: ["start-timer", "broadcast", "broadcast"] },
+        { number: 10, sinceStartMs: 10.5, kind: "damaged", text: null, effects: [] },
       ],
     };
     const lines = listLines(list, 60);
@@ -109,16 +95,7 @@ describe("the report on replayed inputs", () => {
       "10  +0.011 s  damaged  nothing",
     ]);
     for (const line of lines) expect(lineWidth(line)).to.be.at.most(60);
-    expect(listJson(list).inputs[1]).to.deep.equal({
-      number: 10,
-      sinceStartMs: 10.5,
-      kind: "damaged",
-      text: null,
-      effects: [],
-    });
-    expect(lineText(listLines({ ...identity, of: { ...of, inputs: null }, inputs: [] }, 60)[0] ?? [])).to.contain(
-      "no recorded inputs",
-    );
+    expect(lineText(listLines({ ...list, recorded: null, inputs: [] }, 60)[0] ?? [])).to.contain("no recorded inputs");
   });
 });
 

@@ -1,9 +1,9 @@
 import type { Effect, MessageBase } from "@bft/core";
+import type { NotDone } from "@bft/replica";
 import { expect } from "chai";
 import {
   type DivergedInput,
   kindsText,
-  type NotDone,
   type ReplayedLife,
   type ReplayFacts,
   type ReplayReport,

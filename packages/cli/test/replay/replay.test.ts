@@ -1,13 +1,13 @@
 import type { Effect, MachineStatus, MessageBase } from "@bft/core";
-import type { ReplayEvent } from "@bft/replica";
+import type { NotDone, ReplayEvent } from "@bft/replica";
 import { expect } from "chai";
 import { reportOf } from "../../src/replay/replay.js";
 
 const cancel: Effect<MessageBase> = { kind: "cancel-timer", timer: "view-change" };
 const entered = { kind: "view-entered", view: 1, primary: 1 } as Effect<MessageBase>;
 
-function begins(life: number, missing: string | null = null, inputsBefore = 0): ReplayEvent {
-  return { kind: "life", life, missing, inputsBefore, boot: "boot" };
+function begins(life: number, notDone: NotDone | null = null, inputsBefore = 0): ReplayEvent {
+  return { kind: "life", life, notDone, inputsBefore, boot: "boot" };
 }
 
 function input(life: number, number: number, effects: readonly Effect<MessageBase>[] = [cancel]): ReplayEvent {
@@ -46,16 +46,16 @@ describe("a replay report", () => {
     expect(lives[1]?.reached).to.deep.equal({ view: 1, lastExecuted: 7, lowWaterMark: 4 });
   });
 
-  for (const [missing, kind, detail] of [
-    ["deleted", "beginning-gone", null],
-    ["too-large", "base-too-large", null],
-    ["unknown-protocol", "unknown-protocol", null],
-    ["damaged", "damaged", null],
-    ["damaged: clients must be at least 0", "damaged", "clients must be at least 0"],
+  for (const [kind, detail] of [
+    ["beginning-gone", null],
+    ["base-too-large", null],
+    ["unknown-protocol", null],
+    ["damaged", null],
+    ["damaged", "clients must be at least 0"],
   ] as const)
-    it(`explains why a run cannot be replayed: ${missing}`, () => {
+    it(`explains why a run cannot be replayed: ${detail ?? kind}`, () => {
       const skipped: ReplayEvent = { kind: "skipped", life: 0, number: 10, at: 5, because: null };
-      const [life] = lives(begins(0, missing, 9), skipped);
+      const [life] = lives(begins(0, { kind, detail }, 9), skipped);
       expect(life).to.deep.include({ notDone: { kind, detail }, inputsGone: 9, inputs: 1, inputsDone: 0, until: 5 });
     });
 
@@ -75,9 +75,9 @@ describe("a replay report", () => {
   });
 
   it("treats a run as damaged if it contains more than one incomplete record", () => {
-    const torn: ReplayEvent = { kind: "torn", life: 0, segment: 0, bytes: 7 };
+    const torn: ReplayEvent = { kind: "torn", life: 0, bytes: 7 };
     expect(lives(begins(0), input(0, 1), torn)[0]).to.deep.include({ notDone: null, tornBytes: 7 });
-    const [gap] = lives(begins(0), input(0, 1), torn, { ...torn, segment: 1 });
+    const [gap] = lives(begins(0), input(0, 1), torn, torn);
     expect(gap?.notDone?.kind).to.equal("damaged");
   });
 
@@ -94,6 +94,6 @@ describe("a replay report", () => {
   });
 
   it("counts unreadable files", () => {
-    expect(reportOf([{ kind: "unreadable", segment: 4 }], () => undefined)).to.deep.equal({ lives: [], unreadable: 1 });
+    expect(reportOf([{ kind: "unreadable" }], () => undefined)).to.deep.equal({ lives: [], unreadable: 1 });
   });
 });

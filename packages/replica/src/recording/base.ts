@@ -2,26 +2,26 @@ import { type Entry, type ReplicaConfig, type SavedState, type SeqNum, type Sess
 import * as v from "valibot";
 import { entryGroups, isLonger } from "../disk/state-file.js";
 import { natural, readJson } from "../text.js";
-import { encodeItem, ITEM, itemAt } from "./format.js";
+import { encodeItem, ITEM, itemAt, jsonItem } from "./format.js";
 
 /** What a replica started with: its configuration, and what it read from its disk. */
 export type RecordedBase = Readonly<{ config: ReplicaConfig; saved: SavedState }>;
 
 const headSchema = v.object({
-  /** A replica's constructor checks that no setting is missing or out of range. */
+  /** The replica's constructor checks the settings. */
   config: v.record(v.string(), v.union([natural, v.boolean(), v.object({ seq: natural, stateDigest: v.string() })])),
   lost: v.boolean(),
   powerFailed: v.optional(v.boolean(), false),
   /** Missing in recordings of earlier releases. */
   session: v.optional(natural),
-  /** Sequence number of the checkpoint whose state follows. Null for the initial state. */
+  /** The checkpoint whose state follows. Null for the initial state. */
   stateSeq: v.nullable(natural),
 });
 const entriesSchema = v.array(v.tuple([v.string(), v.string()]));
 
-/** Returns null if the encoded base would be larger than `bytesMax` bytes. */
+/** Returns null if the base needs more than `bytesMax` bytes. */
 export function encodeBase(base: RecordedBase, bytesMax: number): Buffer[] | null {
-  // Check the state's size first, because encoding `bytesMax` bytes in vain would take a while.
+  // Encoding a state that is too large would take a while.
   if (isLonger(base.saved.state?.root ?? null, bytesMax)) return null;
   const items: Buffer[] = [];
   let bytes = 0;
@@ -34,14 +34,13 @@ export function encodeBase(base: RecordedBase, bytesMax: number): Buffer[] | nul
 }
 
 function* itemsOf({ config, saved: { state, records, lost, powerFailed, session } }: RecordedBase): Generator<Buffer> {
-  const json = (kind: number, value: unknown) => encodeItem(kind, Buffer.from(JSON.stringify(value)));
-  yield json(ITEM.base, { config, lost, powerFailed, session, stateSeq: state?.seq ?? null });
-  for (const entries of entryGroups(state?.root ?? null)) yield json(ITEM.entries, entries);
+  yield jsonItem(ITEM.base, { config, lost, powerFailed, session, stateSeq: state?.seq ?? null });
+  for (const entries of entryGroups(state?.root ?? null)) yield jsonItem(ITEM.entries, entries);
   for (const record of records) yield encodeItem(ITEM.record, record);
   yield encodeItem(ITEM.baseEnd, new Uint8Array());
 }
 
-/** Returns null if the base is incomplete or damaged. `next` is the position after the base. */
+/** Returns null if the base is incomplete or damaged. */
 export function readBase(bytes: Buffer, from: number): { readonly base: RecordedBase; readonly next: number } | null {
   const first = itemAt(bytes, from);
   const head = first?.kind === ITEM.base ? readJson(headSchema, first.body.toString()) : null;

@@ -18,11 +18,11 @@ export const headerSchema = v.object({
   clusterId: v.string(),
   replica: natural,
   protocol: v.string(),
-  /** The machine's boot id. Only times from the same boot can be compared. */
+  /** Only times from the same boot of the machine can be compared. */
   boot: v.nullable(v.string()),
-  /** Identifies the run. This is the number of its first segment. */
+  /** Identifies a run of the process by the number of its first segment. */
   life: natural,
-  /** Whether this run's base is in this segment or an earlier one. A base that is too large is not recorded. */
+  /** Which segment has the run's base (base.ts). A base that is too large is not recorded. */
   base: v.picklist(["here", "earlier", "too-large"]),
   /** Number of this run's inputs in earlier segments. */
   inputsBefore: natural,
@@ -36,11 +36,10 @@ const ID_MAX = 0xffff;
 
 const INPUT = { start: 0, "timer-fired": 1, message: 2 } as const;
 
-/** If the input is a message, the message is not decoded yet. */
 export interface RecordedInput {
   readonly at: number;
   readonly input: RawInput;
-  /** One mark for each effect of the honest machine, in order. */
+  /** One mark for each effect, before a lie changed the effects. */
   readonly marks: readonly EffectMark[];
 }
 
@@ -49,7 +48,7 @@ export type RawInput =
   | { readonly kind: "timer-fired"; readonly timer: string }
   | ({ readonly kind: "message" } & RecordedMessage);
 
-/** A message as the replica received it, with a valid signature. */
+/** Not decoded yet, but with a valid signature. */
 export type RecordedMessage = Envelope & { readonly via: Principal };
 
 export function encodeItem(kind: number, body: Uint8Array): Buffer {
@@ -60,7 +59,10 @@ export function encodeItem(kind: number, body: Uint8Array): Buffer {
   return item;
 }
 
-/** Returns a number of bytes that is enough for `encodeInput`. */
+export function jsonItem(kind: number, value: unknown): Buffer {
+  return encodeItem(kind, Buffer.from(JSON.stringify(value)));
+}
+
 export function inputBytesMax(input: Input<MessageBase>, effects: readonly Effect<MessageBase>[]): number {
   return FRAME_BYTES + 64 + contentBytes(input) + 5 * effects.length;
 }
@@ -71,11 +73,7 @@ function contentBytes(input: Input<MessageBase>): number {
   return SIGNATURE_BYTES + input.signed.payload.length + (input.signed.attachment?.length ?? 0);
 }
 
-/**
- * Writes an item with the input to `buffer`, from position `start`. Returns the position after it.
- * @param at the time of the input
- * @param effects what the protocol wanted to do, before a lie changed it
- */
+/** Writes the input of time `at` to `buffer`, from position `start`. Returns the position after the item. */
 export function encodeInput(
   buffer: Buffer,
   start: number,
@@ -114,7 +112,7 @@ function writeBytes(buffer: Buffer, at: number, bytes: Uint8Array): number {
   return at + 4 + bytes.length;
 }
 
-/** Writes the length and the CRC-32 into the free space at the beginning of `item`. */
+/** Fills in the length and the CRC-32. */
 function frame(item: Buffer): void {
   const body = item.subarray(FRAME_BYTES);
   item.writeUInt32BE(body.length, 0);
@@ -132,7 +130,6 @@ export function itemAt(bytes: Buffer, at: number): Readonly<{ kind: number; body
   return { kind: body[0] ?? 0, body: body.subarray(1), next };
 }
 
-/** Returns null if the body is invalid. */
 export function decodeInput(body: Buffer): RecordedInput | null {
   let end = 0;
   const raw = (length: number): Buffer => {
@@ -150,18 +147,12 @@ export function decodeInput(body: Buffer): RecordedInput | null {
     return found;
   };
   const rawInput = (): RawInput => {
-    switch (u8()) {
-      case INPUT.start:
-        return { kind: "start" };
-      case INPUT["timer-fired"]:
-        return { kind: "timer-fired", timer: bytes().toString("utf8") };
-      case INPUT.message: {
-        const [signer, via, signature, payload] = [principal(), principal(), raw(SIGNATURE_BYTES), bytes()];
-        return { kind: "message", signer, via, signature, payload, attachment: u8() === 0 ? null : bytes() };
-      }
-      default:
-        throw new RangeError("no such kind of input");
-    }
+    const kind = u8();
+    if (kind === INPUT.start) return { kind: "start" };
+    if (kind === INPUT["timer-fired"]) return { kind: "timer-fired", timer: bytes().toString("utf8") };
+    if (kind !== INPUT.message) throw new RangeError("no such kind of input");
+    const [signer, via, signature, payload] = [principal(), principal(), raw(SIGNATURE_BYTES), bytes()];
+    return { kind: "message", signer, via, signature, payload, attachment: u8() === 0 ? null : bytes() };
   };
   return orNull(() => {
     const at = raw(8).readDoubleBE();
@@ -201,14 +192,14 @@ export function effectMark(effect: Effect<MessageBase>): EffectMark {
   return { code: CODES[effect.kind], sum: checksum(effect) };
 }
 
-/** Returns the kind of the effect, or `unknown` if a later version of this program recorded it. */
+/** A later release can record kinds that are `unknown` here. */
 export function markKind({ code }: EffectMark): string {
   return Object.keys(CODES)[code] ?? "unknown";
 }
 
 /**
- * A message is represented by its signature, which is the same in every replay. The results of an `executed` effect are left out,
- * because a different result also changes the checksums of replies and checkpoints.
+ * A signature stands for its message, and is the same in every replay.
+ * The results of an execution are left out, because they also affect replies and checkpoints.
  */
 function checksum(effect: Effect<MessageBase>): number {
   switch (effect.kind) {

@@ -17,43 +17,42 @@ import {
 export type RecordingOf = Readonly<{ folder: string; clusterId: string; replica: number }>;
 
 export type RecordingPart =
-  /** A run of the process begins. If `base` is null, the run can't be replayed, and `missing` gives the reason. */
-  | ({ readonly kind: "life"; readonly life: number; readonly header: RecordingHeader } & (
-      | { readonly base: RecordedBase; readonly missing: null }
-      | { readonly base: null; readonly missing: "deleted" | "too-large" | "damaged" }
-    ))
+  /** A run of the process begins. `base` can be the reason why the run can't be replayed. */
+  | { readonly kind: "life"; readonly life: number; readonly header: RecordingHeader; readonly base: RecordedBase | NoBase }
   /** `number` starts at 1 in each run. */
   | { readonly kind: "input"; readonly life: number; readonly number: number; readonly recorded: RecordedInput }
-  /** The rest of this segment can't be used. Either it is incomplete or damaged, or earlier inputs of this run are missing. */
-  | { readonly kind: "torn"; readonly life: number; readonly segment: number; readonly bytes: number }
-  /** The beginning of this segment is damaged, so we don't know which run the segment belongs to. */
-  | { readonly kind: "unreadable"; readonly segment: number };
+  /** The rest of a segment is incomplete or damaged, or earlier inputs are missing. */
+  | { readonly kind: "torn"; readonly life: number; readonly bytes: number }
+  /** The header is damaged, so the segment's run is unknown. */
+  | { readonly kind: "unreadable" };
+
+export type NoBase = "beginning-gone" | "base-too-large" | "damaged";
 
 /** Skips the rest of a damaged run, and continues with the next run. */
 export function* readRecording({ folder, clusterId, replica }: RecordingOf): Generator<RecordingPart> {
   let life: number | null = null;
-  /** Number of inputs in this run up to this point. Null after a gap in the inputs. */
+  /** The number of inputs in this run so far. Null after a gap. */
   let inputs: number | null = null;
-  for (const { number: segment, path } of ringSegments(folder)) {
-    const bytes = segmentBytes(path);
-    // Skip a segment that has just been deleted, or that is still empty.
+  for (const { path } of ringSegments(folder)) {
+    // One invalid byte stands for a file that is too large.
+    const bytes = orNull(() => (statSync(path).size > RECORDING_BOUNDS.totalBytesMax ? Buffer.from([0]) : readFileSync(path)));
+    // The segment has just been deleted, or is still empty.
     if (bytes === null || bytes.length === 0) continue;
     const first = itemAt(bytes, 0);
     const header = first?.kind === ITEM.header ? readJson(headerSchema, first.body.toString()) : null;
     if (first === null || header === null) {
-      yield { kind: "unreadable", segment };
+      yield { kind: "unreadable" };
       continue;
     }
     if (header.clusterId !== clusterId || header.replica !== replica) continue;
     let at = first.next;
     if (header.life !== life) {
       life = header.life;
-      const begun = beginLife(header, bytes, at);
-      at = begun.at;
+      const { base, next } = baseOf(header, bytes, at);
+      at = next;
       inputs = header.inputsBefore;
-      yield begun.part;
+      yield { kind: "life", life, header, base };
     }
-    // Some inputs before this segment are missing.
     if (inputs !== header.inputsBefore) inputs = null;
     for (let item = itemAt(bytes, at); item !== null && inputs !== null; item = itemAt(bytes, at)) {
       const recorded = item.kind === ITEM.input ? decodeInput(item.body) : null;
@@ -62,7 +61,7 @@ export function* readRecording({ folder, clusterId, replica }: RecordingOf): Gen
       inputs += 1;
       yield { kind: "input", life, number: inputs, recorded };
     }
-    if (at < bytes.length) yield { kind: "torn", life, segment, bytes: bytes.length - at };
+    if (at < bytes.length) yield { kind: "torn", life, bytes: bytes.length - at };
   }
 }
 
@@ -72,28 +71,12 @@ export function* recordedMessages(of: RecordingOf): Generator<RecordedMessage & 
     if (part.kind === "input" && part.recorded.input.kind === "message") yield { at: part.recorded.at, ...part.recorded.input };
 }
 
-/** Only the first segment of a run can contain a base, right after its header. That segment might have been deleted. */
-function beginLife(
-  header: RecordingHeader,
-  bytes: Buffer,
-  from: number,
-): { readonly part: Extract<RecordingPart, { kind: "life" }>; readonly at: number } {
-  const life = { kind: "life", life: header.life, header } as const;
-  if (header.base !== "here")
-    return { part: { ...life, base: null, missing: header.base === "earlier" ? "deleted" : "too-large" }, at: from };
+function baseOf(header: RecordingHeader, bytes: Buffer, from: number): Readonly<{ base: RecordedBase | NoBase; next: number }> {
+  if (header.base !== "here") return { base: header.base === "earlier" ? "beginning-gone" : "base-too-large", next: from };
   const read = readBase(bytes, from);
-  if (read !== null) return { part: { ...life, base: read.base, missing: null }, at: read.next };
-  // The base is damaged, but the messages after it are still useful as evidence. If possible, skip the items of the base to reach
-  // these messages.
-  let at = from;
-  for (let item = itemAt(bytes, at); item !== null && item.kind !== ITEM.input; item = itemAt(bytes, at)) at = item.next;
-  return { part: { ...life, base: null, missing: "damaged" }, at };
-}
-
-/**
- * Returns null if the segment has just been deleted. If the file is too large, returns one invalid byte, so that the segment
- * counts as unreadable.
- */
-function segmentBytes(path: string): Buffer | null {
-  return orNull(() => (statSync(path).size > RECORDING_BOUNDS.totalBytesMax ? Buffer.from([0]) : readFileSync(path)));
+  if (read !== null) return read;
+  // Skip the damaged base, because the messages after it are still useful as evidence.
+  let next = from;
+  for (let item = itemAt(bytes, next); item !== null && item.kind !== ITEM.input; item = itemAt(bytes, next)) next = item.next;
+  return { base: "damaged", next };
 }

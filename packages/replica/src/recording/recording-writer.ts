@@ -4,16 +4,16 @@ import { type RingBounds, RingWriter } from "../disk/ring.js";
 import { encodeBase, type RecordedBase } from "./base.js";
 import {
   encodeInput,
-  encodeItem,
   ITEM,
   inputBytesMax,
+  jsonItem,
   RECORDING_BOUNDS,
   RECORDING_VERSION,
   type RecordingHeader,
 } from "./format.js";
 import type { RecordingOf } from "./recording-reader.js";
 
-/** A base can take up at most this fraction of a recording. The rest is for inputs. */
+/** The base can take up at most this share of a recording. */
 const BASE_SHARE = 0.5;
 
 export interface RecordingOptions extends RecordingOf {
@@ -23,10 +23,7 @@ export interface RecordingOptions extends RecordingOf {
   readonly onStopped: (error: unknown) => void;
 }
 
-/**
- * Records every input, and a short mark for each effect of the input. A replay repeats the inputs and compares their effects with
- * the marks.
- */
+/** Records every input, and a checksum of each effect, for `bft replay`. */
 export class RecordingWriter extends RingWriter {
   readonly #run: { life: number; inputs: number };
 
@@ -53,7 +50,7 @@ export class RecordingWriter extends RingWriter {
           base: run.isBaseTooLarge ? "too-large" : isFirst ? "here" : "earlier",
           inputsBefore: run.inputs,
         };
-        return [encodeItem(ITEM.header, Buffer.from(JSON.stringify(header))), ...(items ?? [])];
+        return [jsonItem(ITEM.header, header), ...(items ?? [])];
       },
       onStopped,
     });

@@ -25,48 +25,44 @@ import { ClusterError, orNull, reasonOf } from "../errors.js";
 import { measuredClock } from "../trace/replica-clock.js";
 import type { RecordedBase } from "./base.js";
 import { type EffectMark, effectMark, markKind, type RawInput, type RecordedInput, type RecordingHeader } from "./format.js";
-import { type RecordingPart, readRecording } from "./recording-reader.js";
+import { type NoBase, type RecordingPart, readRecording } from "./recording-reader.js";
 
-export interface ReplayedInput {
-  readonly life: number;
-  readonly number: number;
-  readonly at: number;
-  readonly input: Input<MessageBase>;
-  readonly effects: readonly Effect<MessageBase>[];
-  readonly recorded: readonly string[];
-  readonly divergence: Divergence | null;
+/** The first effect that differs from the recording. `recorded` and `now` are kinds of effects, or null if there is no effect. */
+type Divergence = Readonly<{ index: number; recorded: string | null; now: string | null; thrown: string | null }>;
+
+/** Why a run can't be replayed to its end. */
+export interface NotDone {
+  readonly kind: NoBase | "unknown-protocol" | "diverged";
+  readonly detail: string | null;
 }
 
-/** The first effect that differs from the recording. */
-export interface Divergence {
-  readonly index: number;
-  /** The kind of the recorded effect, and the kind of the new effect. Each is null if that effect doesn't exist. */
-  readonly recorded: string | null;
-  readonly now: string | null;
-  readonly thrown: string | null;
-}
+type Replayed =
+  | {
+      readonly kind: "input";
+      readonly input: Input<MessageBase>;
+      readonly effects: readonly Effect<MessageBase>[];
+      readonly recorded: readonly string[];
+      readonly divergence: Divergence | null;
+    }
+  /** If the replay stopped at this input, `because` says why. */
+  | { readonly kind: "skipped"; readonly because: string | null };
 
 export type ReplayEvent =
-  /** A run of the process begins. If it can't be replayed, `missing` says why. */
-  | ({ readonly kind: "life"; readonly missing: string | null } & Pick<RecordingHeader, "life" | "inputsBefore" | "boot">)
-  | ({ readonly kind: "input" } & ReplayedInput)
-  /** An input that was not replayed. If the replay stopped here, `because` says why. */
-  | ({ readonly kind: "skipped"; readonly because: string | null } & Pick<ReplayedInput, "life" | "number" | "at">)
+  /** A run of the process begins. */
+  | ({ readonly kind: "life"; readonly notDone: NotDone | null } & Pick<RecordingHeader, "life" | "inputsBefore" | "boot">)
+  | (Replayed & Readonly<Record<"life" | "number" | "at", number>>)
   | Extract<RecordingPart, { kind: "torn" | "unreadable" }>
-  /** A run ends. `status` is null if the replay stopped earlier. */
+  /** `status` is null if the replay stopped earlier. */
   | { readonly kind: "ended"; readonly life: number; readonly status: MachineStatus | null };
 
-export interface ReplayWith {
+interface ReplayWith {
   readonly ports: Ports;
   readonly service: Service;
-  /** Defaults to `protocolNamed`. Some tests use a modified protocol here, so that the replay differs from the recording. */
+  /** Tests pass a modified protocol, so that the replay differs. */
   readonly protocolOf?: (name: string) => Protocol;
 }
 
-/**
- * The core is pure, so the same inputs always have the same effects. If an effect differs from the recording, the rest of the run
- * is skipped.
- */
+/** The core is pure, so the same inputs must have the same effects. After a difference, the rest of the run is skipped. */
 export class Replay {
   readonly #recording: Iterable<RecordingPart>;
   readonly #with: ReplayWith;
@@ -89,9 +85,7 @@ export class Replay {
         if (current !== null) yield { kind: "ended", life: current, status: this.status() };
         current = part.life;
         const { inputsBefore, boot, protocol } = part.header;
-        const missing = part.missing ?? this.#begin(protocol, part.base);
-        if (missing !== null) this.#replica = null;
-        yield { kind: "life", life: part.life, missing, inputsBefore, boot };
+        yield { kind: "life", life: part.life, notDone: this.#begin(protocol, part.base), inputsBefore, boot };
       } else if (part.kind === "input") {
         const { life, number, recorded } = part;
         yield { life, number, at: recorded.at, ...this.#replayInput(recorded) };
@@ -100,27 +94,28 @@ export class Replay {
     if (current !== null) yield { kind: "ended", life: current, status: this.status() };
   }
 
-  #begin(name: string, { config, saved }: RecordedBase): string | null {
+  #begin(name: string, base: RecordedBase | NoBase): NotDone | null {
+    this.#replica = null;
+    if (typeof base === "string") return { kind: base, detail: null };
     const { ports, service, protocolOf = protocolNamed } = this.#with;
     const protocol = orNull(() => protocolOf(name));
-    if (protocol === null) return "unknown-protocol";
+    if (protocol === null) return { kind: "unknown-protocol", detail: null };
     try {
-      this.#replica = { machine: protocol.replica(config, ports, service, saved), protocol };
+      this.#replica = { machine: protocol.replica(base.config, ports, service, base.saved), protocol };
       return null;
     } catch (error) {
-      // The recorded configuration or state might be invalid.
-      if (error instanceof RangeError || error instanceof RecoveryError) return `damaged: ${error.message}`;
+      if (error instanceof RangeError || error instanceof RecoveryError) return { kind: "damaged", detail: error.message };
       throw error;
     }
   }
 
-  #replayInput({ input: raw, marks }: RecordedInput) {
-    if (this.#replica === null) return { kind: "skipped", because: null } as const;
+  #replayInput({ input: raw, marks }: RecordedInput): Replayed {
+    if (this.#replica === null) return { kind: "skipped", because: null };
     const { machine, protocol } = this.#replica;
     const input = inputOf(raw, protocol);
     if ("code" in input) {
       this.#replica = null;
-      return { kind: "skipped", because: `${input.code}: ${input.detail}` } as const;
+      return { kind: "skipped", because: `${input.code}: ${input.detail}` };
     }
     const recorded = marks.map(markKind);
     let effects: readonly Effect<MessageBase>[] = [];
@@ -133,7 +128,7 @@ export class Replay {
       divergence = { index: 0, recorded: recorded[0] ?? null, now: null, thrown };
     }
     if (divergence !== null) this.#replica = null;
-    return { kind: "input", input, effects, recorded, divergence } as const;
+    return { kind: "input", input, effects, recorded, divergence };
   }
 }
 
@@ -161,7 +156,7 @@ function firstDifference(recorded: readonly EffectMark[], effects: readonly Effe
 /** Selects one run of a replica, or all runs if `life` is null. */
 export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null }>;
 
-/** Replays a replica with its service, and with its key if the folder has that key. Doesn't change any files. */
+/** Uses the replica's service, and its key if the key is here. Changes no files. */
 export class ReplicaReplay extends Replay {
   /** @throws ClusterError if the replica's key or service can't be used */
   constructor(wish: ReplayWish) {
@@ -185,15 +180,11 @@ export function* recordedParts({ dir, cluster, replica, life }: ReplayWish): Gen
     config.clients === cluster.clients.length;
   for (const part of readRecording({ folder, clusterId: cluster.clusterId, replica }))
     if (life === null || part.kind === "unreadable" || part.life === life)
-      yield part.kind === "life" && part.base !== null && !fits(part.base) ? { ...part, base: null, missing: "damaged" } : part;
+      yield part.kind === "life" && typeof part.base !== "string" && !fits(part.base) ? { ...part, base: "damaged" } : part;
 }
 
-/** Converts a time in a replica's recording to milliseconds since 1970. Returns null if its computer has restarted since then. */
-export function calendarTime(
-  { dir, replica }: Pick<ReplayWish, "dir" | "replica">,
-  at: number,
-  boot: string | null,
-): number | null {
+/** Converts a recorded time to milliseconds since 1970. Returns null if the replica's machine has restarted since. */
+export function calendarTime({ dir, replica }: ReplayWish, at: number, boot: string | null): number | null {
   const measured = measuredClock(new ClusterPaths(dir), replica);
   if (measured !== null) return measured.boot === boot ? at - measured.aheadMs : null;
   return boot === null || boot !== bootId() ? null : Date.now() - (traceNow() - at);
@@ -203,16 +194,14 @@ function keyringOf({ dir, cluster, replica }: ReplayWish): Keyring {
   try {
     return openKeyring(cluster, replicaPrincipal(replicaId(replica)), keyFileOf(new ClusterPaths(dir), cluster, replica));
   } catch (error) {
-    throw new ClusterError("cluster-damaged", `replica ${replica} cannot be replayed without its key: ${reasonOf(error)}`, {
-      cause: error,
-    });
+    const message = `replica ${replica} cannot be replayed without its key: ${reasonOf(error)}`;
+    throw new ClusterError("cluster-damaged", message, { cause: error });
   }
 }
 
-/** Takes the place of each signature that needs the replica's own key. No real signature begins like this. */
+/** Begins each signature that a replay without the replica's key makes up. No real signature begins like this. */
 const MARK = Buffer.from("needs the key of the replica");
 
-/** The operator can replay a replica without its key. Only the replica's own signatures are then missing. */
 function portsWithoutKey(keys: PublicKeys, self: Principal): Ports {
   const sign = (payload: Uint8Array) => {
     const digest = Buffer.from(sha256(payload), "hex");
@@ -228,20 +217,11 @@ function portsWithoutKey(keys: PublicKeys, self: Principal): Ports {
   };
 }
 
-/** True if the effect contains `MARK` instead of a signature. Its checksum then can't match the recording. */
+/** The checksum of an effect with a made-up signature can't match the recording. */
 function lacksSignature(effect: Effect<MessageBase>): boolean {
-  switch (effect.kind) {
-    case "persist":
-      return hasMark(effect.record);
-    case "send":
-    case "reply":
-    case "broadcast":
-      return hasMark(effect.signed.signature);
-    case "checkpoint-stable":
-      return effect.records.some(hasMark);
-    default:
-      return false;
-  }
+  if (effect.kind === "persist") return hasMark(effect.record);
+  if (effect.kind === "checkpoint-stable") return effect.records.some(hasMark);
+  return "signed" in effect && hasMark(effect.signed.signature);
 }
 
 function hasMark(bytes: Uint8Array): boolean {

@@ -21,39 +21,36 @@ import { beginningOf, isPacked, pack, removeUnfinished } from "./packing.js";
 
 /** Limit on the total size of a cluster's histories. */
 const HISTORY_BYTES_MAX = 64 << 20;
-/** A client continues in a new file only if its current file has reached this share of `HISTORY_BYTES_MAX`. */
+/** A client begins a new file only if its current file has this share of the limit. */
 const FILE_PART_MIN = 1 / 1024;
-/** Other processes write histories, too. So a process measures the folder again when it has used up this share of the free space. */
+/** Other processes write histories, too. So measure the folder again after using this share of the free space. */
 const FREE_PART = 1 / 16;
-/**
- * Answers are written after this delay. If the process ends before that, the answer is missing from the history, and the
- * operation counts as indeterminate.
- */
+/** Answers are written after this delay. If the process ends earlier, the operation counts as indeterminate. */
 const FLUSH_MS = 100;
 const HEADER_BYTES_MAX = 512;
 const NEWLINE = 10;
 
-export interface ClientHistoryOptions {
+interface ClientHistoryOptions {
   readonly folder: string;
   readonly clusterId: string;
   readonly client: number;
-  /** A liar's behaviour, or null for an honest client. Nothing else is recorded about a liar. */
+  /** Null for an honest client. About a liar, only this name is recorded. */
   readonly behaviour: string | null;
   readonly bytesMax?: number;
 }
 
-/** How many bytes the clients of this process can write to each folder before they measure it again. */
+/** By folder: how many bytes this process can write before it measures the folder again. */
 const allowances = new Map<string, number>();
 
 /**
- * Records each request before it is sent. If all histories together reach the size limit, each history continues in a new file. The old
- * files are packed, and the oldest are deleted. If the disk fails, the client continues without a history.
+ * Records each request before it is sent. At the size limit, each history continues in a new file, old files are packed,
+ * and the oldest are deleted. If the disk fails, the client continues without a history.
  */
 export class ClientHistory {
   readonly #folder: string;
+  readonly #path: string;
   readonly #bytesMax: number;
-  readonly #client: number;
-  #header: HistoryHeader;
+  readonly #header: HistoryHeader;
   #fd: number | null = null;
   #waiting = "";
   #timer: NodeJS.Timeout | null = null;
@@ -62,14 +59,13 @@ export class ClientHistory {
   constructor({ folder, clusterId, client, behaviour, bytesMax = HISTORY_BYTES_MAX }: ClientHistoryOptions) {
     this.#folder = folder;
     this.#bytesMax = bytesMax;
-    this.#client = client;
+    this.#path = join(folder, `client-${client}.jsonl`);
     this.#header = { version: TRACE_VERSION, clusterId, boot: bootId(), client, part: 0 };
     this.#trying(() => {
       mkdirSync(folder, { recursive: true, mode: 0o700 });
-      const path = join(folder, historyFile(client));
-      const { part, isFinished } = stateOf(path);
-      this.#header = { ...this.#header, part };
-      this.#fd = openSync(path, "a", 0o600);
+      const { part, isFinished } = stateOf(this.#path);
+      this.#header.part = part;
+      this.#fd = openSync(this.#path, "a", 0o600);
       // A killed process can leave an unfinished line.
       if (!isFinished) appendFileSync(this.#fd, "\n");
       appendFileSync(this.#fd, lineOf(this.#header));
@@ -79,25 +75,21 @@ export class ClientHistory {
     });
   }
 
-  /** Call this before the request is sent. `operations` and `readOnly` must be the signed values. */
-  invoked(timestamp: number, request: { readonly operations: readonly string[]; readonly readOnly: boolean }): void {
-    const { operations, readOnly } = request;
-    this.#put({ kind: "invoked", client: this.#client, timestamp, operations, readOnly });
+  /** Call this before the request is sent, with the signed values. */
+  invoked(timestamp: number, { operations, readOnly }: Readonly<{ operations: readonly string[]; readOnly: boolean }>): void {
+    this.#put({ kind: "invoked", client: this.#header.client, timestamp, operations, readOnly });
     this.#flush();
   }
 
   /** Call this when the request is sent again, in the same turn of the event loop. */
   fellBack(from: number, timestamp: number): void {
-    this.#put({ kind: "fell-back", client: this.#client, from, timestamp });
+    this.#put({ kind: "fell-back", client: this.#header.client, from, timestamp });
     this.#flush();
   }
 
-  answered(answer: { readonly timestamp: number; readonly seq: number; readonly results: readonly OperationResult[] }): void {
-    const { timestamp, seq, results } = answer;
-    this.#put({ kind: "answered", client: this.#client, timestamp, seq, results });
-    if (this.#fd === null || this.#timer !== null) return;
-    this.#timer = setTimeout(() => this.#flush(), FLUSH_MS);
-    this.#timer.unref();
+  answered({ timestamp, seq, results }: Readonly<{ timestamp: number; seq: number; results: readonly OperationResult[] }>): void {
+    this.#put({ kind: "answered", client: this.#header.client, timestamp, seq, results });
+    if (this.#fd !== null) this.#timer ??= setTimeout(() => this.#flush(), FLUSH_MS).unref();
   }
 
   close(): void {
@@ -125,7 +117,7 @@ export class ClientHistory {
     appendFileSync(this.#fd, text);
   }
 
-  /** Makes room for `bytes` more bytes, and returns how many can be written before the next measurement. */
+  /** Makes room for `bytes`, and returns the new allowance. */
   #measure(fd: number, bytes: number): number {
     const free = this.#bytesMax - bytesIn(this.#folder) - bytes;
     if (free < 0 && !this.#isPacking) this.#beginFile(fd);
@@ -134,10 +126,10 @@ export class ClientHistory {
 
   #beginFile(full: number): void {
     if (fstatSync(full).size < FILE_PART_MIN * this.#bytesMax) return;
-    const path = join(this.#folder, historyFile(this.#client));
-    renameSync(path, join(this.#folder, historyPart(this.#client, this.#header.part)));
-    this.#header = { ...this.#header, part: this.#header.part + 1 };
-    this.#fd = openSync(path, "a", 0o600);
+    const { client, part } = this.#header;
+    renameSync(this.#path, join(this.#folder, `client-${client}.${part}.jsonl`));
+    this.#header.part += 1;
+    this.#fd = openSync(this.#path, "a", 0o600);
     closeSync(full);
     appendFileSync(this.#fd, lineOf(this.#header));
     this.#isPacking = true;
@@ -157,7 +149,7 @@ export class ClientHistory {
   }
 }
 
-/** Returns the `part` in the file's header, and whether the file's last line is complete. */
+/** `isFinished` is false if the last line is incomplete. */
 function stateOf(path: string): { readonly part: number; readonly isFinished: boolean } {
   if (!existsSync(path)) return { part: 0, isFinished: true };
   const [header = ""] = beginningOf(path, HEADER_BYTES_MAX).split("\n");
@@ -176,8 +168,8 @@ function bytesIn(folder: string): number {
 let packing: Promise<void> = Promise.resolve();
 
 /**
- * Packs the files that clients have filled, and deletes the oldest ones. Never fails: what can't be packed stays as it is. Calls run one
- * after the other. Otherwise, one call could delete a newer file while another call is still packing the oldest file.
+ * Packs the full files, and deletes the oldest ones. Never fails.
+ * Calls take turns, or one call could delete a newer file while another is still packing the oldest.
  */
 export function packParts(folder: string, bytesMax: number): Promise<void> {
   packing = packing.then(() => packNow(folder, bytesMax));
@@ -196,16 +188,6 @@ async function packNow(folder: string, bytesMax: number): Promise<void> {
   } catch {
     // The disk might be full, or another client has just packed the same file.
   }
-}
-
-/** The current file of a client's history. */
-function historyFile(client: number): string {
-  return `client-${client}.jsonl`;
-}
-
-/** An earlier file. Once it has been packed, its name ends with `.gz`. */
-function historyPart(client: number, part: number): string {
-  return `client-${client}.${part}.jsonl`;
 }
 
 function isHistoryPart(name: string): boolean {

@@ -3,15 +3,15 @@ import * as v from "valibot";
 import type { RingBounds } from "../disk/ring.js";
 import { natural, readJson } from "../text.js";
 
-/** Format version of traces and client histories. Both contain JSON lines and start with a header (docs/trace-format.md). */
+/** Traces and client histories contain JSON lines, and start with a header (docs/trace-format.md). */
 export const TRACE_VERSION = 2;
 
-/** Should be enough for 30 minutes with 200 requests per second, even if each of them has its own batch. */
+/** Enough for about 30 minutes with 200 batches per second. */
 export const TRACE_BOUNDS: RingBounds = { segmentBytesMax: 8 << 20, totalBytesMax: 128 << 20, segmentsMax: 2048 };
-/** The newest segments stay complete, up to this total size. Older segments are packed. */
+/** The newest segments stay unpacked, up to this total size. */
 export const UNPACKED_BYTES_MAX = 24 << 20;
 
-/** Matches the beginning of a line if no rule needs its event. Such lines take up almost half of a trace. */
+/** Matches the lines that no checker needs. They are almost half of a trace. */
 export const UNJUDGED = /^\{"at":[\d.]+,"kind":"(?:took|relayed|timer-fired)"/;
 
 const common = { version: v.literal(TRACE_VERSION), clusterId: v.string(), boot: v.nullable(v.string()) };
@@ -19,13 +19,13 @@ const common = { version: v.literal(TRACE_VERSION), clusterId: v.string(), boot:
 const segmentHeaderSchema = v.object({
   ...common,
   replica: natural,
-  /** A replica's first segment has the number 0. Old segments are deleted, so a trace can start with a higher number. */
+  /** Counts from 0. Old segments are deleted. */
   segment: natural,
   /** True if a new process began this segment. False if the previous segment was full. */
   begins: v.boolean(),
-  /** False if the replica ran with `--trace off`. The trace then contains little more than the times at which the replica started and lied. */
+  /** False with `--trace off`. The trace then shows little more than when the replica started and lied. */
   traced: v.boolean(),
-  /** What ran the user's code (`ENGINE`). Missing if the cluster has no such code, and in traces of earlier releases. */
+  /** What ran the user's code (`ENGINE`). Missing without such code, and in earlier releases. */
   engine: v.optional(v.string()),
   /** The replica's state at this point, for readers that start here. */
   standing: v.object({
@@ -33,7 +33,7 @@ const segmentHeaderSchema = v.object({
     lastExecuted: natural,
     lowWaterMark: natural,
     abstaining: v.boolean(),
-    /** True if the replica has ever lied. Checkers ignore such a replica. */
+    /** True if the replica has ever lied. */
     lied: v.boolean(),
   }),
 });
@@ -45,26 +45,24 @@ export function lineOf(value: object): string {
 
 /** Returns null if the process was killed before it wrote a header. */
 export function headerIn(text: string): SegmentHeader | null {
-  const end = text.indexOf("\n");
-  return readJson(segmentHeaderSchema, end < 0 ? text : text.slice(0, end));
+  return readJson(segmentHeaderSchema, text.split("\n", 1)[0] ?? "");
 }
 
-/** The first line that each process writes to a client's history. Several processes can use the same client identity, one after another. */
+/** Several processes can use a client's identity, one after another. Each begins with this line. */
 export const historyHeaderSchema = v.object({
   ...common,
   client: natural,
-  /** The number of earlier files that belong to this history. The oldest ones might have been deleted. */
+  /** The number of earlier files of this history, including deleted ones. */
   part: v.optional(natural, 0),
 });
 export type HistoryHeader = v.InferOutput<typeof historyHeaderSchema>;
 
-/** Not an event. Counts the messages that the replica has dropped since its process started, by reason. */
+/** Not an event. Counts the dropped messages since the process started, by reason. */
 export const droppedSchema = v.object({ dropped: v.record(v.string(), natural) });
 
 /** Not an event. The client records nothing after this time, but can still send requests. */
 export const endedSchema = v.object({ ended: v.number() });
 
-/** Returns the time of the first event after the header, or null. */
 export function firstTimeIn(text: string): number | null {
   const at = /\n\{"at":([\d.]+),/.exec(text)?.[1];
   return at === undefined ? null : Number(at);

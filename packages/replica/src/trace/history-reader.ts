@@ -7,11 +7,11 @@ import { beginningOf, textOf } from "./packing.js";
 import type { TraceReaderOptions } from "./trace-reader.js";
 
 export interface ReadHistories {
-  /** In chronological order. If a history reached the size limit, the events after that time are left out. */
+  /** In chronological order, up to the time at which a history `ended`. */
   readonly events: readonly TraceEvent[];
-  /** True if histories of an earlier version reached their size limit, and then stopped. */
+  /** True if a history of an earlier release stopped at its size limit. */
   readonly ended: boolean;
-  /** If the oldest files were deleted or left out, the time from which all histories are complete. Otherwise null. */
+  /** The time from which all histories are complete. Null if no file was deleted or left out. */
   readonly since: number | null;
   /** Requests (`client:timestamp`) from before this machine last started. */
   readonly earlier: ReadonlySet<string>;
@@ -28,22 +28,19 @@ interface Section {
   damage: string | null;
 }
 
-/** Returns the time from which all histories are complete, or null if nothing was deleted. */
-export function historiesSince(options: Pick<HistoryOptions, "folder" | "boot" | "before">): number | null {
+/** Returns `since` of `ReadHistories`, without reading the events. */
+export function historiesSince(options: HistoryOptions): number | null {
   return completeSince(historyFiles(options.folder), options);
 }
 
-/** One file of a client's history. */
 interface HistoryFile {
   readonly path: string;
   readonly header: HistoryHeader | null;
-  /** The time of its first event, or null if there is none. */
   readonly beginsAt: number | null;
 }
 
 const BEGINNING_BYTES = 4096;
 
-/** Reads only the beginning of each file. */
 function historyFiles(folder: string): readonly HistoryFile[] {
   const names = new Set(namesIn(folder));
   return [...names]
@@ -59,9 +56,9 @@ function historyFiles(folder: string): readonly HistoryFile[] {
 /** A request can still be open this long after it was submitted. */
 export const OPEN_MS_MAX = 60_000;
 
-export interface HistoryOptions extends Omit<TraceReaderOptions, "replica"> {
+interface HistoryOptions extends Omit<TraceReaderOptions, "replica"> {
   readonly from?: number;
-  /** The ids of the earlier clusters. Their histories are in the same files. */
+  /** The ids of the clusters from before changes of the members. Their histories are in the same files. */
   readonly before?: readonly string[];
 }
 
@@ -94,10 +91,7 @@ function partOf(files: readonly HistoryFile[], client: number, part: number): Hi
   return files.find(({ header }) => header?.client === client && header.part === part);
 }
 
-function completeSince(
-  files: readonly HistoryFile[],
-  { boot, before = [] }: Pick<HistoryOptions, "boot" | "before">,
-): number | null {
+function completeSince(files: readonly HistoryFile[], { boot, before = [] }: HistoryOptions): number | null {
   const isCut = ({ header }: HistoryFile) =>
     header !== null &&
     header.boot === boot &&
@@ -112,10 +106,7 @@ export function requestOf(event: TraceEvent): readonly string[] {
   return event.kind === "invoked" || event.kind === "fell-back" ? [requestText(event)] : [];
 }
 
-/**
- * The order of events within a microsecond is unknown. Answers come last: if one operation ends and another starts in the same
- * microsecond, the two count as concurrent.
- */
+/** Within a microsecond, answers come last. So operations that end and start in that microsecond count as concurrent. */
 function rank({ kind }: TraceEvent): number {
   return kind === "answered" ? 1 : 0;
 }
@@ -131,12 +122,9 @@ function sectionsIn(path: string): readonly Section[] {
     if (header !== null || section === undefined || section.ended !== null || section.damage !== null) continue;
     const value = jsonOf(line);
     const event = eventOf(value, { client: section.header.client });
-    if (event !== null) {
-      section.events.push(event);
-      continue;
-    }
-    if (v.is(endedSchema, value)) section.ended = value.ended;
-    // A killed process can leave an unfinished line. The next process then starts a new line with its own header.
+    if (event !== null) section.events.push(event);
+    else if (v.is(endedSchema, value)) section.ended = value.ended;
+    // An unfinished line before the next process's header is normal after a kill.
     else if (value !== undefined || headerOf(lines[index + 1] ?? "") === null)
       section.damage = `line ${index + 1} of ${basename(path)} cannot be read`;
   }
@@ -147,7 +135,7 @@ function headerOf(line: string): HistoryHeader | null {
   return line.startsWith('{"version":') ? readJson(historyHeaderSchema, line) : null;
 }
 
-/** A client's timestamps always increase, so this section contains every request from the first timestamp to the last. */
+/** A client's timestamps always increase, so a section has every request between its first and its last. */
 function coverage({ header: { client }, events, damage }: Section): ReadHistories["covered"] {
   const timestamps = events.flatMap((event) => (event.kind === "invoked" || event.kind === "fell-back" ? event.timestamp : []));
   const [first] = timestamps;

@@ -1,6 +1,6 @@
 import type { TraceEvent } from "@bft/core";
 
-/** Each stream must be in chronological order. Items with equal times follow the order of the streams. */
+/** Each stream must be in chronological order. Equal times keep the order of the streams. */
 export function* mergedByTime<Item extends { readonly at: number }>(streams: readonly Iterable<Item>[]): Generator<Item> {
   const heads = streams.map((stream) => {
     const iterator = stream[Symbol.iterator]();
@@ -20,88 +20,61 @@ export function* mergedByTime<Item extends { readonly at: number }>(streams: rea
   }
 }
 
-/** Number of events to read ahead in each stream when looking for a message's sender. */
+/** How far to read ahead in each stream, in search of a message's sender. */
 const AHEAD = 4096;
-/** `RecentNames` keeps at least this many names, and at most twice as many. */
 const REMEMBERED = 1 << 16;
 
-/**
- * Merges events by time, but puts the event that sends a message before the events that receive or drop the message. To limit
- * memory use, the search for the sending event covers only the next `ahead` events of each stream.
- */
+/** Merges events by time, but each message is sent before it is received or dropped. */
 export function* mergedCausally(streams: readonly Iterable<TraceEvent>[], ahead = AHEAD): Generator<TraceEvent> {
   const processes = streams.map((stream) => new Process(stream, ahead));
   const sent = new RecentNames();
   for (;;) {
-    const next = nextOf(processes, sent);
-    const event = next?.take();
-    if (event === undefined) return;
+    const waiting = processes.filter(({ head }) => head !== null);
+    if (waiting.length === 0) return;
+    const free = waiting.filter((process) => blockerOf(process) === null);
+    const earliest = (free.length > 0 ? free : cycleOf(waiting)).reduce((best, each) => (each.at < best.at ? each : best));
+    const event = earliest.take();
     for (const name of sentBy(event)) sent.add(name);
     yield event;
   }
-}
 
-function nextOf(processes: readonly Process[], sent: RecentNames): Process | null {
-  const waiting = processes.filter(({ head }) => head !== null);
-  const free = waiting.filter((process) => blockerOf(process, processes, sent) === null);
-  return earliest(free.length > 0 ? free : cycleOf(waiting, processes, sent));
-}
-
-/** Returns the process that has yet to send the message that `process` needs next. */
-function blockerOf(process: Process, processes: readonly Process[], sent: RecentNames): Process | null {
-  const name = process.head === null ? null : neededBy(process.head);
-  if (name === null || sent.has(name)) return null;
-  return processes.find((other) => other !== process && other.willSend(name)) ?? null;
-}
-
-/** A liar's trace can make events wait for each other in a cycle. In that case, the earliest event in the cycle goes first. */
-function cycleOf(waiting: readonly Process[], processes: readonly Process[], sent: RecentNames): readonly Process[] {
-  const path: Process[] = [];
-  let process = waiting[0] ?? null;
-  while (process !== null && !path.includes(process)) {
-    path.push(process);
-    process = blockerOf(process, processes, sent);
+  /** Returns the process that has yet to send the message that `process` needs next. */
+  function blockerOf(process: Process): Process | null {
+    const name = process.head === null ? null : neededBy(process.head);
+    if (name === null || sent.has(name)) return null;
+    return processes.find((other) => other !== process && other.willSend(name)) ?? null;
   }
-  return process === null ? waiting : path.slice(path.indexOf(process));
-}
 
-function earliest(processes: readonly Process[]): Process | null {
-  return processes.reduce<Process | null>((best, each) => (best === null || each.at < best.at ? each : best), null);
+  /** A liar's trace can make processes wait for each other in a cycle. */
+  function cycleOf(waiting: readonly Process[]): readonly Process[] {
+    const path: Process[] = [];
+    let process = waiting[0] ?? null;
+    while (process !== null && !path.includes(process)) {
+      path.push(process);
+      process = blockerOf(process);
+    }
+    return process === null ? waiting : path.slice(path.indexOf(process));
+  }
 }
 
 function sentBy(event: TraceEvent): readonly string[] {
-  switch (event.kind) {
-    case "sent":
-    case "relayed":
-      return [event.id];
-    case "replied":
-      return [event.id, `answer ${event.client}#${event.timestamp}`];
-    case "invoked":
-    case "fell-back":
-      return [`client ${event.client}#${event.timestamp}`];
-    default:
-      return [];
-  }
+  if (event.kind === "sent" || event.kind === "relayed") return [event.id];
+  if (event.kind === "replied") return [event.id, `answer ${event.client}#${event.timestamp}`];
+  return event.kind === "invoked" || event.kind === "fell-back" ? [`client ${event.client}#${event.timestamp}`] : [];
 }
 
 function neededBy(event: TraceEvent): string | null {
-  switch (event.kind) {
-    case "took":
-      return event.timestamp !== null && event.via === event.signer ? `${event.signer}#${event.timestamp}` : event.id;
-    case "dropped":
-      return event.id;
-    case "answered":
-      return `answer ${event.client}#${event.timestamp}`;
-    default:
-      return null;
-  }
+  if (event.kind === "answered") return `answer ${event.client}#${event.timestamp}`;
+  if (event.kind === "dropped") return event.id;
+  if (event.kind !== "took") return null;
+  return event.timestamp !== null && event.via === event.signer ? `${event.signer}#${event.timestamp}` : event.id;
 }
 
 class Process {
   readonly #events: Iterator<TraceEvent>;
   readonly #ahead: number;
   readonly #read: TraceEvent[] = [];
-  /** For each message name, the number of waiting events that send a message with this name. */
+  /** How many of the waiting events send each message. */
   readonly #sends = new Map<string, number>();
   #hasCrashed = false;
   /** A waiting event that restarts the process after a crash. */
@@ -125,9 +98,9 @@ class Process {
     return this.#sends.has(name);
   }
 
-  take(): TraceEvent | undefined {
-    const event = this.#read.shift();
-    if (event === undefined) return undefined;
+  /** The process must have a `head`. */
+  take(): TraceEvent {
+    const event = this.#read.shift() as TraceEvent;
     if (event === this.#restart) this.#restart = null;
     for (const name of sentBy(event)) this.#count(name, -1);
     this.#readOn();
@@ -135,8 +108,8 @@ class Process {
   }
 
   /**
-   * Does not look beyond a restart. A crash can erase the record that a message was sent, and the process can send the same message
-   * again after the restart. A receiver of the first copy must not wait for the second one.
+   * Stops at a restart. A crash can erase the record that a message was sent, and the restarted process can send it again.
+   * A receiver of the first copy must not wait for the second copy.
    */
   #readOn(): void {
     while (this.#read.length < this.#ahead && this.#restart === null) {
@@ -156,6 +129,7 @@ class Process {
   }
 }
 
+/** Keeps at least the latest `REMEMBERED` names, and at most twice as many. */
 class RecentNames {
   #now = new Set<string>();
   #before: ReadonlySet<string> = new Set();

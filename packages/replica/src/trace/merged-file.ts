@@ -22,14 +22,13 @@ export function mergedHeaderLine({ protocol, replicas, faults }: MergedHeader): 
   return JSON.stringify({ version: TRACE_VERSION, merged: true, protocol, replicas, faults });
 }
 
-/** A merged trace that was read from an untrusted file. Its events are in the same order as in the file. */
-export interface MergedTrace {
+interface MergedTrace {
   readonly header: MergedHeader;
-  /** Each call starts again at the first event. At the first line that isn't an event, it calls `onDamage` and stops. */
+  /** Each call starts again. At the first line that isn't an event, it calls `onDamage` and stops. */
   events(onDamage: (what: string) => void): Generator<TraceEvent>;
 }
 
-/** If the file doesn't contain a trace, `problem` says what is wrong, in one clause. */
+/** Reads an untrusted file. `problem` is a clause that says why the file is not a trace. */
 export function readMerged(path: string): MergedTrace | { readonly problem: string } {
   try {
     const [first] = linesOf(path);
@@ -44,7 +43,7 @@ export function readMerged(path: string): MergedTrace | { readonly problem: stri
 function* eventsOf(path: string, onDamage: (what: string) => void): Generator<TraceEvent> {
   const lines = linesOf(path);
   try {
-    // The first line is the header.
+    // Skip the header.
     lines.next();
     for (const { number, text } of lines) {
       const event = eventOf(jsonOf(text));
@@ -57,7 +56,7 @@ function* eventsOf(path: string, onDamage: (what: string) => void): Generator<Tr
   }
 }
 
-/** Skips empty lines. Doesn't read the whole file at once, and stops at a line that is longer than any event. */
+/** Skips empty lines, and stops at a line that is longer than any event. */
 function* linesOf(path: string): Generator<{ readonly number: number; readonly text: string }> {
   using file = openFile(path);
   let number = 0;

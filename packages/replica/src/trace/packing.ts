@@ -6,7 +6,6 @@ import { pipeline } from "node:stream/promises";
 import { constants, createGzip, gunzipSync } from "node:zlib";
 import { openFile, readIfThere } from "../text.js";
 
-/** The suffix of compressed files. */
 const PACKED = ".gz";
 const UNFINISHED = ".new";
 
@@ -14,31 +13,30 @@ export function isPacked(path: string): boolean {
   return path.endsWith(PACKED);
 }
 
-/** How much of a file is read at a time, unless a line is longer. */
 const PIECE_BYTES = 256 << 10;
-/** The first characters of a line contain the time and the kind of the event. This many are enough. */
+/** The time and the kind of an event fit into this many characters. */
 const KIND_LENGTH = 64;
 const NEWLINE = 10;
 
 /**
- * Replaces a file of JSON lines with a compressed one, without the lines whose beginning `omitted` matches. If the process is killed, at least one of
- * the two files remains. @throws a system error
+ * Replaces a file of JSON lines with a compressed one, without the lines whose beginning matches `omitted`.
+ * If the process is killed, at least one of the two files remains.
  */
 export async function pack(path: string, omitted: RegExp | null = null): Promise<void> {
-  // Use a unique name, because another process might be packing the same file.
+  // Another process might be packing the same file.
   const unfinished = `${path}.${randomUUID()}${UNFINISHED}`;
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
   async function* pieces(): AsyncGenerator<Buffer> {
     for await (const lines of piecesOf(path)) {
       const kept = omitted === null ? lines : without(omitted, lines);
-      // Copy a small piece, because the next piece is read into the same memory while the small one is still being compressed.
+      // Gzip can still hold a small piece when the next read overwrites its memory, so copy the piece.
       yield kept.length < gzip.writableHighWaterMark ? Buffer.from(kept) : kept;
     }
   }
   try {
     const { atimeMs, mtimeMs } = await stat(path);
     await pipeline(pieces, gzip, createWriteStream(unfinished, { mode: 0o600 }));
-    // Give the packed file the original's age before the rename, because the oldest files are deleted first.
+    // The oldest files are deleted first, so the packed file keeps the original's age.
     await utimes(unfinished, atimeMs / 1000, mtimeMs / 1000);
     await rename(unfinished, path + PACKED);
     await rm(path, { force: true });
@@ -48,7 +46,7 @@ export async function pack(path: string, omitted: RegExp | null = null): Promise
   }
 }
 
-/** Yields whole lines. All pieces use the same memory, because getting new memory would take longer than the compression. */
+/** Yields whole lines. All pieces share one buffer, because allocating would take longer than compressing. */
 async function* piecesOf(path: string): AsyncGenerator<Buffer> {
   await using file = await open(path);
   let buffer = Buffer.alloc(PIECE_BYTES);
@@ -63,7 +61,7 @@ async function* piecesOf(path: string): AsyncGenerator<Buffer> {
   }
 }
 
-/** Removes the lines whose beginning `omitted` matches. Moves the remaining lines to the front of `lines`. */
+/** Moves the remaining lines to the front of `lines`. */
 function without(omitted: RegExp, lines: Buffer): Buffer {
   let kept = 0;
   for (let at = 0; at < lines.length; ) {
@@ -89,10 +87,10 @@ export async function removeUnfinished(folder: string): Promise<void> {
   }
 }
 
-/** Without this limit, a few compressed bytes from another machine could fill the memory. Real segments are much shorter. */
+/** Without this limit, a few compressed bytes from another machine could fill the memory. */
 const TEXT_BYTES_MAX = 64 << 20;
 
-/** Returns null if the file has just been deleted. @throws an error if a packed file is damaged or too long */
+/** Returns null if the file has just been deleted. @throws if a packed file is damaged or too long */
 export function textOf(path: string): string | null {
   const bytes = readIfThere(path);
   if (bytes !== null) return (isPacked(path) ? gunzipSync(bytes, { maxOutputLength: TEXT_BYTES_MAX }) : bytes).toString();
@@ -100,7 +98,7 @@ export function textOf(path: string): string | null {
   return isPacked(path) ? null : textOf(path + PACKED);
 }
 
-/** Returns the text of at most the first `length` bytes. The text is empty if the file has just been deleted. @throws a system error */
+/** Returns the text of the first `length` bytes, or "" if the file has just been deleted. */
 export function beginningOf(path: string, length: number): string {
   if (!existsSync(path)) return isPacked(path) ? "" : beginningOf(path + PACKED, length);
   using file = openFile(path);

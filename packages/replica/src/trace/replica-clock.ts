@@ -5,16 +5,16 @@ import type { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/machine-clock.js";
 import { readJson, textIfThere } from "../text.js";
 
-/** Which times in a trace can be compared, and how they relate to the clock of this machine. */
 export interface TraceClock {
   /** Events from another boot are left out. */
   readonly boot: string | null;
+  /** Converts the trace's times to the clock of this machine. */
   readonly shiftMs: number;
 }
 
 const measuredSchema = v.object({
   boot: v.nullable(v.string()),
-  /** How far the trace's clock is ahead of this machine's wall clock. We use the wall clock because a reboot doesn't reset it. */
+  /** How far the trace's clock is ahead of this machine's wall clock, which a reboot doesn't reset. */
   aheadMs: v.pipe(v.number(), v.finite()),
 });
 export type MeasuredClock = v.InferOutput<typeof measuredSchema>;
@@ -31,17 +31,17 @@ export function keepClock(paths: ClusterPaths, replica: number, measured: Measur
 /** Returns null if the replica runs on this machine. */
 export function measuredClock(paths: ClusterPaths, replica: number): MeasuredClock | null {
   const trace = paths.trace(replica);
-  // In the folder of an earlier cluster, a link leads to the trace. `clock.json` is next to the real trace, not next to the link.
+  // After a change of the members, `trace` can be a link. `clock.json` is next to the real trace.
   const folder = existsSync(trace) ? dirname(realpathSync(trace)) : paths.replica(replica);
   return readJson(measuredSchema, textIfThere(join(folder, basename(paths.clock(replica)))) ?? "");
 }
 
-/** Estimates the times of a replica on another machine. Returns null if the replica runs on this machine. */
+/** Returns null if the replica runs on this machine. */
 export function clockOf(paths: ClusterPaths, replica: number): TraceClock | null {
   const measured = measuredClock(paths, replica);
   if (measured === null) return null;
   const { boot, aheadMs } = measured;
-  // If the boot id is ours, the replica runs in a container or a test on this machine, and shares our clock.
+  // A replica with our boot id runs in a container or a test, and shares our clock.
   const isOurs = boot !== null && boot === bootId();
   return { boot, shiftMs: isOurs ? 0 : traceNow() - wallClockMs() - aheadMs };
 }

@@ -15,18 +15,15 @@ import { afterwards, type DurableLog, systemClock, tokenBucket } from "@bft/net"
 import { bootId } from "../disk/machine-clock.js";
 import { TraceWriter, type TraceWriterOptions } from "./trace-writer.js";
 
-/**
- * For each peer, the trace contains on average at most this many `dropped` and `refused` events per second. Some `dropped` events
- * are normal, because two or three votes per batch arrive too late.
- */
+/** The rate limit for each peer's `dropped` and `refused` events. Two or three late votes per batch are normal. */
 const EVENTS_PER_SECOND = 32;
 const EVENTS_AT_ONCE = 64;
 
 const RETAINED_MS = 1_000;
-/** PBFT's status messages have this `kind`. Their timer has the same name. */
+/** The name of PBFT's status messages, and of their timer. */
 const STATUS = "status";
 
-export interface ReplicaTraceOptions extends Omit<TraceWriterOptions, "replica" | "boot"> {
+interface ReplicaTraceOptions extends Omit<TraceWriterOptions, "replica" | "boot"> {
   readonly config: Pick<ReplicaConfig, "self" | "replicas">;
   readonly protocol: Protocol;
   readonly machine: Pick<Machine<MessageBase>, "inspect">;
@@ -38,9 +35,9 @@ export class ReplicaTrace {
   readonly #self: ReplicaId;
   readonly #writer: TraceWriter;
   readonly #dropped = new Map<string, number>();
-  /** The latest counters, and for each peer the latest heartbeats and answers that this replica sent or received. */
+  /** The latest counters, heartbeats and answers to heartbeats. */
   readonly #latest = new Map<string, string>();
-  /** Without these limits, a flood of useless messages could push important events out of the trace. */
+  /** Without these limits, useless messages could push important events out of the trace. */
   readonly #rateLimits = new Map<string, () => number>();
   readonly #timer: NodeJS.Timeout;
   #input: Input<MessageBase> | null = null;
@@ -53,8 +50,7 @@ export class ReplicaTrace {
     if (options.memoryLost) this.#writer.add({ kind: "disk-lost", replica });
     const { view, lastExecuted, lowWaterMark, abstaining } = options.machine.inspect();
     this.#writer.add({ kind: "started", replica, view, lastExecuted, lowWaterMark, abstaining: abstaining !== null });
-    this.#timer = setInterval(() => this.#recordCounters(), RETAINED_MS);
-    this.#timer.unref();
+    this.#timer = setInterval(() => this.#recordCounters(), RETAINED_MS).unref();
   }
 
   /** Wraps the log, to find out which records are durable. */
@@ -67,7 +63,7 @@ export class ReplicaTrace {
     };
   }
 
-  /** Call this with each input, before you call `note` with the input's effects. */
+  /** Call this with each input, before `note` gets the input's effects. */
   take(input: Input<MessageBase>): void {
     this.#input = input;
     this.#writer.addLater(bytesOf(input), () => this.#eventOfInput(input));
@@ -103,20 +99,18 @@ export class ReplicaTrace {
     if (this.#options.traced) this.#writer.add({ kind: "link-fault", replica: this.#self, towards, fault });
   }
 
-  /** Call this with each effect that is actually carried out, in order. */
+  /** Call this with each effect that is carried out, in order. */
   note(effect: Effect<MessageBase>): void {
     if (!this.#options.traced || effect.kind === "start-timer" || effect.kind === "cancel-timer") return;
     if (effect.kind === "persist" || effect.kind === "checkpoint-stable") this.#writer.recordsSeen += 1;
     if (effect.kind === "persist") return;
     if (effect.kind === "dropped" && !this.#recordsDrop(principalName(effect.from), effect.message, effect.reason)) return;
-    const input = this.#input;
-    this.#writer.addLater(0, () => this.#eventOfEffect(effect, input));
-  }
-
-  #eventOfEffect(effect: Effect<MessageBase>, input: Input<MessageBase> | null): ReplicaHappening | null {
     const { config, protocol } = this.#options;
-    const happening = protocol.telling.ofEffect(effect, this.#self, config.replicas, input);
-    return happening?.kind === "sent" && !this.#isNewMessage(happening) ? null : happening;
+    const input = this.#input;
+    this.#writer.addLater(0, () => {
+      const happening = protocol.telling.ofEffect(effect, this.#self, config.replicas, input);
+      return happening?.kind === "sent" && !this.#isNewMessage(happening) ? null : happening;
+    });
   }
 
   /** Counts the message. Returns true if the trace gets an event for it. */
@@ -132,16 +126,10 @@ export class ReplicaTrace {
     return limit() === 0;
   }
 
-  /** False for status messages, repeated heartbeats and repeated answers to heartbeats. */
-  #isNewMessage({ to, statement }: Extract<ReplicaHappening, { kind: "sent" }>): boolean {
-    switch (statement.kind) {
-      case "chosen":
-        return this.#isNew(`chosen to ${to}`, `${statement.view} ${statement.upTo}`);
-      case "accepted":
-        return this.#isNew(`accepted to ${to}`, `${statement.view} ${statement.seq} ${statement.digest}`);
-      default:
-        return statement.kind !== "other" || statement.message !== STATUS;
-    }
+  #isNewMessage({ to, statement: said }: Extract<ReplicaHappening, { kind: "sent" }>): boolean {
+    if (said.kind === "chosen") return this.#isNew(`chosen to ${to}`, `${said.view} ${said.upTo}`);
+    if (said.kind === "accepted") return this.#isNew(`accepted to ${to}`, `${said.view} ${said.seq} ${said.digest}`);
+    return said.kind !== "other" || said.message !== STATUS;
   }
 
   /** An idle leader sends several heartbeats per second. Record them and their answers only if they change. */
@@ -151,7 +139,7 @@ export class ReplicaTrace {
     return isNew;
   }
 
-  /** Writes the `behaves` event immediately, so that no crash can hide the lie. */
+  /** Writes at once, so that no crash can hide the lie. */
   behaviourChanged(behaviour: string | null): void {
     this.#writer.add({ kind: "behaves", replica: this.#self, behaviour });
     void this.#writer.flush();
@@ -170,7 +158,7 @@ export class ReplicaTrace {
   #recordCounters(): void {
     if (!this.#options.traced) return;
     const dropped = Object.fromEntries(this.#dropped);
-    if (this.#dropped.size > 0 && this.#isNew("dropped", JSON.stringify(dropped))) this.#writer.addDropped(dropped);
+    if (this.#dropped.size > 0 && this.#isNew("dropped", JSON.stringify(dropped))) this.#writer.writeLine({ dropped });
     const { retained } = this.#options.machine.inspect();
     if (this.#isNew("retained", JSON.stringify(retained))) this.#writer.add({ kind: "retained", replica: this.#self, retained });
   }

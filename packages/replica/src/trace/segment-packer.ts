@@ -9,16 +9,15 @@ import { namesIn, numbersIn } from "../text.js";
 import { UNJUDGED } from "./format.js";
 import { isPacked, pack, removeUnfinished } from "./packing.js";
 
-/** After packing a segment, rest this many times as long as the packing took. So packing never uses much processor time. */
+/** To save processor time, rest this many times as long as the packing took. */
 const REST = 10;
-/** The limit for all kept states together. If they exceed it, every second state is deleted. */
+/** If the kept states together exceed this limit, every second state is deleted. */
 export const STATES_BYTES_MAX = 32 << 20;
 const BETWEEN_STATES_MS = 300_000;
 
 /**
- * Packs old segments of a trace in the background. Packed segments lack the events that no checker needs, so they take up a tenth of the
- * space. The packer also keeps a state of the replica every few minutes, because `bft check` can judge answers only if it knows the state
- * before them.
+ * Packs old segments in the background. They lose the events that no checker needs, and shrink to a tenth.
+ * Also keeps a state every few minutes, because `bft check` can judge answers only if it knows the state before them.
  */
 export class SegmentPacker {
   readonly #folder: string;
@@ -27,21 +26,18 @@ export class SegmentPacker {
   #isBusy = false;
   #isClosed = false;
 
-  /**
-   * @param unpackedBytesMax the newest segments stay as they are, up to this size
-   * @param state the file with the replica's latest saved state
-   */
+  /** `state` is the file with the replica's latest saved state. */
   constructor(folder: string, unpackedBytesMax: number, state = join(dirname(folder), "state")) {
     this.#state = state;
     this.#folder = folder;
     this.#unpackedBytesMax = unpackedBytesMax;
   }
 
-  /** Call this whenever a segment begins. Never fails: a segment that can't be packed stays as it is. */
+  /** Call this whenever a segment begins. Never fails. */
   async run(): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
-    // Ignore errors, because some file systems have no hard links.
+    // Some file systems have no hard links.
     orNull(() => keepState(this.#folder, this.#state));
     try {
       await removeUnfinished(this.#folder);
@@ -73,7 +69,7 @@ export class SegmentPacker {
   }
 }
 
-/** Keeps the state that the replica saved last, under the number of the segment that begins now. Uses a hard link instead of a copy. */
+/** Links the latest saved state under the number of the segment that begins now. */
 function keepState(folder: string, path: string): void {
   const segments = ringSegments(folder);
   const first = segments[0]?.number ?? 0;
@@ -87,7 +83,7 @@ function keepState(folder: string, path: string): void {
   linkSync(path, nextState(folder));
 }
 
-/** Keeps the state with which the cluster began, unless it is large. @throws a system error */
+/** Keeps the state with which the cluster began, unless it is large. */
 export async function keepBeginning(folder: string, state: NonNullable<SavedState["state"]>): Promise<void> {
   if (isLonger(state.root, STATES_BYTES_MAX / 4) || keptState(folder, state.seq)?.seq === state.seq) return;
   await writeState(nextState(folder), state);
@@ -98,10 +94,9 @@ function nextState(folder: string): string {
   return join(folder, `state-${Math.max(...numbers) + 1}`);
 }
 
-/** Returns the oldest kept state that includes everything up to `seq`, or null. */
+/** Returns the oldest undamaged state that includes everything up to `seq`. */
 export function keptState(folder: string, seq: number): { readonly seq: number; readonly root: Snapshot } | null {
   for (const { path } of statesIn(folder)) {
-    // Skip a damaged file.
     const state = orNull(() => readState(path));
     if (state !== null && state.seq >= seq) return state;
   }

@@ -12,16 +12,11 @@ type Position = Readonly<{ view: number; lastExecuted: number }>;
 export interface Segment extends RingSegment {
   readonly bytes: number;
   readonly header: SegmentHeader | null;
-  /** The replica's position when the segment began. Null if it can't be read. */
   readonly position: Position | null;
-  /** The time of the first event. Null if it can't be read. */
   readonly beginsAt: number | null;
 }
 
-/**
- * Reads only the beginning of each segment. Returns an empty list if there is no folder. Packed segments lack the events that no checker needs,
- * so in a chart, their messages would look lost. Include them only for the checkers.
- */
+/** Reads only the beginning of each segment. Include packed segments only for checkers: in a chart, their messages would look lost. */
 export function traceSegments(folder: string, includesPacked = false, shiftMs = 0): readonly Segment[] {
   const segments = ringSegments(folder).filter(({ path }) => includesPacked || !isPacked(path));
   return segments.map((segment) => {
@@ -40,13 +35,13 @@ export function traceSegments(folder: string, includesPacked = false, shiftMs = 
 }
 
 /**
- * Returns the segments of one cluster. A replica's folder can also contain segments of earlier and later clusters (docs/adr/0077).
- * `isWhole` is true if no segment of the cluster is missing.
+ * Returns the segments of one cluster, and whether none is missing.
+ * The folder can also contain segments from before and after a change of the members (docs/adr/0077).
  */
 export function segmentsOf(clusterId: string, all: readonly Segment[]): { segments: readonly Segment[]; isWhole: boolean } {
   const isOwn = ({ header }: Segment) => header?.clusterId === clusterId;
   const first = all.findIndex(isOwn);
-  // A segment without a header is empty. Its process was killed before it could write the header.
+  // A segment without a header is empty, because its process was killed early.
   const segments = all.slice(Math.max(0, first)).filter((segment) => segment.header === null || isOwn(segment));
   const from = first > 0 ? (all[first]?.number ?? 0) : 0;
   return { segments, isWhole: first >= 0 && segments.every(({ number }, i) => number === from + i) };
@@ -59,74 +54,55 @@ function positionIn(text: string, header: SegmentHeader | null): Position | null
   return events.find((event) => event?.kind === "started") ?? null;
 }
 
-/**
- * Selects the part of a trace to read, because reading a whole trace takes a long time. Earlier events that show the replica's
- * state at the beginning of this part are also included.
- */
+/** The part of a trace to read, because reading all of it is slow. */
 export type TraceWindow =
   /** Everything except packed segments. */
   | { readonly kind: "all" }
-  /** The events that the checkers need, even from packed segments. Segments that end before `from` are left out. */
-  | { readonly kind: "judged"; readonly from: number }
-  /**
-   * Messages about batch `seq` can appear in the trace before the batch is executed, but only after the replica has executed
-   * batch `seq - ahead`.
-   */
+  /** The events that checkers need, even from packed segments. Omits segments that end before `from`. */
+  | { readonly kind: "judged"; readonly from?: number }
+  /** Messages about batch `seq` can appear as soon as the replica has executed batch `seq - ahead`. */
   | { readonly kind: "seq"; readonly seq: number; readonly ahead: number }
   | { readonly kind: "view"; readonly view: number }
   /** Approximately the last `bytes` of the trace. */
   | { readonly kind: "end"; readonly bytes: number };
 
 export function segmentsIn(window: TraceWindow, segments: readonly Segment[]): readonly Segment[] {
-  switch (window.kind) {
-    case "all":
-      return segments;
-    case "judged":
-      return segments.filter((_, index) => (segments[index + 1]?.beginsAt ?? Number.POSITIVE_INFINITY) > window.from);
-    case "end": {
-      let after = 0;
-      const first = segments.findLastIndex(({ bytes }) => {
-        after += bytes;
-        return after >= window.bytes;
-      });
-      return segments.slice(Math.max(0, first));
-    }
-    case "seq": {
-      const { seq, ahead } = window;
-      return segmentsBetween(segments, (from, to) => from.lastExecuted <= seq && to.lastExecuted + ahead >= seq);
-    }
-    case "view":
-      // Other replicas can send messages about this view while this replica is still in an earlier view. These messages can be in
-      // the previous segment, so include that segment too.
-      return segmentsBetween(segments, (from, to) => from.view <= window.view && to.view >= window.view, 1);
+  if (window.kind === "all") return segments;
+  if (window.kind === "judged") {
+    const { from = Number.NEGATIVE_INFINITY } = window;
+    return segments.filter((_, index) => (segments[index + 1]?.beginsAt ?? Number.POSITIVE_INFINITY) > from);
   }
+  if (window.kind === "end") {
+    let after = 0;
+    const first = segments.findLastIndex(({ bytes }) => {
+      after += bytes;
+      return after >= window.bytes;
+    });
+    return segments.slice(Math.max(0, first));
+  }
+  const isNeeded = ({ position: from }: Segment, index: number) => {
+    const to = segments[index + 1]?.position ?? END;
+    if (from === null) return true;
+    if (window.kind === "view") return from.view <= window.view && to.view >= window.view;
+    return from.lastExecuted <= window.seq && to.lastExecuted + window.ahead >= window.seq;
+  };
+  const first = segments.findIndex(isNeeded);
+  // Messages about a view can arrive before the replica enters it, so the previous segment counts too.
+  const before = window.kind === "view" ? 1 : 0;
+  return first < 0 ? [] : segments.slice(Math.max(0, first - before), segments.findLastIndex(isNeeded) + 1);
 }
 
 const END: Position = { view: Number.POSITIVE_INFINITY, lastExecuted: Number.POSITIVE_INFINITY };
 
-function segmentsBetween(
-  segments: readonly Segment[],
-  isIn: (from: Position, to: Position) => boolean,
-  before = 0,
-): readonly Segment[] {
-  const isNeeded = ({ position }: Segment, index: number) =>
-    position === null || isIn(position, segments[index + 1]?.position ?? END);
-  const first = segments.findIndex(isNeeded);
-  return first < 0 ? [] : segments.slice(Math.max(0, first - before), segments.findLastIndex(isNeeded) + 1);
-}
-
-/**
- * Number of extra characters to read before and after the lines that mention a sequence number. The requests come before these
- * lines, and the replies come after them.
- */
+/** Requests come before the lines that mention a sequence number, and replies after them. So read this many more characters. */
 const AROUND = 256 << 10;
 const VIEW_CHARACTERS = 1 << 20;
 
-/** Matches the events that change the replica's state. Text inside a JSON string can't match, because the quotes in it are escaped. */
+/** The events that change the replica's state. Text in a JSON string can't match, because its quotes are escaped. */
 const STATE_EVENTS =
   /"kind":"(?:started|crashed|disk-lost|behaves|broke|view-change-started|view-entered|abstaining|votes-again|state-installed|link-fault)"/g;
 
-/** Returns the lines in the window, without the header. The result begins with the earlier events that change the replica's state. */
+/** Returns the earlier `STATE_EVENTS`, and then the lines in the window. Omits the header. */
 export function linesIn(window: TraceWindow, text: string): readonly string[] {
   const [from, to] = rangeIn(window, text);
   const start = from <= 0 ? 0 : text.indexOf("\n", from) + 1;
@@ -146,8 +122,7 @@ function rangeIn(window: TraceWindow, text: string): readonly [from: number, to:
       ? [`"seq":${window.seq},`, `"seq":${window.seq}}`]
       : [`"view":${window.view},`, `"newView":${window.view},`];
   const mentions = names.map((name) => text.indexOf(name)).filter((at) => at >= 0);
-  // If this segment doesn't mention the sequence number or view, the next segment might begin with it. So read the end of this
-  // segment, which contains the events just before.
+  // The next segment might begin with the first mention, so read the events just before it.
   if (mentions.length === 0) return [text.length - AROUND, text.length];
   const first = Math.min(...mentions);
   const last = Math.max(...names.map((name) => text.lastIndexOf(name)));

@@ -22,20 +22,19 @@ export interface TraceSummary {
   readonly replica: number;
   readonly events: number;
   readonly firstSeq: number | null;
-  /** The time since which no segment is missing. Null if there are no events. */
+  /** The time since which no segment is missing. */
   readonly since: number | null;
   readonly fromTheBeginning: boolean;
-  /** False if at least one of the replica's processes ran with `--trace off`. */
+  /** False if one of the replica's processes ran with `--trace off`. */
   readonly traced: boolean;
-  /** The latest engine in the trace that differs from this process's `ENGINE`, or null. The user's code can give other results there. */
+  /** The latest engine that differs from our `ENGINE`. The user's code can give other results there. */
   readonly otherEngine: string | null;
   readonly lastExecuted: number;
-  /** True if the trace, as far as it has been read, shows that the replica lied. */
   readonly lied: boolean;
   readonly damage: string | null;
 }
 
-/** Limits the unpacked length of a whole trace, because another machine can send segments that unpack to far more than real ones do. */
+/** Another machine can send segments that unpack to far more than real ones do. */
 const LENGTH_MAX = 32 * TRACE_BOUNDS.totalBytesMax;
 
 export class TraceReader {
@@ -45,7 +44,6 @@ export class TraceReader {
   readonly #segments: readonly Segment[];
   readonly #summary: { -readonly [Field in keyof TraceSummary]: TraceSummary[Field] };
 
-  /** @param window the part of the trace to read. The summary counts only the events in this part. */
   constructor(options: TraceReaderOptions, window: TraceWindow = { kind: "all" }) {
     const { folder, clusterId, boot, replica, shiftMs = 0 } = options;
     const { segments: all, isWhole } = segmentsOf(clusterId, traceSegments(folder, window.kind === "judged", shiftMs));
@@ -64,18 +62,16 @@ export class TraceReader {
       traced: this.#segments.every(({ header }) => header?.traced !== false),
       otherEngine: this.#segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
       lastExecuted: 0,
-      // Each header says whether the replica had already lied.
       lied: all.some(({ header }) => header?.standing.lied === true),
       damage: null,
     };
   }
 
-  /** Adds a `started` event where segments are missing. Also adds a `crashed` event before each `started` event except the first. */
+  /** Adds a `started` event where segments are missing, and a `crashed` event before each later start. */
   *events(): Generator<TraceEvent> {
     const { clusterId, replica } = this.#options;
     let before: SegmentHeader | null = null;
     for (const { path, header } of this.#segments) {
-      // The file might have just been deleted.
       const text = this.#textOf(path);
       this.#length += text?.length ?? 0;
       if (this.#length > LENGTH_MAX) this.#summary.damage = "it is longer than a trace can be";
@@ -92,7 +88,7 @@ export class TraceReader {
     }
   }
 
-  /** Only complete after `events` has ended. */
+  /** Covers only the window, and is complete only after `events` has ended. */
   summary(): TraceSummary {
     return this.#summary;
   }

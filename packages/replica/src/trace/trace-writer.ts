@@ -10,7 +10,7 @@ export interface TraceWriterOptions {
   readonly folder: string;
   readonly clusterId: string;
   readonly replica: number;
-  /** The ids of earlier clusters of which this replica was a member. Another replica with the same id might have used the folder, too. */
+  /** The ids of the clusters that this replica belonged to before changes of the members. */
   readonly before?: readonly string[];
   /** The file with the replica's latest saved state. */
   readonly state?: string;
@@ -22,9 +22,9 @@ export interface TraceWriterOptions {
   readonly onStopped: (error: unknown) => void;
 }
 
-/** Writes an event only after all earlier log records are durable. So a trace never shows anything that a crash could undo. */
+/** Writes an event only after all earlier log records are durable, so a crash can't undo what a trace shows. */
 export class TraceWriter extends RingWriter {
-  readonly #state: SegmentHeader["standing"];
+  readonly #standing: SegmentHeader["standing"];
   readonly #packer: SegmentPacker;
 
   constructor(options: TraceWriterOptions) {
@@ -45,7 +45,7 @@ export class TraceWriter extends RingWriter {
       },
       onStopped,
     });
-    this.#state = standing;
+    this.#standing = standing;
     this.#packer = packer;
   }
 
@@ -58,10 +58,7 @@ export class TraceWriter extends RingWriter {
     this.#write(traceNow(), event);
   }
 
-  /**
-   * Calls `tell` a little later, and adds the event that it returns.
-   * @param bytes how much memory can be freed only after `tell` has been called
-   */
+  /** Calls `tell` a little later, and adds its event. Until then, `tell` holds `bytes` of memory. */
   addLater(bytes: number, tell: () => ReplicaHappening | null): void {
     const at = traceNow();
     this.later(bytes, () => {
@@ -71,16 +68,11 @@ export class TraceWriter extends RingWriter {
   }
 
   #write(at: number, event: ReplicaHappening): void {
-    this.#writeLine({ at, ...event });
-    Object.assign(this.#state, stateAfter(this.#state, event));
+    this.writeLine({ at, ...event });
+    advance(this.#standing, event);
   }
 
-  /** @param counts the messages dropped since the process started, by reason */
-  addDropped(counts: Readonly<Record<string, number>>): void {
-    this.#writeLine({ dropped: counts });
-  }
-
-  #writeLine(value: object): void {
+  writeLine(value: object): void {
     const line = lineOf(value);
     this.write(UTF8_BYTES_MAX * line.length, (buffer, at) => at + buffer.write(line, at));
   }
@@ -90,8 +82,8 @@ export class TraceWriter extends RingWriter {
 const UTF8_BYTES_MAX = 3;
 
 /**
- * The latest header says whether the replica lied before that segment began. Each later lie has its own event. Text inside a JSON
- * string can't match, because the quotes in it are escaped.
+ * The latest header says whether the replica had lied before, and each later lie has an event.
+ * Text in a JSON string can't match the pattern, because its quotes are escaped.
  */
 function everLied(folder: string, clusters: readonly string[]): boolean {
   for (const { path } of ringSegments(folder).toReversed()) {
@@ -105,27 +97,15 @@ function everLied(folder: string, clusters: readonly string[]): boolean {
   return false;
 }
 
-function stateAfter(state: SegmentHeader["standing"], event: ReplicaHappening): SegmentHeader["standing"] {
-  switch (event.kind) {
-    case "started": {
-      const { view, lastExecuted, lowWaterMark, abstaining } = event;
-      return { ...state, view, lastExecuted, lowWaterMark, abstaining };
-    }
-    case "behaves":
-      return { ...state, lied: state.lied || event.behaviour !== null };
-    case "executed":
-      return { ...state, lastExecuted: event.seq };
-    case "checkpoint-stable":
-      return { ...state, lowWaterMark: event.seq };
-    case "state-installed":
-      return { ...state, lastExecuted: event.seq, lowWaterMark: Math.max(state.lowWaterMark, event.seq) };
-    case "view-change-started":
-    case "view-entered":
-      return { ...state, view: event.view };
-    case "abstaining":
-    case "votes-again":
-      return { ...state, abstaining: event.kind === "abstaining" };
-    default:
-      return state;
+function advance(standing: SegmentHeader["standing"], event: ReplicaHappening): void {
+  if (event.kind === "started") {
+    const { view, lastExecuted, lowWaterMark, abstaining } = event;
+    Object.assign(standing, { view, lastExecuted, lowWaterMark, abstaining });
   }
+  if (event.kind === "behaves" && event.behaviour !== null) standing.lied = true;
+  if (event.kind === "executed" || event.kind === "state-installed") standing.lastExecuted = event.seq;
+  if (event.kind === "checkpoint-stable") standing.lowWaterMark = event.seq;
+  if (event.kind === "state-installed") standing.lowWaterMark = Math.max(standing.lowWaterMark, event.seq);
+  if (event.kind === "view-change-started" || event.kind === "view-entered") standing.view = event.view;
+  if (event.kind === "abstaining" || event.kind === "votes-again") standing.abstaining = event.kind === "abstaining";
 }

@@ -46,8 +46,10 @@ describe("a recording", () => {
     const { lives, numbers } = read(folder);
     expect(lives.map(({ life }) => life)).to.deep.equal([0, 1]);
     expect(numbers).to.deep.equal(["0:1", "0:2", "1:1", "1:2"]);
-    expect(lives[1]?.base?.saved.state?.seq).to.equal(0);
-    expect(sameEntries(saved.state.root, lives[1]?.base?.saved.state?.root ?? null)).to.equal(true);
+    const { base } = lives[1] ?? {};
+    const state = typeof base === "object" ? base.saved.state : null;
+    expect(state?.seq).to.equal(0);
+    expect(sameEntries(saved.state.root, state?.root ?? null)).to.equal(true);
   });
 
   it("can be read up to an incomplete write at its end", async () => {
@@ -90,7 +92,7 @@ describe("a recording", () => {
     const { lives, numbers } = read(folder);
     const bytes = readdirSync(folder).reduce((sum, name) => sum + readFileSync(join(folder, name)).length, 0);
     expect(bytes).to.be.at.most(small.totalBytesMax);
-    expect(lives.map(({ missing }) => missing)).to.deep.equal(["deleted"]);
+    expect(lives.map(({ base }) => base)).to.deep.equal(["beginning-gone"]);
     expect(numbers.at(-1)).to.equal("0:301");
     const first = Number(numbers[0]?.slice(2));
     expect(first).to.be.above(1);
@@ -103,12 +105,12 @@ describe("a recording", () => {
     const saved = { state: { seq: 0 as SeqNum, root: treeOf(entries) }, records: [], lost: false };
     await recordRun(folder, [timer], { bounds: small, saved });
     const { lives, numbers } = read(folder);
-    expect(lives.map(({ base, missing }) => ({ base, missing }))).to.deep.equal([{ base: null, missing: "too-large" }]);
+    expect(lives.map(({ base }) => base)).to.deep.equal(["base-too-large"]);
     expect(numbers).to.deep.equal(["0:1", "0:2"]);
     const long = folders.make();
     await recordRun(long, requests(1, 300), { bounds: small, saved });
     expect(read(long).numbers[0], "the first input that was kept").to.not.equal("0:1");
-    expect(read(long).lives.map(({ missing }) => missing)).to.deep.equal(["too-large"]);
+    expect(read(long).lives.map(({ base }) => base)).to.deep.equal(["base-too-large"]);
   });
 
   it("can contain an initial state that is larger than the write buffer", async () => {
@@ -117,7 +119,7 @@ describe("a recording", () => {
     const entries = Array.from({ length: 200 }, (_, key) => [`s/key-${String(key).padStart(5, "0")}`, value] as const);
     await recordRun(folder, [timer], { saved: { state: { seq: 0 as SeqNum, root: treeOf(entries) }, records: [], lost: false } });
     const { lives, numbers } = read(folder);
-    expect(lives.map(({ missing }) => missing)).to.deep.equal([null]);
+    expect(lives.map(({ base }) => typeof base)).to.deep.equal(["object"]);
     expect(numbers).to.deep.equal(["0:1", "0:2"]);
   });
 
@@ -127,7 +129,7 @@ describe("a recording", () => {
     writeFileSync(join(folder, "000001.rec"), "");
     writeFileSync(join(folder, "000002.rec"), "nothing of ours");
     const unreadable = [...readRecording({ folder, clusterId: CLUSTER, replica: 0 })].filter(({ kind }) => kind === "unreadable");
-    expect(unreadable).to.deep.equal([{ kind: "unreadable", segment: 2 }]);
+    expect(unreadable).to.deep.equal([{ kind: "unreadable" }]);
     expect(read(folder).numbers).to.deep.equal(["0:1", "0:2"]);
   });
 

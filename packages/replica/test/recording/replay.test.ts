@@ -65,7 +65,7 @@ describe("replay", () => {
     const unknown = replayed(folder, () => {
       throw new RangeError("there is no such protocol");
     });
-    expect(unknown.events[0]).to.deep.include({ kind: "life", missing: "unknown-protocol" });
+    expect(unknown.events[0]).to.deep.include({ kind: "life", notDone: { kind: "unknown-protocol", detail: null } });
     expect(unknown.done).to.deep.equal([]);
   });
 

@@ -100,7 +100,7 @@ describe("the trace reader", () => {
     const folder = folders.make();
     const writer = writerIn(folder);
     writer.add(started());
-    writer.addDropped({ old: 1 });
+    writer.writeLine({ dropped: { old: 1 } });
     writer.add(executed(1));
     await writer.close();
     const { events, summary } = readAll(folder);
