@@ -5,13 +5,13 @@ import { chartOf } from "./chart/trace.js";
 import { reasonOf } from "./command-line/errors.js";
 import type { ChartAnswer, ChartRequest } from "./dashboard/command-runner.js";
 
-/** Draws the dashboard's charts in a worker thread, so that the dashboard does not freeze. Reading the traces can take over a second. */
+/** Runs in a worker thread, because reading the traces can freeze the dashboard for over a second. */
 async function answerTo({ dir, seq, newest, columns }: ChartRequest): Promise<ChartAnswer> {
   try {
     const cluster = { dir, config: await loadCluster(dir), replicaCommand: [] };
     const chart = await chartOf(cluster, { kind: "seq", seq }).catch((error: unknown) => {
       if (!newest) throw error;
-      // No trace contains this new slot yet, so draw the newest traced one.
+      // No trace contains this new slot yet.
       return chartOf(cluster, { kind: "last", count: 1 });
     });
     return { ok: true, lines: chartLines(chart, columns) };

@@ -8,17 +8,17 @@ export type Placed = { readonly event: TraceEvent; readonly row: number };
 interface Item {
   readonly event: TraceEvent;
   readonly rank: number;
-  /** Increases before and after each group of faults. This keeps a fault between the events before it and the events after it. */
+  /** Grows before and after each group of faults, so that no event moves past a fault. */
   readonly era: number;
-  /** True if the event is in the same row as the previous event of its process. */
+  /** The event shares a row with the previous event of its process. */
   readonly attached: boolean;
-  /** Names of the messages that must have been sent in an earlier row. */
+  /** The messages that must have been sent in an earlier row. */
   readonly needs: readonly string[];
 }
 
 /**
- * Arranges events in rows, with the messages of a phase together, as in the paper's figures. In each row, a process either
- * receives one message, or sends one or more. A message always arrives in a later row than the one in which it was sent.
+ * Arranges events in rows, with the messages of a phase together, as in the paper's figures.
+ * In each row, a process either receives one message, or sends one or more.
  */
 export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>, protocol: string) {
   const ranks = ranksIn(events, seqs);
@@ -54,7 +54,6 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
   }
 }
 
-/** Begins a new band if the row belongs to another slot or a later phase than the previous row. */
 function addRow(bands: Band[], row: number, { phase, seq }: Pick<Band, "phase" | "seq">, protocol: string): void {
   const last = bands.at(-1);
   if (last?.seq === seq && PHASES.indexOf(phase) <= PHASES.indexOf(last.phase)) bands[bands.length - 1] = { ...last, to: row };
@@ -63,14 +62,14 @@ function addRow(bands: Band[], row: number, { phase, seq }: Pick<Band, "phase" |
 
 function queuesOf(events: readonly TraceEvent[], { rankOf }: ReturnType<typeof ranksIn>): readonly Item[][] {
   const queues = new Map<string, Item[]>();
-  const replied = events.flatMap((event) => (event.kind === "replied" ? event : []));
+  const replied = events.filter((event) => event.kind === "replied");
   const replies = groupBy(replied, requestKey);
   const sent = new Set<string>();
   let [now, era] = [0, 0];
   for (const event of events) {
     // Odd eras contain only faults.
     if (FAULT.test(event.kind) !== (era % 2 === 1)) era += 1;
-    // The loss of a message needs no row of its own, because no process notices it.
+    // A loss needs no row, because no process notices it.
     if (event.kind === "lost") continue;
     const own = rankOf(event);
     now = Math.max(now, own ?? 0);
@@ -80,10 +79,10 @@ function queuesOf(events: readonly TraceEvent[], { rankOf }: ReturnType<typeof r
     queues.set(process, queue);
     const last = queue.at(-1);
     const continues = event.kind === "sent" && last?.event.kind === "sent" && last.rank === rank;
-    // Wait only for messages that the trace shows as sent. The wait for any other message would never end.
+    // The wait for a message that the trace doesn't show as sent would never end.
     const needs = requiredNames(event, replies).filter((name) => sent.has(name));
     for (const name of sentNames(event)) sent.add(name);
-    // A replica executes a batch before it replies, even if the trace lists these events in another order.
+    // Show an execution before its replies, even if the trace has another order.
     const isReply = ({ event: other }: Item) => event.kind === "executed" && other.kind === "replied" && other.seq === event.seq;
     const place = queue.findLastIndex((item) => !isReply(item)) + 1;
     queue.splice(place, 0, { event, rank, era, attached: continues || ATTACHED.test(event.kind), needs });
@@ -100,7 +99,7 @@ export function processOf(event: TraceEvent): string {
   return event.kind === "delivered" ? event.to : "the world";
 }
 
-/** Several replicas can send copies of a message. All copies share one name, and each has a second name with its sender. */
+/** Several replicas can send copies of a message. So each copy has a shared name, and a name with its sender. */
 function sentNames(event: TraceEvent): readonly string[] {
   if (event.kind === "sent" || event.kind === "relayed")
     return event.to.flatMap((to) => [`${event.id} to ${to}`, `${event.id} from replica ${event.replica} to ${to}`]);
@@ -132,19 +131,19 @@ function nameOf({ view, seq }: Round): string {
   return `${view} ${seq}`;
 }
 
-/** Ranks events as in the papers: by view, then by slot, then by phase. A view change comes before the slots of the new view. */
+/** Ranks events as in the papers: by view, then by slot, then by phase. */
 function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
   const rounds = roundsIn(events, seqs);
   const indexes = new Map(rounds.map((round, index) => [nameOf(round), index]));
   /** The indexes of each slot's rounds, in ascending order. */
   const ofSeq = groupBy(rounds.keys(), (index) => rounds[index]?.seq ?? null);
-  /** The ranks of requests, answers and other messages. */
+  /** The ranks of requests, answers and messages. */
   const known = new Map<string, number>();
   for (const event of events)
     if (event.kind === "executed")
       for (const request of event.requests) known.set(requestKey(request), rankAt(ofSeq.get(event.seq)?.[0] ?? 0, "request"));
 
-  /** Returns null if the event has no phase. Call this in causal order, because a message's arrival gets the rank of its `sent` event. */
+  /** Returns null if the event has no phase. Call it in causal order: an arrival gets the rank of its `sent` event. */
   function rankOf(event: TraceEvent): number | null {
     if (event.kind === "invoked" || event.kind === "fell-back") return known.get(requestKey(event)) ?? rankAt(0, "request");
     if (event.kind === "answered") return known.get(`answer ${requestKey(event)}`) ?? null;
@@ -175,7 +174,6 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
     return remember(id, rankAt(names.flatMap((name) => indexes.get(name) ?? [])[0] ?? 0, phase));
   }
 
-  /** Returns the slot's round in this view or, if there is none, in the latest earlier view. */
   function lastRound(seq: number, view: number): number {
     const own = ofSeq.get(seq) ?? [];
     return own.findLast((index) => (rounds[index]?.view ?? 0) <= view) ?? own[0] ?? 0;

@@ -9,7 +9,7 @@ export function phaseName(phase: Phase, protocol: string): string {
   return phase === "request" || phase === "reply" ? phase : (wordsOf(protocol).messages[phase] ?? phase);
 }
 
-/** For each outcome, `ends` has the terminal's arrowheads to the right and to the left, and `mermaid` has the arrow in Mermaid. */
+/** `ends` has the terminal's arrowheads to the right and to the left. */
 export const OUTCOMES = {
   received: { name: "received", ends: "▶◀", mermaid: "->>", isBad: false },
   late: { name: "too late, not needed", ends: "▷◁", mermaid: "-->>", isBad: false },
@@ -19,28 +19,26 @@ export const OUTCOMES = {
 } as const;
 export type Outcome = keyof typeof OUTCOMES;
 
-/** Reasons that just mean the message was no longer needed. This is normal for votes that arrive after a quorum. */
+/** These reasons are normal, for example for votes that arrive after a quorum. */
 const NOT_NEEDED = /already|^(request-known|duplicate|view-old|below-window)$/;
 
 export function outcomeOf({ fate, because, phase, arrivedRow }: ChartMessage): Outcome {
-  // A vote counts as late if its receiver is already the leader.
+  // A promise is late if its receiver already leads.
   const isLate = NOT_NEEDED.test(because ?? "") || (phase === "promise" && because === "not-asked-for");
   if (fate === "dropped") return isLate ? "late" : "refused";
   return fate === "lost" || (fate === "unknown" && arrivedRow === null) ? fate : "received";
 }
 
-/** Returns the outcomes that a legend must explain. */
 export function outcomesOf(messages: readonly ChartMessage[]): readonly Outcome[] {
   const found = new Set(messages.map(outcomeOf));
   return (Object.keys(OUTCOMES) as Outcome[]).filter((outcome) => found.has(outcome));
 }
 
-/** Returns true if messages cause marks of this kind. Within a row, such marks come after the messages, and all other marks come before. */
+/** Marks that result from messages come after the messages of their row. Other marks come before. */
 export function isConsequence(kind: MarkKind): boolean {
   return kind === "entered-view" || kind === "evidence" || kind === "answered";
 }
 
-/** Returns what sets a process apart, such as `primary` and `lies: equivocate`. */
 export function rolesOf({ protocol }: Chart, { primary, behaviour }: Lane): readonly string[] {
   return [...(primary ? [wordsOf(protocol).primary] : []), ...(behaviour === null ? [] : [`lies: ${behaviour}`])];
 }
@@ -54,10 +52,9 @@ export function fateText(message: ChartMessage): string {
 
 export type Uptime = ReturnType<typeof uptimeOf>;
 
-/** Returns the periods in which a process is up, and those in which it is down. A period includes row `from`, but not row `to`. */
+/** Divides the rows into periods in which a process is up or down. `to` is exclusive. */
 export function uptimeOf({ rows, states }: Chart, { role, id }: Lane) {
   const periods: { readonly from: number; readonly to: number; readonly isUp: boolean }[] = [];
-  // If nothing is known about a replica, assume that it is up.
   let [from, isUp] = [0, true];
   for (const { row, replica, state } of role === "replica" ? states : []) {
     const now = state.up ?? true;

@@ -4,7 +4,7 @@ import { isOfView } from "./chart.js";
 import { type EventOf, type Replay, requestKey, type Scope, topicOf } from "./selection.js";
 import { isBackgroundTimer, type ReplicaSnapshot, snapshotAfter, UNKNOWN } from "./states.js";
 
-/** `between`: later events decide whether the event belongs in the chart. */
+/** `between`: the event belongs in the chart only if a charted event follows it. */
 type Belongs = boolean | "between";
 
 export const EVENTS_MAX = 20_000;
@@ -14,13 +14,12 @@ const NEAR = 100;
 /** Collects a chart's events in bounded memory, during the second pass over the trace. */
 export function collect({ requests, seqs, view }: Scope, replicas: number, replay: Replay) {
   const events: TraceEvent[] = [];
-  /** The ids of the charted messages. Later events about these messages belong in the chart too. */
   const ids = new Set<string>();
-  /** View-change messages that were sent after the chart's first event, by id and sender. */
+  /** The view-change messages in the chart, by id and sender. */
   const viewMessages = new Set<string>();
-  /** For each link, the highest slot that a `chosen` or an `accepted` message has named. One such message can cover all earlier slots. */
+  /** For each link, the highest slot that a `chosen` or `accepted` message has covered. */
   const reportedUpTo = new Map<string, number>();
-  /** Pairs of a new leader and a replica to which it has announced itself. */
+  /** Pairs of a new leader and a replica that it has sent a message to. */
   const announced = new Set<string>();
   const invoked = new Set<string>();
   const repeatFilter = new RepeatFilter();
@@ -30,7 +29,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   let proposed = 0;
   const proposedAtCrash = new Map<TraceEvent, number>();
   let isOver = false;
-  /** The operations of the batches at and near the charted slots, by digest. A liar can propose a nearby batch for a charted slot. */
+  /** Operations by digest. Includes nearby slots, because a liar can propose their batches for a charted slot. */
   const batches = new Map<string, string>([[EMPTY_DIGEST, "nothing"]]);
 
   function keep(event: TraceEvent): void {
@@ -59,15 +58,15 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   }
 
   /**
-   * Discards the events in `between` when batch `executed` is executed, because they probably did not cause the view change. Keeps a crash
-   * if the batch was proposed before the crash.
+   * The cluster still works, so the events in `between` probably did not cause the view change.
+   * A crash still counts if the executed batch was proposed before that crash.
    */
   function forget(executed: number): void {
     between = between.filter((event) => executed <= (proposedAtCrash.get(event) ?? -1));
     before = null;
   }
 
-  /** Returns the events in `between`, except arrivals of messages whose `sent` or `relayed` event was discarded. */
+  /** Returns `between`, without the arrivals of messages whose sending was discarded. */
   function kept(): readonly TraceEvent[] {
     for (const event of between)
       if (event.kind === "sent" || event.kind === "relayed") viewMessages.add(`${event.id} replica ${event.replica}`);
@@ -77,9 +76,8 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   function belongs(event: TraceEvent): Belongs {
     const place = classify(event);
     if (place !== "between") return place;
-    // Only the chart of a view change includes events from before the view change. They show what led to it.
+    // Only the chart of a view change shows what led to its first event.
     if (events.length === 0) return view !== null && place;
-    // The view change is over when all running replicas have entered the view.
     isOver ||= view !== null && snapshots.every((replica) => !replica.up || (replica.view ?? 0) >= view);
     // A replica that was down can still join the view after its restart.
     return (!isOver || event.kind === "crashed" || event.kind === "started") && place;
@@ -94,7 +92,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (event.kind === "took") return ofTook(event);
     if (event.kind === "relayed") return ids.has(event.id) || (view === null && isOfView(event.message) && "between");
     if (event.kind === "dropped" || event.kind === "lost") return event.id !== null && ids.has(event.id);
-    // Keep only deliveries to clients, because a replica records arrivals in its own events.
+    // An arrival at a replica has its own `took` event.
     if (event.kind === "delivered") return event.to.startsWith("client ") && ids.has(event.id);
     if (event.kind === "executed" && view !== null && events.length === 0) forget(event.seq);
     if (event.kind === "executed" || event.kind === "checkpoint-stable") return seqs.has(event.seq);
@@ -110,7 +108,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (view === null) {
       if (isOfView(topic.phase)) return "between";
       const upTo = statement.kind === "chosen" ? statement.upTo : statement.kind === "accepted" ? statement.seq : 0;
-      // Call `covers` for every receiver, because it also records what the receiver knows.
+      // `covers` also records what a receiver knows, so every receiver needs the call.
       const covering = upTo === 0 ? [] : to.filter((each) => covers(`${statement.kind} ${replica} ${each}`, upTo));
       return (covering.length > 0 || topic.seqs.some((seq) => seqs.has(seq))) && follow(id);
     }
@@ -131,7 +129,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     return seq !== null && seqs.has(seq) && message !== "checkpoint" && message !== "chosen";
   }
 
-  /** Returns true if the message covers a charted slot that no earlier message covered. */
+  /** True if no earlier message has covered one of the charted slots up to `upTo`. */
   function covers(key: string, upTo: number): boolean {
     const known = reportedUpTo.get(key) ?? 0;
     reportedUpTo.set(key, Math.max(known, upTo));
@@ -147,7 +145,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   replay((event) => {
     if (event.kind === "sent") proposed = Math.max(proposed, ...(topicOf(event.statement)?.seqs ?? []));
     if (event.kind === "crashed") proposedAtCrash.set(event, proposed);
-    // Skip batches without new requests, because the event omits requests that were executed before.
+    // Skip batches that seem empty: the event omits requests that were executed before.
     if (event.kind === "executed" && event.requests.length > 0 && Math.abs(event.seq - last) <= NEAR)
       batches.set(event.digest, operationsText(event.requests.flatMap(({ operations }) => operations)));
     const place = belongs(event);
@@ -156,7 +154,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (newPart !== null && place === "between") keepBetween(newPart);
     if ("replica" in event) snapshots[event.replica] = snapshotAfter(snapshots[event.replica] ?? UNKNOWN, event);
   });
-  // If a running replica has not executed all charted slots, the events after the last charted event can show why.
+  // If a running replica lacks a charted slot, the later events can show why.
   const isStuck = snapshots.some(({ up, lastExecuted }) => up === true && (lastExecuted ?? 0) < last);
   if (seqs.size === 0 || isStuck) events.push(...kept());
   const { repeats } = repeatFilter;
@@ -167,10 +165,10 @@ export type Collected = ReturnType<typeof collect>;
 
 /** A chart shows only the first copy of a message from each sender to each receiver. */
 class RepeatFilter {
-  /** How many replicas have sent a copy, by message and receiver. */
-  readonly #copies = new Map<string, number>();
+  /** By message and receiver: one `dropped` event for each copy, and one for the client's copy, which no trace shows. */
+  readonly #dropsLeft = new Map<string, number>();
   readonly #seen = new Set<string>();
-  /** Messages whose most recent arrival is not in the chart, by id and replica. */
+  /** Messages whose latest arrival is not in the chart, by id and replica. */
   readonly #omitted = new Set<string>();
   repeats = 0;
 
@@ -178,7 +176,7 @@ class RepeatFilter {
     if (event.kind === "sent" || event.kind === "relayed") {
       const to = event.to.filter((receiver) => isNew(this.#seen, `sent ${event.id} ${event.replica} ${receiver}`));
       this.repeats += event.to.length - to.length;
-      for (const key of to.map((receiver) => `${event.id} ${receiver}`)) this.#copies.set(key, (this.#copies.get(key) ?? 0) + 1);
+      for (const key of to.map((id) => `${event.id} ${id}`)) this.#dropsLeft.set(key, (this.#dropsLeft.get(key) ?? 1) + 1);
       return to.length === 0 ? null : { ...event, to };
     }
     if (event.kind === "replied" && !isNew(this.#seen, `replied ${event.id}`)) {
@@ -193,15 +191,13 @@ class RepeatFilter {
       else this.#omitted.add(key);
       return isFirst ? event : null;
     }
-    // The chart omits the arrival of this copy, so it must also omit the `dropped` event.
-    if (this.#omitted.delete(key)) return null;
-    // Any copy could have been dropped. Keep one `dropped` event per copy, and one more for the client's copy, which no trace shows.
-    const copies = Array.from({ length: (this.#copies.get(key) ?? 0) + 1 }, (_, number) => `dropped ${key} ${number}`);
-    return copies.some((each) => isNew(this.#seen, each)) ? event : null;
+    const left = this.#dropsLeft.get(key) ?? 1;
+    if (this.#omitted.delete(key) || left === 0) return null;
+    this.#dropsLeft.set(key, left - 1);
+    return event;
   }
 }
 
-/** Adds `name` to `seen`, and returns true if it was not there before. */
 function isNew(seen: Set<string>, name: string): boolean {
   const { size } = seen;
   return seen.add(name).size > size;

@@ -5,9 +5,9 @@ import { operationsText, operationText } from "../cluster/operation-text.js";
 import { counted, plural } from "../terminal/text.js";
 import { arrange, type Placed, processOf } from "./arrange.js";
 import { type Collected, collect, EVENTS_MAX } from "./collect.js";
-import { type LaneIndexes, markLies, pairMessages, resultsText, type Transmission } from "./pairing.js";
+import { markLies, pairMessages, resultsText, type Transmission } from "./pairing.js";
 import { type ChartFacts, type EventOf, findScope, type Replay, type Scope, type Selection } from "./selection.js";
-import { type States, trackStates } from "./states.js";
+import { type ReplicaSnapshot, trackStates } from "./states.js";
 
 /** Calls `replay` twice, because long traces do not fit into memory. */
 export function drawChart(facts: ChartFacts, selection: Selection, replay: Replay) {
@@ -23,7 +23,7 @@ export function drawChart(facts: ChartFacts, selection: Selection, replay: Repla
 
 const CLIENT_MAX = 1_000_000;
 
-/** Shortens long texts and lists. Returns null if the event is malformed, or if its replica does not exist. */
+/** Shortens long texts and lists. Returns null for a malformed event. */
 function validEvent(event: TraceEvent, replicas: number): TraceEvent | null {
   if ("replica" in event && !(event.replica < replicas)) return null;
   return "client" in event && event.client > CLIENT_MAX ? null : readTraceEvent(event);
@@ -41,30 +41,26 @@ function chartOfTrace(facts: ChartFacts, scope: Scope, collected: Collected): Ch
   return { ...chart, notes: notesOf(scope, collected, chart.messages) };
 }
 
-/** The events of a chart, and the row of each. */
 export type Arranged = Pick<Scope, "seqs" | "requests"> &
   Pick<Collected, "before" | "batches"> &
   Pick<Chart, "rows" | "bands"> &
   Readonly<{ events: readonly TraceEvent[]; placed: readonly Placed[] }>;
 
-/** Builds a chart from events that already have rows. All commands make their charts this way. @param own replaces some of the usual marks */
+/** Builds a chart from events that already have rows. `own` replaces some of the usual marks. */
 export function chartOfRows(
   { protocol, replicas, faults }: ChartFacts,
   title: string,
   arranged: Arranged,
   own: Marks = {},
 ): Chart {
-  const { placed, rows, bands } = arranged;
+  const { placed, rows, bands, seqs } = arranged;
   const lanes = lanesOf(arranged);
   const laneIndexes = new Map(lanes.map(({ name }, index) => [name, index]));
   const { messages, topics } = pairMessages(placed, arranged, protocol, laneIndexes);
-  const states = trackStates(arranged.seqs, arranged.before, topics, placed);
   const missing = groupBy(messages.filter(isMissing), ({ sentRow }) => sentRow);
-  for (const [index, each] of placed.entries()) {
-    states.observe(each);
-    if (placed[index + 1]?.row !== each.row)
-      for (const message of missing.get(each.row) ?? []) explainLoss(message, lanes, states);
-  }
+  const states = trackStates(seqs, arranged.before, topics, placed, (row, snapshots) => {
+    for (const message of missing.get(row) ?? []) explainLoss(message, lanes, snapshots);
+  });
   markLies(messages, arranged.events, lanes, arranged.batches);
   const table = { ...MARKS, ...own };
   return {
@@ -76,7 +72,11 @@ export function chartOfRows(
     lanes,
     rows,
     messages: messages.map(({ request: _, ...message }) => message),
-    marks: placed.flatMap((each) => markOf(each, table, laneIndexes, arranged.seqs, wordsOf(protocol)) ?? []),
+    marks: placed.flatMap(({ event, row }) => {
+      const isElsewhere = event.kind === "sent" && "seq" in event.statement && !seqs.has(event.statement.seq);
+      const mark = isElsewhere ? null : markOf(event, table, wordsOf(protocol));
+      return mark === null ? [] : { row, lane: laneIndexes.get(processOf(event)) ?? null, kind: mark[0], text: mark[1] };
+    }),
     bands,
     executions: placed.flatMap(({ event, row }) => {
       if (event.kind !== "executed") return [];
@@ -84,7 +84,7 @@ export function chartOfRows(
       const operations = requests.flatMap((request) => request.operations.map(operationText));
       return { row, replica, seq, digest, operations, results: requests.flatMap((request) => request.results) };
     }),
-    states: states.changes,
+    states,
     notes: [],
   };
 }
@@ -113,25 +113,24 @@ function lanesOf({ requests, events, before, placed }: Arranged): readonly Lane[
   return [...[...clients].sort((a, b) => a - b).map((id) => lane("client", id)), ...before.map((_, id) => lane("replica", id))];
 }
 
-/** A reply never counts as missing, because clients do not record the arrival of replies. */
+/** Clients do not record the arrival of replies, so a reply is never missing. */
 function isMissing({ fate, phase }: ChartMessage): boolean {
   return fate === "unknown" && phase !== "reply";
 }
 
-function explainLoss(message: Transmission, lanes: readonly Lane[], states: States): void {
+function explainLoss(message: Transmission, lanes: readonly Lane[], snapshots: readonly ReplicaSnapshot[]): void {
   const [from, to] = [lanes[message.from], lanes[message.to]];
   if (from?.role !== "replica" || to?.role !== "replica") return;
-  const fault = states.snapshots[from.id]?.links.get(to.id);
+  const fault = snapshots[from.id]?.links.get(to.id);
   if (fault === "cut") Object.assign(message, { fate: "lost", because: "its link is cut" });
-  else if (states.snapshots[to.id]?.up === false) Object.assign(message, { fate: "lost", because: `${to.name} is down` });
+  else if (snapshots[to.id]?.up === false) Object.assign(message, { fate: "lost", because: `${to.name} is down` });
   else if (fault !== undefined) message.because = `its link has faults (${fault})`;
 }
 
 type Describe<Event> = (event: Event, words: ProtocolWords) => readonly [kind: MarkKind, text: string] | null;
 
-export type Marks = { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<EventOf<Kind>> };
+type Marks = { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<EventOf<Kind>> };
 
-/** If an entry is only a kind of mark, the mark's text comes from `happeningText`. Events without an entry get no mark. */
 const MARKS: Marks = {
   executed: ({ seq, requests: [first, ...others] }, { noOp }) => {
     if (first === undefined) return ["executed", `executes ${seq}: ${noOp}`];
@@ -162,13 +161,9 @@ const MARKS: Marks = {
   healed: () => ["note", "the network heals"],
 };
 
-function markOf({ event, row }: Placed, table: Marks, lanes: LaneIndexes, seqs: Scope["seqs"], words: ProtocolWords) {
-  if (event.kind === "sent" && "seq" in event.statement && !seqs.has(event.statement.seq)) return null;
+function markOf(event: TraceEvent, table: Marks, words: ProtocolWords): ReturnType<Describe<TraceEvent>> {
   const mark = table[event.kind] as MarkKind | Describe<TraceEvent> | undefined;
-  const described = typeof mark === "string" ? ([mark, happeningText(event)] as const) : (mark?.(event, words) ?? null);
-  if (described === null) return null;
-  const [kind, text] = described;
-  return { row, lane: lanes.get(processOf(event)) ?? null, kind, text };
+  return typeof mark === "string" ? [mark, happeningText(event)] : (mark?.(event, words) ?? null);
 }
 
 function notesOf({ notDrawn }: Scope, { cut, repeats }: Collected, messages: readonly ChartMessage[]): readonly string[] {

@@ -20,7 +20,6 @@ export function textAt(x: number, y: number, text: string, attributes: Attribute
   return tag("text", { x, y, fill: INK, ...attributes }, xmlText(shorten(text, 60)));
 }
 
-/** Returns the point on the line from `from` to `to` that is `distance` away from `to`. */
 function before(from: Point, to: Point, distance: number): Point {
   const share = distance / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
   return { x: to.x - (to.x - from.x) * share, y: to.y - (to.y - from.y) * share };
@@ -30,18 +29,18 @@ export function line(from: Point, to: Point, attributes: Attributes): string {
   return tag("line", { x1: from.x, y1: from.y, x2: to.x, y2: to.y, ...attributes });
 }
 
-/** Draws an arrowhead with its tip at `to`. An open arrowhead means that the message had no effect. */
+/** An open arrowhead means that the message had no effect. */
 function arrowHead(from: Point, to: Point, colour: string, full: boolean): string {
   const turn = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
-  const transform = `translate(${round(to.x)} ${round(to.y)}) rotate(${round(turn)})`;
+  const transform = `${movedTo(to)} rotate(${round(turn)})`;
   return tag("path", { d: "M-8.4-3.3L0 0L-8.4 3.3", transform, ...(full ? { fill: colour } : drawn(colour, 1.4)) });
 }
 
-function cross({ x, y }: Point, size: number): string {
-  const transform = `translate(${round(x)} ${round(y)})`;
-  return tag("path", { d: `M-${size}-${size}L${size} ${size}M-${size} ${size}L${size}-${size}`, transform, ...CROSS });
+function cross(at: Point): string {
+  return tag("path", { d: "M-4-4L4 4M-4 4L4-4", transform: movedTo(at), ...CROSS });
 }
 
+const movedTo = ({ x, y }: Point) => `translate(${round(x)} ${round(y)})`;
 const hollow = (width: number) => ({ fill: PAPER, stroke: INK, "stroke-width": width });
 const drawn = (stroke: string, width: number) => ({ stroke, "stroke-width": width, fill: "none" });
 const circle = (r: number) => `M${-r} 0a${r} ${r} 0 1 0 ${2 * r} 0a${r} ${r} 0 1 0 ${-2 * r} 0Z`;
@@ -58,7 +57,7 @@ const WARNING: readonly Outline[] = [
 
 const look = (name: string, sign: string, tone: Tone, ...outlines: readonly Outline[]) => ({ name, sign, tone, outlines });
 
-/** Each mark has a name for the legend, a sign and a tone for terminals, and outlines around its centre for pictures. */
+/** `name` is for the legend, `sign` and `tone` are for terminals, and `outlines` are for pictures. */
 export const MARK_LOOKS: Readonly<Record<MarkKind, ReturnType<typeof look>>> = {
   executed: look("executes the batch", "■", "good", [SQUARE, { fill: INK }]),
   prepared: look("has prepared the batch", glyphs.off, "good", [circle(4.5), hollow(1.6)]),
@@ -76,30 +75,23 @@ export const MARK_LOOKS: Readonly<Record<MarkKind, ReturnType<typeof look>>> = {
   note: look("other", "*", "good", [circle(4), { fill: FAINT }]),
 };
 
-/** @param own replaces the symbol's usual style */
-export function symbol(kind: MarkKind, { x, y }: Point, own: Attributes = {}): string {
+export function symbol(kind: MarkKind, at: Point, own: Attributes = {}): string {
   const outlines = MARK_LOOKS[kind].outlines.map(([d, style]) => tag("path", { d, ...style, ...own }));
-  return tag("g", { transform: `translate(${round(x)} ${round(y)})` }, ...outlines);
+  return tag("g", { transform: movedTo(at) }, ...outlines);
 }
 
 export function arrow(outcome: Outcome, lying: boolean, colour: string, from: Point, to: Point, name = ""): string {
-  // The line ends just before the lane, so the arrowhead stays visible. It ends earlier if the message did not arrive.
   const length = Math.hypot(to.x - from.x, to.y - from.y);
   const end = before(from, to, outcome === "lost" ? length * 0.35 : outcome === "unknown" ? 14 : 2);
   const dashes = lying ? "7 3" : outcome === "unknown" ? "3 4" : null;
-  // Use `stroke-opacity`, because `opacity` makes the PNG renderer fail on large charts.
-  return tag(
-    "g",
-    { "stroke-opacity": outcome === "late" ? 0.45 : null },
-    name,
-    line(from, end, { stroke: colour, "stroke-width": lying ? 2.2 : 1.3, "stroke-dasharray": dashes }),
-    endSign(outcome, from, end, colour),
-  );
+  const shaft = line(from, end, { stroke: colour, "stroke-width": lying ? 2.2 : 1.3, "stroke-dasharray": dashes });
+  // `opacity` would make the PNG renderer fail on large charts.
+  return tag("g", { "stroke-opacity": outcome === "late" ? 0.45 : null }, name, shaft, endSign(outcome, from, end, colour));
 }
 
 function endSign(outcome: Outcome, from: Point, end: Point, colour: string): string {
-  if (outcome === "lost") return cross(end, 4);
+  if (outcome === "lost") return cross(end);
   if (outcome === "unknown") return textAt(end.x + 2, end.y + 4, "?", { fill: colour, "font-weight": "bold" });
   const head = arrowHead(from, end, colour, outcome === "received");
-  return outcome === "refused" ? head + cross(before(from, end, 12), 4) : head;
+  return outcome === "refused" ? head + cross(before(from, end, 12)) : head;
 }

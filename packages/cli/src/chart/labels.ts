@@ -11,7 +11,7 @@ const HALO = { stroke: PAPER, "stroke-width": 3.5, "paint-order": "stroke", "str
 export interface Label {
   readonly text: string;
   readonly fill?: string;
-  /** The colour of the rectangle behind the text, if there is one. */
+  /** The colour of a rectangle behind the text. */
   readonly ground?: string;
   /** Where the middle of the text can be, the best place first. */
   readonly places: readonly Point[];

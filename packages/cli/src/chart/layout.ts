@@ -3,18 +3,19 @@ import { pointsIn } from "../picture/size.js";
 import { widthOf } from "../terminal/text.js";
 import { rolesOf } from "./chart.js";
 
-/** The chart is drawn in units of 0.6 points, so text of 13 units has 7.8 points in print. */
+/** With this unit, text of size 13 has 7.8 points in print. */
 const UNITS_PER_POINT = 1 / 0.6;
 
 export const MARGIN = 10;
-/** Approximate widths of letters in the names of lanes and in smaller text. */
+/** Approximate widths of letters. */
 const LETTER = 6.6;
 export const SMALL_LETTER = 5.7;
+export const ROLE_LETTERS = 22;
 /** A narrower column has no room for two symbols side by side. */
 const COLUMN_MIN = 16;
 const COLUMN_MAX = 56;
 const LANE_GAP = 44;
-/** With more lanes than this, the gap between lanes is narrower, so that a long chart fits on a page. */
+/** More lanes than this get `NARROW_GAP`, so that a long chart fits on a page. */
 const WIDE_LANES = 6;
 const NARROW_GAP = 34;
 const ABOVE = 40;
@@ -36,7 +37,7 @@ export function layoutOf(chart: Chart, widthMm: number) {
   const width = Math.round(pointsIn(widthMm) * UNITS_PER_POINT);
   const left = MARGIN + Math.max(0, ...names) + 8;
   const room = width - left - MARGIN;
-  // If a message did not arrive, its arrow ends one row after `sentRow`.
+  // The arrow of a message that did not arrive ends one row after `sentRow`.
   const rowCount = messages.reduce((most, { sentRow }) => Math.max(most, sentRow + 2), rows.length);
   const ranges = rangesOf(bands, rowCount, Math.max(1, Math.floor(room / COLUMN_MIN)));
   const longest = Math.max(...ranges.map(({ from, to }) => to - from));
@@ -53,16 +54,14 @@ export function layoutOf(chart: Chart, widthMm: number) {
     hasSlotNumbers,
     strips: ranges.map((range, index): Strip => ({ ...range, top: FIRST_STRIP + index * stripHeight })),
     bottom: FIRST_STRIP + ranges.length * stripHeight,
-    /** Relative to the beginning of the first strip, as if there were only one. */
+    /** As if all rows were in one strip. */
     x: (row: number) => column * (row + 0.5),
     /** Relative to the top of the strip. */
     y: (lane: number) => firstLane + gap * lane,
   };
 }
 
-export const ROLE_LETTERS = 22;
-
-/** Divides the rows into strips. A strip ends at the end of a slot. If the strip would then be half empty, it ends at the end of a phase. */
+/** Ends each strip at the end of a slot, or else of a phase, unless that leaves the strip half empty. */
 function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
   const phases = bands.map((band) => band.from);
   const slots = bands.flatMap((band, index) => (bands[index - 1]?.seq === band.seq ? [] : band.from));
@@ -74,7 +73,7 @@ function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
     ranges.push({ from, to });
     from = to;
   }
-  // If the last strip has only a few rows, add them to the previous strip. All columns become a little narrower.
+  // A very short last strip joins the previous strip.
   const [before, last] = ranges.slice(-2);
   if (before !== undefined && last !== undefined && last.to - last.from <= rowsMax / 5)
     ranges.splice(-2, 2, { from: before.from, to: last.to });

@@ -1,14 +1,15 @@
 import { EMPTY_DIGEST } from "@bft/core";
 import { type Chart, type ChartMessage, contentsOf, keyOf } from "@bft/play";
 import { isOfView } from "./chart.js";
+import { ALARM, FAINT, INK, PAPER } from "./drawing.js";
 
 /** The light colours of `packages/play/src/style.css`, because pictures have no style sheet. */
 export const PAGE_COLOURS: Readonly<Record<string, string>> = {
-  "var(--ink)": "#1a1f26",
-  "var(--muted)": "#59636d",
+  "var(--ink)": INK,
+  "var(--muted)": FAINT,
   "var(--faint)": "#a9b0b5",
-  "var(--alarm)": "#c4122f",
-  "var(--surface)": "#ffffff",
+  "var(--alarm)": ALARM,
+  "var(--surface)": PAPER,
   "var(--paper)": "#f7f6f2",
   "var(--v0)": "#0b6bb8",
   "var(--v1)": "#eea20a",
@@ -18,15 +19,12 @@ export const PAGE_COLOURS: Readonly<Record<string, string>> = {
   "var(--v5)": "#4aa8dc",
 };
 
-export interface Look {
-  /** What the message says in a word, such as `Alice` or `x=1`. */
-  readonly name: string;
-  readonly fill: string;
-  /** The colour of text on top of `fill`. */
-  readonly ink: string;
-}
+/** `name` is a word such as `Alice` or `x=1`. `ink` is the colour of text on top of `fill`. */
+export type Look = Readonly<Record<"name" | "fill" | "ink", string>>;
 
-/** Returns functions that give each message, and each executed batch, the name and the colour that it has on the page of `bft play`. */
+export type Looks = ReturnType<typeof looksIn>;
+
+/** Gives messages and batches the names and colours that they have on the page of `bft play`. */
 export function looksIn(chart: Chart) {
   const contents = contentsOf(chart);
   const batches = new Map(chart.executions.map(({ row, replica, digest }) => [`${row} ${replica}`, digest]));
@@ -38,7 +36,7 @@ export function looksIn(chart: Chart) {
   return {
     ofMessage(message: ChartMessage): Look {
       const key = keyOf(message);
-      const plain = { name: message.detail ?? "", fill: hex("var(--ink)"), ink: hex("var(--paper)") };
+      const plain = { name: message.detail ?? "", fill: INK, ink: hex("var(--paper)") };
       return isOfView(message.phase) || key === null ? plain : lookAt(key);
     },
     ofExecution: (row: number, replica: number) => lookAt(batches.get(`${row} ${replica}`) ?? EMPTY_DIGEST),

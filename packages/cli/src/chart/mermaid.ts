@@ -3,7 +3,6 @@ import type { Chart, ChartMessage, Mark } from "@bft/play";
 import { printable } from "../terminal/text.js";
 import { fateText, isConsequence, OUTCOMES, outcomeOf, rolesOf } from "./chart.js";
 
-/** Returns a Mermaid `sequenceDiagram`, which GitHub and many editors can draw. */
 export function chartMermaid(chart: Chart): string {
   const { title, lanes, rows, messages, marks } = chart;
   const all = lanes.length < 2 ? "L0" : `L0,L${lanes.length - 1}`;

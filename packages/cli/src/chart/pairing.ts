@@ -3,32 +3,30 @@ import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bf
 import { operationsText } from "../cluster/operation-text.js";
 import type { Placed } from "./arrange.js";
 import { phaseName } from "./chart.js";
+import type { Collected } from "./collect.js";
 import { type EventOf, requestKey, type Scope, type Topic, topicOf } from "./selection.js";
 
-/** A message whose fate can still change. */
-export type Transmission = { -readonly [Field in keyof ChartMessage]: ChartMessage[Field] } & {
-  /** The request that this message submits or answers, or null. */
-  readonly request: string | null;
-};
+/** A message whose fate can still change. `request` names the request that it submits or answers. */
+export type Transmission = { -readonly [Field in keyof ChartMessage]: ChartMessage[Field] } & { readonly request?: string };
 
-type About = Pick<ChartMessage, "id" | "phase" | "view" | "seq" | "detail" | "digest"> & { readonly label?: string };
+type About = Pick<Transmission, "id" | "phase" | "view" | "seq" | "detail" | "digest" | "request"> & { readonly label?: string };
 
-/** The index of each lane, by its name. */
-export type LaneIndexes = ReadonlyMap<string, number>;
-
-type Source = Pick<Scope, "seqs" | "requests">;
-
-/** Finds out when each message arrived, and what happened to it. */
-export function pairMessages(placed: readonly Placed[], scope: Source, protocol: string, lanes: LaneIndexes) {
+/** Finds out when each message arrived, and what happened to it. `lanes` has the index of each lane, by name. */
+export function pairMessages(
+  placed: readonly Placed[],
+  scope: Pick<Scope, "seqs" | "requests">,
+  protocol: string,
+  lanes: ReadonlyMap<string, number>,
+) {
   const messages: Transmission[] = [];
   const topics = new Map<string, Topic>();
   /** All copies that replicas have sent, by id and receiver. */
   const copies = new Map<string, Transmission[]>();
-  /** The copy that arrived most recently, by id and receiver. */
+  /** The copy that arrived last, by id and receiver. */
   const arrived = new Map<string, Transmission>();
   const invokedRows = new Map<string, number>();
 
-  function observe({ event, row }: Placed): void {
+  for (const { event, row } of placed) {
     if (event.kind === "invoked" || event.kind === "fell-back") invokedRows.set(requestKey(event), row);
     if (event.kind === "sent") onSent(event, row);
     if (event.kind === "relayed") onRelayed(event, row);
@@ -40,19 +38,19 @@ export function pairMessages(placed: readonly Placed[], scope: Source, protocol:
       Object.assign(nextCopy(event.id, event.to, row + 1) ?? {}, { fate: "lost", because: event.because });
     if (event.kind === "answered") onAnswered(requestKey(event), row);
   }
+  return { messages, topics };
 
   function onReplied(event: EventOf<"replied">, row: number): void {
     const { id, replica, client, seq, view, results } = event;
     const detail = resultsText(results);
-    const about: About = { id, phase: "reply", view, seq, detail, digest: detail };
-    send(`replica ${replica}`, `client ${client}`, row, about, requestKey(event));
+    send(replica, `client ${client}`, row, { id, phase: "reply", view, seq, detail, digest: detail, request: requestKey(event) });
   }
 
   function onSent({ id, replica, to, statement }: EventOf<"sent">, row: number): void {
     const topic = topicOf(statement);
     if (topic !== null) topics.set(id, topic);
     const about = topic === null ? inOwnWords(id, statement) : aboutTopic(id, topic, scope.seqs);
-    for (const receiver of to) send(`replica ${replica}`, `replica ${receiver}`, row, about);
+    for (const receiver of to) send(replica, `replica ${receiver}`, row, about);
   }
 
   function onRelayed({ id, replica, to, signer, message }: EventOf<"relayed">, row: number): void {
@@ -60,13 +58,13 @@ export function pairMessages(placed: readonly Placed[], scope: Source, protocol:
     if (phase === null) return;
     const { view = null, digest = null, seqs = [] } = topics.get(id) ?? {};
     const about = { id, phase, view, seq: seqs[0] ?? null, detail: `relayed for ${signer}`, digest };
-    for (const receiver of to) send(`replica ${replica}`, `replica ${receiver}`, row, about);
+    for (const receiver of to) send(replica, `replica ${receiver}`, row, about);
   }
 
   function onTook({ id, replica, via, signer, timestamp, message, view, seq }: EventOf<"took">, row: number): void {
     const to = `replica ${replica}`;
     const from = lanes.get(via);
-    // `onDropped` must guess whose copy was dropped. If the replica later accepts that copy, the guess was wrong.
+    // `onDropped` guesses whose copy was dropped. If the replica takes that copy later, the guess was wrong.
     const guessed = () => copiesBefore(row, id, to).find((each) => each.from === from && each.fate === "dropped");
     const sent = nextCopy(id, to, row, from) ?? guessed();
     if (sent !== undefined) return arrive(sent, row, "taken");
@@ -89,39 +87,38 @@ export function pairMessages(placed: readonly Placed[], scope: Source, protocol:
     const taken = arrived.get(`${id} ${lanes.get(to)}`);
     if (taken?.fate === "taken") Object.assign(taken, { fate: "dropped", because: reason });
     else if (message === "request") {
-      const known = messages.find((each) => each.id === id && each.request !== null && each.phase === "request");
+      const known = messages.find((each) => each.id === id && each.request !== undefined && each.phase === "request");
       if (known?.request) onRequest(id, known.request, from, to, row, "dropped", reason);
     }
   }
 
-  /** Adds a client's request to the chart when a replica receives it. The client does not record which replicas it sends the request to. */
+  /** A client does not record where it sends a request, so the chart adds the message on arrival. */
   function onRequest(id: string, request: string, from: string, to: string, row: number, fate: Fate, because?: string) {
     const rowBefore = Math.max(0, row - 1);
     const detail = operationsText(scope.requests.get(request)?.operations ?? []) || null;
-    const about: About = { id, phase: "request", view: null, seq: null, detail, digest: null };
+    const about: About = { id, phase: "request", view: null, seq: null, detail, digest: null, request };
     const sentRow = Math.min(invokedRows.get(request) ?? rowBefore, rowBefore);
-    arrive(add(from, to, sentRow, about, request), row, fate, because);
+    arrive(add(from, to, sentRow, about), row, fate, because);
   }
 
-  /** A client does not record when each reply arrives, so the chart shows all earlier replies as if they arrived with the answer. */
+  /** A client does not record when replies arrive, so they all arrive with the answer. */
   function onAnswered(request: string, row: number): void {
     for (const message of messages)
       if (message.request === request && message.phase === "reply" && message.sentRow < row) message.arrivedRow ??= row;
   }
 
-  function send(from: string, to: string, row: number, about: About, request: string | null = null): void {
-    const message = add(from, to, row, about, request);
+  function send(replica: number, to: string, row: number, about: About): void {
+    const message = add(`replica ${replica}`, to, row, about);
     const key = `${about.id} ${lanes.get(to)}`;
     if (message !== undefined) copies.set(key, [...(copies.get(key) ?? []), message]);
   }
 
-  /** Ignores a message if the chart has no lane for its sender or receiver. */
-  function add(sender: string, receiver: string, sentRow: number, about: About, request: string | null = null) {
+  function add(sender: string, receiver: string, sentRow: number, about: About) {
     const [from, to] = [lanes.get(sender), lanes.get(receiver)];
     if (from === undefined || to === undefined) return undefined;
     const { label = phaseName(about.phase, protocol) } = about;
     const fate = { arrivedRow: null, fate: "unknown", because: null, lying: false } as const;
-    const message: Transmission = { ...about, from, to, label, request, sentRow, ...fate };
+    const message: Transmission = { ...about, from, to, label, sentRow, ...fate };
     messages.push(message);
     return message;
   }
@@ -130,7 +127,7 @@ export function pairMessages(placed: readonly Placed[], scope: Source, protocol:
     return (copies.get(`${id} ${lanes.get(to)}`) ?? []).filter(({ sentRow }) => sentRow < row);
   }
 
-  /** Returns the first copy that has not arrived yet. `from` is the sender's lane, if known. */
+  /** Returns the first copy that is still under way. `from` is the sender's lane, if known. */
   function nextCopy(id: string, to: string, row: number, from?: number): Transmission | undefined {
     return copiesBefore(row, id, to).find((each) => each.fate === "unknown" && (from === undefined || each.from === from));
   }
@@ -140,17 +137,14 @@ export function pairMessages(placed: readonly Placed[], scope: Source, protocol:
     Object.assign(message, { arrivedRow: row, fate, because: because ?? null });
     arrived.set(`${message.id} ${message.to}`, message);
   }
-
-  for (const each of placed) observe(each);
-  return { messages, topics };
 }
 
 function aboutTopic(id: string, { phase, view, seqs, digest, detail }: Topic, charted: Scope["seqs"]): About {
   return { id, phase, view, seq: seqs.find((each) => charted.has(each)) ?? seqs[0] ?? null, detail, digest };
 }
 
-/** Describes a message from a user's program. The first word of the message is its name. */
-export function inOwnWords(id: string, statement: Statement): Required<About> {
+/** Describes a message from a user's program. Its first word is its name. */
+export function inOwnWords(id: string, statement: Statement): About & { readonly label: string } {
   const [label = "", ...words] = (statement.kind === "other" ? statement.message : statement.kind).split(" ");
   return { id, label, phase: phaseOf(label) ?? "other", view: null, seq: null, detail: words.join(" ") || null, digest: null };
 }
@@ -159,24 +153,21 @@ export function resultsText(results: readonly OperationResult[]): string {
   return results.map(({ ok, value }) => (ok ? (value ?? "no value") : `refused: ${value ?? ""}`)).join("; ");
 }
 
-/** Returns the phase that belongs to a kind of message between replicas. Returns null if charts omit this kind. */
+/** Returns null if charts omit this kind of message between replicas. */
 function phaseOf(message: string): Phase | null {
   return PHASES.find((phase) => phase === message && phase !== "request" && phase !== "reply") ?? null;
 }
 
-/**
- * Marks messages from known liars if the messages contradict each other or what the correct replicas agreed on.
- * @param batches the operations of batches, by digest
- */
+/** Marks the messages of known liars that contradict each other, or what the correct replicas agreed on. */
 export function markLies(
   messages: readonly Transmission[],
   events: readonly TraceEvent[],
   lanes: readonly Lane[],
-  batches: ReadonlyMap<string, string>,
+  batches: Collected["batches"],
 ): void {
   const liars = new Set(lanes.flatMap(({ role, behaviour, name }) => (role === "replica" && behaviour !== null ? name : [])));
   /** The digest of each slot in a view, and the result of each request. */
-  const agreed = new Map<string | null, string>();
+  const agreed = new Map<string | undefined, string>();
   for (const event of events) {
     if (event.kind === "executed" && !liars.has(`replica ${event.replica}`))
       agreed.set(`${event.view} ${event.seq}`, event.digest);

@@ -9,10 +9,10 @@ export type Selection =
 export type ChartFacts = Pick<Chart, "protocol" | "replicas" | "faults">;
 
 export const SLOTS_MAX = 100;
-/** Number of requests to draw for each slot. The others are only counted. */
+/** For each slot. Further requests are only counted. */
 const REQUESTS_DRAWN = 3;
 const VIEWS_KEPT = 1000;
-/** The chart skips up to this many empty slots at the end of the trace, because in HotStuff empty batches follow each request. */
+/** Skip up to this many empty slots at the end, because in HotStuff empty batches follow each request. */
 const EMPTY_MAX = 8;
 
 export type EventOf<Kind extends TraceEvent["kind"]> = Extract<TraceEvent, { kind: Kind }>;
@@ -27,7 +27,6 @@ export function requestsByKey(requests: readonly Pick<EventOf<"invoked">, "clien
   return new Map(requests.map((request) => [requestKey(request), request]));
 }
 
-/** What a chart covers. */
 export type Scope = NonNullable<ReturnType<typeof findScope>["scope"]>;
 
 /** Finds what a chart covers, in one pass over the trace and in bounded memory. */
@@ -37,7 +36,7 @@ export function findScope(selection: Selection, replay: Replay) {
   const lying = new Set<number>();
   let [first, last, viewIsTraced] = [Number.POSITIVE_INFINITY, 0, false];
 
-  /** @param requests the slot's requests, or null if the event does not show the slot's execution */
+  /** `requests` is null unless the event is an execution. */
   function onSeq(seq: number, digest: string | null, requests: readonly ExecutedRequest[] | null): void {
     if (seq === 0) return;
     [first, last] = [Math.min(first, seq), Math.max(last, seq)];
@@ -60,7 +59,7 @@ export function findScope(selection: Selection, replay: Replay) {
       if (event.behaviour === null) lying.delete(event.replica);
       else lying.add(event.replica);
     } else if (event.kind === "view-change-started" || event.kind === "view-entered") onView(event.view);
-    // Ignore liars, because they can send messages about any slot or view.
+    // Liars can send messages about any slot or view.
     else if ("replica" in event && lying.has(event.replica)) return;
     else if (event.kind === "executed") onSeq(event.seq, event.digest, event.requests);
     else if (event.kind === "sent") {
@@ -70,7 +69,6 @@ export function findScope(selection: Selection, replay: Replay) {
     }
   });
 
-  /** What the trace contains, for use in an error message. */
   const known = { seqs: last === 0 ? null : { first, last }, views: [...views].sort((a, b) => a - b) };
   const all = [...slots].sort(([a], [b]) => a - b);
   const end = all.findLastIndex(([, { isEmpty }]) => !isEmpty) + 1 || all.length;
@@ -79,7 +77,7 @@ export function findScope(selection: Selection, replay: Replay) {
   const requests = requestsByKey(shown.flatMap(([, { drawn }]) => drawn));
   const scope = {
     seqs: new Set(shown.map(([seq]) => seq)),
-    /** The new view if the chart shows a view change, otherwise null. */
+    /** Null unless the chart shows a view change. */
     view: selection.kind === "view" ? selection.view : null,
     requests,
     notDrawn: shown.reduce((sum, [, { count }]) => sum + count, 0) - requests.size,
@@ -92,9 +90,9 @@ export type TraceContents = ReturnType<typeof findScope>["known"];
 export interface Topic {
   readonly phase: Phase;
   readonly view: number;
-  /** Empty if the message is about a whole view, or about all slots up to a certain one. */
+  /** Empty if the message is about a whole view, or about all slots up to some number. */
   readonly seqs: readonly number[];
-  /** The value that all correct replicas must agree on, or null. */
+  /** What all correct replicas must agree on. */
   readonly digest: string | null;
   readonly detail: string | null;
 }

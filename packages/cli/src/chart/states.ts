@@ -4,7 +4,7 @@ import type { Placed } from "./arrange.js";
 import type { Scope, Topic } from "./selection.js";
 
 export interface ReplicaSnapshot extends Omit<ReplicaState, "slots"> {
-  /** A description of each faulty link, by the id of its receiver. */
+  /** The fault of each link, by receiver. */
   readonly links: ReadonlyMap<number, string>;
 }
 
@@ -18,19 +18,19 @@ export const UNKNOWN: ReplicaSnapshot = {
   links: new Map(),
 };
 
-/** Returns true for periodic timers and for timers that a simulated liar uses to time its lies. Charts ignore both kinds. */
+/** Periodic timers, and those with which a simulated liar times its lies. */
 export function isBackgroundTimer(timer: string): boolean {
   return /^(status|heartbeat|tick)$|^lie/.test(timer);
 }
 
 export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): ReplicaSnapshot {
-  // A restart clears the replica's link faults. The replica's behaviour stays the same: a simulated liar keeps lying.
+  // A restart clears link faults, but a simulated liar keeps lying.
   if (event.kind === "started")
     return { ...before, up: true, view: event.view, viewChange: null, lastExecuted: event.lastExecuted, links: new Map() };
   if (event.kind === "crashed" || event.kind === "broke") return { ...before, up: false, viewChange: null };
   if (event.kind === "behaves") return { ...before, behaviour: event.behaviour };
   if (event.kind === "executed" || event.kind === "state-installed") {
-    // The chart assumes that the replica has reached the view in which the batch was committed.
+    // Assume that the replica has reached the view in which the batch was committed.
     const view = event.kind === "executed" ? Math.max(before.view ?? 0, event.view) : before.view;
     return { ...before, up: true, view, lastExecuted: Math.max(before.lastExecuted ?? 0, event.seq) };
   }
@@ -46,13 +46,12 @@ export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): Repli
   return { ...before, links };
 }
 
-/** The digest that each replica voted for. Null for `accept` and `accepted`, because their digests are not compared. */
+/** Digests by voter. Null matches every digest. */
 type Votes = Map<number, string | null>;
 
 interface Slot {
   readonly view: number;
   phase: SlotState["phase"];
-  /** The digest that this replica accepted. */
   digest: string | null;
   readonly prepares: Votes;
   readonly commits: Votes;
@@ -60,15 +59,15 @@ interface Slot {
 
 const SLOTS_LISTED = 8;
 
-/** The content of each message, by id. */
-type Topics = ReadonlyMap<string, Topic>;
-
-export type States = ReturnType<typeof trackStates>;
-
-/** Tracks the replicas' states. `observe` records how an event changes them. */
-export function trackStates(seqs: Scope["seqs"], before: readonly ReplicaSnapshot[], topics: Topics, placed: readonly Placed[]) {
+/** Returns how the replicas' states change. `topics` has the content of each message, by id. */
+export function trackStates(
+  seqs: Scope["seqs"],
+  before: readonly ReplicaSnapshot[],
+  topics: ReadonlyMap<string, Topic>,
+  placed: readonly Placed[],
+  afterRow: (row: number, snapshots: readonly ReplicaSnapshot[]) => void,
+): readonly StateChange[] {
   const changes: StateChange[] = [];
-  // `timersFired` counts only timers that fire after the chart begins.
   const snapshots = before.map((snapshot) => ({ ...snapshot, timersFired: 0 }));
   const slots = before.map(() => new Map<number, Slot>());
   const refused = new Set(placed.flatMap(({ event }) => (event.kind === "dropped" ? `${event.replica} ${event.id}` : [])));
@@ -79,7 +78,6 @@ export function trackStates(seqs: Scope["seqs"], before: readonly ReplicaSnapsho
     snapshots[replica] = snapshotAfter(snapshots[replica] ?? UNKNOWN, event);
     if (event.kind === "executed") slotAt(replica, event.seq, 0).phase = "executed";
     if (event.kind === "sent") onMessage(replica, event.id, replica);
-    // Ignore a message that the replica took but later dropped.
     if (event.kind === "took" && !refused.has(`${replica} ${event.id}`)) {
       const signer = /^replica (\d+)$/.exec(event.signer)?.[1];
       if (signer !== undefined) onMessage(replica, event.id, Number(signer));
@@ -93,7 +91,7 @@ export function trackStates(seqs: Scope["seqs"], before: readonly ReplicaSnapsho
       if (topic !== undefined && seqs.has(seq)) count(slotAt(replica, seq, topic.view), sender, replica, topic);
   }
 
-  /** Returns what `replica` knows about slot `seq`. A later `view` resets the slot, unless the replica has already executed it. */
+  /** A later `view` resets the slot, unless the replica has executed it. */
   function slotAt(replica: number, seq: number, view: number): Slot {
     const known = slots[replica]?.get(seq);
     if (known !== undefined && (view <= known.view || known.phase === "executed")) return known;
@@ -113,7 +111,11 @@ export function trackStates(seqs: Scope["seqs"], before: readonly ReplicaSnapsho
   }
 
   for (const replica of before.keys()) note(-1, replica);
-  return { changes, snapshots, observe };
+  for (const [index, each] of placed.entries()) {
+    observe(each);
+    if (placed[index + 1]?.row !== each.row) afterRow(each.row, snapshots);
+  }
+  return changes;
 }
 
 /** Only the first vote of each sender counts. */

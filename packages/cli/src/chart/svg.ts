@@ -1,23 +1,19 @@
 import { groupBy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Band, Chart, ChartMessage, Lane, Mark } from "@bft/play";
-import { type Attributes, svgImage, tag, title, xmlText } from "../picture/markup.js";
+import { svgImage, tag, title, xmlText } from "../picture/markup.js";
 import { PAGE_MM } from "../picture/size.js";
 import { counted, runsOf, shorten, wrapped } from "../terminal/text.js";
 import { fateText, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, type Uptime, uptimeOf } from "./chart.js";
 import { ALARM, arrow, FAINT, group, INK, line, MARK_LOOKS, PAPER, type Point, symbol, textAt } from "./drawing.js";
 import { BOLD_LETTER, drawLabels, type Label } from "./labels.js";
 import { type Layout, layoutOf, MARGIN, ROLE_LETTERS, SMALL_LETTER, type Strip } from "./layout.js";
-import { type Look, looksIn } from "./looks.js";
+import { type Look, type Looks, looksIn } from "./looks.js";
 
-/**
- * Draws the chart from left to right, as in the paper's figures. A long chart wraps into further strips below. Text
- * has the same size in print, whatever the picture's width.
- */
+/** Draws from left to right, as in the paper's figures. A long chart wraps into strips. Text has the same printed size at any width. */
 export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
-  const picture = pictureOf(chart, widthMm);
-  const { layout } = picture;
-  const { width, strips } = layout;
+  const layout = layoutOf(chart, widthMm);
+  const { width } = layout;
   const legend = legendOf(chart, layout);
   const height = layout.bottom + legend.height;
   const inside = [
@@ -25,7 +21,7 @@ export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
     `<desc>${xmlText(chartSummary(chart))}</desc>`,
     tag("rect", { width, height, fill: PAPER }),
     textAt(MARGIN, 20, chart.title, { "font-size": 14, "font-weight": "bold" }),
-    ...strips.flatMap((strip) => stripParts(picture, strip)),
+    ...stripParts(chart, layout),
     legend.markup,
   ];
   const inPrint = { width: `${widthMm}mm`, height: `${((widthMm * height) / width).toFixed(2)}mm` };
@@ -33,64 +29,60 @@ export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
   return svgImage({ viewBox: `0 0 ${width} ${height}`, ...inPrint, ...font }, inside);
 }
 
-type Picture = ReturnType<typeof pictureOf>;
-
-/** What all strips need. */
-function pictureOf(chart: Chart, widthMm: number) {
-  const uptimes = chart.lanes.map((lane) => uptimeOf(chart, lane));
-  return { chart, looks: looksIn(chart), layout: layoutOf(chart, widthMm), labelled: labelledOf(chart), uptimes };
-}
-
-function stripParts({ chart, looks, layout, labelled, uptimes }: Picture, strip: Strip): readonly string[] {
+function stripParts(chart: Chart, layout: Layout): readonly string[] {
   const { left, column, stripHeight, hasSlotNumbers, y } = layout;
-  const { from, to, top } = strip;
-  const width = column * (to - from);
-  const isHere = (row: number) => row >= from && row < to;
-  // Include messages that begin or end in another strip. Only a part of their arrows is visible in this strip.
-  const messages = chart.messages
-    .filter(({ sentRow, arrivedRow }) => sentRow < to && (arrivedRow ?? sentRow + 1) >= from)
-    .map((message) => ({ message, ...endsOf(message, layout) }));
-  const marks = sideBySide(
-    chart.marks.filter(({ row }) => isHere(row)),
-    layout,
-  );
-  const point = (row: number, lane: number) => ({ x: row * column, y: y(lane) });
-  const lanes = chart.lanes.map((_, lane) => [point(from, lane), point(to, lane)] as const);
-  const labels = [
-    ...messages.flatMap(({ message, start, end }) => {
-      const isShown = labelled.has(message) && isHere(message.lying ? (message.arrivedRow ?? message.sentRow) : message.sentRow);
-      return isShown ? messageLabel(message, looks.ofMessage(message), start, end) : [];
-    }),
-    ...marks.flatMap(({ mark, at }) => (labelled.has(mark) ? markLabel(mark, at) : [])),
-  ];
-  const bands = chart.bands
-    .map((band, index) => ({ ...band, index, from: Math.max(band.from, from), to: Math.min(band.to, to - 1) }))
-    .filter((band) => band.from <= band.to);
-  const symbols = marks.flatMap(({ mark, at }) => (mark.lane === null ? [] : at));
-  const area = { left: from * column, right: to * column, top: y(0) - 20, bottom: stripHeight };
-  const inside = [
-    ...bands.map((band) => bandPart(band, layout)),
-    ...(hasSlotNumbers ? slotParts(bands, layout) : []),
-    ...chart.lanes.map((lane, index) => lanePart(lane, uptimes[index] ?? [], y(index), layout, strip)),
-    ...messages.map(({ message, start, end }) => {
-      const colour = looks.ofMessage(message).fill;
-      return arrow(outcomeOf(message), message.lying, colour, start, end, title(messageSentence(chart, message)));
-    }),
-    ...marks.map(({ mark, at }) => markPart(chart, mark, at, stripHeight, looks)),
-    drawLabels(labels, [...lanes, ...messages.map(({ start, end }) => [start, end] as const)], symbols, area),
-  ];
-  const viewBox = `${(from * column).toFixed(2)} 0 ${width.toFixed(2)} ${stripHeight}`;
-  return [
-    ...chart.lanes.map((lane, index) => laneName(chart, lane, { x: left - 8, y: top + y(index) })),
-    tag("svg", { x: left, y: top, width, height: stripHeight, viewBox }, inside.join("\n")),
-  ];
+  const looks = looksIn(chart);
+  const labelled = labelledOf(chart);
+  const uptimes = chart.lanes.map((lane) => uptimeOf(chart, lane));
+  const allMessages = chart.messages.map((message) => ({ message, ...endsOf(message, layout) }));
+  const allMarks = sideBySide(chart.marks, layout);
+  return layout.strips.flatMap((strip) => {
+    const { from, to, top } = strip;
+    const width = column * (to - from);
+    const isHere = (row: number) => row >= from && row < to;
+    // An arrow can begin or end in another strip.
+    const messages = allMessages.filter(
+      ({ message: { sentRow, arrivedRow } }) => sentRow < to && (arrivedRow ?? sentRow + 1) >= from,
+    );
+    const marks = allMarks.filter(({ mark }) => isHere(mark.row));
+    const point = (row: number, lane: number) => ({ x: row * column, y: y(lane) });
+    const lanes = chart.lanes.map((_, lane) => [point(from, lane), point(to, lane)] as const);
+    const labels = [
+      ...messages.flatMap(({ message, start, end }) => {
+        const row = message.lying ? (message.arrivedRow ?? message.sentRow) : message.sentRow;
+        return labelled.has(message) && isHere(row) ? messageLabel(message, looks.ofMessage(message), start, end) : [];
+      }),
+      ...marks.flatMap(({ mark, at }) => (labelled.has(mark) ? markLabel(mark, at) : [])),
+    ];
+    const bands = chart.bands
+      .map((band, index) => ({ ...band, index, from: Math.max(band.from, from), to: Math.min(band.to, to - 1) }))
+      .filter((band) => band.from <= band.to);
+    const symbols = marks.flatMap(({ mark, at }) => (mark.lane === null ? [] : at));
+    const area = { left: from * column, right: to * column, top: y(0) - 20, bottom: stripHeight };
+    const inside = [
+      ...bands.map((band) => bandPart(band, layout)),
+      ...(hasSlotNumbers ? slotParts(bands, layout) : []),
+      ...chart.lanes.map((lane, index) => lanePart(lane, uptimes[index] ?? [], y(index), layout, strip)),
+      ...messages.map(({ message, start, end }) => {
+        const colour = looks.ofMessage(message).fill;
+        return arrow(outcomeOf(message), message.lying, colour, start, end, title(messageSentence(chart, message)));
+      }),
+      ...marks.map(({ mark, at }) => markPart(chart, mark, at, stripHeight, looks)),
+      drawLabels(labels, [...lanes, ...messages.map(({ start, end }) => [start, end] as const)], symbols, area),
+    ];
+    const viewBox = `${(from * column).toFixed(2)} 0 ${width.toFixed(2)} ${stripHeight}`;
+    return [
+      ...chart.lanes.map((lane, index) => laneName(chart, lane, { x: left - 8, y: top + y(index) })),
+      tag("svg", { x: left, y: top, width, height: stripHeight, viewBox }, inside.join("\n")),
+    ];
+  });
 }
 
 function endsOf({ from, to, sentRow, arrivedRow }: ChartMessage, { x, y }: Layout) {
   return { start: { x: x(sentRow), y: y(from) }, end: { x: x(arrivedRow ?? sentRow + 1), y: y(to) } };
 }
 
-/** Returns what gets a label: the first copy of each request and of each lie, and all marks except repeated entries into the same view. */
+/** Labels go on the first copy of each request and lie, and on all marks except repeated entries into a view. */
 function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage | Mark> {
   const isAsked = ({ phase, from }: ChartMessage) => phase === "request" && lanes[from]?.role === "client";
   const told = messages.filter((message) => message.detail !== null && (message.lying || isAsked(message)));
@@ -99,14 +91,14 @@ function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage
   return new Set([...copies.values(), ...alike.values()].map(([first]) => first));
 }
 
-/** The label lies on its arrow. A lie's label goes near the arrowhead, where the labels for different receivers do not overlap. */
+/** A lie's label goes near the arrowhead, where the labels for different receivers do not overlap. */
 function messageLabel({ lying, detail }: ChartMessage, { name, fill, ink }: Look, from: Point, to: Point): Label {
   const shares = lying ? [0.8, 0.65, 0.5, 0.35] : [0.5, 0.35, 0.65, 0.2, 0.8];
   const places = shares.map((share) => ({ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }));
   return { text: shorten(name || (detail ?? ""), 20), ground: fill, fill: ink, places };
 }
 
-/** Moves marks of the same process and row apart, so that each can be seen. */
+/** Moves apart the marks that share a process and a row. */
 function sideBySide(marks: readonly Mark[], { x, y, column }: Layout) {
   const kinds = new Map<string, Set<string>>();
   return marks.map((mark) => {
@@ -118,7 +110,7 @@ function sideBySide(marks: readonly Mark[], { x, y, column }: Layout) {
   });
 }
 
-function markPart(chart: Chart, { row, lane, kind, text }: Mark, at: Point, bottom: number, looks: Picture["looks"]): string {
+function markPart(chart: Chart, { row, lane, kind, text }: Mark, at: Point, bottom: number, looks: Looks): string {
   const process = chart.lanes[lane ?? -1];
   if (process === undefined) {
     const dots = { stroke: INK, "stroke-width": 1, "stroke-dasharray": "1 4" };
@@ -192,7 +184,7 @@ function fitting({ name, phase }: Band, width: number): string | null {
   return fits ?? (letters < 5 ? null : `${name.slice(0, letters - 1).replace(/-$/, "")}.`);
 }
 
-/** Draws a bracket with the slot's number above the phases of each slot, if there is room for the number. */
+/** Draws a bracket with the slot's number above the phases of each slot. */
 function slotParts(bands: readonly Band[], { column, y: yOf }: Layout): readonly string[] {
   return runsOf(bands, ([first], band) => first.seq === band.seq).flatMap((slot) => {
     const [{ seq, from }, { to }] = [slot[0], slot.at(-1) ?? slot[0]];
@@ -207,18 +199,14 @@ function laneName(chart: Chart, lane: Lane, { x, y }: Point): string {
   const { name, primary, behaviour } = lane;
   const roles = rolesOf(chart, lane);
   const fill = behaviour === null ? INK : ALARM;
-  const label = (text: string, below: number, style: Attributes) =>
-    textAt(x, y + below, text, { "text-anchor": "end", ...style });
+  const small = { "text-anchor": "end", ...SMALL, fill: behaviour === null ? FAINT : ALARM };
   return group(
     [name, ...roles].join(", "),
-    label(name, roles.length === 0 ? 4 : -1, { "font-weight": primary ? "bold" : null, fill }),
-    ...roles.map((text, row) =>
-      label(shorten(text, ROLE_LETTERS), 11 + 12 * row, { ...SMALL, fill: behaviour === null ? FAINT : ALARM }),
-    ),
+    textAt(x, y + (roles.length === 0 ? 4 : -1), name, { "text-anchor": "end", "font-weight": primary ? "bold" : null, fill }),
+    ...roles.map((text, row) => textAt(x, y + 11 + 12 * row, shorten(text, ROLE_LETTERS), small)),
   );
 }
 
-/** The line is dotted while the process is down. */
 function lanePart({ behaviour }: Lane, uptime: Uptime, y: number, { column, x }: Layout, strip: Strip): string {
   const stroke = behaviour === null ? INK : ALARM;
   const periods = uptime.filter(({ from, to }) => from < strip.to && to >= strip.from);
@@ -246,12 +234,8 @@ function chartSummary({ lanes, messages, bands, title }: Chart): string {
 /** Returns a sentence such as `prepare 12 from replica 1 to replica 2 in view 0: received`. */
 function messageSentence({ protocol, lanes }: Chart, message: ChartMessage): string {
   const { label, from, to, seq, view, detail, lying } = message;
-  const about = [
-    label,
-    ...(seq === null ? [] : [seq]),
-    `from ${lanes[from]?.name} to ${lanes[to]?.name}`,
-    ...(view === null ? [] : [`in ${wordsOf(protocol).view} ${viewName(view)}`]),
-    ...(detail === null ? [] : [`(${detail})`]),
-  ];
-  return `${about.join(" ")}: ${fateText(message)}${lying ? "; a lie" : ""}`;
+  const number = seq === null ? "" : ` ${seq}`;
+  const inView = view === null ? "" : ` in ${wordsOf(protocol).view} ${viewName(view)}`;
+  const about = `${label}${number} from ${lanes[from]?.name} to ${lanes[to]?.name}${inView}`;
+  return `${about}${detail === null ? "" : ` (${detail})`}: ${fateText(message)}${lying ? "; a lie" : ""}`;
 }

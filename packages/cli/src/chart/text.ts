@@ -6,7 +6,7 @@ import { counted, glyphs, printable, runsOf, shorten } from "../terminal/text.js
 import { fateText, isConsequence, OUTCOMES, outcomeOf, outcomesOf, uptimeOf } from "./chart.js";
 import { MARK_LOOKS } from "./drawing.js";
 
-// Each symbol of a chart is one column wide. Symbols outside ASCII must also be listed in terminal/text.ts.
+// Symbols outside ASCII must also be listed in terminal/text.ts.
 const LANE = "│";
 const CROSSING = "┼";
 
@@ -14,11 +14,10 @@ const CROSSING = "┼";
 const MARGIN = 14;
 const LANE_MIN = 5;
 const LANE_MAX = 14;
-/** In a narrower lane, there is room only for short names, such as `r0` instead of `replica 0`. */
+/** A narrower lane gets a short name, such as `r0`. */
 const LONG_NAME = 10;
-/** Enough columns for the most frequent notes, such as `lost, replica 1 is down`. */
+/** Enough for the most frequent notes, such as `lost, replica 1 is down`. */
 const NOTES_MIN = 24;
-/** Enough columns for most notes. */
 const NOTES = 36;
 
 /** Draws the chart from top to bottom. If the lanes do not fit into `columns`, lists the events instead. */
@@ -35,7 +34,7 @@ export function chartLines(chart: Chart, columns: number): Line[] {
   return all.map((line) => fitLine(escaped(line), columns));
 }
 
-/** Leaves `NOTES` columns for notes if the lanes are then still wide enough for long names. Otherwise, leaves `NOTES_MIN` if possible. */
+/** Leaves `NOTES` columns for notes if long names still fit. Otherwise leaves `NOTES_MIN`, if possible. */
 function laneWidth(lanes: number, room: number): number {
   const widest = Math.max(LONG_NAME, Math.floor((room - NOTES) / lanes));
   const width = Math.min(LANE_MAX, widest, Math.floor((room - NOTES_MIN) / lanes));
@@ -58,7 +57,6 @@ function drawnLines(chart: Chart, width: number, columns: number): Line[] {
   for (const item of textItems(chart)) {
     const { phase = "", seq = null } = chart.rows[item.row] ?? {};
     const begins = phase !== last.phase || seq !== last.seq;
-    // Separate the phases with a line that shows only the lanes.
     if (begins && last.phase !== undefined) lines.push([span(" ".repeat(MARGIN)), ...merged(cellsAt(item.row))]);
     if (several && seq !== null && seq !== last.seq) lines.push([span(`${wordsOf(chart.protocol).seq} ${seq}`, "strong")]);
     last = { phase, seq };
@@ -74,7 +72,7 @@ function centreOf(lane: number, width: number): number {
   return lane * width + Math.floor((width - 1) / 2);
 }
 
-/** Names the phase on its first line. Later lines name only other phases, such as those of late votes. */
+/** The first line of a phase names the phase. Later lines name only other phases, such as those of late votes. */
 function label(item: TextItem, phase: string, begins: boolean): Span {
   if (begins) return span(phase.padEnd(MARGIN), "strong");
   const other = item.kind === "messages" && item.group[0].label !== phase ? item.group[0].label : "";
@@ -108,14 +106,13 @@ function draw(item: TextItem, cells: Span[], width: number): void {
     for (const { lane } of item.group) if (lane !== null) cells[centreOf(lane, width)] = span(sign, tone);
     return;
   }
-  // Each arrow covers the arrows drawn before it. So draw messages with an unknown fate first, and long arrows before short ones.
+  // Later arrows cover earlier ones, so unknown fates go first, and then long arrows.
   const isUnknown = (message: ChartMessage) => Number(outcomeOf(message) === "unknown");
   const length = ({ from, to }: ChartMessage) => Math.abs(to - from);
-  for (const message of [...item.group].sort((a, b) => isUnknown(b) - isUnknown(a) || length(b) - length(a))) {
+  for (const message of item.group.toSorted((a, b) => isUnknown(b) - isUnknown(a) || length(b) - length(a))) {
     const [from, to] = [centreOf(message.from, width), centreOf(message.to, width)];
     if (from === to) continue;
     const step = to > from ? 1 : -1;
-    // The arrow of a lost message stops short of the receiver's lane.
     const end = to - step * (message.fate === "lost" ? 3 : 1);
     for (let column = from + step; (end - column) * step >= 0; column += step) {
       const isCrossing = cells[column]?.text === LANE || cells[column]?.text === CROSSING;
@@ -134,19 +131,17 @@ function toneOf({ lying }: ChartMessage): Tone {
   return lying ? "lying" : "plain";
 }
 
-/** Returns the note to the right of the lanes. It does not repeat what the arrows show. */
+/** Returns the note to the right of the lanes. */
 function noteOf(item: TextItem, room: number): Line {
   if (room < 4) return [];
   if (item.kind === "marks") {
     const [{ kind, text: whole }] = item.group;
     const text = printable(whole);
-    // If space is short, omit the part after the colon.
     return [span(" "), span(shorten(text.length > room ? text.replace(/: .*/s, "") : text, room), MARK_LOOKS[kind].tone)];
   }
   const [{ detail, lying }] = item.group;
   const reasons = new Set(item.group.filter(isBad).map(fateText));
   const texts = [...reasons, ...(detail === null ? [] : [lying ? `lie: ${detail}` : detail])];
-  // If space is short, drop whole texts from the end instead of cutting one in the middle.
   while (texts.length > 1 && printable(texts.join("; ")).length > room) texts.pop();
   const tone = reasons.size > 0 ? "bad" : lying ? "lying" : "dim";
   return texts.length === 0 ? [] : [span(" "), span(shorten(printable(texts.join("; ")), room), tone)];
@@ -181,7 +176,7 @@ function listedMessages({ lanes }: Chart, messages: Group<ChartMessage>): Span {
   return span(text, lying ? "lying" : messages.some(isBad) ? "bad" : "plain");
 }
 
-/** @param isShort whether a symbol marks the primary, because its lane is too narrow for a word */
+/** `isShort`: the primary's lane is too narrow for a word, so it has a symbol. */
 function legendLines({ messages, lanes, protocol }: Chart, columns: number, isShort: boolean): Line[] {
   const item = (sign: string, tone: Tone, text: string) => [span(sign, tone), span(` ${text}   `, "dim")];
   const outcomes = outcomesOf(messages).map((outcome) => OUTCOMES[outcome]);
@@ -195,19 +190,18 @@ function legendLines({ messages, lanes, protocol }: Chart, columns: number, isSh
 
 type Group<Item> = readonly [Item, ...Item[]];
 
-/** One line: messages that are drawn together, or the same mark on several lanes. */
+/** One line: the copies of a broadcast, matching replies to a client, or equal marks in nearby rows. */
 type TextItem = { readonly row: number } & (
   | { readonly kind: "messages"; readonly group: Group<ChartMessage> }
   | { readonly kind: "marks"; readonly group: Group<Mark> }
 );
 
-/** Some items share a line: the copies of a broadcast, matching replies to a client, and equal marks in nearby rows. */
 function textItems(chart: Chart): readonly TextItem[] {
   const crowded = isCrowded(chart);
   const near = crowded ? NEAR * chart.replicas : NEAR;
   function together<Item>(items: readonly Item[], rowOf: (item: Item) => number, keyOf: (item: Item) => string) {
     const begun = new Map<string, number>();
-    const sorted = [...items].sort((a, b) => rowOf(a) - rowOf(b));
+    const sorted = items.toSorted((a, b) => rowOf(a) - rowOf(b));
     const groups = groupBy(sorted, (item) => {
       const [row, key] = [rowOf(item), keyOf(item)];
       if (row - (begun.get(key) ?? Number.NEGATIVE_INFINITY) >= near) begun.set(key, row);
@@ -218,7 +212,6 @@ function textItems(chart: Chart): readonly TextItem[] {
   const messages = together(
     crowded ? chart.messages.filter((message) => !isRelayed(message)) : chart.messages,
     ({ sentRow }) => sentRow,
-    // Matching replies share a line, although replicas send them one by one.
     ({ phase, from, to, view, seq, detail, sentRow, lying }) => {
       const one = phase === "reply" ? to : crowded && !lying && VOTES.has(phase) ? "" : `${from} ${sentRow}`;
       return `${phase} ${one} ${view} ${seq} ${detail} ${lying}`;
@@ -229,7 +222,6 @@ function textItems(chart: Chart): readonly TextItem[] {
     ({ row }) => row,
     ({ kind, text }) => `${kind} ${text}`,
   );
-  // Some marks explain a message and come before it. Others result from it and come after it.
   const place = (item: TextItem) => (item.kind === "messages" ? 1 : isConsequence(item.group[0].kind) ? 2 : 0);
   const rowOf = (group: Group<Mark>) => (group.at(isConsequence(group[0].kind) ? -1 : 0) ?? group[0]).row;
   return [
@@ -238,7 +230,7 @@ function textItems(chart: Chart): readonly TextItem[] {
   ].sort((a, b) => a.row - b.row || place(a) - place(b));
 }
 
-/** Equal items share a line if they are fewer than this many rows apart. A crowded chart allows `NEAR * replicas` rows. */
+/** Equal items share a line if they are fewer than this many rows apart. */
 const NEAR = 5;
 
 /** With at least this many replicas, identical votes share a line and relayed messages are left out. */

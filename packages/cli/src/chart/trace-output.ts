@@ -15,8 +15,7 @@ const COLUMNS = 100;
 
 type Setting = { readonly root: string; readonly widthMm: number };
 
-/** For each format, a function that returns the content of a file with the chart. */
-const RENDERERS = {
+export const RENDERERS = {
   text: (chart: Chart) =>
     chartLines(chart, COLUMNS)
       .map((line) => `${lineText(line).trimEnd()}\n`)
@@ -25,14 +24,10 @@ const RENDERERS = {
   png: (chart: Chart, { widthMm, root }: Setting) => pngOf(chartSvg(chart, widthMm), widthMm, root),
   html: (chart: Chart, { root }: Setting) => chartPage(pageFileIn(root), chart),
   mermaid: chartMermaid,
-  json: chartJson,
+  json: (chart: Chart) => `${JSON.stringify(chart)}\n`,
 };
 type ChartFormat = keyof typeof RENDERERS;
 export const CHART_FORMATS = Object.keys(RENDERERS) as readonly ChartFormat[];
-
-export function chartJson(chart: Chart): string {
-  return `${JSON.stringify(chart)}\n`;
-}
 
 /** For all other formats, the extension is the format's name. */
 const EXTENSIONS: Readonly<Record<string, ChartFormat>> = { ".txt": "text", ".htm": "html", ".mmd": "mermaid" };
@@ -43,7 +38,7 @@ export function formatOf(named: ChartFormat | null, file: string | null): ChartF
   return EXTENSIONS[extension] ?? CHART_FORMATS.find((format) => extension === `.${format}`) ?? null;
 }
 
-/** Writes to stdout if `file` is null. @throws CliError if the file cannot be written */
+/** Writes to stdout if `file` is null. */
 export async function writeChart(chart: Chart, format: ChartFormat, file: string | null, setting: Setting, output: Output) {
   if (file === null && output.json) return output.object(chart);
   if (file === null && format === "text") return output.lines(chartLines(chart, outputWidth(COLUMNS)));
@@ -55,7 +50,7 @@ export async function writeChart(chart: Chart, format: ChartFormat, file: string
   else process.stdout.write(content);
 }
 
-/** Writes the whole trace to a file, or to stdout if `file` is null. Returns its size. @throws CliError if the file cannot be written */
+/** Writes to stdout if `file` is null. Returns the number of bytes. */
 export function writeEvents({ header, read }: TraceSource, file: string | null): number {
   const writer = new LineWriter(file, "--output");
   writer.write(mergedHeaderLine(header));

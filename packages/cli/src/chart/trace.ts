@@ -12,11 +12,11 @@ import type { Selection, TraceContents } from "./selection.js";
 
 export interface TraceSource {
   readonly header: MergedHeader;
-  /** Returns events in causal order. Can omit events that the selection does not need. Null selects the whole trace. */
+  /** Returns events in causal order. Can omit what the selection does not need. Null selects everything. */
   read(selection: Selection | null): Iterable<TraceEvent>;
-  /** Returns one clause for each trace that the most recent `read` could not read to its end, with the reason. */
+  /** One clause for each trace that the latest `read` could not finish. */
   damage(): readonly string[];
-  /** If tracing is off, a clause that says so and names the command to turn it on. Otherwise null. */
+  /** If tracing is off, a clause that says how to turn it on. */
   readonly silence: string | null;
 }
 
@@ -24,10 +24,10 @@ export interface TraceSource {
 const END_BYTES = 1 << 20;
 const SLOT_BYTES = 128 << 10;
 const VIEWS_NAMED = 8;
-/** The wait for traces from other machines is short. A chart on a screen is redrawn often, so late events appear in a later drawing. */
+/** Wait only briefly for other machines, because the next redraw can show late events. */
 const COLLECT_MS = 3_000;
 
-/** @throws CliError if the traces do not contain the selection; the message says what they do contain */
+/** @throws CliError if the traces do not contain the selection */
 export async function chartOf(cluster: Cluster, selection: Selection): Promise<Chart> {
   const missing = await collectFiles(cluster, { wanted: ["events"], timeoutMs: COLLECT_MS });
   const source = clusterSource(selection.kind === "seq" ? await clusterAt(cluster, selection.seq) : cluster);
@@ -35,7 +35,7 @@ export async function chartOf(cluster: Cluster, selection: Selection): Promise<C
   return { ...chart, notes: [...chart.notes, ...missing] };
 }
 
-/** First reads only the part of the trace that `selection` needs. Reads the whole trace, which is slower, only if that part has nothing to draw. */
+/** Reading the whole trace is slow, so first try the part that `selection` needs. */
 function drawFrom(source: TraceSource, selection: Selection) {
   const draw = (needed: Selection | null) =>
     drawChart(source.header, selection, (observe) => {
@@ -51,7 +51,7 @@ export function chartFrom(source: TraceSource, selection: Selection, result = dr
   throw new CliError("not-traced", [why, source.silence ?? [], source.damage()].flat().join("; "));
 }
 
-/** Like `chartFrom`, but also searches the clusters from before a change of the members. @throws like `chartFrom` */
+/** Like `chartFrom`, but also searches the clusters from before a change of the members. */
 export async function chartInAny(cluster: Cluster, source: TraceSource, selection: Selection): Promise<Chart> {
   const own = drawFrom(source, selection);
   for (const other of own.ok || selection.kind === "seq" ? [] : await clustersIn(cluster)) {
@@ -61,7 +61,7 @@ export async function chartInAny(cluster: Cluster, source: TraceSource, selectio
   return chartFrom(source, selection, own);
 }
 
-/** Assumes that each replica that is down, but was not stopped by `bft down`, crashed right after its last event. */
+/** A replica that is down without `bft down` counts as crashed right after its last event. */
 export function clusterSource(cluster: Cluster): TraceSource {
   const { dir, config } = cluster;
   const { protocol, replicas, faults, limits } = config;
@@ -92,7 +92,6 @@ function windowOf(selection: Selection | null, ahead: number): TraceWindow {
   return selection.kind === "seq" ? { ...selection, ahead } : selection;
 }
 
-/** @throws CliError if the file is not a trace */
 export function fileSource(path: string): TraceSource {
   const read = readMerged(path);
   if ("problem" in read) {

@@ -1,6 +1,6 @@
 import { type CliError, misuse } from "../command-line/errors.js";
 
-/** @param known what the user can do instead, such as `.svg or .png` */
+/** `known` is a list such as `.svg or .png`. */
 export function unknownExtension(flag: string, file: string, known: string): CliError {
   if (!/\.pdf$/i.test(file)) return misuse(`${flag} ${file} has no known extension; use ${known}`);
   const svg = file.replace(/pdf$/i, "svg");

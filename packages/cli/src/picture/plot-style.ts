@@ -3,11 +3,11 @@ import { runsOf } from "../terminal/text.js";
 import { pointsIn } from "./size.js";
 import { LETTER } from "./vega.js";
 
-/** All sizes are in points, like the font sizes of a paper. */
+/** All sizes are in points. */
 export const FONT = 7.5;
 /** The width of the labels next to the vertical axis. */
 const AXIS = 24;
-/** The space that a plot needs to the left and to the right of its panels. */
+/** The space beside a plot's panels. */
 const LEFT = 38;
 export const RIGHT = 5;
 export const panelWidth = (widthMm: number) => pointsIn(widthMm) - LEFT - RIGHT;
@@ -25,7 +25,6 @@ export const LOOKS = [
   { colour: "#56b4e9", dashes: [2, 2.5] },
 ] as const;
 
-/** To restyle all plots, change this object. */
 export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
   font: "Helvetica, Arial, sans-serif",
   background: "white",
@@ -49,12 +48,12 @@ export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
     titlePadding: 3,
   },
   axisX: { grid: false, labelFlush: false },
-  // A fixed width keeps the vertical axes of all panels aligned, whatever their labels.
+  // A fixed width aligns the vertical axes of all panels.
   axisY: { minExtent: AXIS, maxExtent: AXIS, domain: false, ticks: false },
   legend: { labelFontSize: FONT, labelColor: INK, orient: "top", direction: "horizontal", symbolType: "stroke", offset: 5 },
 };
 
-/** Returns the channels that give each series its colour and its dashes. @param others further properties of both */
+/** Returns the channels that give each series its colour and dashes. Both also get the properties `others`. */
 export function seriesLooks(series: readonly string[], others: object = {}) {
   const channel = (look: "colour" | "dashes") => {
     const range = series.map((_, index) => LOOKS[index % LOOKS.length]?.[look]);
@@ -69,10 +68,7 @@ export const NUMBER = "format(datum.value, datum.value < 10000 ? ',~f' : '~s')";
 const LOGARITHMIC_FROM = 20;
 const POWERS = Array.from({ length: 10 }, (_, power) => 10 ** (power - 2));
 
-/**
- * A logarithmic axis has labels at 1, 2 and 5 times each power of ten, or only at the powers if it spans many. It has no zero, so confidence
- * intervals that reach far below all values are cut off.
- */
+/** A logarithmic axis has no zero, so it cuts off confidence intervals that reach far below all values. */
 export function axisFor(title: string, values: readonly number[], intervals = values) {
   const type = "quantitative";
   const [lowest, highest] = [Math.min(...values), Math.max(...values)];
@@ -89,7 +85,7 @@ export function axisFor(title: string, values: readonly number[], intervals = va
   return { type, scale, axis: { title: `${title}, log scale`, labelExpr: NUMBER, values: shown } };
 }
 
-/** The title of an axis, and below it what readers must know about the plot. Several notes share a line if there is room. */
+/** Returns the lines of an axis title, with `notes` below it. */
 export function titled(title: string, notes: readonly string[], width: number): readonly string[] {
   const lines = runsOf(notes, (line, note) => [...line, note].join("; ").length * LETTER * FONT <= width);
   return [title, ...lines.map((line) => line.join("; "))];
@@ -98,14 +94,14 @@ export function titled(title: string, notes: readonly string[], width: number): 
 interface View {
   readonly title: string | null;
   readonly data: object;
-  /** Returns what the panel shows, given its horizontal axis. */
+  /** `x` is the panel's horizontal axis. */
   readonly layers: (x: object) => readonly object[];
 }
 
-/** The height of each panel, for plots with one, two, three, and four or more panels. */
+/** The height of a panel, by the number of panels. */
 const HEIGHTS = [110, 72, 72, 52] as const;
 
-/** Puts panels with the same horizontal axis below each other. Only the last one has labels there. */
+/** Puts panels below each other. Only the last panel labels the horizontal axis. */
 export function stacked(views: readonly View[], x: object, width: number): object {
   return {
     bounds: "flush",
@@ -120,29 +116,27 @@ export function stacked(views: readonly View[], x: object, width: number): objec
   };
 }
 
-/** The height of a row of labels. */
-const LABEL_ROW = 9.5;
+const LABEL_HEIGHT = 9.5;
 
-/** Returns what a plot over time needs to show faults: its axis from 0 to `end`, its dataset, and the layers for each of its panels. */
+/** Shows faults in a plot over time. Each fault is a dashed line, with its name above the first panel. */
 export function faultsOverTime(faults: readonly Marked[], end: number, width: number) {
   const time = { type: "quantitative", scale: { domain: [0, end], nice: false } };
   const [data, x] = [{ name: "faults" }, { field: "at", ...time }];
   const rule = { data, mark: { type: "rule", color: INK, strokeWidth: 0.6, strokeDash: [2, 1.5] }, encoding: { x } };
-  const above = (points: number) => ({ value: { expr: `-${points} - ${LABEL_ROW} * datum.row` } });
+  const above = (points: number) => ({ value: { expr: `-${points} - ${LABEL_HEIGHT} * datum.row` } });
   const names = ["left", "right"].map((align) => ({
     data,
     transform: [{ filter: { field: "align", equal: align } }],
     mark: { type: "text", baseline: "bottom", color: INK, fontSize: FONT, align, dx: align === "left" ? 2 : -2 },
     encoding: { x, y: above(1), text: { field: "text" } },
   }));
-  /** Each fault is a dashed line. Its name is above the first panel. */
   const named = [{ ...rule, encoding: { x, y: above(2), y2: { value: "height" } } }, ...names];
   return { time, placed: placedFaults(faults, end, width), layersOf: (panel: number) => (panel === 0 ? named : [rule]) };
 }
 
 type Marked = Readonly<{ text: string; at: number }>;
 
-/** Gives each label the lowest row in which it covers neither a later label nor the line that leads up to a later label. */
+/** Gives each label the lowest row in which it covers no later label, and no line to a later label. */
 function placedFaults(faults: readonly Marked[], end: number, width: number) {
   const taken: { readonly row: number; readonly x: number; readonly from: number; readonly to: number }[] = [];
   const placed = faults

@@ -1,24 +1,28 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { crc32 } from "node:zlib";
-import { PIXELS_PER_METRE, pixelsIn } from "./size.js";
+import { MM_PER_INCH } from "./size.js";
+
+/** Enough for a printed line drawing. */
+const PIXELS_PER_INCH = 600;
+const PIXELS_PER_METRE = Math.round((PIXELS_PER_INCH / MM_PER_INCH) * 1000);
 
 let isReady = false;
 
-/** Converts an SVG image to PNG. @param root the folder of the command line program, which contains the renderer and its fonts */
+/** `root` is the folder of the command line program, which contains the renderer and its fonts. */
 export async function pngOf(svg: string, widthMm: number, root: string): Promise<Uint8Array> {
   const read = (name: string) => readFileSync(path.join(root, "bundle", "png", name));
   const { initWasm, Resvg } = await import("@resvg/resvg-wasm");
   if (!isReady) await initWasm(read("resvg.wasm"));
   isReady = true;
   const image = new Resvg(svg, {
-    fitTo: { mode: "width", value: pixelsIn(widthMm) },
+    fitTo: { mode: "width", value: Math.round((widthMm / MM_PER_INCH) * PIXELS_PER_INCH) },
     font: { fontBuffers: [read("regular.woff2"), read("bold.woff2")], defaultFontFamily: "Arimo", sansSerifFamily: "Arimo" },
   });
   return withSize(Buffer.from(image.render().asPng()));
 }
 
-/** The signature and the first chunk, which every PNG file begins with. */
+/** A PNG file's signature and first chunk. */
 const HEADER_BYTES = 33;
 
 /** Inserts a chunk that says how large the picture is in print (PNG specification, pHYs). */

@@ -10,9 +10,8 @@ declare module "vega" {
 /** Average width of a letter, as a share of the font size. Without a canvas, Vega assumes 0.8, which leaves gaps. */
 export const LETTER = 0.52;
 
-/** Draws a Vega-Lite specification as an SVG image. */
 export async function svgOf(specification: TopLevelSpec, widthMm: number): Promise<string> {
-  // These libraries are large, so only commands that draw something load them.
+  // These libraries are large, so load them only when needed.
   const [{ parse, textMetrics, View }, { compile }] = await Promise.all([import("vega"), import("vega-lite")]);
   textMetrics.width = ({ fontSize = 11 }, text) => String(text).length * fontSize * LETTER;
   const view = new View(parse(compile(specification).spec), { renderer: "none" });
@@ -30,7 +29,7 @@ export type PlotFormat = (typeof PLOT_FORMATS)[number];
 /** A plot that is saved as SVG and as PNG is drawn only once. */
 const drawn = new WeakMap<TopLevelSpec, string>();
 
-/** Returns the content of a file with a plot. In JSON, it is the plot's specification. @param root see `pngOf` */
+/** The JSON form of a plot is its specification. For `root`, see `pngOf`. */
 export async function plotFile(specification: TopLevelSpec, format: PlotFormat, widthMm: number, root: string) {
   if (format === "json") return `${JSON.stringify(specification, null, 2)}\n`;
   const svg = drawn.get(specification) ?? (await svgOf(specification, widthMm));

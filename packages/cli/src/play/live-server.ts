@@ -27,7 +27,7 @@ const CONNECTIONS_MAX = 16;
 
 type Answer = readonly [code: number, body: string, type?: string];
 
-/** Serves the page of `bft play --live`, and carries out its commands. @throws CliError if the port cannot be used */
+/** @throws CliError if the port cannot be used */
 export async function startLiveServer(given: Cluster, pageFile: string, port: number) {
   const cluster = followedCluster(given);
   const token = randomBytes(16).toString("hex");
@@ -85,7 +85,7 @@ export async function startLiveServer(given: Cluster, pageFile: string, port: nu
     }
   }
 
-  /** The client resends unanswered requests, so they are executed once the cluster works again. */
+  /** The client keeps resending an unanswered request, so the cluster executes it once it works again. */
   async function submit(operation: string): Promise<string> {
     const { results } = await (await client.open()).submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
     return `The cluster answered: ${results.map(({ value }) => value ?? "no value").join("; ")}`;
@@ -95,15 +95,15 @@ export async function startLiveServer(given: Cluster, pageFile: string, port: nu
 /** How many sequence numbers the page shows. */
 const SHOWN = 3;
 
-/** @param seen the highest sequence number that the page already shows */
+/** `seen` is the highest sequence number that the page already shows. */
 async function liveState(cluster: Cluster, seen: number): Promise<LiveState> {
   const { protocol, faults } = cluster.config;
   const { replicas } = await lookAt(cluster);
   const executed = Math.max(0, ...replicas.map(executedBy));
   const latest = executed > seen && executed > 0 ? await latestChart(cluster) : null;
-  // Replicas record their events with a short delay. Until the new chart is complete, the page keeps the old one.
   // After a change of the members, the latest chart can still show the old members.
   const isOld = latest !== null && latest.replicas !== replicas.length;
+  // Replicas record their events with a delay. Until the new chart is complete, the page keeps the old one.
   const isNew = latest !== null && !isOld && isComplete(latest, executed, replicas);
   return {
     facts: factsOf(protocol, faults, replicas.length),
@@ -126,22 +126,20 @@ function executedBy({ status }: Observation): number {
   return status?.machine.lastExecuted ?? 0;
 }
 
-/** True if the chart shows the execution of sequence number `last` by every honest replica that has reached it. */
+/** True if the chart shows `last` executed by every honest replica that has reached it. */
 export function isComplete({ executions }: Pick<Chart, "executions">, last: number, replicas: readonly Observation[]): boolean {
   const expected = replicas.filter((replica) => isHonest(replica) && executedBy(replica) >= last);
   return expected.every(({ id }) => executions.some(({ replica, seq }) => replica === id && seq === last));
 }
 
-async function latestChart(cluster: Cluster): Promise<Chart | null> {
-  try {
-    return await chartOf(cluster, { kind: "last", count: SHOWN });
-  } catch (error) {
+function latestChart(cluster: Cluster): Promise<Chart | null> {
+  return chartOf(cluster, { kind: "last", count: SHOWN }).catch((error: unknown) => {
     if (error instanceof CliError && error.code === "not-traced") return null;
     throw error;
-  }
+  });
 }
 
-/** Returns the groups of replicas that can still reach each other, even indirectly. Returns null if there is only one group. */
+/** Groups the replicas that can reach each other, even indirectly. */
 function groupsOf(replicas: readonly Observation[]): LiveState["groups"] {
   let groups: readonly (readonly Observation[])[] = [];
   for (const replica of replicas) {

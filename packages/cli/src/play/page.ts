@@ -1,15 +1,14 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { isOwnModule, type TraceEvent } from "@bft/core";
+import { isOwnModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import type { Chart } from "@bft/play";
-import { factsOf, type Recording } from "@bft/play";
+import { type Chart, factsOf, type Recording } from "@bft/play";
 import { builtModule } from "@bft/replica";
 import type { Violation } from "@bft/sim";
 import { behaviourOf } from "@bft/sim/byzantine";
 import { drawChart } from "../chart/draw.js";
-import type { ChartFacts } from "../chart/selection.js";
+import type { ChartFacts, Replay } from "../chart/selection.js";
 import { CliError, misuse, reasonOf } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
 
@@ -17,7 +16,7 @@ export function pageFileIn(root: string): string {
   return path.join(root, "bundle", "play.html");
 }
 
-/** Returns a self-contained page with a chart. @throws CliError if a damaged trace describes an impossible cluster */
+/** @throws CliError if a damaged trace describes an impossible cluster */
 export function chartPage(pageFile: string, chart: Chart, violation: Violation | null = null): string {
   let facts: Recording["facts"];
   try {
@@ -31,18 +30,8 @@ export function chartPage(pageFile: string, chart: Chart, violation: Violation |
   return pageWith(pageFile, `<script type="application/json" id="recording">${data}</script>`);
 }
 
-/**
- * Writes a page that shows the slot of the violation, or the last 8 slots.
- * @param replay passes all events of the run to `observe`. It is called twice.
- * @throws CliError if nothing was ordered, or the file cannot be written
- */
-export function writeRunPage(
-  file: string,
-  pageFile: string,
-  facts: ChartFacts,
-  violation: Violation | null,
-  replay: (observe: (event: TraceEvent) => void) => void,
-): void {
+/** Calls `replay` twice. @throws CliError if nothing was ordered, or the file cannot be written */
+export function writeRunPage(file: string, pageFile: string, facts: ChartFacts, violation: Violation | null, replay: Replay) {
   const seq = violation?.seq ?? null;
   const drawn = drawChart(facts, seq === null ? { kind: "last", count: 8 } : { kind: "seq", seq }, replay);
   if (!drawn.ok) throw new CliError("not-traced", "nothing was ordered in this run, so there is no page to write");
@@ -50,11 +39,11 @@ export function writeRunPage(
   writingTo(file, "--page", () => writeFileSync(file, page));
 }
 
-/** Returns a page with a simulated cluster and the user's own modules. @throws CliError if a module cannot be loaded */
+/** Returns a page with a simulated cluster and the user's own modules. */
 export function labPage(pageFile: string, protocol: string | undefined, lie: string | undefined): string {
   if (protocol === undefined && lie === undefined) return readFileSync(pageFile, "utf8");
   try {
-    // Load the modules here first. Otherwise, their mistakes would appear only in the browser.
+    // Load the modules now. Otherwise, their mistakes would appear only in the browser.
     if (protocol !== undefined) protocolNamed(protocol);
     if (lie !== undefined) behaviourOf(DEFAULT_PROTOCOL, lie);
   } catch (error) {

@@ -16,7 +16,6 @@ interface PlayOptions {
   readonly output: Output;
 }
 
-/** @throws CliError if the page cannot be written, or one of the user's own modules cannot be loaded */
 export async function play(
   file: string,
   chapter: number | null,
@@ -34,7 +33,7 @@ export async function play(
   if (!isShown && (isOpened || chapter !== null)) output.note(span(`open it in a browser to play: ${address}`, "dim"));
 }
 
-/** Serves the page until the user ends the command. @throws CliError if the cluster is not running, or the port is in use */
+/** Serves the page until the user ends the command. */
 export async function playLive(cluster: Cluster, port: number, { pageFile, isOpened, output }: PlayOptions): Promise<void> {
   refuseIfStopped(cluster);
   const signals = catchSignals();

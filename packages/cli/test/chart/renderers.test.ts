@@ -6,7 +6,7 @@ import { PAGE_COLOURS } from "../../src/chart/looks.js";
 import { chartMermaid } from "../../src/chart/mermaid.js";
 import { chartSvg } from "../../src/chart/svg.js";
 import { chartLines } from "../../src/chart/text.js";
-import { chartJson } from "../../src/chart/trace-output.js";
+import { RENDERERS } from "../../src/chart/trace-output.js";
 import { CliError } from "../../src/command-line/errors.js";
 import { chartPage } from "../../src/play/page.js";
 import { drawnChart, HOSTILE, message } from "./drawn-chart.js";
@@ -170,7 +170,7 @@ describe("a Mermaid chart", () => {
 
 describe("a chart as JSON", () => {
   it("is a single line that contains the whole chart", () => {
-    const text = chartJson(normal);
+    const text = RENDERERS.json(normal);
     expect(text.endsWith("\n") && text.indexOf("\n") === text.length - 1).to.equal(true);
     expect(JSON.parse(text)).to.deep.equal(normal);
     expect(Object.keys(normal)).to.deep.equal([
