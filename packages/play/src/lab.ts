@@ -9,32 +9,27 @@ import { screen } from "./screen.js";
 import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.js";
 import { bookingFor, passengerOf } from "./text/names.js";
 
-/** Default exports of the user's own modules, by path. `bft play --protocol` and `--behaviour` write them into the page. */
+/** `bft play --protocol` and `--behaviour` write the user's own modules into the page, by path. */
 interface OwnModules {
-  readonly protocols: Readonly<Record<string, OwnProtocol>>;
-  readonly lies: Readonly<Record<string, unknown>>;
-  /** The protocol to begin with, if `bft play --protocol` names one. */
+  readonly protocols?: Readonly<Record<string, OwnProtocol>>;
+  readonly lies?: Readonly<Record<string, unknown>>;
+  /** The protocol to begin with. */
   readonly first?: string;
 }
 
-const modules: OwnModules = (globalThis as { bftModules?: OwnModules }).bftModules ?? { protocols: {}, lies: {} };
-const { protocols, lies, first } = modules;
+const { protocols = {}, lies = {}, first } = (globalThis as { bftModules?: OwnModules }).bftModules ?? {};
 for (const [path, protocol] of Object.entries(protocols)) addProtocol(path, protocol);
 readLiesWith((path) => lieOf(lies[path], path));
 
 export const ALL_PROTOCOLS: readonly string[] = [...ALL_PROTOCOL_NAMES, ...Object.keys(protocols)];
 const OWN_LIES: readonly BehaviourInfo[] = Object.keys(lies).map((path) => behaviourOf(DEFAULT_PROTOCOL, path));
 
-/** The first words of the operations that the simulated clusters know. */
-const OPERATIONS: ReadonlySet<string | undefined> = new Set(
-  SERVICES.get("kv")
-    ?.usage.split(" | ")
-    .map((usage) => usage.split(" ")[0]),
-);
+/** The first word of each operation that the simulated service knows. */
+const OPERATIONS = (SERVICES.get("kv")?.usage.split(" | ") ?? []).map((usage) => usage.split(" ")[0]);
 
 const PEOPLE = ["Alice", "Bob", "Carol", "Dan", "Erin", "Frank", "Grace"] as const;
 
-/** A button that takes the reader to the next part of the story. */
+/** A button that leads to the next part of the story. */
 export interface Move {
   readonly text: string;
   readonly go: () => void;
@@ -46,35 +41,32 @@ export class Lab extends PageState {
     { protocol: first ?? DEFAULT_PROTOCOL, faults: 1, seed: 1 },
     first === undefined ? (CHAPTERS[0] ?? null) : null,
   );
+  readonly player = this.lesson.player;
+  readonly playback = this.player;
 
   constructor() {
     super(PEOPLE[0], "");
-  }
-
-  get player(): Lesson["player"] {
-    return this.lesson.player;
   }
 
   get lies(): readonly BehaviourInfo[] {
     return [...OWN_LIES, ...behavioursOf(this.player.setup.protocol)];
   }
 
-  get replicas(): number {
-    return this.player.run.facts.replicas;
-  }
-
   get isCut(): boolean {
     return this.player.run.partitionAt(this.player.t) !== null;
   }
 
-  /** False while the reader follows a chapter, because the page then offers only the next step. */
-  override get isFree(): boolean {
+  get isFree(): boolean {
     return this.lesson.chapter === null || !this.lesson.progress.isOnPath;
   }
 
   get wanted(): number | undefined {
     const next = this.lesson.next?.orders[0];
     return next !== undefined && "replicas" in next ? next.replicas[0] : undefined;
+  }
+
+  work(): boolean {
+    return this.player.compare(ALL_PROTOCOLS, 4);
   }
 
   order(order: Order): void {
@@ -87,15 +79,16 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** The buttons that the reader can press now. At a question, there is one button for each answer. */
+  /** At a question, there is one button for each answer. */
   get moves(): readonly Move[] {
     const { lesson, player } = this;
-    const { chapter, next, following } = lesson;
+    const { chapter, next } = lesson;
     if (!player.isAtRest) return [{ text: "Skip to the end", go: () => player.finish() }];
     if (chapter === null) return [];
     if (!lesson.progress.isOnPath) return [{ text: "Back to the chapter", go: () => this.openChapter(chapter) }];
     if (screen.isCompact && lesson.page < lesson.pages.length - 1) return [{ text: "Next", go: () => lesson.turnPage(1) }];
     if (next === null) {
+      const following = CHAPTERS[CHAPTERS.indexOf(chapter) + 1] ?? null;
       const text = following === null ? "Now play freely" : `Next: ${following.title}`;
       return [{ text, go: () => this.openChapter(following) }];
     }
@@ -129,7 +122,7 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** Handles Page Down and Page Up, the only keys of a presenter's remote control. At a question, Page Down continues without a guess. */
+  /** A presenter's remote control has only Page Down and Page Up. At a question, Page Down continues without a guess. */
   override press(key: string): boolean {
     const { lesson, moves } = this;
     if (lesson.chapter === null || !/^Page(Down|Up)$/.test(key)) return super.press(key);
@@ -142,13 +135,12 @@ export class Lab extends PageState {
     return true;
   }
 
-  /** An operation has one word for the name, so the words of a longer name are joined with no-break spaces. */
+  /** A name must be one word of the operation, so no-break spaces join its parts. */
   override bookingIn(draft: string): string | null {
     const words = draft.trim().split(/\s+/);
-    return words.length > 1 && OPERATIONS.has(words[0]) ? null : bookingFor(words.join("\u00a0"));
+    return words.length > 1 && OPERATIONS.includes(words[0]) ? null : bookingFor(words.join("\u00a0"));
   }
 
-  /** If possible, uses a client that isn't waiting for an answer. */
   override submit(): void {
     const { run, t } = this.player;
     const busy = run.requests.filter(({ at, answer }) => at <= t && answer === null).map(({ client }) => client);

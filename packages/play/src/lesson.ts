@@ -8,16 +8,16 @@ import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.j
 export class Lesson {
   readonly player: Player;
   chapter: Chapter | null;
-  #guesses: ReadonlyMap<Step, Guess> = new Map();
+  #guesses = new Map<Step, Guess>();
   /** The latest page that the reader has turned to, and the moment that it belongs to. */
-  #read: { readonly run: Run | null; readonly t: number; readonly page: number } = { run: null, t: 0, page: 0 };
+  #read = { run: null as Run | null, t: 0, page: 0 };
 
   constructor(setup: Setup, chapter: Chapter | null) {
     this.player = new Player(setup);
     this.chapter = chapter;
   }
 
-  /** Opens a chapter from the start. With null, no chapter is open any more, but the current run stays. */
+  /** Null closes the chapter, but keeps the run. */
   open(chapter: Chapter | null): void {
     this.chapter = chapter;
     this.#guesses = new Map();
@@ -39,7 +39,7 @@ export class Lesson {
     this.turnPage(this.pages.length);
   }
 
-  /** The step that the reader can take now. Null until the previous one has been played to its end. */
+  /** Null until the previous step has been played to its end. */
   get next(): Step | null {
     const { done, isOnPath } = this.progress;
     return isOnPath && this.player.isAtRest ? (this.chapter?.steps[done] ?? null) : null;
@@ -47,7 +47,7 @@ export class Lesson {
 
   take(step: Step, guess?: Guess): void {
     if (step !== this.next) return;
-    if (guess !== undefined) this.#guesses = new Map([...this.#guesses, [step, guess]]);
+    if (guess !== undefined) this.#guesses.set(step, guess);
     const { player } = this;
     if (step.faults === undefined) player.act(step.orders, step.pauseMs);
     else player.restart({ faults: step.faults }, player.orders);
@@ -64,20 +64,18 @@ export class Lesson {
     return fact(run, t, runs.at(-1) ?? run);
   }
 
-  /** The reader's latest guess, and whether it came true. Null until the page has played the step to its end. */
   get prediction() {
     const step = this.#seen;
     const guess = step === undefined ? undefined : this.#guesses.get(step);
     return guess === undefined ? null : { text: guess.text, isRight: this.#isTrue(guess.isRight) };
   }
 
-  /** What happened in the latest step, and why. Null until the reader has seen it happen. */
   get why(): readonly string[] | null {
     const { happened, why = null } = this.#seen ?? {};
     return happened !== undefined && this.#isTrue(happened) ? why : null;
   }
 
-  /** What a small screen or a projector shows between two steps, one sentence at a time. Null stands for the usual captions. */
+  /** What a small screen shows between two steps, one sentence at a time. Null stands for the usual captions. */
   get pages(): readonly (string | null)[] {
     const { chapter, next } = this;
     return [
@@ -87,7 +85,6 @@ export class Lesson {
     ];
   }
 
-  /** The place in `pages` that the reader has reached. */
   get page(): number {
     return this.#read.t === this.player.t && this.#read.run === this.player.run ? this.#read.page : 0;
   }
@@ -97,25 +94,16 @@ export class Lesson {
     this.#read = { run, t, page: Math.max(0, Math.min(this.page + by, this.pages.length - 1)) };
   }
 
-  get following(): Chapter | null {
-    return this.chapter === null ? null : (CHAPTERS[CHAPTERS.indexOf(this.chapter) + 1] ?? null);
-  }
-
-  /** The number of steps that the reader has taken. `isOnPath` is false if the reader has done anything else. */
+  /** `done` counts the steps taken. `isOnPath` is false if the reader has done anything else. */
   get progress(): { readonly done: number; readonly isOnPath: boolean } {
-    const { orders, setup } = this.player;
     const steps = this.chapter?.steps ?? [];
-    const textOf = (given: readonly Order[], faults: number) => [`f=${faults}`, ...given.map(orderText), ""].join("\n");
-    const given = textOf(
-      orders.map(({ order }) => order),
-      setup.faults,
-    );
+    const textOf = (faults: number, orders: readonly Order[]) => [`f=${faults}`, ...orders.map(orderText), ""].join("\n");
+    const ordered = this.player.orders.map(({ order }) => order);
+    const given = textOf(this.player.setup.faults, ordered);
     const upTo = (step: number) => {
       const taken = steps.slice(0, step);
-      return textOf(
-        taken.flatMap((each) => each.orders),
-        taken.findLast(({ faults }) => faults !== undefined)?.faults ?? 1,
-      );
+      const orders = taken.flatMap((each) => each.orders);
+      return textOf(taken.findLast(({ faults }) => faults !== undefined)?.faults ?? 1, orders);
     };
     const done = steps.findLastIndex((_, index) => given.startsWith(upTo(index + 1))) + 1;
     return { done, isOnPath: given === upTo(done) };

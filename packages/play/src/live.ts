@@ -9,13 +9,12 @@ import { type Facts, type ReplicaState, Run } from "./run/run.js";
 
 export interface LiveState {
   readonly facts: Facts;
-  /** Null if there is no newer chart. The page then continues to show the chart that it has. */
+  /** Null if there is no newer chart. */
   readonly chart: Chart | null;
   readonly executed: number;
   readonly replicas: readonly (Omit<ReplicaState, "at" | "slot"> & { readonly id: number })[];
-  /** Replicas in different groups can't reach each other. Null if the network is not partitioned. */
+  /** Null if the network is not partitioned. */
   readonly groups: readonly (readonly number[])[] | null;
-  /** The lies that replicas can tell, starting with the default. */
   readonly lies: readonly BehaviourInfo[];
 }
 
@@ -23,6 +22,7 @@ const POLL_MS = 500;
 
 export class Live extends PageState {
   playback: Playback | null = null;
+  readonly isFree = true;
   readonly wanted = undefined;
   state: LiveState | null = null;
   readonly #token = new URLSearchParams(location.search).get("token") ?? "";
@@ -33,10 +33,6 @@ export class Live extends PageState {
 
   get lies(): readonly BehaviourInfo[] {
     return this.state?.lies ?? [];
-  }
-
-  get replicas(): number {
-    return this.state?.replicas.length ?? 0;
   }
 
   get isCut(): boolean {
@@ -78,7 +74,7 @@ export class Live extends PageState {
     const shown = ({ executed, replicas, groups }: LiveState) => JSON.stringify([executed, replicas, groups]);
     if (state !== null && shown(state) === shown(next)) return;
     const { facts, executed, replicas, groups } = next;
-    // Keep the old chart only if the number of replicas is the same. Otherwise, it shows the members of an earlier cluster.
+    // With another number of replicas, the old chart shows the members from before a change.
     const old = state?.facts.replicas === facts.replicas ? state.chart : null;
     const latest = next.chart ?? old;
     this.state = { ...next, chart: latest };

@@ -1,4 +1,4 @@
-import { ALL_PROTOCOLS, Lab } from "./lab.js";
+import { Lab } from "./lab.js";
 import { Live } from "./live.js";
 import { Playback } from "./playback.js";
 import { type Recording, runOf } from "./run/recording.js";
@@ -11,20 +11,15 @@ const recorded = document.getElementById("recording")?.textContent;
 if (recorded != null) {
   const recording = JSON.parse(recorded) as Recording;
   const playback = new Playback([runOf(recording)]);
-  show({ playback: () => playback, view: () => <RecordPage playback={playback} recording={recording} /> });
+  show({ playback }, () => <RecordPage playback={playback} recording={recording} />);
 } else if (document.getElementById("live") !== null) {
   const live = new Live();
-  show({ playback: () => live.playback, view: () => <LivePage live={live} />, onKey: (key) => live.press(key) });
+  show(live, () => <LivePage live={live} />);
   void live.follow();
 } else {
   const lab = new Lab();
   const follow = () => lab.follow(location.hash.slice(1));
   addEventListener("hashchange", follow);
   follow();
-  show({
-    playback: () => lab.player,
-    view: () => <LabPage lab={lab} />,
-    work: () => lab.player.compare(ALL_PROTOCOLS, 4),
-    onKey: (key) => lab.press(key),
-  });
+  show(lab, () => <LabPage lab={lab} />);
 }

@@ -1,5 +1,6 @@
 import type { BehaviourInfo } from "@bft/sim/byzantine";
 import type { Order } from "@bft/sim/interactive";
+import type { Playback } from "./playback.js";
 import { draw } from "./screen.js";
 
 interface Opened {
@@ -12,15 +13,12 @@ interface Opened {
 /** The state of a page on which people can disrupt a cluster. */
 export abstract class PageState {
   opened: Opened;
-  /** The lies that replicas can tell, starting with the default. */
+  abstract readonly playback: Playback | null;
+  /** The first lie is the default. */
   abstract readonly lies: readonly BehaviourInfo[];
   abstract readonly isCut: boolean;
-  abstract readonly replicas: number;
-  /** True if the reader can do anything to the cluster at any time. False in a story. */
-  get isFree(): boolean {
-    return true;
-  }
-
+  /** False while the page offers only the next step of a story. */
+  abstract readonly isFree: boolean;
   /** The replica that the story asks the reader to change next. */
   abstract readonly wanted: number | undefined;
 
@@ -39,7 +37,7 @@ export abstract class PageState {
     this.order({ kind: "partition", groups: [group] });
   }
 
-  /** The operation that books the seat for the person in the form. Null if the form contains another operation. */
+  /** Returns the operation that books the seat. Null if the form contains an operation instead of a name. */
   bookingIn(_draft: string): string | null {
     return null;
   }
@@ -51,7 +49,7 @@ export abstract class PageState {
 
   /** Returns false if the key does nothing. */
   press(key: string): boolean {
-    if (/^\d$/.test(key) && Number(key) < this.replicas) this.open({ chosen: Number(key) });
+    if (/^\d$/.test(key) && this.playback?.run.replicas.includes(Number(key))) this.open({ chosen: Number(key) });
     else if (key === "Escape") this.open({ chosen: null, isCutting: false });
     else if (key === "b") this.submit();
     else if (key === "c") this.open({ isCutting: true, chosen: null });

@@ -2,11 +2,11 @@ import type { Message, Run } from "./run/run.js";
 import { LINGER_MS } from "./run/simulation.js";
 import { captionAt, turningPoints } from "./text/caption.js";
 
-/** Milliseconds of story time per millisecond of real time. At this pace, a message is visible for a second. */
+/** Story time per real time. At this pace, a message is visible for a second. */
 const PACE = 0.1;
 /** Messages that arrive within this time of each other count as simultaneous. */
 const MOMENT_MS = 22;
-/** Time to read a new sentence. Playback slows down until the reader has had this much time. */
+/** The time that the reader gets for a new sentence. */
 const READING_MS = 500;
 const READING_MS_PER_WORD = 190;
 
@@ -57,7 +57,7 @@ export class Playback {
     return this.start;
   }
 
-  /** Shows a moment that the reader might not have seen yet. */
+  /** Unlike `seek`, this can go beyond what the reader has seen. */
   protected moveTo(t: number): void {
     this.t = Math.max(this.start, Math.min(t, this.end));
     this.shown = Math.max(this.shown, this.t);
@@ -71,7 +71,7 @@ export class Playback {
     return true;
   }
 
-  /** The factor by which playback slows down, so that the reader has time to read the current sentence. */
+  /** How much playback slows down, so that the reader has time for the current sentence. */
   #slowness(): number {
     const { runs, t, clock, end } = this;
     const last = this.#sentence;
@@ -116,15 +116,13 @@ export class Playback {
     this.speed = SPEEDS[(SPEEDS.indexOf(this.speed) + 1) % SPEEDS.length] ?? 1;
   }
 
-  /** Returns the times at which messages arrive. Simultaneous arrivals count once. */
+  /** Simultaneous arrivals count once. */
   #arrivals(): readonly number[] {
     const all = this.run.messages.flatMap(({ lost, arrives }) => (lost || arrives <= this.start ? [] : [arrives]));
     all.sort((a, b) => a - b);
     return all.filter((arrives, i) => (all[i + 1] ?? Number.POSITIVE_INFINITY) - arrives > MOMENT_MS);
   }
 }
-
-type Flight = Pick<Message, "sent" | "arrives">;
 
 export function messagesIn(runs: readonly Run[]): readonly Message[] {
   return runs.flatMap(({ messages }) => messages).sort((a, b) => a.sent - b.sent);
@@ -142,8 +140,8 @@ export class StoryClock {
   /** The start, and the periods when messages are in transit. */
   readonly #busy: readonly Busy[];
 
-  /** @param messages in the order in which they are sent */
-  constructor(start: number, messages: readonly Flight[]) {
+  /** `messages` must be sorted by `sent`. */
+  constructor(start: number, messages: readonly Pick<Message, "sent" | "arrives">[]) {
     let last: Busy = { from: start, to: start, story: 0 };
     const busy = [last];
     for (const { sent, arrives } of messages) {

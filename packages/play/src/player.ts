@@ -5,13 +5,13 @@ import type { Link, Setup, TimedOrder } from "./run/orders.js";
 import { Simulation, START } from "./run/simulation.js";
 
 /**
- * A simulated cluster. The reader's orders, such as `kill 0`, take effect at the time shown. The cluster then runs until nothing
- * more happens, and the page plays what it did. An order in the middle of the playback discards the rest of the run.
+ * After each order of the reader, such as `kill 0`, the simulated cluster runs until nothing more happens, and the page plays the result.
+ * An order in the middle of the playback discards the rest of the run.
  */
 export class Player extends Playback {
   setup: Setup;
   orders: readonly TimedOrder[] = [];
-  /** The main cluster, and sometimes a second cluster with another protocol. Both get the same orders. */
+  /** A second cluster can run another protocol with the same orders. */
   simulations: readonly Simulation[];
   #end = START;
   #endings: readonly Ending[] | null = null;
@@ -56,18 +56,18 @@ export class Player extends Playback {
   act(orders: readonly Order[], pauseMs = 0): void {
     const { t } = this;
     if (!this.isAtRest) this.#begin(this.orders.filter(({ at }) => at <= t));
-    // Orders are due at half milliseconds, and most timers at whole ones. If both were due at the same time, a replay could swap them.
+    // Most timers fire at whole milliseconds, so orders get half ones. A replay could swap two things that are due together.
     const first = Math.floor(Math.max(t, ...this.simulations.map(({ cluster }) => cluster.now)) + 0.5) + 0.5;
     this.#obey(orders.map((order, index) => ({ at: first + index * pauseMs, order })));
     this.#playFrom(first);
   }
 
-  /** How the reader's orders turn out with each protocol. Null until the run and `compare` have finished. */
+  /** How the reader's orders turn out with each protocol. */
   get endings(): readonly Ending[] | null {
     return this.isAtRest ? this.#endings : null;
   }
 
-  /** If the reader has disturbed the cluster, works on `endings` for about `ms` milliseconds. Returns true if there is more to do. */
+  /** Works on `endings` for about `ms` milliseconds. Returns true if there is more to do. */
   compare(protocols: readonly string[], ms: number): boolean {
     if (!this.isAtRest || this.orders.every(({ order }) => order.kind === "submit")) return false;
     this.#comparison ??= compare(this.setup, this.orders, protocols);

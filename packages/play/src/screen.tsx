@@ -5,23 +5,20 @@ import type { Playback } from "./playback.js";
 const STILL_MS = 1_200;
 
 interface Page {
-  readonly playback: () => Playback | null;
-  readonly view: () => ComponentChild;
+  readonly playback: Playback | null;
   /** Runs while nothing is moving. Returns true if there is more to do. */
-  readonly work?: () => boolean;
-  /** Handles this page's own keys. Returns false for all other keys. */
-  readonly onKey?: (key: string) => boolean;
+  work?(): boolean;
+  /** Returns false if the key is not one of this page's own. */
+  press?(key: string): boolean;
 }
 
-/** The minimum width at which the page has room for the story next to the picture. */
+/** The width at which the story fits next to the picture. */
 const WIDE = 1_000;
 
 export const screen = {
-  /** True if the text must be large enough for the last row of a lecture hall. */
   isProjected: false,
   project(): void {
     screen.isProjected = !screen.isProjected;
-    draw();
   },
   /** True if there is room for only one sentence, the picture and the next step. */
   get isCompact(): boolean {
@@ -30,12 +27,13 @@ export const screen = {
 };
 
 let page: Page;
+let view: () => ComponentChild;
 let isScheduled = false;
 let last = 0;
 let stillSince = 0;
 
-export function show(shown: Page): void {
-  page = shown;
+export function show(shown: Page, itsView: () => ComponentChild): void {
+  [page, view] = [shown, itsView];
   addEventListener("keydown", onKeyDown);
   // A click can change anything on the page.
   addEventListener("click", draw);
@@ -54,15 +52,14 @@ export function draw(): void {
 
 function drawNow(now: number): void {
   isScheduled = false;
-  const playback = page.playback();
+  const { playback } = page;
   const hasMoved = isStill() ? jump(playback, now) : playback?.tick(last === 0 ? 16 : now - last) === true;
   last = hasMoved ? now : 0;
   const isWorking = !hasMoved && page.work?.() === true;
-  render(page.view(), document.getElementById("app") as HTMLElement);
+  render(view(), document.getElementById("app") as HTMLElement);
   if (hasMoved || isWorking) draw();
 }
 
-/** Jumps from one moment to the next instead of animating. */
 function jump(playback: Playback | null, now: number): boolean {
   if (playback === null || !playback.isPlaying || playback.isAtRest) return false;
   if (now - stillSince < STILL_MS / playback.speed) return true;
@@ -78,7 +75,7 @@ function onKeyDown(event: KeyboardEvent): void {
   const isWriting = target.closest("input") !== null && !key.startsWith("Page");
   const isForAnother = ctrlKey || metaKey || altKey || isWriting || target.closest("dialog") !== null;
   const isPress = key === " " && target.closest("button, [role=button], summary") !== null;
-  if (isForAnother || isPress || !(page.onKey?.(key) === true || control(key))) return;
+  if (isForAnother || isPress || !(page.press?.(key) === true || control(key))) return;
   event.preventDefault();
   draw();
 }
@@ -88,7 +85,7 @@ function control(key: string): boolean {
     screen.project();
     return true;
   }
-  const playback = page.playback();
+  const { playback } = page;
   if (playback === null) return false;
   const act = new Map([
     [" ", () => playback.toggle()],

@@ -5,9 +5,8 @@ import { isMisleading, Simulation } from "./simulation.js";
 
 export interface Ending {
   readonly protocol: string;
-  /** Correct replicas have executed different operations. They can never agree again. */
+  /** Correct replicas have executed different operations. */
   readonly disagrees: boolean;
-  /** Clients got wrong answers. */
   readonly misleads: boolean;
   readonly unanswered: number;
 }
@@ -20,13 +19,14 @@ const ALIKE: readonly (readonly string[])[] = [
   ["collude", "equivocate"],
 ];
 
-/** Simulates the same orders with each protocol. Yields after every event to keep the page responsive. */
+/** Yields after every event, to keep the page responsive. */
 export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols: readonly string[]) {
   const endings: Ending[] = [];
   for (const protocol of protocols) {
-    const simulation = new Simulation({ ...setup, protocol });
+    const own = { ...setup, protocol };
+    const simulation = new Simulation(own);
     yield;
-    for (const { at, order } of translated(orders, { ...setup, protocol })) {
+    for (const { at, order } of translated(orders, own)) {
       for (; simulation.cluster.nextDue < at; simulation.step()) yield;
       simulation.obey(at, order);
     }
@@ -43,24 +43,26 @@ export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols:
 /** Adapts the orders to `protocol`, which can have fewer replicas and different lies. */
 export function translated(orders: readonly TimedOrder[], { protocol, faults }: Setup): readonly TimedOrder[] {
   const replicas = protocolNamed(protocol).replicasFor(faults);
-  return orders.flatMap(({ at, order }) => alternatives(order, protocol, replicas).map((each) => ({ at, order: each })));
+  return orders.flatMap(({ at, order }) => {
+    const same = equivalent(order, protocol, replicas);
+    return same === null ? [] : { at, order: same };
+  });
 }
 
-/** Returns a list with the equivalent of `order` in `protocol`. If there is no equivalent, the list is empty. */
-function alternatives(order: Order, protocol: string, replicas: number): readonly Order[] {
+function equivalent(order: Order, protocol: string, replicas: number): Order | null {
   const exist = (ids: readonly number[]) => ids.filter((id) => id < replicas);
   if (order.kind === "partition") {
     const groups = order.groups.map(exist).filter((group) => group.length > 0);
-    return groups.length === 0 || groups.some((group) => group.length === replicas) ? [] : [{ ...order, groups }];
+    return groups.length === 0 || groups.some((group) => group.length === replicas) ? null : { ...order, groups };
   }
-  if (!("replicas" in order)) return [order];
+  if (!("replicas" in order)) return order;
   const ids = exist(order.replicas);
-  if (ids.length === 0) return [];
-  if (order.kind !== "byzantine" || order.behaviour === null) return [{ ...order, replicas: ids }];
+  if (ids.length === 0) return null;
+  if (order.kind !== "byzantine" || order.behaviour === null) return { ...order, replicas: ids };
   const alike = ALIKE.find((lies) => lies.includes(order.behaviour ?? "")) ?? [];
   const behaviour = [order.behaviour, ...alike].find((lie) => knows(protocol, lie));
-  if (behaviour === undefined) return [];
-  // If replicas trust their leader, one liar can do as much harm as several that collude, so keep only the first liar.
+  if (behaviour === undefined) return null;
+  // If replicas trust their leader, one liar can do as much harm as several that collude.
   const isLone = order.behaviour === "collude" && behaviour !== "collude";
-  return [{ ...order, replicas: isLone ? ids.slice(0, 1) : ids, behaviour }];
+  return { ...order, replicas: isLone ? ids.slice(0, 1) : ids, behaviour };
 }

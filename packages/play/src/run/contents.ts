@@ -1,39 +1,36 @@
-import { EMPTY_DIGEST, type OperationResult } from "@bft/core";
+import { EMPTY_DIGEST, groupBy, type OperationResult } from "@bft/core";
 import type { Chart, ChartMessage } from "./chart.js";
 
-/** The `fill` colour represents what a message says. `ink` is the colour of text on top of it. */
-export interface Colour {
-  readonly fill: string;
-  readonly ink: string;
+/** `ink` is the colour of text on top of `fill`. */
+export type Colour = Readonly<Record<"fill" | "ink", string>>;
+
+export function grey(shade: "ink" | "muted" | "faint"): Colour {
+  return { fill: `var(--${shade})`, ink: "var(--surface)" };
 }
 
 const COLOURS = 6;
 const PLAIN_ANSWERS: ReadonlySet<string> = new Set(["yes", "no", "ok", "free", "nothing"]);
 
-/** Short names and colours for the contents of messages. Each new name gets a colour, but reads and plain answers are grey. */
+/** Short names and colours for what messages say. Reads and plain answers are grey. */
 export class Contents {
   readonly #names = new Map<string, string>([[EMPTY_DIGEST, ""]]);
   readonly #coloured: string[] = [];
 
   /** `key` is a digest or the name of a request. Only its first definition counts. */
   define(key: string, operations: readonly string[]): void {
-    const names = operations.map(nameOf);
     // A liar can propose the same request twice.
-    const counted = [...new Set(names)].map((name) => {
-      const { length } = names.filter((each) => each === name);
-      return length === 1 ? name : `${length}×${name}`;
-    });
+    const counted = [...groupBy(operations, nameOf)].map(([name, { length }]) => (length === 1 ? name : `${length}×${name}`));
     this.call(key, counted.join(", "), operations.some(isWrite));
   }
 
-  /** The answer `Alice` has the colour of Alice's booking. Plain answers, such as `no`, are grey. */
+  /** Equal names share a colour, so the answer `Alice` looks like Alice's booking. */
   call(key: string, name: string, isColoured = !PLAIN_ANSWERS.has(name)): void {
     if (this.#names.has(key)) return;
     this.#names.set(key, name);
     if (isColoured && !this.#coloured.includes(name)) this.#coloured.push(name);
   }
 
-  /** Returns a short name, such as `Alice` or `x=1`. A batch without requests has an empty name. */
+  /** A batch without requests has an empty name. */
   nameOf(key: string): string {
     return this.#names.get(key) ?? key.slice(0, 4);
   }
@@ -48,11 +45,11 @@ export class Contents {
 
   colourOf(key: string): Colour {
     const name = this.#names.get(key);
-    if (name === "") return { fill: "var(--faint)", ink: "var(--surface)" };
-    // A digest has no name if the page doesn't know its batch. For example, a liar can make up a digest.
+    if (name === "") return grey("faint");
+    // The page doesn't know every batch: a liar can make up a digest.
     if (name === undefined && !this.#coloured.includes(key)) this.#coloured.push(key);
     const place = this.#coloured.indexOf(name ?? key);
-    if (place < 0) return { fill: "var(--muted)", ink: "var(--surface)" };
+    if (place < 0) return grey("muted");
     return { fill: `var(--v${place % COLOURS})`, ink: place % 2 === 0 ? "var(--paper)" : "#1a1f26" };
   }
 }
@@ -65,7 +62,7 @@ function isWrite(operation: string): boolean {
   return !/^(get|scan|balance|value)\b/.test(operation);
 }
 
-/** Returns `Alice` for `cas seat free Alice`, `x=1` for `set x 1`, and `x?` for `get x`. Other operations stay the same. */
+/** Returns `Alice` for `cas seat free Alice`, `x=1` for `set x 1`, and `x?` for `get x`. */
 export function nameOf(operation: string): string {
   const [word = "", key = "", ...rest] = operation.split(" ");
   if (word === "cas" && rest.length === 2) return rest[1] ?? "";
@@ -73,15 +70,14 @@ export function nameOf(operation: string): string {
   return word === "get" ? `${key}?` : operation;
 }
 
-/** Returns the key for what a message of a chart says. Null if the message contains only a sequence number or a view. */
+/** Returns the message's key in `Contents`. Null if it contains only a sequence number or a view. */
 export function keyOf({ phase, id, detail, digest }: ChartMessage): string | null {
   return phase === "request" ? `request ${id}` : phase === "reply" ? `answer ${detail}` : digest;
 }
 
-/** The names and colours for a chart. The page and exported pictures both use this function, so they look the same. */
 export function contentsOf({ executions, messages }: Chart): Contents {
   const contents = new Contents();
-  // An execution lists no operations if the replica had executed them before. So name a batch after an execution that lists some.
+  // An execution omits operations that were executed before, so prefer an execution that lists some.
   for (const { digest, operations } of executions) if (operations.length > 0) contents.define(digest, operations);
   for (const message of messages) {
     const [{ phase, detail, lying }, key] = [message, keyOf(message) ?? ""];

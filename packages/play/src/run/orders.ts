@@ -58,14 +58,14 @@ export interface Link {
   readonly t: number;
 }
 
-/** Returns text with which the run can be repeated, such as `protocol=pbft&f=1&seed=1&at=3400&do=3000.5+kill+0`. */
+/** Returns text such as `protocol=pbft&f=1&seed=1&at=3400&do=3000.5+kill+0`. */
 export function linkText({ setup: { protocol, faults, seed }, orders, t }: Link): string {
   const fields = new URLSearchParams({ protocol, f: String(faults), seed: String(seed), at: String(Math.round(t)) });
   for (const each of orders) fields.append("do", `${each.at} ${orderText(each.order)}`);
   return fields.toString();
 }
 
-/** Parses an untrusted link. Never throws. Returns null if any part is invalid. */
+/** Links are untrusted. Returns null if any part is invalid. */
 export function readLink(text: string, protocols: readonly string[]): Link | null {
   const fields = new URLSearchParams(text);
   const number = (name: string, max: number): number => {

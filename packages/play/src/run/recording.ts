@@ -6,7 +6,7 @@ import { clientAt, type Facts, type Message, PHASES, type ReplicaState, Run } fr
 /** `bft trace --output run.html` writes this into the page. */
 export interface Recording {
   readonly facts: Facts;
-  /** One sentence about a problem that the checkers found. Null if they found none or didn't run. */
+  /** A sentence about a problem that the checkers found. */
   readonly violation: string | null;
   readonly chart: Chart;
 }
@@ -14,10 +14,9 @@ export interface Recording {
 /** Real clocks and delays vary, so the picture gives each phase the same duration. */
 const PHASE_MS = 100;
 const GAP_MS = 14;
-/** Maximum time between the first and the last message of a phase. The limit applies to both send times and arrival times. */
+/** The sending times of a phase lie within this span, and so do its arrival times. */
 const SPREAD_MS = 12;
-
-/** In a chart without phases, a row begins this long after the previous row, or later if it must wait for a message to arrive. */
+/** The least time between two rows, in a chart without phases. */
 const ROW_MS = 4;
 
 /** Returns functions that convert a row of the chart to a time in the playback. */
@@ -26,7 +25,7 @@ export function timesOf(chart: Chart) {
   const rows = hasPhases ? [] : timesWithoutPhases(chart);
   const arrival = (row: number) => (hasPhases ? timeInPhase(chart, row) : (rows[row] ?? 0));
   const departure = (row: number) => arrival(row) - (hasPhases ? PHASE_MS - SPREAD_MS : 0);
-  /** The time of a crash or of the start of a lie. It is just before the row's messages are sent, because it can cause them. */
+  /** A crash or a lie comes just before the row's messages, because it can cause them. */
   const cause = (row: number) => Math.max(0, departure(row) - (hasPhases ? GAP_MS : ROW_MS) / 2);
   return { arrival, departure, cause };
 }
@@ -44,10 +43,9 @@ function timesWithoutPhases({ messages, marks }: Chart): readonly number[] {
   return times;
 }
 
-/** The arrival time for `row`. Each phase has its own period, so phases don't overlap. */
 function timeInPhase({ bands }: Chart, row: number): number {
-  const found = bands.findLastIndex(({ from }) => from <= row);
-  const index = Math.max(0, found);
+  const last = bands.findLastIndex(({ from }) => from <= row);
+  const index = Math.max(0, last);
   const { from = 0, to = 0 } = bands[index] ?? {};
   const share = to > from ? Math.min(1, (row - from) / (to - from)) : 1;
   return index * (PHASE_MS + GAP_MS) + PHASE_MS - SPREAD_MS + share * SPREAD_MS;
@@ -90,7 +88,6 @@ function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, time
     if (seq !== null && says === EMPTY_DIGEST) unnumbered.add(seq);
     const sent = times.departure(message.sentRow);
     const arrival = arrivedRow === null ? sent + PHASE_MS : times.arrival(arrivedRow);
-    const signer = chart.lanes[from];
     const fields = { view, seq, digest, about: detail, signature: `${id}…` };
     return {
       from: ends[from] ?? 0,
@@ -102,7 +99,7 @@ function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, time
       arrives: Math.max(arrival, sent + 0.7 * PHASE_MS),
       lost: fate === "lost",
       lying,
-      read: () => ({ signer: `${signer?.role} ${signer?.id}`, kind: label, fields }),
+      read: () => ({ signer: `${chart.lanes[from]?.role} ${chart.lanes[from]?.id}`, kind: label, fields }),
     };
   });
 }
@@ -124,7 +121,7 @@ function addStates(run: Run, chart: Chart, times: Times): void {
   const executed = new Map(chart.executions.map(({ seq, digest }) => [seq, digest]));
   const messages = groupBy(run.messages, ({ seq }) => seq);
   const led = run.messages.filter(({ phase }) => phase === "propose" || phase === "lead");
-  /** If the chart begins with a proposal, its sender was the leader from the start. If it begins with a new view, that leader is unknown. */
+  // The sender of a first proposal has led from the start. Before a first new view, the leader is unknown.
   const first = led[0]?.phase === "propose" ? led[0] : undefined;
   const slotOf = (replica: number, { slots }: RecordedState, at: number): ReplicaState["slot"] => {
     const last = slots.at(-1);
@@ -141,7 +138,7 @@ function addStates(run: Run, chart: Chart, times: Times): void {
     run.states[replica]?.push({
       at,
       up: state.up !== false,
-      // A recording doesn't name the leader. Use the sender of the latest proposal or new view.
+      // A recording doesn't name the leader.
       leader: (led.findLast(({ sent }) => sent <= at) ?? first)?.from ?? null,
       election: state.viewChange === null ? null : [replica],
       lastExecuted: state.lastExecuted ?? 0,

@@ -3,7 +3,7 @@ import { protocolNamed } from "@bft/core/protocols";
 import type { Chart } from "./chart.js";
 import { Contents, tookEffect } from "./contents.js";
 
-/** `answers` is the number of matching answers that a client waits for. If the timer `patience` fires, a replica suspects its leader. */
+/** A client waits for `answers` matching answers. If the timer named `patience` fires, a replica suspects its leader. */
 export function factsOf(protocol: string, faults: number, replicas = protocolNamed(protocol).replicasFor(faults)) {
   const { title, words, toleratesLies, quorums, clientRules, explanations } = protocolNamed(protocol);
   const system = quorums(replicas, faults);
@@ -14,17 +14,14 @@ export function factsOf(protocol: string, faults: number, replicas = protocolNam
 
 export type Facts = Readonly<ReturnType<typeof factsOf>>;
 
-/**
- * A message's role. `prepare` means "I was told this", and `commit` means "enough replicas were told the same". `word` is a message of
- * a program whose phases we don't know.
- */
+/** `prepare` means "I was told this", and `commit` "enough were told the same". `word` is any message of a user's program. */
 const RARE = ["proof", "lead", "vote", "elect", "catch-up"] as const;
 const USUAL = ["reply", "request", "word", "propose", "prepare", "commit"] as const;
 /** If several phases begin at almost the same time, the caption is about the first one in this list. */
 export const BY_IMPORTANCE = [...RARE, ...USUAL];
 export type Phase = (typeof BY_IMPORTANCE)[number];
 
-/** Maps kinds of messages to phases. Messages of other kinds are drawn only if they help a replica to catch up. */
+/** Messages of other kinds are drawn only if they help a replica to catch up. */
 export const PHASES: Readonly<Record<string, Phase>> = {
   request: "request",
   "pre-prepare": "propose",
@@ -47,7 +44,7 @@ export interface Message {
   readonly to: number;
   readonly phase: Phase;
   readonly seq: number | null;
-  /** A key of `Contents`. Null if the message contains only a sequence number or a view. */
+  /** A key of `Contents`. */
   readonly says: string | null;
   readonly sent: number;
   readonly arrives: number;
@@ -71,12 +68,11 @@ export interface ReplicaState {
   readonly at: number;
   readonly up: boolean;
   readonly leader: number | null;
-  /** Null if this replica doesn't want a new leader. Otherwise, all replicas that want one, as far as this replica knows. */
+  /** If this replica wants a new leader, the replicas known to want one. */
   readonly election: readonly number[] | null;
   readonly lastExecuted: number;
-  /** The name of the replica's lie. Null if the replica is honest. */
   readonly lie: string | null;
-  /** Votes for the latest sequence number that the replica knows about. */
+  /** The votes for the latest sequence number that the replica knows. */
   readonly slot: Slot | null;
 }
 
@@ -92,6 +88,15 @@ export interface Request {
   answer: { readonly at: number; readonly ok: boolean; readonly value: string | null } | null;
 }
 
+export function answerAt({ answer }: Request, t: number): Request["answer"] {
+  return answer !== null && answer.at <= t ? answer : null;
+}
+
+/** Returns the latest item up to time `t`. */
+export function latest<Item extends { readonly at: number }>(items: readonly Item[] | undefined, t: number): Item | undefined {
+  return items?.findLast(({ at }) => at <= t);
+}
+
 export interface Mark {
   readonly at: number;
   readonly replica: number;
@@ -102,7 +107,7 @@ export interface Mark {
 export interface Burst {
   readonly phase: Phase;
   readonly seq: number | null;
-  readonly messages: readonly Message[];
+  readonly messages: readonly [Message, ...Message[]];
   /** When half of the messages had been sent. */
   readonly at: number;
 }
@@ -117,29 +122,30 @@ const TOGETHER_MS = 50;
 export class Run {
   readonly facts: Facts;
   readonly isRecorded: boolean;
-  /** False if a user's program ran as the replicas, so we don't know what its messages mean. */
+  readonly replicas: readonly number[];
+  /** False for a user's program, whose messages we don't understand. */
   readonly hasPhases: boolean;
   readonly contents: Contents;
   readonly messages: Message[] = [];
   readonly executions: Execution[] = [];
   readonly marks: Mark[] = [];
-  /** For each liar's id, the time when an honest replica first had proof of a lie. */
+  /** By liar: when an honest replica first had proof of a lie. */
   readonly caught = new Map<number, number>();
-  /** For each liar's id, the time of its first lie. */
+  /** By liar: the time of its first lie. */
   readonly lied = new Map<number, number>();
   readonly requests: Request[] = [];
   /** The first two correct replicas that executed different operations at the same sequence number. */
   disagreement: { readonly at: number; readonly seq: number; readonly replicas: readonly [number, number] } | null = null;
   /** When a client first got a wrong answer. */
   misledAt = Number.POSITIVE_INFINITY;
-  /** True if the clients' answers contradict each other. False if an answer only differs from what the correct replicas executed. */
+  /** True if answers contradict each other, and not only what the correct replicas executed. */
   isContradictory = false;
-  /** By replica: when the replica started a timer, and when it will suspect its leader. `until` is null if no timer is running. */
+  /** By replica: when it will suspect its leader. `until` is null while no timer runs. */
   readonly clocks: readonly { readonly at: number; readonly until: number | null }[][];
-  /** Each entry applies until the next one. `groups` is null when the network is whole. */
+  /** `groups` is null when the network is whole. */
   readonly partitions: { readonly at: number; readonly groups: readonly (readonly number[])[] | null }[] = [];
   readonly states: readonly ReplicaState[][];
-  /** The page's own numbering skips these sequence numbers. Their batches are empty or were executed before the story began. */
+  /** The page's numbering skips these sequence numbers, whose batches are empty or from before the story. */
   readonly unnumbered = new Set<number>();
   #bursts: { readonly known: number; readonly all: readonly Burst[] } = { known: 0, all: [] };
 
@@ -148,17 +154,14 @@ export class Run {
     this.facts = facts;
     this.isRecorded = isRecorded;
     this.hasPhases = hasPhases;
+    this.replicas = Array.from({ length: facts.replicas }, (_, id) => id);
     this.states = this.replicas.map(() => []);
     this.clocks = this.replicas.map(() => []);
   }
 
-  get replicas(): readonly number[] {
-    return Array.from({ length: this.facts.replicas }, (_, id) => id);
-  }
-
   execute({ at, replica, seq, digest, operations, results }: Executed): void {
     this.executions.push({ at, replica, seq, says: digest, took: tookEffect(operations, results) });
-    // If replicas disagree, one of them can have executed nothing where another has executed a request.
+    // A replica that disagrees can execute a request where another executed nothing.
     if (this.isEmpty(seq)) this.unnumbered.add(seq);
     else this.unnumbered.delete(seq);
   }
@@ -169,11 +172,14 @@ export class Run {
   }
 
   stateAt(replica: number, t: number): ReplicaState {
-    const states = this.states[replica] ?? [];
-    return states.findLast(({ at }) => at <= t) ?? states[0] ?? UNKNOWN;
+    return latest(this.states[replica], t) ?? this.states[replica]?.[0] ?? UNKNOWN;
   }
 
-  /** Returns the replica's latest votes for the sequence number that the cards show. */
+  isHonest(replica: number, t: number): boolean {
+    return this.stateAt(replica, t).lie === null;
+  }
+
+  /** Returns the replica's votes for the sequence number in focus. */
   slotAt(replica: number, t: number): Slot | null {
     const seq = this.focusAt(t);
     if (seq === null) return null;
@@ -181,7 +187,7 @@ export class Run {
     return state?.slot?.seq === seq ? state.slot : null;
   }
 
-  /** Returns the latest execution that had an effect. This execution determines the replica's colour. */
+  /** The latest execution with an effect gives the replica its colour. */
   lastChange(replica: number, t: number): Execution | null {
     const last = this.executions.findLast((each) => each.replica === replica && each.at <= t && each.took);
     return last === undefined || this.unnumbered.has(last.seq) ? null : last;
@@ -191,7 +197,6 @@ export class Run {
     return this.messages.filter(({ sent, arrives }) => sent <= t && arrives > t);
   }
 
-  /** False if the message was lost, or if its receiver was down when it arrived. */
   reaches({ lost, to, arrives }: Message): boolean {
     return !lost && (to < 0 || this.stateAt(to, arrives).up);
   }
@@ -199,35 +204,38 @@ export class Run {
   /** In the order of their first messages. */
   get bursts(): readonly Burst[] {
     if (this.#bursts.known === this.messages.length) return this.#bursts.all;
-    const groups: Message[][] = [];
+    const groups: [Message, ...Message[]][] = [];
     const open = new Map<string, Message[]>();
     for (const message of this.messages) {
       const key = `${message.phase} ${message.phase === "word" ? message.read().kind : message.seq}`;
       const group = open.get(key);
       if (group !== undefined && message.sent - (group.at(-1)?.sent ?? 0) < TOGETHER_MS) group.push(message);
       else {
-        const begun = [message];
+        const begun: [Message] = [message];
         open.set(key, begun);
         groups.push(begun);
       }
     }
     const all = groups.map((messages): Burst => {
-      const [first, middle] = [messages[0] as Message, messages[messages.length >> 1] as Message];
+      const [first, middle] = [messages[0], messages[messages.length >> 1] as Message];
       return { phase: first.phase, seq: first.seq, messages, at: middle.sent };
     });
     this.#bursts = { known: this.messages.length, all };
     return all;
   }
 
-  /** True if a client waits for an answer. */
   isWaiting(t: number): boolean {
-    return this.requests.some(({ at, answer }) => at <= t && (answer === null || answer.at > t));
+    return this.requests.some((request) => request.at <= t && answerAt(request, t) === null);
   }
 
-  /** The time that is left until the replica suspects its leader, from 1 to 0. Null if it isn't waiting for its leader. */
+  askedAt(t: number): number {
+    return latest(this.requests, t)?.at ?? 0;
+  }
+
+  /** The time left until the replica suspects its leader, from 1 to 0. Null if no timer runs. */
   patienceAt(replica: number, t: number): number | null {
-    const clock = this.clocks[replica]?.findLast(({ at }) => at <= t) ?? null;
-    if (clock === null || clock.until === null || !this.stateAt(replica, t).up) return null;
+    const clock = latest(this.clocks[replica], t);
+    if (clock === undefined || clock.until === null || !this.stateAt(replica, t).up) return null;
     return Math.max(0, (clock.until - t) / (clock.until - clock.at));
   }
 
@@ -236,17 +244,16 @@ export class Run {
   }
 
   /**
-   * Returns the sequence number that the cards show, which is usually the latest one. But if the leader lied about the latest
-   * requests, and all messages have arrived, the cards show the first number with contradictory proposals.
+   * Returns the sequence number that the cards show, usually the latest one.
+   * After all messages of a lying leader have arrived, it is the first number with contradictory proposals.
    */
   focusAt(t: number): number | null {
     const isProposal = ({ phase, seq, sent }: Message) =>
       phase === "propose" && sent <= t && seq !== null && !this.unnumbered.has(seq);
-    const latest = this.messages.findLast(isProposal)?.seq ?? null;
-    if (latest === null || this.inTheAir(t).length > 0) return latest;
-    const asked = this.requests.findLast(({ at }) => at <= t)?.at ?? 0;
-    let focus = latest;
-    for (let seq = latest; seq > 0; seq--) {
+    let focus = this.messages.findLast(isProposal)?.seq ?? null;
+    if (focus === null || this.inTheAir(t).length > 0) return focus;
+    const asked = this.askedAt(t);
+    for (let seq = focus; seq > 0; seq--) {
       const lies = this.about(seq, t).filter((each) => each.phase === "propose" && each.lying && each.sent > asked - TOGETHER_MS);
       if (lies.length === 0) break;
       if (lies.some(({ says }) => says !== lies[0]?.says)) focus = seq;
@@ -254,42 +261,40 @@ export class Run {
     return focus;
   }
 
-  /** Groups the honest replicas by what the liar first told them about the sequence number that the cards show. */
-  storiesOf(liar: number, t: number): readonly { readonly says: string; readonly to: readonly number[] }[] {
-    const first = new Map<number, string>();
-    for (const { from, to, says, lying, phase } of this.about(this.focusAt(t), t))
-      if (from === liar && lying && to >= 0 && says !== null && phase !== "proof" && !first.has(to)) first.set(to, says);
-    const honest = [...first].filter(([to]) => this.stateAt(to, t).lie === null);
-    const stories = groupBy(honest, ([, says]) => says);
-    return [...stories].map(([says, heard]) => ({ says, to: heard.map(([to]) => to).sort((a, b) => a - b) }));
+  /** Groups the honest receivers by what their first message says. */
+  storiesIn(messages: readonly Message[], t: number): readonly { readonly says: string; readonly to: readonly number[] }[] {
+    const firsts = [...groupBy(messages, ({ to }) => to).values()].map(([first]) => first);
+    const honest = firsts.filter(({ to }) => this.isHonest(to, t));
+    const stories = groupBy(honest, ({ says }) => says ?? "");
+    return [...stories].map(([says, heard]) => ({ says, to: heard.map(({ to }) => to).sort((a, b) => a - b) }));
+  }
+
+  /** What the liar told other replicas about the sequence number in focus. */
+  storiesOf(liar: number, t: number) {
+    const isLie = ({ from, to, says, lying, phase }: Message) =>
+      from === liar && lying && to >= 0 && says !== null && phase !== "proof";
+    return this.storiesIn(this.about(this.focusAt(t), t).filter(isLie), t);
   }
 
   /** The answers from `liar` that differ from what another replica told the same client. */
-  falseAnswersOf(liar: number, t: number): readonly { readonly client: number; readonly says: string | null }[] {
-    const asked = this.requests.findLast(({ at }) => at <= t)?.at ?? 0;
+  falseAnswersOf(liar: number, t: number): readonly Message[] {
+    const asked = this.askedAt(t);
     const answers = this.messages.filter((each) => each.phase === "reply" && each.sent <= t && each.sent > asked);
-    return answers
-      .filter(
-        ({ from, to, says }) =>
-          from === liar && answers.some((other) => other.from !== liar && other.to === to && other.says !== says),
-      )
-      .map(({ to, says }) => ({ client: -1 - to, says }));
-  }
-
-  /** The messages that `replica` has received about the sequence number that the cards show. In a run without phases, all that it has received. */
-  heardBy(replica: number, t: number): readonly Message[] {
-    return (this.hasPhases ? this.about(this.focusAt(t), t) : this.messages).filter(
-      ({ to, arrives, lost }) => to === replica && arrives <= t && !lost,
+    const others = answers.filter(({ from }) => from !== liar);
+    return answers.filter(
+      ({ from, to, says }) => from === liar && others.some((other) => other.to === to && other.says !== says),
     );
   }
 
-  /** Returns the number that the page shows instead of the sequence number. */
-  numberOf(seq: number): number {
-    return seq - [...this.unnumbered].filter((other) => other < seq).length;
+  /** What `replica` has received about the sequence number in focus. Without phases, all that it has received. */
+  heardBy(replica: number, t: number): readonly Message[] {
+    const messages = this.hasPhases ? this.about(this.focusAt(t), t) : this.messages;
+    return messages.filter(({ to, arrives, lost }) => to === replica && arrives <= t && !lost);
   }
 
-  everLied(t: number): boolean {
-    return this.marks.some(({ kind, at }) => kind === "lies" && at <= t);
+  /** The number that the page shows for `seq`. */
+  numberOf(seq: number): number {
+    return seq - [...this.unnumbered].filter((other) => other < seq).length;
   }
 
   isCaught(liar: number, t: number): boolean {
@@ -297,7 +302,7 @@ export class Run {
   }
 
   partitionAt(t: number): readonly (readonly number[])[] | null {
-    return this.partitions.findLast(({ at }) => at <= t)?.groups ?? null;
+    return latest(this.partitions, t)?.groups ?? null;
   }
 
   disagreementAt(t: number) {

@@ -18,10 +18,10 @@ import { clientAt, factsOf, type Message, PHASES, type ReplicaState, Run } from 
 /** A message takes at least this long, so that people can watch it move. */
 const HOP_MS = 100;
 
-/** After the last message, a run continues for this long, so that the reader sees the effect of that message. */
+/** A run continues this long after its last message, so that the reader sees the effect. */
 export const LINGER_MS = 40;
 
-/** If the cluster makes no progress for this long, it is stuck. By then, clients have asked again, and replicas have voted twice. */
+/** After this long without progress, clients have asked again and replicas have voted twice. */
 const STUCK_MS = 8_000;
 
 /** Liars can keep a cluster busy forever, so the page shows at most this much at once. */
@@ -42,7 +42,7 @@ function planOf(setup: Setup) {
   };
 }
 
-/** True if a client accepted an answer that contradicts other answers, or that differs from what the correct replicas executed. */
+/** True if a client accepted a wrong answer. */
 export function isMisleading({ checker }: Violation): boolean {
   return checker === "linearizability" || checker === "answered";
 }
@@ -57,10 +57,10 @@ export class Simulation {
   readonly run: Run;
   readonly cluster: SimulatedCluster;
   readonly #protocol: Protocol;
-  /** The receivers of messages, by time of arrival. An arrival can change the receiver's state. */
+  /** Receivers by time of arrival. An arrival can change the receiver's state. */
   readonly #arrivals = new Map<number, number>();
   readonly #changed = new Set<number>();
-  /** The messages that have been drawn, by sender, receiver and topic. The value is true if at least one copy of the message arrives. */
+  /** By sender, receiver and topic: whether a drawn copy of the message arrives. */
   readonly #drawn = new Map<string, boolean>();
   readonly #decided = new Map<number, number>();
   readonly #lies = new Map<number, string | null>();
@@ -98,7 +98,6 @@ export class Simulation {
     this.cluster.runTo(time);
   }
 
-  /** @throws RangeError if the order names a lie that doesn't exist in this protocol */
   obey(at: number, order: Order): void {
     while (this.cluster.nextDue < at) this.step();
     this.cluster.at(at, [order]);
@@ -109,7 +108,7 @@ export class Simulation {
     this.#look();
   }
 
-  /** Continues until nothing more will happen, or the cluster is stuck. Returns the time at which the reader has seen everything. */
+  /** Runs until nothing more will happen, or the cluster is stuck. Returns the end of the playback. */
   playOut(): number {
     const { run, cluster } = this;
     const begun = cluster.now;
@@ -136,13 +135,13 @@ export class Simulation {
     return `${answered} ${run.executions.length} ${states.map(({ leader, election }) => (election === null ? leader : null))}`;
   }
 
-  /** True if the harm is done: correct replicas have executed different operations, and no client waits any more. */
+  /** True if correct replicas disagree, and no client waits any more. */
   #hasBrokenSince(begun: number): boolean {
     const { disagreement, requests } = this.run;
     return disagreement !== null && disagreement.at >= begun && requests.every(({ answer }) => answer !== null);
   }
 
-  /** True if every request is answered and all correct replicas that can reach a quorum have executed the same operations. */
+  /** True if every request is answered, and the replicas of each quorum have executed the same operations. */
   get #isSettled(): boolean {
     const { run } = this;
     const { now } = this.cluster;
@@ -153,21 +152,18 @@ export class Simulation {
       // Replicas that wait for a leader will soon elect another one.
       const isLed = group.every((id) => {
         const { leader, lie } = run.stateAt(id, now);
-        return (
-          lie !== null ||
-          run.patienceAt(id, now) === null ||
-          (leader !== null && run.stateAt(leader, now).up && group.includes(leader))
-        );
+        const hasLeader = leader !== null && run.stateAt(leader, now).up && group.includes(leader);
+        return lie !== null || run.patienceAt(id, now) === null || hasLeader;
       });
       return isLed && up.every(({ election, lastExecuted }) => election === null && lastExecuted === up[0]?.lastExecuted);
     });
   }
 
-  /** Continues until `end`, and finds the first answer that misled a client. Returns `end`. */
+  /** Runs until `end`, and finds the first answer that misled a client. Returns `end`. */
   #judge(end: number): number {
     const { run, cluster } = this;
     this.runTo(end);
-    if (!run.everLied(end)) return end;
+    if (!run.marks.some(({ kind }) => kind === "lies")) return end;
     const { violations } = cluster.judge();
     for (const violation of violations) this.#accuse(violation);
     const misleading = violations.filter(isMisleading);
@@ -220,7 +216,7 @@ export class Simulation {
     const status = this.cluster.status(replica);
     if (status === null) return { ...before, at, up: false };
     const { primary, viewChange, lastExecuted, slots } = status;
-    // Show the latest slot that is not empty. In HotStuff, empty blocks follow each block with requests.
+    // In HotStuff, empty blocks follow each block with requests. Skip them.
     const slot = slots.findLast(({ prePrepared, requests }) => !prePrepared || requests > 0) ?? before.slot;
     const lie = this.#lies.get(replica) ?? null;
     return { at, up: true, leader: primary, election: viewChange?.votes ?? null, lastExecuted, lie, slot };
@@ -247,7 +243,7 @@ export class Simulation {
       sent,
       arrives: lost ? sent + HOP_MS : fate,
       lost,
-      lying: from.role === "replica" && this.run.stateAt(from.id, sent).lie !== null,
+      lying: from.role === "replica" && !this.run.isHonest(from.id, sent),
       read: () => signedText(signed),
     });
   }
@@ -273,7 +269,7 @@ export class Simulation {
     if (signed.signer.role !== "replica" || signed.signer.id !== from.id)
       return said.phase === "propose" ? { ...said, phase: "proof" } : null;
     if (said.phase !== "commit" || said.says !== null || said.seq === null) return said;
-    // Leaders repeatedly send the latest decided sequence number. Draw such a message only if its number is new to the receiver.
+    // Leaders repeat the latest decided sequence number, so draw only new numbers.
     if (said.seq <= (this.#decided.get(to.id) ?? 0)) return null;
     this.#decided.set(to.id, said.seq);
     return said;
@@ -297,9 +293,9 @@ export class Simulation {
     const reply = message as unknown as { client: number; timestamp: number; results: readonly { value: string | null }[] };
     const value = reply.results.map((each) => each.value ?? "nothing").join(", ");
     const request = `request ${reply.client} ${reply.timestamp}`;
-    // Don't draw replies to requests from before the story began. Replicas send such replies again after a restart.
+    // After a restart, replicas answer requests from before the story again.
     if (!this.run.requests.some(({ says }) => says === request)) return null;
-    // A "yes" or "ok" has the request's colour. For any other answer, `Contents` chooses the colour.
+    // A "yes" or "ok" has the request's colour.
     const says = value === "yes" || value === "ok" ? request : `answer ${value}`;
     this.run.contents.call(says, value);
     return { phase: "reply", seq: null, says, topic: `${says} ${request}` };
@@ -314,40 +310,27 @@ export class Simulation {
     const { run } = this;
     const { at } = event;
     if ("replica" in event) this.#changed.add(event.replica);
-    switch (event.kind) {
-      case "crashed":
-        run.marks.push({ at, replica: event.replica, kind: "crashed" });
-        return;
-      case "started":
-        if (at > START) run.marks.push({ at, replica: event.replica, kind: "started" });
-        return;
-      case "behaves":
-        this.#lies.set(event.replica, event.behaviour);
-        run.marks.push({ at, replica: event.replica, kind: event.behaviour === null ? "honest" : "lies" });
-        return;
-      case "evidence":
-        if (!run.caught.has(event.accused) && !this.#lies.get(event.replica)) run.caught.set(event.accused, at);
-        return;
-      case "executed": {
-        const operations = event.requests.flatMap((request) => request.operations);
-        const results = event.requests.flatMap((request) => request.results);
-        this.#define(event.digest, operations, at);
-        run.execute({ ...event, operations, results });
-        if (at < START) run.unnumbered.add(event.seq);
-        return;
-      }
-      case "invoked": {
-        if (at < START) return;
-        const says = `request ${event.client} ${event.timestamp}`;
-        run.contents.define(says, event.operations);
-        run.requests.push({ client: event.client, at, operation: event.operations.join("; "), says, answer: null });
-        return;
-      }
-      case "answered": {
-        const request = run.requests.findLast(({ says }) => says === `request ${event.client} ${event.timestamp}`);
-        const { ok = true, value = null } = event.results[0] ?? {};
-        if (request !== undefined) request.answer = { at, ok, value };
-      }
+    if (event.kind === "crashed" || (event.kind === "started" && at > START)) {
+      run.marks.push({ at, replica: event.replica, kind: event.kind });
+    } else if (event.kind === "behaves") {
+      this.#lies.set(event.replica, event.behaviour);
+      run.marks.push({ at, replica: event.replica, kind: event.behaviour === null ? "honest" : "lies" });
+    } else if (event.kind === "evidence") {
+      if (!run.caught.has(event.accused) && !this.#lies.get(event.replica)) run.caught.set(event.accused, at);
+    } else if (event.kind === "executed") {
+      const operations = event.requests.flatMap((request) => request.operations);
+      const results = event.requests.flatMap((request) => request.results);
+      this.#define(event.digest, operations, at);
+      run.execute({ ...event, operations, results });
+      if (at < START) run.unnumbered.add(event.seq);
+    } else if (event.kind === "invoked" && at >= START) {
+      const says = `request ${event.client} ${event.timestamp}`;
+      run.contents.define(says, event.operations);
+      run.requests.push({ client: event.client, at, operation: event.operations.join("; "), says, answer: null });
+    } else if (event.kind === "answered") {
+      const request = run.requests.findLast(({ says }) => says === `request ${event.client} ${event.timestamp}`);
+      const { ok = true, value = null } = event.results[0] ?? {};
+      if (request !== undefined) request.answer = { at, ok, value };
     }
   }
 }

@@ -1,10 +1,9 @@
 import { groupBy } from "@bft/core";
-import { type Burst, BY_IMPORTANCE, clientAt, type Message, type Phase, type Run } from "../run/run.js";
+import { answerAt, type Burst, BY_IMPORTANCE, clientAt, type Message, type Phase, type Run } from "../run/run.js";
 import { askingText, capital, nameOr, peopleIn, replicas } from "./names.js";
 import { harmAt, outcomeAt, whyNoAnswer } from "./outcome.js";
 
 interface Caption {
-  /** The phase of the messages that the text is about. Null if it is about none. */
   readonly phase: Phase | null;
   readonly text: string;
   readonly isBad: boolean;
@@ -12,7 +11,7 @@ interface Caption {
 
 const TOGETHER_MS = 40;
 
-/** One caption names all votes for a new leader that are sent within this time. Otherwise, some captions would appear for only a moment. */
+/** One caption names all votes for a new leader within this time, so that no caption appears for only a moment. */
 const SOON_MS = 12;
 /** Votes for a proposal follow within this time. */
 const SOON_AFTER_MS = 400;
@@ -23,7 +22,7 @@ const STEPS: readonly Phase[] = ["propose", "prepare", "commit", "proof"];
 /** A request sent this long after the first attempt counts as a retry. */
 const REPEATED_AFTER_MS = 300;
 
-/** One or two sentences about what happens at time `t`. `isAtRest` means that nothing more will happen. */
+/** `isAtRest` means that nothing more will happen. */
 export function captionAt(run: Run, t: number, isAtRest: boolean): Caption {
   const harm = harmAt(run, t);
   const burst = isAtRest ? null : burstAt(run, t);
@@ -33,26 +32,24 @@ export function captionAt(run: Run, t: number, isAtRest: boolean): Caption {
   return { phase: null, text: isWaiting ? whyNoAnswer(run, t) : outcomeAt(run, t), isBad: false };
 }
 
+/** The times at which the caption can change. */
 export function turningPoints(run: Run): readonly number[] {
   const answers = run.requests.flatMap(({ answer }) => answer?.at ?? []);
   const harm = [run.misledAt, run.disagreement?.at ?? Number.POSITIVE_INFINITY];
   const moments = run.bursts.flatMap(({ at, messages }) => [at, Math.max(...messages.map(({ arrives }) => arrives))]);
-  return [...answers, ...harm, ...moments].sort((a, b) => a - b);
+  return [...answers, ...harm, ...moments];
 }
 
-/**
- * Returns the latest burst with messages in transit. If several bursts begin together, only the most important one counts. Otherwise,
- * some captions would appear for only a moment.
- */
+/** Returns the latest burst with messages in transit. Of bursts that begin together, only the most important counts. */
 function burstAt(run: Run, t: number): Burst | null {
   const groups: Burst[][] = [];
-  for (const burst of [...run.bursts].sort((a, b) => a.at - b.at)) {
+  for (const burst of run.bursts.toSorted((a, b) => a.at - b.at)) {
     const group = groups.at(-1);
     if (group?.[0] !== undefined && burst.at - group[0].at < TOGETHER_MS) group.push(burst);
     else groups.push([burst]);
   }
   const isFlying = ({ messages }: Burst) => messages.some(({ arrives }) => arrives > t);
-  const isSent = ({ messages }: Burst) => (messages[0]?.sent ?? t) <= t;
+  const isSent = ({ messages }: Burst) => messages[0].sent <= t;
   const flying = groups.filter((group) => group.some(isFlying));
   const main = flying.map((group) => mostImportant(run, group)).findLast((burst) => burst !== null && burst.at <= t);
   const others = flying.flat().filter((burst) => isFlying(burst) && isSent(burst));
@@ -64,14 +61,14 @@ function mostImportant(run: Run, bursts: readonly Burst[]): Burst | null {
   const arriving = bursts.filter(({ messages }) => messages.some((message) => run.reaches(message)));
   const some = arriving.length > 0 ? arriving : bursts;
   const rankOf = ({ phase }: Burst) => BY_IMPORTANCE.indexOf(phase);
-  return [...some].sort((a, b) => rankOf(a) - rankOf(b) || a.at - b.at)[0] ?? null;
+  return some.toSorted((a, b) => rankOf(a) - rankOf(b) || a.at - b.at)[0] ?? null;
 }
 
 function burstText(run: Run, t: number, burst: Burst): string {
   const { facts } = run;
   const { primary } = facts.words;
   const { phase, messages } = burst;
-  const first = messages[0] as Message;
+  const [first] = messages;
   const twice = votesTwice(run, burst);
   if (twice !== null) return twice;
   if (isRepetition(run, burst)) return `The same steps follow for number ${run.numberOf(first.seq ?? 0)}.`;
@@ -81,7 +78,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
     case "propose":
       return proposalText(run, burst);
     case "prepare": {
-      const isTorn = storiesAbout(run, burst).size > 1;
+      const isTorn = storiesAbout(run, burst).length > 1;
       // In HotStuff, only the next leader counts the votes.
       if (facts.toleratesLies && !isTorn && facts.words.phases.length === 2 && new Set(messages.map(({ to }) => to)).size === 1)
         return `The replicas send their votes only to replica ${first.to}, the next ${primary}. It needs ${facts.quorum} of them.`;
@@ -98,11 +95,11 @@ function burstText(run: Run, t: number, burst: Burst): string {
     case "reply":
       return replyText(run, burst);
     case "elect": {
-      const voters = new Set(messages.flatMap(({ from, sent }) => (sent <= t + SOON_MS ? [from] : [])));
-      const [s, their] = voters.size === 1 ? ["s", "its"] : ["", "their"];
+      const votes = messages.filter(({ sent }) => sent <= t + SOON_MS);
       // A liar can call for a vote at any time.
-      if (messages.some(({ lying }) => lying)) return `${capital(replicas([...voters]))} call${s} for a new ${primary}.`;
-      return `${capital(replicas([...voters]))} give${s} up on ${their} ${primary}, and vote${s} for a new one.`;
+      if (messages.some(({ lying }) => lying)) return `${sendersDo(votes, "call")} for a new ${primary}.`;
+      const [s, their] = new Set(votes.map(({ from }) => from)).size === 1 ? ["s", "its"] : ["", "their"];
+      return `${sendersDo(votes, "give")} up on ${their} ${primary}, and vote${s} for a new one.`;
     }
     case "vote":
       return `Replica ${first.from} votes for replica ${first.to}.`;
@@ -116,48 +113,46 @@ function burstText(run: Run, t: number, burst: Burst): string {
       return wordText(burst);
     case "proof": {
       const signer = /^replica (\d+)$/.exec(first.read().signer)?.[1];
-      const isTorn = storiesAbout(run, burst, Number(signer)).size > 1;
-      return isTorn
+      return storiesAbout(run, burst, Number(signer)).length > 1
         ? `The replicas show each other what replica ${signer} signed: two different stories.`
         : `The replicas show each other what their ${primary} signed.`;
     }
   }
 }
 
-/** Describes liars that vote for different things, depending on the receiver. Null if there are none. */
+/** Returns text such as `Replica 0 votes` or `Replicas 0 and 1 vote`. */
+function sendersDo(messages: readonly Message[], verb: string): string {
+  const senders = [...new Set(messages.map(({ from }) => from))];
+  return `${capital(replicas(senders))} ${verb}${senders.length === 1 ? "s" : ""}`;
+}
+
 function votesTwice(run: Run, { phase, messages }: Burst): string | null {
-  const votes = messages.filter(({ lying, says, to, sent }) => lying && says !== null && run.stateAt(to, sent).lie === null);
+  const votes = messages.filter(({ lying, says, to, sent }) => lying && says !== null && run.isHonest(to, sent));
   const stories = [...groupBy(votes, ({ says }) => says)];
   if ((phase !== "prepare" && phase !== "commit") || stories.length < 2) return null;
-  const liars = [...new Set(votes.map(({ from }) => from))];
-  const told = stories.map(
-    ([says, some]) => `for “${nameOr(run, says, "nothing")}” at ${replicas([...new Set(some.map(({ to }) => to))])}`,
-  );
-  return `${capital(replicas(liars))} vote${liars.length === 1 ? "s" : ""} twice: ${told.join(", and ")}.`;
+  const told = stories.map(([says, some]) => `for “${nameOr(run, says)}” at ${replicas([...new Set(some.map(({ to }) => to))])}`);
+  return `${sendersDo(votes, "vote")} twice: ${told.join(", and ")}.`;
 }
 
 /** We don't know what these messages mean, so only quote them. */
 function wordText({ messages }: Burst): string {
-  const senders = [...new Set(messages.map(({ from }) => from))];
-  const { kind, fields } = (messages[0] as Message).read();
+  const { kind, fields } = messages[0].read();
   const isOne = new Set(messages.map((message) => message.read().fields["about"])).size === 1;
   const about = isOne && typeof fields["about"] === "string" ? ` ${fields["about"]}` : "";
-  return `${capital(replicas(senders))} send${senders.length === 1 ? "s" : ""}: ${kind}${about}.`;
+  return `${sendersDo(messages, "send")}: ${kind}${about}.`;
 }
 
-/** True if the replicas have just gone through the same phase for an earlier number, without a new request in between. */
+/** True if an earlier number has gone through the same phases since the latest request. */
 function isRepetition(run: Run, { phase, seq, at, messages }: Burst): boolean {
   const isStep = STEPS.includes(phase) && messages.some(({ lying }) => !lying);
   if (run.isRecorded || !isStep || seq === null || run.unnumbered.has(seq)) return false;
-  const asked = run.requests.findLast((request) => request.at <= at)?.at ?? 0;
-  return run.bursts.some(
-    (other) =>
-      other.phase === "propose" && other.at >= asked && other.seq !== null && other.seq < seq && !run.unnumbered.has(other.seq),
-  );
+  const asked = run.askedAt(at);
+  const isEarlier = (other: number | null) => other !== null && other < seq && !run.unnumbered.has(other);
+  return run.bursts.some((other) => other.phase === "propose" && other.at >= asked && isEarlier(other.seq));
 }
 
 function requestText(run: Run, { messages }: Burst): string {
-  const { from, to, sent } = messages[0] as Message;
+  const [{ from, to, sent }] = messages;
   if (from >= 0) {
     const clocks = run.replicas.some((id) => run.patienceAt(id, sent + 1) !== null) ? ", and their clocks run" : "";
     return `The replicas pass the request on to replica ${to}, their ${run.facts.words.primary}${clocks}.`;
@@ -172,23 +167,17 @@ function requestText(run: Run, { messages }: Burst): string {
   return `${people === "" ? "The client" : people} cannot reach ${replicas(down)}, and ask${asking.length === 1 ? "s" : ""} all others.`;
 }
 
-/** Groups the correct replicas by the first proposal that they got for the burst's sequence number, from `liar` or else the latest leader. */
-function storiesAbout(run: Run, { seq, messages }: Burst, liar?: number): ReadonlyMap<string | null, readonly number[]> {
-  const { sent } = messages[0] as Message;
+/** What `liar`, or else the latest leader, proposed for the burst's sequence number. */
+function storiesAbout(run: Run, { seq, messages: [{ sent }] }: Burst, liar?: number) {
   const isRecent = (each: Message) => each.sent <= sent + TOGETHER_MS && each.sent > sent - SOON_AFTER_MS;
   const told = run.messages.filter((each) => each.phase === "propose" && each.seq === seq && isRecent(each));
   const leader = liar ?? told.at(-1)?.from;
-  const heard = groupBy(
-    told.filter(({ from }) => from === leader),
-    ({ to }) => to,
-  );
-  const first = [...heard].filter(([to]) => run.stateAt(to, sent).lie === null);
-  const stories = groupBy(first, ([, [message]]) => message?.says ?? null);
-  return new Map([...stories].map(([says, some]) => [says, some.map(([to]) => to)]));
+  const proposals = told.filter(({ from }) => from === leader);
+  return run.storiesIn(proposals, sent);
 }
 
 function proposalText(run: Run, burst: Burst): string {
-  const first = burst.messages[0] as Message;
+  const [first] = burst.messages;
   const { primary } = run.facts.words;
   if (nameOr(run, first.says, "") === "" && run.isEmpty(first.seq))
     return run.facts.toleratesLies
@@ -196,21 +185,20 @@ function proposalText(run: Run, burst: Burst): string {
       : `Replica ${first.from}, the ${primary}, begins with an empty entry.`;
   const number = first.seq === null ? 0 : run.numberOf(first.seq);
   const stories = storiesAbout(run, burst);
-  if (stories.size > 1) {
-    const told = [...stories].map(([says, to]) => `${replicas(to)} “${nameOr(run, says, "nothing")}”`);
+  if (stories.length > 1) {
+    const told = stories.map(({ says, to }) => `${replicas(to)} “${nameOr(run, says)}”`);
     return `For number ${number}, replica ${first.from} tells ${told.join(", but ")}.`;
   }
-  return `Replica ${first.from}, the ${primary}, says: number ${number} is “${nameOr(run, first.says, "nothing")}”.`;
+  return `Replica ${first.from}, the ${primary}, says: number ${number} is “${nameOr(run, first.says)}”.`;
 }
 
 function replyText(run: Run, { messages }: Burst): string {
   const { answers, words } = run.facts;
-  const from = [...new Set(messages.map((message) => message.from))];
   const isLate = messages.every(({ to, sent }) => {
     const request = run.requests.findLast(({ client, at }) => clientAt(client) === to && at <= sent);
-    return request?.answer != null && request.answer.at <= sent;
+    return request !== undefined && answerAt(request, sent) !== null;
   });
-  if (isLate) return `${capital(replicas(from))} answer${from.length === 1 ? "s" : ""}, too. Nobody waits for that any more.`;
+  if (isLate) return `${sendersDo(messages, "answer")}, too. Nobody waits for that any more.`;
   if (answers < 2) return `The ${words.primary} answers, and the client believes it.`;
   const liar = messages.find(
     ({ lying, to, says }) => lying && messages.some((each) => each.to === to && !each.lying && each.says !== says),

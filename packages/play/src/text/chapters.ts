@@ -1,28 +1,25 @@
 import type { Order } from "@bft/sim/interactive";
-import type { Facts, Run } from "../run/run.js";
+import { answerAt, type Facts, type Run } from "../run/run.js";
 import { bookingFor } from "./names.js";
 
-/** Whether something is true of the run at a time. In some chapters, there is a second cluster beside the first. */
+/** `beside` is the second cluster, in chapters that have one. */
 type Fact = (run: Run, t: number, beside: Run) => boolean;
 
-/** What the reader expects to happen. */
 export interface Guess {
   readonly text: string;
   readonly isRight: Fact;
 }
 
 export interface Step {
-  /** What the reader's click does. */
   readonly label: string;
   readonly orders: readonly Order[];
-  /** Repeats all earlier orders in a new cluster, which is built to survive this many faults. */
+  /** Repeats all earlier orders in a new cluster that survives this many faults. */
   readonly faults?: number;
-  /** Time between two consecutive `orders`. Without this pause, the second request could arrive first. */
+  /** The time between two `orders`, so that the second request can't arrive first. */
   readonly pauseMs?: number;
-  /** The reader answers this question with the click that begins the step. */
   readonly question?: string;
   readonly guesses?: readonly Guess[];
-  /** What happened, and why. Small screens show one of these sentences at a time. */
+  /** What happened, and why. */
   readonly why?: readonly string[];
   /** True if the step ended as `why` says. */
   readonly happened?: Fact;
@@ -46,8 +43,8 @@ const bookBoth = { label: "Alice and Bob both book it", orders: [book(0, "Alice"
 const equivocate = { label: "Make replica 0 lie", orders: [lie([0], "equivocate")] };
 
 function answerTo(run: Run, t: number, operation: string): string | null {
-  const answer = run.requests.findLast((request) => request.operation === operation)?.answer ?? null;
-  return answer === null || answer.at > t ? null : answer.value;
+  const request = run.requests.findLast((each) => each.operation === operation);
+  return request === undefined ? null : (answerAt(request, t)?.value ?? null);
 }
 
 const isBooked = (run: Run, t: number, name: string) => answerTo(run, t, bookingFor(name)) === "yes";
@@ -55,14 +52,11 @@ const disagrees = (run: Run, t: number) => run.disagreementAt(t) !== null;
 
 /** The names that correct replicas have next to the first booking. */
 function ownersAt(run: Run, t: number): ReadonlySet<string> {
-  const first = run.executions.filter(
-    ({ at, seq, replica }) =>
-      at <= t && run.numberOf(seq) === 1 && !run.unnumbered.has(seq) && run.stateAt(replica, t).lie === null,
-  );
-  return new Set(first.map(({ says }) => run.contents.nameOf(says)));
+  const first = run.executions.filter(({ seq }) => run.numberOf(seq) === 1 && !run.unnumbered.has(seq));
+  const correct = first.filter(({ at, replica }) => at <= t && run.isHonest(replica, t));
+  return new Set(correct.map(({ says }) => run.contents.nameOf(says)));
 }
 
-/** Returns two guesses: `yes` is right if `isTrue` holds, and `no` is right otherwise. */
 const either = (isTrue: Fact, yes = "Yes", no = "No"): readonly Guess[] => [
   { text: yes, isRight: isTrue },
   { text: no, isRight: (...at) => !isTrue(...at) },
@@ -250,7 +244,6 @@ export const CHAPTERS: readonly Chapter[] = [
   },
 ];
 
-/** The story if the reader has left the chapters. */
 export function freePlay({ title, replicas, faults, quorum, toleratesLies }: Facts): Pick<Chapter, "title" | "ask"> {
   const lies = faults === 1 ? "replica that crashes or lies" : "replicas that crash or lie";
   const crashes = faults === 1 ? "crash, but no lies" : "crashes, but no lies";

@@ -9,15 +9,15 @@ export function capital(text: string): string {
 }
 
 export function replicas(ids: readonly number[]): string {
-  return `replica${ids.length === 1 ? "" : "s"} ${listed([...ids].sort((a, b) => a - b))}`;
+  return `replica${ids.length === 1 ? "" : "s"} ${listed(ids.toSorted((a, b) => a - b))}`;
 }
 
-/** Returns the name of what a message says, or `empty` if it says nothing. */
-export function nameOr({ contents }: Run, says: string | null, empty: string): string {
+/** Returns the name of what a message says, or `empty`. */
+export function nameOr({ contents }: Run, says: string | null, empty = "nothing"): string {
   return (says === null ? "" : contents.nameOf(says)) || empty;
 }
 
-/** The booking succeeds only if the seat is free, so the first request wins. The name is capitalised, so it is never the value "free". */
+/** The name is capitalised, so it is never the value "free". */
 export function bookingFor(name: string): string {
   return `cas seat free ${capital(name)}`;
 }
@@ -26,26 +26,24 @@ export function passengerOf(operation: string): string | null {
   return /^cas seat free ([^ ]+)$/.exec(operation)?.[1] ?? null;
 }
 
-/** Returns the names in bookings, such as `Alice and Bob`. */
-export function peopleIn(requests: readonly Pick<Request, "operation">[]): string {
+/** Returns text such as `Alice and Bob`. */
+export function peopleIn(requests: readonly Request[]): string {
   return listed(requests.flatMap(({ operation }) => passengerOf(operation) ?? []));
 }
 
-export function answerText(operation: string, answer: NonNullable<Request["answer"]>): string {
+export function answerText(operation: string, answer: Readonly<{ ok: boolean; value: string | null }>): string {
   if (!answer.ok) return `refused: ${answer.value ?? ""}`;
   if (passengerOf(operation) === null) return answer.value ?? "nothing";
   return answer.value === "yes" ? "booked" : "seat taken";
 }
 
-/** Returns what a reply says, where `says` is a key of `Contents`. */
+/** `says` is a key of `Contents`. */
 export function replyText(operation: string, says: string | null): string {
-  const isPlain = says?.startsWith("answer ") === true;
-  const value = isPlain ? (says?.slice("answer ".length) ?? "") : passengerOf(operation) === null ? "ok" : "yes";
-  return answerText(operation, { at: 0, ok: true, value });
+  const success = passengerOf(operation) === null ? "ok" : "yes";
+  return answerText(operation, { ok: true, value: says?.startsWith("answer ") ? says.slice("answer ".length) : success });
 }
 
-/** Returns text such as `Alice wants the seat`. */
-export function askingText(requests: readonly Pick<Request, "operation">[]): string {
+export function askingText(requests: readonly Request[]): string {
   const people = requests.flatMap(({ operation }) => passengerOf(operation) ?? []);
   const want = people.length === 1 ? "wants" : people.length === 2 ? "both want" : "all want";
   if (people.length === requests.length) return `${listed(people)} ${want} the seat`;
@@ -54,18 +52,8 @@ export function askingText(requests: readonly Pick<Request, "operation">[]): str
   return `A client asks for “${nameOf(first?.operation ?? "")}”`;
 }
 
-export function phaseNames({ facts: { words }, hasPhases }: Run): ReadonlyMap<Phase, string> {
-  if (!hasPhases)
-    return new Map([
-      ["request", "Request"],
-      ["word", "Message"],
-    ]);
-  const [propose = "Propose", first = "Vote", second] = words.phases.map(({ name }) => capital(name));
-  const end: [Phase, string][] = [
-    ["commit", second ?? "Decided"],
-    ["reply", "Reply"],
-  ];
-  // With only one round of votes, the leader answers the client first and then tells the other replicas.
-  if (second === undefined) end.reverse();
-  return new Map([["request", "Request"], ["propose", propose], ["prepare", first], ...end]);
+export function phaseNames({ facts: { words }, hasPhases }: Run): Partial<Record<Phase, string>> {
+  if (!hasPhases) return { request: "Request", word: "Message" };
+  const [propose = "Propose", prepare = "Vote", commit = "Decided"] = words.phases.map(({ name }) => capital(name));
+  return { request: "Request", propose, prepare, commit, reply: "Reply" };
 }

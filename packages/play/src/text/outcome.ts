@@ -1,16 +1,13 @@
 import { groupBy, listed } from "@bft/core";
-import type { Mark, Request, Run } from "../run/run.js";
+import { answerAt, latest, type Mark, type Request, type Run } from "../run/run.js";
 import { answerText, capital, NUMBERS, nameOr, passengerOf, peopleIn, replicas } from "./names.js";
 
-/** What went wrong since the reader's latest action, or null. */
 export function harmAt(run: Run, t: number): string | null {
   const done = Math.max(lastChange(run, t).at, ...run.requests.map(({ at }) => (at <= t ? at : 0)));
   const isQuiet = run.inTheAir(t).length === 0 && !run.isWaiting(t);
-  // Harm from before the latest action is shown only while the cluster is quiet. Until then, the page describes the new messages.
-  const seen = [run.misledAt, run.disagreement?.at ?? Number.POSITIVE_INFINITY].map((at) =>
-    at <= t && (at >= done || isQuiet) ? at : 0,
-  );
-  const [misledAt = 0, disagreedAt = 0] = seen;
+  // While messages move, they matter more than harm from before the reader's latest action.
+  const shown = (at = Number.POSITIVE_INFINITY) => (at <= t && (at >= done || isQuiet) ? at : 0);
+  const [misledAt, disagreedAt] = [shown(run.misledAt), shown(run.disagreement?.at)];
   if (misledAt === 0 && disagreedAt === 0) return null;
   return misledAt > disagreedAt ? misledText(run, t) : disagreementText(run);
 }
@@ -20,7 +17,7 @@ export function outcomeAt(run: Run, t: number): string {
   if (run.isRecorded && endsUndecided(run, t)) return whyNoAnswer(run, t);
   const changed = lastChange(run, t);
   const news = run.requests.filter(({ at, answer }) => at <= t && (at > changed.at || answer === null || answer.at > changed.at));
-  if (news.some(({ answer }) => answer === null || answer.at > t)) return whyNoAnswer(run, t);
+  if (news.some((request) => answerAt(request, t) === null)) return whyNoAnswer(run, t);
   if (news.length > 0) return `${resultText(news)}${despiteText(run, t)}`;
   if (changed.text !== "") return changed.text;
   if (run.isRecorded) return "Nothing is on its way at this moment.";
@@ -28,17 +25,16 @@ export function outcomeAt(run: Run, t: number): string {
   return `${NUMBERS[count] ?? count} replicas keep the same list of bookings. One seat is free.`;
 }
 
-/** True if the run ends with a proposal that no replica has executed. In a recording, that is the only sign of an unanswered request. */
+/** In a recording, a last proposal that no replica executes is the only sign of an unanswered request. */
 function endsUndecided(run: Run, t: number): boolean {
-  const latest = run.focusAt(t);
+  const focus = run.focusAt(t);
   const isOver = run.messages.every(({ arrives }) => arrives <= t);
-  return isOver && latest !== null && run.executions.every(({ seq }) => seq < latest);
+  return isOver && focus !== null && run.executions.every(({ seq }) => seq < focus);
 }
 
 /** The latest thing that the reader did to the cluster. */
 function lastChange(run: Run, t: number): { readonly at: number; readonly text: string } {
-  const mark = run.marks.findLast(({ at }) => at <= t);
-  const partition = run.partitions.findLast(({ at }) => at <= t);
+  const [mark, partition] = [latest(run.marks, t), latest(run.partitions, t)];
   if (partition !== undefined && partition.at >= (mark?.at ?? 0)) {
     const { groups } = partition;
     const [one = [], other = [], ...more] = groups ?? [];
@@ -48,9 +44,9 @@ function lastChange(run: Run, t: number): { readonly at: number; readonly text: 
   }
   if (mark === undefined) return { at: 0, text: "" };
   const together = run.marks.filter(({ at }) => at <= t && mark.at - at < 1);
-  // Keep only each replica's last mark, because a restart also produces the marks "crashed" and "honest".
-  const latest = together.filter((each) => each === together.findLast(({ replica }) => replica === each.replica));
-  const texts = [...groupBy(latest, ({ kind }) => kind)].map(([kind, some]) => {
+  // A restart also produces the marks "crashed" and "honest", so keep only each replica's last mark.
+  const last = together.filter((each) => each === together.findLast(({ replica }) => replica === each.replica));
+  const texts = [...groupBy(last, ({ kind }) => kind)].map(([kind, some]) => {
     const [one, many = one] = CHANGES[kind];
     return `${capital(replicas(some.map(({ replica }) => replica)))} ${some.length === 1 ? one : many}.`;
   });
@@ -65,7 +61,7 @@ const CHANGES: Readonly<Record<Mark["kind"], readonly [one: string, many?: strin
 };
 
 function resultText(requests: readonly Request[]): string {
-  const news = [...requests].sort((a, b) => (a.answer?.at ?? 0) - (b.answer?.at ?? 0));
+  const news = requests.toSorted((a, b) => (a.answer?.at ?? 0) - (b.answer?.at ?? 0));
   const last = news.at(-1) as Request;
   if (passengerOf(last.operation) === null)
     return last.answer === null ? "" : `The answer is “${answerText(last.operation, last.answer)}”.`;
@@ -82,28 +78,22 @@ function bothText(owners: readonly string[]): string {
   return `${listed(owners)} were ${owners.length === 2 ? "both" : "all"} told that the seat is theirs`;
 }
 
-/** The people who were told that the seat is theirs. Only bookings after the last other write, such as `set`, count. */
+/** The people who were told that the seat is theirs, after the last other write. */
 function ownersIn(requests: readonly Request[]): readonly string[] {
   const since = requests.findLastIndex(({ operation }) => passengerOf(operation) === null && !operation.startsWith("get ")) + 1;
-  const owners = requests
-    .slice(since)
-    .flatMap(({ operation, answer }) => (answer?.value === "yes" ? (passengerOf(operation) ?? []) : []));
-  return [...new Set(owners)];
+  const booked = requests.slice(since).filter(({ answer }) => answer?.value === "yes");
+  return [...new Set(booked.flatMap(({ operation }) => passengerOf(operation) ?? []))];
 }
 
-/** Says whether the replicas agree, in spite of the liars among them. */
 function despiteText(run: Run, t: number): string {
   if (run.misledAt <= t || run.disagreementAt(t) !== null) return "";
-  const lied = run.replicas.filter(
-    (id) => run.stateAt(id, t).lie !== null && (run.lied.get(id) ?? Number.POSITIVE_INFINITY) <= t,
-  );
-  // For a recording, don't claim "no harm", because the page doesn't know what clients were told before or after it.
+  const lied = run.replicas.filter((id) => !run.isHonest(id, t) && (run.lied.get(id) ?? Number.POSITIVE_INFINITY) <= t);
+  // A recording doesn't show what clients were told before or after it, so it can't claim "no harm".
   if (lied.length > 0) return ` ${capital(replicas(lied))} lied${run.isRecorded ? "" : ", but did no harm"}.`;
   const executed = new Set(run.replicas.map((id) => run.stateAt(id, t)).map(({ up, lastExecuted }) => (up ? lastExecuted : -1)));
   return executed.size === 1 ? " All replicas agree." : "";
 }
 
-/** What the first two honest replicas that disagree have executed, such as `“Alice” at replica 2, but “Bob” at replica 3`. */
 function disagreementText(run: Run): string | null {
   if (run.disagreement === null) return null;
   const said = saidIn(run, run.disagreement).map(({ id, name }) => `“${name}” at replica ${id}`);
@@ -111,16 +101,12 @@ function disagreementText(run: Run): string | null {
 }
 
 function saidIn(run: Run, { seq, replicas: ids }: NonNullable<Run["disagreement"]>) {
-  return [...ids]
-    .sort((a, b) => a - b)
-    .map((id) => {
-      const execution = run.executions.find((each) => each.replica === id && each.seq === seq);
-      return { id, name: nameOr(run, execution?.says ?? null, "nothing") };
-    });
+  const executed = (id: number) => run.executions.find((each) => each.replica === id && each.seq === seq);
+  return ids.toSorted((a, b) => a - b).map((id) => ({ id, name: nameOr(run, executed(id)?.says ?? null) }));
 }
 
 function misledText(run: Run, t: number): string {
-  const told = run.requests.filter(({ answer }) => answer !== null && answer.at <= t);
+  const told = run.requests.filter((request) => answerAt(request, t) !== null);
   const owners = ownersIn(told);
   const disagreement = run.disagreementAt(t);
   if (owners.length > 1) {
@@ -141,7 +127,7 @@ function misledText(run: Run, t: number): string {
 export function whyNoAnswer(run: Run, t: number): string {
   const { replicas: count, quorum, words } = run.facts;
   const up = run.replicas.filter((id) => run.stateAt(id, t).up);
-  const correct = up.filter((id) => run.stateAt(id, t).lie === null);
+  const correct = up.filter((id) => run.isHonest(id, t));
   const safer = "No answer is better than a wrong one.";
   if (up.length < quorum) return `${quorum} of ${count} replicas must agree, but only ${up.length} are running. ${safer}`;
   if (correct.length < quorum)
@@ -151,11 +137,10 @@ export function whyNoAnswer(run: Run, t: number): string {
   if (correct.some((id) => run.stateAt(id, t).election !== null))
     return `There are not enough votes for a new ${words.primary} yet.`;
   const waiting = correct.filter((id) => run.patienceAt(id, t) !== null);
-  const [open, answered] = [true, false].map((isOpen) =>
-    run.requests.filter(
-      ({ at, answer }) => at <= t && at > lastChange(run, t).at && (answer === null || answer.at > t) === isOpen,
-    ),
-  ) as [Request[], Request[]];
+  const changed = lastChange(run, t);
+  const asked = run.requests.filter(({ at }) => at <= t && at > changed.at);
+  const open = asked.filter((request) => answerAt(request, t) === null);
+  const answered = asked.filter((request) => !open.includes(request));
   const people = peopleIn(open);
   const who = people === "" ? "There is" : `${people} ${open.length === 1 ? "has" : "have"}`;
   const clocks = waiting.length === 0 ? "" : ` When its clock runs out, a replica gives up on its ${words.primary}.`;

@@ -1,15 +1,13 @@
 import { listed } from "@bft/core";
-import type { Colour } from "../run/contents.js";
-import type { Execution, Run } from "../run/run.js";
-import { passengerOf, replyText } from "../text/names.js";
-import { DrawnButton, Text, Tick, Unequal } from "./drawing.js";
+import { type Colour, grey } from "../run/contents.js";
+import { clientAt, type Run } from "../run/run.js";
+import { nameOr, passengerOf, replyText } from "../text/names.js";
+import { At, DrawnButton, type Moment, Text, Tick, Unequal } from "./drawing.js";
 import { contraryVotesIn, hasRoomForCount, type Layout, type Spot } from "./layout.js";
 
 type Ids = readonly number[];
 
-interface CardProps {
-  readonly run: Run;
-  readonly t: number;
+interface CardProps extends Moment {
   readonly id: number;
   readonly spot: Spot;
   readonly place: Layout;
@@ -19,7 +17,7 @@ interface CardProps {
 /** The vertical positions of the two rows below a card's title and log. */
 const ROWS = [62, 88] as const;
 
-/** What a replica has executed, and what it waits for. A click shows the signed messages that it has. */
+/** Shows what a replica has executed, and what it waits for. */
 export function Card(props: CardProps) {
   const { run, t, id, place, onOpen } = props;
   const { isDense } = place;
@@ -29,17 +27,16 @@ export function Card(props: CardProps) {
   const isBroken = disagreement?.replicas.includes(id) === true;
   const [fill, stroke] = isBroken ? ["var(--alarm-soft)", "var(--alarm)"] : ["var(--surface)", "var(--line)"];
   const note = noteOf(run, t, id);
-  const isLogged = ({ replica, at, seq }: Execution) => replica === id && at <= t && !run.unnumbered.has(seq);
-  const logged = run.executions.filter(isLogged);
+  const executions = run.executions.filter(({ replica, at }) => replica === id && at <= t);
+  const logged = executions.filter(({ seq }) => !run.unnumbered.has(seq));
   const places = isDense ? 1 : w < 210 ? 2 : 3;
-  // With room for only one entry, show the latest execution that had an effect. An entry about which replicas disagree is always shown.
+  // Always show an entry about which replicas disagree. With room for only one entry, prefer one that had an effect.
   const first =
     logged.find(({ seq }) => isBroken && seq === disagreement.seq) ?? (isDense ? logged.findLast(({ took }) => took) : undefined);
-  const log =
-    first === undefined
-      ? logged.slice(-places)
-      : [first, ...logged.filter((each) => each !== first).slice(1 - places || logged.length)];
-  const seen = run.executions.findLast(({ replica, at }) => replica === id && at <= t)?.seq ?? 0;
+  const others = logged.filter((each) => each !== first);
+  const log = first === undefined ? logged.slice(-places) : [first, ...others.slice(1 - places || logged.length)];
+  // A recording can begin long after the cluster started.
+  const hasEarlier = run.isRecorded || lastExecuted > (executions.at(-1)?.seq ?? 0);
   const heard = run.heardBy(id, t).length;
   const entryW = isDense ? 52 : Math.min(74, (w - 24) / places - 4);
   return (
@@ -61,16 +58,11 @@ export function Card(props: CardProps) {
         text={isDense && w < 150 ? "" : note.text}
       />
       {log.length === 0 && !isDense && (
-        <Text
-          x="12"
-          y="47"
-          class="muted"
-          text={run.isRecorded || lastExecuted > seen ? executedText(lastExecuted) : "No bookings yet"}
-        />
+        <Text x="12" y="47" class="muted" text={hasEarlier ? executedText(lastExecuted) : "No bookings yet"} />
       )}
       <g transform={isDense ? `translate(${w - entryW - 10} 7)` : "translate(11 32)"}>
         {log.map(({ seq, says, took }, index) => {
-          const name = run.contents.nameOf(says) || "nothing";
+          const name = nameOr(run, says);
           const text = isDense ? clipped(name, 6) : `${run.numberOf(seq)} ${clipped(name, 7)}`;
           const entryX = index * (entryW + 4);
           return (
@@ -92,7 +84,6 @@ function clipped(name: string, length: number): string {
   return name.length > length ? `${name.slice(0, length - 1)}…` : name;
 }
 
-/** The text for a card without log entries. `last` can still be above 0, because a recording can begin long after the cluster started. */
 function executedText(last: number): string {
   return last === 0 ? "Nothing executed yet" : `Executed everything up to ${last.toLocaleString("en-US")}`;
 }
@@ -106,26 +97,19 @@ function noteOf(run: Run, t: number, id: number): { readonly text: string; reado
   return { text: leader === id ? run.facts.words.primary : "", isBad: false };
 }
 
-/** A hollow chip stands for a request that was executed, but came too late to change anything. */
+/** A hollow chip is a request that came too late to change anything. */
 function chipAt(x: number, y: number, width: number, text: string, { fill, ink }: Colour, isHollow = false) {
-  const inside = isHollow ? "none" : fill;
+  const [inside, colour] = isHollow ? ["none", "var(--muted)"] : [fill, ink];
+  const decoration = isHollow && !text.endsWith("nothing") ? "line-through" : undefined;
   return (
-    <g transform={`translate(${x} ${y})`}>
+    <At x={x} y={y}>
       <rect x="0.75" y="0.75" width={width - 1.5} height="20.5" rx="5.5" fill={inside} stroke={fill} stroke-width="1.5" />
-      <Text
-        class="label"
-        font-size="12.5"
-        x={width / 2}
-        y="15.4"
-        fill={isHollow ? "var(--muted)" : ink}
-        text-decoration={isHollow && !text.endsWith("nothing") ? "line-through" : undefined}
-        text={text}
-      />
-    </g>
+      <Text class="label" font-size="12.5" x={width / 2} y="15.4" fill={colour} text-decoration={decoration} text={text} />
+    </At>
   );
 }
 
-/** Shows what a replica is waiting for. Each vote that the replica needs has its own place. */
+/** Each vote that the replica needs has its own place. */
 function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: CardProps) {
   const { facts, contents } = run;
   const { primary, phases } = facts.words;
@@ -133,24 +117,16 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
   if (!run.hasPhases) return null;
   const [first, second] = isDense ? [card.h > 60 ? 42 : 33, 0] : ROWS;
   if (election !== null) return row(first, isDense ? "" : "votes", election, null);
-  if (lie !== null && !isDense) {
-    const told = lies();
-    if (told.length > 0) return told.slice(0, isShort ? 1 : 2);
-  }
+  const told = lie === null || isDense ? [] : lies();
+  if (told.length > 0) return told.slice(0, isShort ? 1 : 2);
   const slot = run.slotAt(id, t);
   const digest = slot?.digest ?? null;
-  const isBeliever = !facts.toleratesLies && leader !== id;
-  if (isBeliever) {
+  if (!facts.toleratesLies && leader !== id) {
     if (isDense || slot === null || digest === null || slot.seq <= lastExecuted) return null;
     const words = `The ${primary} says`;
-    return (
-      <>
-        {text(first, words)}
-        {chip(first, digest, 18 + words.length * 6.6, `${run.numberOf(slot.seq)} `)}
-      </>
-    );
+    return [text(first, words), chip(first, digest, 18 + words.length * 6.6, `${run.numberOf(slot.seq)} `)];
   }
-  // This replica received too few votes, but it executed the request, because others sent proof of their decision.
+  // The replica executed the request with too few votes, because others sent proof of their decision.
   if (slot !== null && digest !== null && slot.seq <= lastExecuted && slot.commits.length < facts.quorum)
     return isDense ? null : text(first, card.w < 230 ? "Others proved it" : "The others proved their votes");
   const rounds = phases.flatMap(({ name, shows }) => (shows === "prePrepared" ? [] : [{ name, by: slot?.[shows] ?? [] }]));
@@ -162,25 +138,17 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
   // If only one round of votes fits, show the second as soon as it begins.
   return isDense || isShort ? (rows[rounds.findLastIndex(({ by }) => by.length > 0)] ?? rows[0]) : rows;
 
-  /** Contradictory things that a liar told other replicas, or else its false answers to clients. */
+  /** The liar's contradictory proposals, or else its false answers. */
   function lies() {
     const stories = run.storiesOf(id, t);
     const about = run.focusAt(t);
     const number = about === null ? "" : `${run.numberOf(about)} `;
+    const yOf = (index: number) => (index === 0 ? first : second);
     if (stories.length > 1)
-      return stories.map(({ says, to }, index) => {
-        const y = index === 0 ? first : second;
-        return (
-          <g>
-            {chip(y, says, 12, number)}
-            {text(y, `to ${listed(to)}`, 78)}
-          </g>
-        );
-      });
-    return run.falseAnswersOf(id, t).map(({ client, says }, index) => {
-      const operation = run.requests.findLast((request) => request.client === client && request.at <= t)?.operation ?? "";
-      const to = passengerOf(operation) ?? "the client";
-      return text(index === 0 ? first : second, `tells ${to}: ${replyText(operation, says)}`);
+      return stories.map(({ says, to }, index) => [chip(yOf(index), says, 12, number), text(yOf(index), `to ${listed(to)}`, 78)]);
+    return run.falseAnswersOf(id, t).map(({ to, says }, index) => {
+      const operation = run.requests.findLast(({ client, at }) => clientAt(client) === to && at <= t)?.operation ?? "";
+      return text(yOf(index), `tells ${passengerOf(operation) ?? "the client"}: ${replyText(operation, says)}`);
     });
   }
 
@@ -189,10 +157,10 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
   }
 
   function chip(y: number, says: string, x: number, number = "") {
-    return chipAt(x, y, 60, `${number}${clipped(contents.nameOf(says) || "nothing", 7)}`, contents.colourOf(says));
+    return chipAt(x, y, 60, `${number}${clipped(nameOr(run, says), 7)}`, contents.colourOf(says));
   }
 
-  /** Returns what replica `from` voted for, as far as this card's replica knows. A proposal counts as a vote. */
+  /** What `from` voted for, as far as this card's replica knows. A proposal counts as a vote. */
   function saidBy(from: number): string | null {
     const votes = run.about(slot?.seq ?? null, t).filter(({ phase }) => phase === "prepare" || phase === "propose");
     return votes.findLast((vote) => vote.from === from && (vote.to === id || from === id))?.says ?? null;
@@ -206,35 +174,37 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
     const start = name === "" ? 12 : Math.max(68, 20 + name.length * 7.1);
     const end = start + need * (size + gap) + 2;
     const place = (by: number | undefined, what: string | null, x: number) => (
-      <g transform={`translate(${x + size / 2} ${size / 2})`}>{socket(by, what, size, isRing)}</g>
+      <At x={x + size / 2} y={size / 2}>
+        {socket(by, what, size, isRing)}
+      </At>
     );
     return (
-      <g transform={`translate(0 ${y})`}>
+      <At x={0} y={y}>
         <Text x="12" y="15" class={isFull ? "" : "muted"} font-weight={isFull ? 640 : 420} text={name} />
         {Array.from({ length: need }, (_, index) => place(votes[index], says, start + index * (size + gap)))}
         {isFull && (
-          <g transform={`translate(${end + size / 2} ${size / 2})`}>
+          <At x={end + size / 2} y={size / 2}>
             <Tick r={isDense ? 8 : 12} colour="var(--ok)" />
-          </g>
+          </At>
         )}
         {!isFull && others.length > 0 && (
           <>
-            <g transform={`translate(${end + (isDense ? 4 : 6)} ${size / 2})`}>
+            <At x={end + (isDense ? 4 : 6)} y={size / 2}>
               <Unequal r={isDense ? 4 : 5.5} colour="var(--alarm)" />
-            </g>
+            </At>
             {others
               .slice(0, contraryVotesIn(card.w, end + 14, size + gap))
               .map((by, index) => place(by, saidBy(by), end + (isDense ? 11 : 14) + index * (size + gap)))}
           </>
         )}
-      </g>
+      </At>
     );
   }
 
-  /** A place for a vote. It is empty until the vote arrives. Then it shows the sender's number. */
+  /** A place for a vote, which shows the voter once the vote arrives. */
   function socket(by: number | undefined, says: string | null, size: number, isRing: boolean) {
     if (by === undefined) return <circle r={size / 2} fill="var(--socket)" />;
-    const { fill, ink } = says === null ? { fill: "var(--ink)", ink: "var(--surface)" } : contents.colourOf(says);
+    const { fill, ink } = says === null ? grey("ink") : contents.colourOf(says);
     const border = size * 0.14;
     return (
       <>

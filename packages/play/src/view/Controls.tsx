@@ -2,14 +2,12 @@ import { groupBy } from "@bft/core";
 import type { Order } from "@bft/sim/interactive";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
-import { clientAt, type Message, type Request, type Run } from "../run/run.js";
+import { answerAt, clientAt, type Message, type Request, type Run } from "../run/run.js";
 import { answerText, replyText } from "../text/names.js";
-import { Button, Chip } from "./drawing.js";
+import { Button, Chip, type Moment } from "./drawing.js";
 import type { Layout } from "./layout.js";
 
-interface ControlsProps {
-  readonly run: Run;
-  readonly t: number;
+interface ControlsProps extends Moment {
   readonly state: PageState;
 }
 
@@ -17,15 +15,13 @@ export function Controls({ state }: { readonly state: PageState }) {
   const { draft } = state.opened;
   const isOperation = state.bookingIn(draft) === null;
   const label = isOperation ? "Operation" : "Book the seat for";
+  const submit = (event: Event) => {
+    event.preventDefault();
+    state.submit();
+  };
   return (
     <div class="controls row">
-      <form
-        class="row panel"
-        onSubmit={(event) => {
-          event.preventDefault();
-          state.submit();
-        }}
-      >
+      <form class="row panel" onSubmit={submit}>
         <label for="draft" class="hint">
           {label}
         </label>
@@ -39,9 +35,7 @@ export function Controls({ state }: { readonly state: PageState }) {
           title="A name, or an operation such as: set x 1, get seat"
           onInput={(event) => state.open({ draft: event.currentTarget.value })}
         />
-        <button type="submit" class="primary">
-          {isOperation ? "Send" : "Book"}
-        </button>
+        <Button type="submit" class="primary" text={isOperation ? "Send" : "Book"} />
       </form>
       {state.isCut ? (
         <Button class="primary" onClick={() => state.order({ kind: "heal" })} text="Mend the network" />
@@ -72,22 +66,22 @@ export function Cutter({ run: { replicas }, state }: ControlsProps) {
 }
 
 /** What each client has been told, and by which replicas. */
-export function Tickets({ run, t }: Pick<ControlsProps, "run" | "t">) {
+export function Tickets({ run, t }: Moment) {
   const asked = run.requests.filter(({ at }) => at <= t);
   const latest = asked.filter((request) => request === asked.findLast(({ client }) => client === request.client)).slice(-2);
   const { answers: needed } = run.facts;
   return (
-    <ul class="tickets">
+    <ul class="tickets row">
       {latest.map((request) => {
         const [most = [], ...others] = answersTo(run, t, request);
-        const isAnswered = request.answer !== null && request.answer.at <= t;
-        const empty = isAnswered ? 0 : Math.max(0, needed - most.length);
+        const answer = answerAt(request, t);
+        const empty = answer === null ? Math.max(0, needed - most.length) : 0;
         const by = (some: readonly Message[]) =>
           some.slice(0, needed).map(({ from, says }) => <Chip run={run} says={says} text={from} />);
         return (
           <li class="row">
             <Chip run={run} says={request.says} text={run.contents.nameOf(request.says)} />
-            {request.answer !== null && isAnswered && <span>{answerText(request.operation, request.answer)}</span>}
+            {answer !== null && <span>{answerText(request.operation, answer)}</span>}
             <span class="row by" title={`The replicas that gave this answer. The client waits for ${needed}.`}>
               {most.length > 0 && <span class="muted">{most.length === 1 ? "says" : "say"}</span>}
               {by(most)}
@@ -108,26 +102,22 @@ export function Tickets({ run, t }: Pick<ControlsProps, "run" | "t">) {
   );
 }
 
-/** Groups the replicas' first answers by content. The group that the client believed comes first, and the rest follow by size. */
+/** Groups the replicas' first answers by content. The believed group comes first, and the rest follow by size. */
 function answersTo({ messages }: Run, t: number, request: Request): readonly (readonly Message[])[] {
-  const { client, at, answer } = request;
-  const value = answer !== null && answer.at <= t ? (answer.value ?? "nothing") : null;
+  const { client, at } = request;
+  const answer = answerAt(request, t);
+  const value = answer && (answer.value ?? "nothing");
   const isBelieved = ([first]: readonly Message[]) =>
     value !== null && (first?.says === `answer ${value}` || (first?.says === request.says && /^(yes|ok)$/.test(value)));
   const answers = messages.filter(
     ({ phase, to, sent, arrives }) => phase === "reply" && to === clientAt(client) && sent > at && arrives <= t,
   );
-  const first = [...groupBy(answers, ({ from }) => from).values()].flatMap((each) => each.slice(0, 1));
+  const first = [...groupBy(answers, ({ from }) => from).values()].map(([each]) => each);
   const groups = [...groupBy(first, ({ says }) => says).values()];
   return groups.sort((a, b) => Number(isBelieved(b)) - Number(isBelieved(a)) || b.length - a.length);
 }
 
-interface MenuProps extends ControlsProps {
-  readonly place: Layout;
-  readonly replica: number;
-}
-
-export function Menu({ run, t, state, place, replica }: MenuProps) {
+export function Menu({ run, t, state, place, replica }: ControlsProps & Readonly<{ place: Layout; replica: number }>) {
   const [isCatalogue, setCatalogue] = useState(false);
   const box = useRef<HTMLDivElement>(null);
   useEffect(() => box.current?.querySelector("button")?.focus({ preventScroll: true }), [replica, isCatalogue]);

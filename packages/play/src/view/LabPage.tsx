@@ -3,13 +3,11 @@ import { ALL_PROTOCOLS, type Lab, type Move } from "../lab.js";
 import type { Ending } from "../run/comparison.js";
 import { FAULTS_MAX, linkText } from "../run/orders.js";
 import { screen } from "../screen.js";
-import { CHAPTERS, freePlay } from "../text/chapters.js";
+import { CHAPTERS, type Chapter, freePlay } from "../text/chapters.js";
 import { Button } from "./drawing.js";
 import { Page } from "./Page.js";
 
-interface LabProps {
-  readonly lab: Lab;
-}
+type LabProps = Readonly<{ lab: Lab }>;
 
 export function LabPage({ lab }: LabProps) {
   const { lesson, player } = lab;
@@ -34,23 +32,14 @@ export function LabPage({ lab }: LabProps) {
 
 function Chapters({ lab }: LabProps) {
   const { chapter } = lab.lesson;
+  const button = (each: Chapter | null, title: string, text: string | number, label?: string) => {
+    const current = each === chapter ? "step" : undefined;
+    return <Button aria-label={label} title={title} aria-current={current} onClick={() => lab.openChapter(each)} text={text} />;
+  };
   return (
     <nav class="chapters choice row" aria-label="Chapters">
-      {CHAPTERS.map((each, index) => (
-        <Button
-          aria-label={`Chapter ${index + 1}: ${each.title}`}
-          title={each.title}
-          aria-current={each === chapter ? "step" : undefined}
-          onClick={() => lab.openChapter(each)}
-          text={index + 1}
-        />
-      ))}
-      <Button
-        title="Your own story"
-        aria-current={chapter === null ? "step" : undefined}
-        onClick={() => lab.openChapter(null)}
-        text="Free"
-      />
+      {CHAPTERS.map((each, index) => button(each, each.title, index + 1, `Chapter ${index + 1}: ${each.title}`))}
+      {button(null, "Your own story", "Free")}
     </nav>
   );
 }
@@ -61,7 +50,7 @@ async function share(lab: Lab): Promise<void> {
     await navigator.clipboard.writeText(new URL(address, location.href).href);
     lab.open({ notice: "Link copied" });
   } catch {
-    // The page isn't allowed to use the clipboard, so the reader has to copy the link.
+    // The page isn't allowed to use the clipboard.
     history.replaceState(null, "", address);
     lab.open({ notice: "The link is in the address bar" });
   }
@@ -97,19 +86,15 @@ function Verdict({ lab }: LabProps) {
   const { prediction } = lab.lesson;
   if (prediction === null) return null;
   const { text, isRight } = prediction;
-  return (
-    <p class={`guessed ${isRight ? "good" : "bad"}`}>
-      {isRight ? `“${text}” was right.` : `You said “${text}”. It went differently.`}
-    </p>
-  );
+  if (isRight) return <p class="guessed good">“{text}” was right.</p>;
+  return <p class="guessed bad">You said “{text}”. It went differently.</p>;
 }
 
 function Story({ lab }: LabProps) {
   const { lesson, player } = lab;
   const { chapter, progress, next, why } = lesson;
   const { title, ask } = chapter ?? freePlay(player.run.facts);
-  const { isCompact } = screen;
-  if (isCompact && chapter !== null) return null;
+  if (screen.isCompact && chapter !== null) return null;
   return (
     <section class="story" aria-label="Story">
       <h1>{title}</h1>
@@ -143,25 +128,17 @@ function Story({ lab }: LabProps) {
 
 function Setup({ lab }: LabProps) {
   const { protocol, faults } = lab.player.setup;
+  const sizes = Array.from({ length: FAULTS_MAX }, (_, index) => index + 1);
+  const choice = (change: Parameters<Lab["retell"]>[0], isChosen: boolean, text: string) => (
+    <Button aria-pressed={isChosen} onClick={() => lab.retell(change)} text={text} />
+  );
   return (
     <>
       <div class="choice row" role="group" aria-label="Protocol">
-        {ALL_PROTOCOLS.map((name) => (
-          <Button
-            aria-pressed={protocol === name}
-            onClick={() => lab.retell({ protocol: name })}
-            text={protocolNamed(name).title}
-          />
-        ))}
+        {ALL_PROTOCOLS.map((name) => choice({ protocol: name }, name === protocol, protocolNamed(name).title))}
       </div>
       <div class="choice row" role="group" aria-label="Size">
-        {Array.from({ length: FAULTS_MAX }, (_, index) => index + 1).map((f) => (
-          <Button
-            aria-pressed={faults === f}
-            onClick={() => lab.retell({ faults: f })}
-            text={`${protocolNamed(protocol).replicasFor(f)} replicas`}
-          />
-        ))}
+        {sizes.map((f) => choice({ faults: f }, f === faults, `${protocolNamed(protocol).replicasFor(f)} replicas`))}
       </div>
     </>
   );

@@ -3,19 +3,19 @@ import type { Playback } from "../playback.js";
 import type { Run } from "../run/run.js";
 import { draw } from "../screen.js";
 import { nameOr, phaseNames } from "../text/names.js";
-import { Text } from "./drawing.js";
+import { At, Text } from "./drawing.js";
 
-/** Pixels per millisecond of story time. A long run gets a smaller scale, so that more of the run is visible. */
+/** Pixels per millisecond of story time. A long run gets a smaller scale. */
 const [SCALE_MIN, SCALE_MAX] = [0.2, 0.75];
 
-/** A diagram like those in the papers, with one line for the clients and one per replica. The reader can select a moment. */
+/** A diagram like those in the papers, in which the reader can select a moment. */
 export function Lanes({ playback, run }: { readonly playback: Playback; readonly run: Run }) {
   const box = useRef<HTMLDivElement>(null);
   const width = box.current?.clientWidth ?? 0;
   const { clock, t, seen, start, end } = playback;
   const { replicas } = run.facts;
   const isNarrow = width < 380;
-  // The height is the same for up to seven replicas, so the picture above the diagram doesn't move.
+  // The height is the same for up to seven replicas, so the picture above doesn't move.
   const lane = isNarrow ? 40 / replicas : Math.max(11.5, 84 / replicas);
   const [top, left, bottom] = isNarrow ? [8, 16, 10] : [24, 78, 20];
   const height = top + lane * replicas + bottom;
@@ -31,7 +31,7 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
     draw();
   };
   const names = ["client", ...run.replicas.map((id) => `replica ${id}`)];
-  // Lines that begin a little to the left of the view can still be seen.
+  // A line that begins left of the view can reach into it.
   const [from = 0, to = 0] = [shift - 200, shift + width].map((x) => clock.timeAt(Math.max(0, x / scale)));
   return (
     <div
@@ -48,9 +48,7 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
         box.current?.setPointerCapture(event.pointerId);
         seek(event);
       }}
-      onPointerMove={(event) => {
-        if (event.buttons > 0) seek(event);
-      }}
+      onPointerMove={(event) => event.buttons > 0 && seek(event)}
     >
       <svg class="drawing" width="100%" height={height} viewBox={`0 0 ${Math.max(width, 1)} ${height}`} aria-hidden="true">
         <defs>
@@ -59,16 +57,16 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
           </clipPath>
         </defs>
         {names.map((name, index) => (
-          <g transform={`translate(0 ${top + index * lane})`} font-size={lane < 14 ? 9.5 : 11}>
+          <At x={0} y={top + index * lane} font-size={lane < 14 ? 9.5 : 11}>
             <path d={`M${left} 0H${width}`} stroke="var(--line)" />
             {!isNarrow && <Text x={left - 12} y="4" text-anchor="end" class="muted" text={name} />}
-          </g>
+          </At>
         ))}
         <g clip-path="url(#lanes)">
-          <g transform={`translate(${left - shift} ${top})`}>
+          <At x={left - shift} y={top}>
             {messageLines(run, { xOf, isInView: (time) => time > from && time < to, left: shift, right: known, lane, isNarrow })}
             <rect x={now} y={-top} width={known - now} height={height} fill="var(--paper)" opacity="0.68" />
-          </g>
+          </At>
         </g>
         <path d={`M${left - shift + now} 0v${height}m-6 ${-height}h12l-6 8z`} stroke="var(--ink)" stroke-width="2" />
       </svg>
@@ -86,7 +84,7 @@ interface View {
   readonly isNarrow: boolean;
 }
 
-/** Draws the messages in view. Lines with the same style share one path, because thousands of paths would be slow. */
+/** Lines with the same style share one path, because thousands of paths would be slow. */
 function messageLines(run: Run, { xOf, isInView, left, right, lane, isNarrow }: View) {
   const x = (t: number) => Math.round(xOf(t) * 10) / 10;
   const y = (end: number) => (end < 0 ? 0 : end + 1) * lane;
@@ -105,11 +103,10 @@ function messageLines(run: Run, { xOf, isInView, left, right, lane, isNarrow }: 
   const titles: { readonly x: number; readonly name: string; readonly step: string }[] = [];
   const names = phaseNames(run);
   for (const { phase, seq, says, sent } of isNarrow ? [] : shown) {
-    // A user's program has names of its own for its messages.
     const word = phase === "word" ? nameOr(run, says, "message") : undefined;
-    const [name, step, last] = [word ?? names.get(phase)?.toLowerCase(), `${word ?? phase} ${seq}`, titles.at(-1)];
+    const [name, step, last] = [word ?? names[phase]?.toLowerCase(), `${word ?? phase} ${seq}`, titles.at(-1)];
     if (name === undefined || step === last?.step) continue;
-    // If a title doesn't fit yet, stop. Otherwise, the shorter title of a later step could take its place.
+    // Stop at a title that doesn't fit yet, or a shorter, later title could take its place.
     if (x(sent) + name.length * 6.2 > right) break;
     const end = last === undefined ? left : last.x + 4 + last.name.length * 6.2;
     if (x(sent) >= end) titles.push({ x: x(sent), name, step });

@@ -2,13 +2,14 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
 import type { Playback } from "../playback.js";
+import { grey } from "../run/contents.js";
 import type { Phase, Run } from "../run/run.js";
 import { screen } from "../screen.js";
 import { captionAt } from "../text/caption.js";
-import { phaseNames } from "../text/names.js";
+import { nameOr, phaseNames } from "../text/names.js";
 import { faultsAt, verdictsAt } from "../text/verdict.js";
 import { Controls, Tickets } from "./Controls.js";
-import { Button, Chip, Glyph } from "./drawing.js";
+import { Button, Chip, Glyph, type Moment } from "./drawing.js";
 import { Lanes } from "./Lanes.js";
 import { World } from "./World.js";
 
@@ -19,7 +20,6 @@ interface PageProps {
   readonly title: string;
   readonly header: ComponentChildren;
   readonly actions?: ComponentChildren;
-  /** On a wide screen, the story is next to the picture. */
   readonly story: ComponentChildren;
   /** On a small screen or a projector, this sentence replaces the caption, and the buttons are below the picture. */
   readonly compact?: { readonly text: string | null; readonly buttons: ComponentChildren };
@@ -31,6 +31,10 @@ export function Page({ playback, state, title, header, actions, story, compact }
   const { isCompact, isProjected } = screen;
   const captions = runs.map((run) => captionAt(run, t, isAtRest));
   const told = isCompact ? (compact?.text ?? null) : null;
+  const showDetails = (run: Run, replica: number) => {
+    state?.open({ chosen: null });
+    setDetails({ run, replica });
+  };
   return (
     <>
       <div class={`page ${isCompact ? "compact" : ""} ${isProjected ? "projected" : ""}`}>
@@ -67,15 +71,7 @@ export function Page({ playback, state, title, header, actions, story, compact }
               </p>
             ))}
           {runs.map((run, index) => (
-            <World
-              run={run}
-              t={t}
-              state={index === 0 ? state : undefined}
-              onCard={(replica) => {
-                state?.open({ chosen: null });
-                setDetails({ run, replica });
-              }}
-            />
+            <World run={run} t={t} state={index === 0 ? state : undefined} onCard={(replica) => showDetails(run, replica)} />
           ))}
           {runs.map((run) => (
             <Tickets run={run} t={t} />
@@ -112,14 +108,13 @@ function changeTheme(): void {
 /** These phases aren't steps of a request. */
 const EXTRA: Partial<Record<Phase, string>> = { elect: "Vote", vote: "Vote", "catch-up": "Catch up", proof: "Proof" };
 
-/** The symbol and the name of the messages that the caption is about. */
 function PhaseName({ run, phase }: { readonly run: Run; readonly phase: Phase | null }) {
   if (phase === null) return <span />;
-  const name = phaseNames(run).get(phase) ?? EXTRA[phase] ?? `New ${run.facts.words.primary}`;
+  const name = phaseNames(run)[phase] ?? EXTRA[phase] ?? `New ${run.facts.words.primary}`;
   return (
     <span class="symbol row" aria-hidden="true">
       <svg width="28" height="22" viewBox="-14 -11 28 22">
-        <Glyph phase={phase} r={8} colour={{ fill: "var(--ink)", ink: "var(--surface)" }} text="" />
+        <Glyph phase={phase} r={8} colour={grey("ink")} text="" />
       </svg>
       {name}
     </span>
@@ -131,11 +126,9 @@ const AGAIN = "M5 12a7 7 0 1 0 2.5-5.4M8 2.8V7h4.2";
 function TimeControls({ playback }: { readonly playback: Playback }) {
   const isEmpty = playback.end <= playback.start;
   const isOver = playback.isAtRest && !isEmpty;
-  const [name, icon] = isOver
-    ? ["Watch again", AGAIN]
-    : playback.isPlaying && !isEmpty
-      ? ["Pause", "M8 5v14M16 5v14"]
-      : ["Play", "M8 5l11 7-11 7z"];
+  const toggle =
+    playback.isPlaying && !isEmpty ? (["Pause", "M8 5v14M16 5v14"] as const) : (["Play", "M8 5l11 7-11 7z"] as const);
+  const [name, icon] = isOver ? ["Watch again", AGAIN] : toggle;
   const control = (label: string, keys: string, path: string, what: () => void, style = "") => (
     <button type="button" class={style} aria-label={label} title={`${label} (${keys})`} onClick={what}>
       <svg width="20" viewBox="0 0 24 24" fill={path === AGAIN ? "none" : "currentColor"} aria-hidden="true">
@@ -160,14 +153,7 @@ function TimeControls({ playback }: { readonly playback: Playback }) {
   );
 }
 
-interface DetailsProps {
-  readonly run: Run;
-  readonly t: number;
-  readonly replica: number;
-  readonly onClose: () => void;
-}
-
-function Details({ run, t, replica, onClose }: DetailsProps) {
+function Details({ run, t, replica, onClose }: Moment & Readonly<{ replica: number; onClose: () => void }>) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
   const seq = run.focusAt(t);
@@ -183,7 +169,7 @@ function Details({ run, t, replica, onClose }: DetailsProps) {
         return (
           <details>
             <summary>
-              <Chip run={run} says={says} text={says === null ? kind : run.contents.nameOf(says) || "nothing"} />
+              <Chip run={run} says={says} text={says === null ? kind : nameOr(run, says)} />
               {` ${kind} signed by ${signer}${signer === `replica ${from}` ? "" : `, shown by replica ${from}`}`}
             </summary>
             <pre>{Object.entries(fields).map(([name, value]) => value !== null && `${name}: ${valueText(value)}\n`)}</pre>

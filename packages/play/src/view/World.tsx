@@ -1,29 +1,23 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
-import type { Colour } from "../run/contents.js";
+import { type Colour, grey } from "../run/contents.js";
 import type { Message, Run } from "../run/run.js";
 import { draw, isStill, screen } from "../screen.js";
 import { Card } from "./Card.js";
 import { Cutter, Menu } from "./Controls.js";
-import { DrawnButton, Glyph, Text, Unequal } from "./drawing.js";
+import { DrawnButton, Glyph, type Moment, Text, Unequal } from "./drawing.js";
 import { type Layout, layoutFor, type Spot } from "./layout.js";
 
-interface WorldProps {
-  readonly run: Run;
-  readonly t: number;
+interface WorldProps extends Moment {
   /** Missing if the reader can't change what happens in this picture. */
   readonly state: PageState | undefined;
   readonly onCard: (replica: number) => void;
 }
 
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
+type Point = Readonly<Record<"x" | "y", number>>;
 
-/** The size at which the picture isn't scaled. On larger screens, the whole picture grows. */
+/** On screens that are larger than these sizes, the whole picture grows. */
 const NATURAL = { w: 880, h: 420 };
-/** For a projector, the picture must be readable from the last row. */
 const PROJECTED = { w: 740, h: 260 };
 const PROJECTED_PAIR = { w: 400, h: 340 };
 const STROKE_MIN = 80;
@@ -64,9 +58,7 @@ export function World(props: WorldProps) {
         setStroke([pointAt(event), pointAt(event)]);
         state.open({ chosen: null });
       }}
-      onPointerMove={(event) => {
-        if (stroke !== null) setStroke([stroke[0], pointAt(event)]);
-      }}
+      onPointerMove={(event) => stroke !== null && setStroke([stroke[0], pointAt(event)])}
       onPointerUp={() => {
         if (stroke !== null) cut(stroke);
         setStroke(null);
@@ -87,15 +79,14 @@ export function World(props: WorldProps) {
   );
 }
 
-interface StageProps extends WorldProps {
-  readonly place: Layout;
-}
+type StageProps = WorldProps & { readonly place: Layout };
+type FlyingProps = StageProps & { readonly message: Message };
 
 function Stage(props: StageProps) {
   const { run, t, state, place, onCard } = props;
   const flying = run.inTheAir(t);
   const wanted = flying.length === 0 && state?.opened.chosen === null ? state.wanted : undefined;
-  // One line for each group, except the first. For two groups, a single line is enough.
+  // Two groups need only one line.
   const cuts = run.partitionAt(t)?.slice(1) ?? [];
   const [one, other] = run.disagreementAt(t)?.replicas.map((id) => place.spots[id]) ?? [];
   const isBroken = one !== undefined && other !== undefined;
@@ -131,31 +122,23 @@ function Stage(props: StageProps) {
 
 function colourOf(run: Run, { says, phase }: Message): Colour {
   if (says !== null) return run.contents.colourOf(says);
-  return { fill: ["elect", "vote", "lead", "commit"].includes(phase) ? "var(--ink)" : "var(--faint)", ink: "var(--surface)" };
+  return grey(["elect", "vote", "lead", "commit"].includes(phase) ? "ink" : "faint");
 }
 
-/** Paths between replicas are slightly curved. Otherwise, messages in opposite directions would collide. */
-function pathOf({ from, to }: Message, { client, spots }: Layout) {
-  const [a, b] = [spots[from] ?? client, spots[to] ?? client];
+/** `u` is how far a message has come, from 0 to 1. A lost message stops halfway and fades out. */
+function progressOf({ run, t, message, place }: FlyingProps) {
+  const { from, to, sent, arrives } = message;
+  const [a, b] = [place.spots[from] ?? place.client, place.spots[to] ?? place.client];
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const length = Math.hypot(dx, dy) || 1;
+  // Paths between replicas are curved, so that messages in opposite directions don't collide.
   const bow = from < 0 || to < 0 ? 0 : Math.min(44, length * 0.14);
-  return { a, middle: { x: (a.x + b.x) / 2 + (dy / length) * bow, y: (a.y + b.y) / 2 - (dx / length) * bow }, b };
-}
-
-interface FlyingProps extends StageProps {
-  readonly message: Message;
-}
-
-/** Returns how far a message has come on its path, from 0 to 1. A lost message stops halfway and fades out. */
-function progressOf({ run, t, message, place }: FlyingProps) {
-  const { sent, arrives } = message;
+  const middle = { x: (a.x + b.x) / 2 + (dy / length) * bow, y: (a.y + b.y) / 2 - (dx / length) * bow };
   const isLost = !run.reaches(message);
   const progress = isStill() ? 0.6 : (t - sent) / (arrives - sent);
-  const { a, middle, b } = pathOf(message, place);
-  // A message starts at the edge of the sender and ends at the edge of the receiver.
   const eased = (x: number) => (x < 0.5 ? 2 * x * x : 1 - 2 * (1 - x) ** 2);
-  const edge = (place.r + place.token * 0.6) / (Math.hypot(b.x - a.x, b.y - a.y) || 1);
+  // A message starts at the edge of the sender and ends at the edge of the receiver.
+  const edge = (place.r + place.token * 0.6) / length;
   const u = edge + eased(isLost ? Math.min(progress, 0.5) : progress) * (1 - 2 * edge);
   const opacity = isLost ? Math.max(0, 1 - Math.max(0, progress - 0.5) * 3) : 1;
   const at = (v: number) => {
@@ -165,7 +148,7 @@ function progressOf({ run, t, message, place }: FlyingProps) {
   return { u, edge, opacity, at, d: `M${a.x} ${a.y}Q${middle.x} ${middle.y} ${b.x} ${b.y}` };
 }
 
-/** Draws a message's path: a line behind the message, and an arrow at the receiver. So even a paused picture shows the direction. */
+/** A line and an arrowhead show the message's direction, even in a paused picture. */
 function Trail(props: FlyingProps) {
   const { run, message, place } = props;
   const { u, edge, opacity, at, d } = progressOf(props);
@@ -226,10 +209,11 @@ function Replica(props: StageProps & { readonly id: number; readonly spot: Spot;
   const lies = lie !== null;
   const leads = up && leader === id && election === null;
   const last = run.lastChange(id, t);
-  const { fill, ink } = last === null ? { fill: "var(--muted)", ink: "var(--surface)" } : run.contents.colourOf(last.says);
+  const { fill, ink } = last === null ? grey("muted") : run.contents.colourOf(last.says);
   // A liar is drawn as two halves, in the colours of its first two conflicting claims.
   const faces = lies ? run.storiesOf(id, t).map(({ says }) => run.contents.colourOf(says).fill) : [];
   const facts = [`Replica ${id}`, leads && run.facts.words.primary, !up && "crashed", lies && "lies"];
+  const crown = `translate(0 ${-r}) scale(${r / 34})`;
   return (
     <DrawnButton
       class="replica"
@@ -250,23 +234,15 @@ function Replica(props: StageProps & { readonly id: number; readonly spot: Spot;
           <circle r={r * 0.55} fill="var(--surface)" />
         </>
       )}
-      {leads && (
-        <path
-          d="M0-9L9 0L0 9L-9 0z"
-          transform={`translate(0 ${-r}) scale(${r / 34})`}
-          fill="var(--ink)"
-          stroke="var(--paper)"
-          stroke-width="2.5"
-        />
-      )}
+      {leads && <path d="M0-9L9 0L0 9L-9 0z" transform={crown} fill="var(--ink)" stroke="var(--paper)" stroke-width="2.5" />}
       <Text class="label" y={r * 0.24} font-size={r * 0.68} fill={!up ? "var(--muted)" : lies ? "var(--ink)" : ink} text={id} />
       <circle r={r + 8} fill="transparent" />
     </DrawnButton>
   );
 }
 
-/** A ring that shows the time that is left until the replica suspects its leader. */
-function Clock({ run, t, id, r }: { readonly run: Run; readonly t: number; readonly id: number; readonly r: number }) {
+/** Shows the time left until the replica suspects its leader. */
+function Clock({ run, t, id, r }: Moment & Readonly<{ id: number; r: number }>) {
   const left = run.patienceAt(id, t);
   if (left === null) return null;
   const colour = left < 0.25 ? "var(--alarm)" : "var(--clock)";

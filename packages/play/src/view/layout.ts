@@ -1,16 +1,16 @@
 export type Layout = ReturnType<typeof layoutFor>;
 export type Spot = Layout["spots"][number];
 
-/** If the picture is narrower than this, the cards are in rows above and below the replicas. */
+/** Below this width, the cards are in rows above and below the replicas. */
 const NARROW = 560;
-/** If a picture is narrower than `w`, or lower than `h` on a phone, it has no room for large cards. */
+/** Below this width, or this height on a phone, large cards don't fit. */
 const TINY = { w: 300, h: 330 };
-/** The height that is kept free for messages from and to the clients. The clients' answers are below the picture. */
+/** The height that is kept free for the clients' messages. */
 const CLIENTS = 22;
 /** The height of a card with both rounds of votes, and with only the latest one. */
 const [CARD, SHORT_CARD] = [118, 90];
 
-/** Places the replicas, each with a card next to it. If `isDense` is true, messages have no text. */
+/** If `isDense` is true, messages have no text. */
 export function layoutFor(replicas: number, w: number, h: number) {
   const isNarrow = w < NARROW;
   const isDense = replicas > 5 || w < TINY.w || (isNarrow && h < TINY.h);
@@ -19,7 +19,7 @@ export function layoutFor(replicas: number, w: number, h: number) {
 
 /** `r` is the radius of a replica, and `token` is the radius of a message. */
 function inRows(replicas: number, w: number, bottom: number, isDense: boolean) {
-  // Of three replicas, two go in the lower row, because a card in the middle of that row would hide the clients' messages.
+  // A single card in the lower row would hide the clients' messages.
   const top = replicas === 3 ? 1 : Math.ceil(replicas / 2);
   const r = isDense ? 14 : 24;
   const isShort = bottom < 2 * CARD + 190;
@@ -44,7 +44,7 @@ function inArcs(replicas: number, w: number, bottom: number, isDense: boolean) {
   const [first, last] = [8 + cardH / 2, bottom - cardH / 2];
   const reach = Math.min(w / 2 - cardW - r - 24, isDense ? 290 : 220);
   const spots = Array.from({ length: replicas }, (_, id) => {
-    // The ids increase clockwise. Replica 0 is at the top left, and replica 1 is at the top right.
+    // The ids increase clockwise from the top left.
     const isRight = id >= 1 && id <= right;
     const [row, rows] = isRight ? [id - 1, right] : [id === 0 ? 0 : replicas - id, replicas - right];
     const height = rows === 1 ? 0 : (row / (rows - 1)) * 2 - 1;
@@ -55,13 +55,13 @@ function inArcs(replicas: number, w: number, bottom: number, isDense: boolean) {
   return { spots, client: { x: w / 2, y: bottom + CLIENTS }, r, token, isShort };
 }
 
-/** Whether the number of messages fits between a card's title and the note at its right edge. */
+/** Whether the number of messages fits between a card's title and its note. */
 export function hasRoomForCount(note: string, cardW: number): boolean {
   const [countEnd, noteWidth] = [120, 12 + note.length * 6.5];
   return countEnd + noteWidth <= cardW;
 }
 
-/** How many contrary votes fit on a card, if the first one is drawn at `x`. */
+/** `x` is the position of the first contrary vote. */
 export function contraryVotesIn(cardW: number, x: number, voteW: number): number {
   return Math.max(1, Math.min(2, Math.floor((cardW - x) / voteW)));
 }

@@ -4,4 +4,4 @@ export { simulate } from "../run/simulate.js";
 export { tracedRun, writeTranscript } from "../transcript/transcript.js";
 export { simPorts } from "../world/keys.js";
 export type { Flight } from "../world/world.js";
-export { type Order, SimulatedCluster, type Watcher } from "./simulated-cluster.js";
+export { type Order, SimulatedCluster } from "./simulated-cluster.js";

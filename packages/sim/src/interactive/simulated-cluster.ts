@@ -8,13 +8,13 @@ import type { Action, Change, Deed, Plan } from "../plan/plan.js";
 import { historyCheck } from "../run/simulate.js";
 import { type Flight, World } from "../world/world.js";
 
-/** What a person can do to a cluster: submit a request, cause a fault, or repair one. */
+/** What a person can do to a cluster. */
 export type Order = { readonly kind: "submit"; readonly client: number; readonly operations: readonly string[] } | Fault;
 
-export interface Watcher {
+interface Watcher {
   happened?(event: TraceEvent): void;
   sent?(flight: Flight): void;
-  /** If true, `happened` also receives events about faults, timers, and what happens to each message. */
+  /** `happened` also gets events about faults, timers, and the fate of each message. */
   readonly detail?: boolean;
   violated?(violation: Violation): void;
 }
@@ -26,7 +26,7 @@ export class SimulatedCluster {
   readonly events: TraceEvent[] = [];
   readonly world: World;
   readonly #actions: Action[] = [];
-  /** The changes that "link" orders have made to links since the last "heal". */
+  /** What the `link` orders since the last `heal` order have done. */
   readonly #impaired: Deed[] = [];
 
   /** @throws RangeError if the plan names an unknown protocol, service or behaviour */
@@ -46,7 +46,7 @@ export class SimulatedCluster {
     return this.world.scheduler.now;
   }
 
-  /** The time of the next scheduled event. A new order can schedule an event before that time. */
+  /** The time of the next scheduled event. */
   get nextDue(): number {
     return this.world.scheduler.nextDue;
   }
@@ -55,13 +55,13 @@ export class SimulatedCluster {
     this.world.scheduler.runTo(time);
   }
 
-  /** Carries out the orders at `time`, before anything else that is due at `time`. @throws RangeError as `obey` does */
+  /** Carries out the orders before anything else that is due at `time`. */
   at(time: number, orders: readonly Order[]): void {
     this.world.scheduler.runBefore(time);
     for (const order of orders) this.obey(order);
   }
 
-  /** A `Change` of the members takes effect only after some time. @throws RangeError if the order names a lie that the protocol lacks */
+  /** A `Change` of the members takes effect later. @throws RangeError if the protocol lacks the order's lie */
   obey(order: Order | Change): void {
     for (const deed of this.#deedsOf(order)) {
       this.world.carryOut(deed);
@@ -77,12 +77,11 @@ export class SimulatedCluster {
     return this.world.replicas[replica]?.dueAt(timer) ?? null;
   }
 
-  /** Returns a plan that repeats the run so far. The plan ends at the current time, even if some requests have no answer yet. */
+  /** Returns a plan that repeats the run so far, even if requests are still open. */
   recorded(): Plan {
     return { ...this.world.plan, actions: [...this.#actions], heal: { at: this.now, core: [], withinMs: 0 } };
   }
 
-  /** Checks what has happened up to the time `until`. */
   judge(until = this.now) {
     const checks = checksOf(this.world.plan);
     const history = historyCheck(this.recorded());
@@ -107,7 +106,7 @@ export class SimulatedCluster {
     const deeds = deedsOf(order, this.world.plan.replicas);
     if (order.kind === "heal") this.#impaired.length = 0;
     if (order.kind === "link") this.#impaired.push(...deeds);
-    // A partition first repairs all links, which also removes the faults from "link" orders. So apply those faults again.
+    // A partition first repairs all links, so apply the faults of `link` orders again.
     return order.kind === "partition" ? [...deeds, ...this.#impaired] : deeds;
   }
 }
