@@ -152,7 +152,7 @@ describe("bft replay", function () {
       readonly recorded: { readonly first: number; readonly last: number };
       readonly inputs: readonly { readonly number: number; readonly text: string; readonly effects: readonly string[] }[];
     };
-    expect(list.inputs[0]).to.deep.include({ number: 1, text: "starts" });
+    expect(list.inputs[0]).to.deep.include({ number: 1, sinceStartMs: 0, kind: "start", text: "starts" });
     expect(list.inputs).to.have.lengthOf(list.recorded.last);
     const executing = list.inputs.find(({ effects }) => effects.includes("executed"));
     if (executing === undefined) throw new Error("nothing was executed");
@@ -163,6 +163,8 @@ describe("bft replay", function () {
     const before = JSON.parse(await lab.ok("replay", "0", "--json", "--to", String(executing.number - 1))) as {
       readonly status: { readonly lastExecuted: number };
     };
+    expect(before).to.deep.include({ replica: 0, number: executing.number - 1, divergence: null });
+    expect(before).to.include.keys("life", "sinceStartMs", "input", "effects");
     expect(before.status.lastExecuted).to.equal(0);
 
     const beyond = await refused("0", "--to", String(list.recorded.last + 1));

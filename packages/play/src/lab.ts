@@ -29,7 +29,6 @@ const OPERATIONS = (SERVICES.get("kv")?.usage.split(" | ") ?? []).map((usage) =>
 
 const PEOPLE = ["Alice", "Bob", "Carol", "Dan", "Erin", "Frank", "Grace"] as const;
 
-/** A button that leads to the next part of the story. */
 export interface Move {
   readonly text: string;
   readonly go: () => void;
@@ -110,7 +109,6 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** Opens what the page's address names. */
   follow(text: string): void {
     if (text === "") return;
     const chapter = CHAPTERS[Number(/^chapter=(\d)$/.exec(text)?.[1]) - 1];

@@ -39,10 +39,14 @@ export class Lesson {
     this.turnPage(this.pages.length);
   }
 
-  /** Null until the previous step has been played to its end. */
-  get next(): Step | null {
+  /** Offset 0 is the next step. Returns undefined while a step is being played. */
+  #stepAt(offset: number): Step | undefined {
     const { done, isOnPath } = this.progress;
-    return isOnPath && this.player.isAtRest ? (this.chapter?.steps[done] ?? null) : null;
+    return isOnPath && this.player.isAtRest ? this.chapter?.steps[done + offset] : undefined;
+  }
+
+  get next(): Step | null {
+    return this.#stepAt(0) ?? null;
   }
 
   take(step: Step, guess?: Guess): void {
@@ -53,25 +57,19 @@ export class Lesson {
     else player.restart({ faults: step.faults }, player.orders);
   }
 
-  /** The latest step, if the reader has seen it to its end. */
-  get #seen(): Step | undefined {
-    const { done, isOnPath } = this.progress;
-    return isOnPath && this.player.isAtRest ? this.chapter?.steps[done - 1] : undefined;
-  }
-
   #isTrue(fact: NonNullable<Step["happened"]>): boolean {
     const { run, runs, t } = this.player;
     return fact(run, t, runs.at(-1) ?? run);
   }
 
   get prediction() {
-    const step = this.#seen;
+    const step = this.#stepAt(-1);
     const guess = step === undefined ? undefined : this.#guesses.get(step);
     return guess === undefined ? null : { text: guess.text, isRight: this.#isTrue(guess.isRight) };
   }
 
   get why(): readonly string[] | null {
-    const { happened, why = null } = this.#seen ?? {};
+    const { happened, why = null } = this.#stepAt(-1) ?? {};
     return happened !== undefined && this.#isTrue(happened) ? why : null;
   }
 

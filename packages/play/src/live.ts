@@ -55,7 +55,6 @@ export class Live extends PageState {
     if (answer !== null) this.open({ notice: answer });
   }
 
-  /** Returns the answer, or shows why there is none. */
   async #ask(path: string, body: string | null): Promise<string | null> {
     const headers = { authorization: `Bearer ${this.#token}` };
     try {
@@ -74,7 +73,7 @@ export class Live extends PageState {
     const shown = ({ executed, replicas, groups }: LiveState) => JSON.stringify([executed, replicas, groups]);
     if (state !== null && shown(state) === shown(next)) return;
     const { facts, executed, replicas, groups } = next;
-    // With another number of replicas, the old chart shows the members from before a change.
+    // If the number of replicas has changed, the old chart shows the wrong members.
     const old = state?.facts.replicas === facts.replicas ? state.chart : null;
     const latest = next.chart ?? old;
     this.state = { ...next, chart: latest };

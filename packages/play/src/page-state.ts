@@ -14,7 +14,7 @@ interface Opened {
 export abstract class PageState {
   opened: Opened;
   abstract readonly playback: Playback | null;
-  /** The first lie is the default. */
+  /** The lies that the reader can choose. The first one is the default. */
   abstract readonly lies: readonly BehaviourInfo[];
   abstract readonly isCut: boolean;
   /** False while the page offers only the next step of a story. */

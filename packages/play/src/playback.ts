@@ -2,7 +2,7 @@ import type { Message, Run } from "./run/run.js";
 import { LINGER_MS } from "./run/simulation.js";
 import { captionAt, turningPoints } from "./text/caption.js";
 
-/** Story time per real time. At this pace, a message is visible for a second. */
+/** Milliseconds of story time (`StoryClock`) per real millisecond. A message is visible for a second. */
 const PACE = 0.1;
 /** Messages that arrive within this time of each other count as simultaneous. */
 const MOMENT_MS = 22;
@@ -139,6 +139,7 @@ interface Busy {
 export class StoryClock {
   /** The start, and the periods when messages are in transit. */
   readonly #busy: readonly Busy[];
+  readonly end: number;
 
   /** `messages` must be sorted by `sent`. */
   constructor(start: number, messages: readonly Pick<Message, "sent" | "arrives">[]) {
@@ -152,10 +153,7 @@ export class StoryClock {
       }
     }
     this.#busy = busy;
-  }
-
-  get end(): number {
-    return this.#last(() => true).to;
+    this.end = last.to;
   }
 
   storyAt(time: number): number {

@@ -56,7 +56,7 @@ export class Player extends Playback {
   act(orders: readonly Order[], pauseMs = 0): void {
     const { t } = this;
     if (!this.isAtRest) this.#begin(this.orders.filter(({ at }) => at <= t));
-    // Most timers fire at whole milliseconds, so orders get half ones. A replay could swap two things that are due together.
+    // A replay could swap an order and a timer that are due together. Most timers fire at whole milliseconds, so add a half.
     const first = Math.floor(Math.max(t, ...this.simulations.map(({ cluster }) => cluster.now)) + 0.5) + 0.5;
     this.#obey(orders.map((order, index) => ({ at: first + index * pauseMs, order })));
     this.#playFrom(first);

@@ -79,7 +79,7 @@ function queuesOf(events: readonly TraceEvent[], { rankOf }: ReturnType<typeof r
     queues.set(process, queue);
     const last = queue.at(-1);
     const continues = event.kind === "sent" && last?.event.kind === "sent" && last.rank === rank;
-    // The wait for a message that the trace doesn't show as sent would never end.
+    // Wait only for messages that the trace shows as sent, or the wait would never end.
     const needs = requiredNames(event, replies).filter((name) => sent.has(name));
     for (const name of sentNames(event)) sent.add(name);
     // Show an execution before its replies, even if the trace has another order.

@@ -9,7 +9,7 @@ export function phaseName(phase: Phase, protocol: string): string {
   return phase === "request" || phase === "reply" ? phase : (wordsOf(protocol).messages[phase] ?? phase);
 }
 
-/** `ends` has the terminal's arrowheads to the right and to the left. */
+/** `ends` has two arrowheads for terminals: one points right, and one points left. */
 export const OUTCOMES = {
   received: { name: "received", ends: "▶◀", mermaid: "->>", isBad: false },
   late: { name: "too late, not needed", ends: "▷◁", mermaid: "-->>", isBad: false },
@@ -19,7 +19,7 @@ export const OUTCOMES = {
 } as const;
 export type Outcome = keyof typeof OUTCOMES;
 
-/** These reasons are normal, for example for votes that arrive after a quorum. */
+/** Reasons to drop a message that only came too late, such as a vote after a quorum. */
 const NOT_NEEDED = /already|^(request-known|duplicate|view-old|below-window)$/;
 
 export function outcomeOf({ fate, because, phase, arrivedRow }: ChartMessage): Outcome {

@@ -58,7 +58,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   }
 
   /**
-   * The cluster still works, so the events in `between` probably did not cause the view change.
+   * A batch was executed, so the events in `between` probably did not cause the view change.
    * A crash still counts if the executed batch was proposed before that crash.
    */
   function forget(executed: number): void {
@@ -66,7 +66,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     before = null;
   }
 
-  /** Returns `between`, without the arrivals of messages whose sending was discarded. */
+  /** Omits each arrival whose `sent` or `relayed` event was discarded. */
   function kept(): readonly TraceEvent[] {
     for (const event of between)
       if (event.kind === "sent" || event.kind === "relayed") viewMessages.add(`${event.id} replica ${event.replica}`);
@@ -76,7 +76,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   function belongs(event: TraceEvent): Belongs {
     const place = classify(event);
     if (place !== "between") return place;
-    // Only the chart of a view change shows what led to its first event.
+    // Only the chart of a view change begins with the events that led to the change.
     if (events.length === 0) return view !== null && place;
     isOver ||= view !== null && snapshots.every((replica) => !replica.up || (replica.view ?? 0) >= view);
     // A replica that was down can still join the view after its restart.
@@ -129,7 +129,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     return seq !== null && seqs.has(seq) && message !== "checkpoint" && message !== "chosen";
   }
 
-  /** True if no earlier message has covered one of the charted slots up to `upTo`. */
+  /** True if this message is the first on its link to cover one of the charted slots. */
   function covers(key: string, upTo: number): boolean {
     const known = reportedUpTo.get(key) ?? 0;
     reportedUpTo.set(key, Math.max(known, upTo));
@@ -165,7 +165,7 @@ export type Collected = ReturnType<typeof collect>;
 
 /** A chart shows only the first copy of a message from each sender to each receiver. */
 class RepeatFilter {
-  /** By message and receiver: one `dropped` event for each copy, and one for the client's copy, which no trace shows. */
+  /** How many more `dropped` events to show, by message and receiver. Starts at 1, because no trace shows a client's copy. */
   readonly #dropsLeft = new Map<string, number>();
   readonly #seen = new Set<string>();
   /** Messages whose latest arrival is not in the chart, by id and replica. */

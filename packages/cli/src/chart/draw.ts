@@ -18,7 +18,16 @@ export function drawChart(facts: ChartFacts, selection: Selection, replay: Repla
     });
   const { scope, known } = findScope(selection, replayValid);
   if (scope === null) return { ok: false, known } as const;
-  return { ok: true, chart: chartOfTrace(facts, scope, collect(scope, facts.replicas, replayValid)) } as const;
+  const collected = collect(scope, facts.replicas, replayValid);
+  const { placed, bands } = arrange(collected.events, scope.seqs, facts.protocol);
+  const times: number[] = [];
+  for (const { event, row } of placed) times[row] ??= event.at;
+  const start = Math.min(...times);
+  const rows = bands.flatMap(({ name, seq, from, to }) =>
+    times.slice(from, to + 1).map((at) => ({ at: Math.round((at - start) * 1000) / 1000, phase: name, seq })),
+  );
+  const chart = chartOfRows(facts, titleOf(scope, facts.protocol), { ...scope, ...collected, placed, rows, bands });
+  return { ok: true, chart: { ...chart, notes: notesOf(scope, collected, chart.messages) } } as const;
 }
 
 const CLIENT_MAX = 1_000_000;
@@ -29,19 +38,7 @@ function validEvent(event: TraceEvent, replicas: number): TraceEvent | null {
   return "client" in event && event.client > CLIENT_MAX ? null : readTraceEvent(event);
 }
 
-function chartOfTrace(facts: ChartFacts, scope: Scope, collected: Collected): Chart {
-  const { placed, bands } = arrange(collected.events, scope.seqs, facts.protocol);
-  const times: number[] = [];
-  for (const { event, row } of placed) times[row] ??= event.at;
-  const start = Math.min(...times);
-  const rows = bands.flatMap(({ name, seq, from, to }) =>
-    times.slice(from, to + 1).map((at) => ({ at: Math.round((at - start) * 1000) / 1000, phase: name, seq })),
-  );
-  const chart = chartOfRows(facts, titleOf(scope, facts.protocol), { ...scope, ...collected, placed, rows, bands });
-  return { ...chart, notes: notesOf(scope, collected, chart.messages) };
-}
-
-export type Arranged = Pick<Scope, "seqs" | "requests"> &
+type Arranged = Pick<Scope, "seqs" | "requests"> &
   Pick<Collected, "before" | "batches"> &
   Pick<Chart, "rows" | "bands"> &
   Readonly<{ events: readonly TraceEvent[]; placed: readonly Placed[] }>;
@@ -56,9 +53,9 @@ export function chartOfRows(
   const { placed, rows, bands, seqs } = arranged;
   const lanes = lanesOf(arranged);
   const laneIndexes = new Map(lanes.map(({ name }, index) => [name, index]));
-  const { messages, topics } = pairMessages(placed, arranged, protocol, laneIndexes);
+  const { messages, topics } = pairMessages(arranged, protocol, laneIndexes);
   const missing = groupBy(messages.filter(isMissing), ({ sentRow }) => sentRow);
-  const states = trackStates(seqs, arranged.before, topics, placed, (row, snapshots) => {
+  const states = trackStates(arranged, topics, (row, snapshots) => {
     for (const message of missing.get(row) ?? []) explainLoss(message, lanes, snapshots);
   });
   markLies(messages, arranged.events, lanes, arranged.batches);

@@ -3,7 +3,7 @@ import { pointsIn } from "../picture/size.js";
 import { widthOf } from "../terminal/text.js";
 import { rolesOf } from "./chart.js";
 
-/** With this unit, text of size 13 has 7.8 points in print. */
+/** One unit of the drawing is 0.6 points in print. */
 const UNITS_PER_POINT = 1 / 0.6;
 
 export const MARGIN = 10;
@@ -54,7 +54,7 @@ export function layoutOf(chart: Chart, widthMm: number) {
     hasSlotNumbers,
     strips: ranges.map((range, index): Strip => ({ ...range, top: FIRST_STRIP + index * stripHeight })),
     bottom: FIRST_STRIP + ranges.length * stripHeight,
-    /** As if all rows were in one strip. */
+    /** Relative to the start of the first strip, as if the chart did not wrap. */
     x: (row: number) => column * (row + 0.5),
     /** Relative to the top of the strip. */
     y: (lane: number) => firstLane + gap * lane,

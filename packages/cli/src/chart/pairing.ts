@@ -13,8 +13,7 @@ type About = Pick<Transmission, "id" | "phase" | "view" | "seq" | "detail" | "di
 
 /** Finds out when each message arrived, and what happened to it. `lanes` has the index of each lane, by name. */
 export function pairMessages(
-  placed: readonly Placed[],
-  scope: Pick<Scope, "seqs" | "requests">,
+  { placed, seqs: charted, requests }: Pick<Scope, "seqs" | "requests"> & { readonly placed: readonly Placed[] },
   protocol: string,
   lanes: ReadonlyMap<string, number>,
 ) {
@@ -49,7 +48,7 @@ export function pairMessages(
   function onSent({ id, replica, to, statement }: EventOf<"sent">, row: number): void {
     const topic = topicOf(statement);
     if (topic !== null) topics.set(id, topic);
-    const about = topic === null ? inOwnWords(id, statement) : aboutTopic(id, topic, scope.seqs);
+    const about = topic === null ? inOwnWords(id, statement) : aboutTopic(id, topic, charted);
     for (const receiver of to) send(replica, `replica ${receiver}`, row, about);
   }
 
@@ -95,13 +94,13 @@ export function pairMessages(
   /** A client does not record where it sends a request, so the chart adds the message on arrival. */
   function onRequest(id: string, request: string, from: string, to: string, row: number, fate: Fate, because?: string) {
     const rowBefore = Math.max(0, row - 1);
-    const detail = operationsText(scope.requests.get(request)?.operations ?? []) || null;
+    const detail = operationsText(requests.get(request)?.operations ?? []) || null;
     const about: About = { id, phase: "request", view: null, seq: null, detail, digest: null, request };
     const sentRow = Math.min(invokedRows.get(request) ?? rowBefore, rowBefore);
     arrive(add(from, to, sentRow, about), row, fate, because);
   }
 
-  /** A client does not record when replies arrive, so they all arrive with the answer. */
+  /** A client does not record when replies arrive, so the chart shows them arriving with the answer. */
   function onAnswered(request: string, row: number): void {
     for (const message of messages)
       if (message.request === request && message.phase === "reply" && message.sentRow < row) message.arrivedRow ??= row;
@@ -158,7 +157,7 @@ function phaseOf(message: string): Phase | null {
   return PHASES.find((phase) => phase === message && phase !== "request" && phase !== "reply") ?? null;
 }
 
-/** Marks the messages of known liars that contradict each other, or what the correct replicas agreed on. */
+/** Marks each message of a known liar that contradicts the correct replicas, or another message of that liar. */
 export function markLies(
   messages: readonly Transmission[],
   events: readonly TraceEvent[],

@@ -9,7 +9,7 @@ export type Selection =
 export type ChartFacts = Pick<Chart, "protocol" | "replicas" | "faults">;
 
 export const SLOTS_MAX = 100;
-/** For each slot. Further requests are only counted. */
+/** A chart draws this many requests of each slot, and only counts the rest. */
 const REQUESTS_DRAWN = 3;
 const VIEWS_KEPT = 1000;
 /** Skip up to this many empty slots at the end, because in HotStuff empty batches follow each request. */

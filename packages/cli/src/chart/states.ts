@@ -18,7 +18,7 @@ export const UNKNOWN: ReplicaSnapshot = {
   links: new Map(),
 };
 
-/** Periodic timers, and those with which a simulated liar times its lies. */
+/** Charts ignore periodic timers, and the timers of simulated lies. */
 export function isBackgroundTimer(timer: string): boolean {
   return /^(status|heartbeat|tick)$|^lie/.test(timer);
 }
@@ -59,12 +59,10 @@ interface Slot {
 
 const SLOTS_LISTED = 8;
 
-/** Returns how the replicas' states change. `topics` has the content of each message, by id. */
+/** `topics` has the content of each message, by id. */
 export function trackStates(
-  seqs: Scope["seqs"],
-  before: readonly ReplicaSnapshot[],
+  { seqs, before, placed }: Readonly<{ seqs: Scope["seqs"]; before: readonly ReplicaSnapshot[]; placed: readonly Placed[] }>,
   topics: ReadonlyMap<string, Topic>,
-  placed: readonly Placed[],
   afterRow: (row: number, snapshots: readonly ReplicaSnapshot[]) => void,
 ): readonly StateChange[] {
   const changes: StateChange[] = [];

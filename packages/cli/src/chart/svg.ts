@@ -1,14 +1,13 @@
-import { groupBy, viewName } from "@bft/core";
+import { EMPTY_DIGEST, groupBy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import type { Band, Chart, ChartMessage, Lane, Mark } from "@bft/play";
+import { type Band, type Chart, type ChartMessage, contentsOf, keyOf, type Lane, type Mark } from "@bft/play";
 import { svgImage, tag, title, xmlText } from "../picture/markup.js";
 import { PAGE_MM } from "../picture/size.js";
 import { counted, runsOf, shorten, wrapped } from "../terminal/text.js";
-import { fateText, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, type Uptime, uptimeOf } from "./chart.js";
+import { fateText, isOfView, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, type Uptime, uptimeOf } from "./chart.js";
 import { ALARM, arrow, FAINT, group, INK, line, MARK_LOOKS, PAPER, type Point, symbol, textAt } from "./drawing.js";
 import { BOLD_LETTER, drawLabels, type Label } from "./labels.js";
 import { type Layout, layoutOf, MARGIN, ROLE_LETTERS, SMALL_LETTER, type Strip } from "./layout.js";
-import { type Look, type Looks, looksIn } from "./looks.js";
 
 /** Draws from left to right, as in the paper's figures. A long chart wraps into strips. Text has the same printed size at any width. */
 export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
@@ -82,7 +81,7 @@ function endsOf({ from, to, sentRow, arrivedRow }: ChartMessage, { x, y }: Layou
   return { start: { x: x(sentRow), y: y(from) }, end: { x: x(arrivedRow ?? sentRow + 1), y: y(to) } };
 }
 
-/** Labels go on the first copy of each request and lie, and on all marks except repeated entries into a view. */
+/** Only the first copy of a request, a lie or an `entered-view` mark gets a label. */
 function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage | Mark> {
   const isAsked = ({ phase, from }: ChartMessage) => phase === "request" && lanes[from]?.role === "client";
   const told = messages.filter((message) => message.detail !== null && (message.lying || isAsked(message)));
@@ -184,7 +183,6 @@ function fitting({ name, phase }: Band, width: number): string | null {
   return fits ?? (letters < 5 ? null : `${name.slice(0, letters - 1).replace(/-$/, "")}.`);
 }
 
-/** Draws a bracket with the slot's number above the phases of each slot. */
 function slotParts(bands: readonly Band[], { column, y: yOf }: Layout): readonly string[] {
   return runsOf(bands, ([first], band) => first.seq === band.seq).flatMap((slot) => {
     const [{ seq, from }, { to }] = [slot[0], slot.at(-1) ?? slot[0]];
@@ -231,11 +229,49 @@ function chartSummary({ lanes, messages, bands, title }: Chart): string {
   ].join(" ");
 }
 
-/** Returns a sentence such as `prepare 12 from replica 1 to replica 2 in view 0: received`. */
 function messageSentence({ protocol, lanes }: Chart, message: ChartMessage): string {
   const { label, from, to, seq, view, detail, lying } = message;
   const number = seq === null ? "" : ` ${seq}`;
   const inView = view === null ? "" : ` in ${wordsOf(protocol).view} ${viewName(view)}`;
   const about = `${label}${number} from ${lanes[from]?.name} to ${lanes[to]?.name}${inView}`;
   return `${about}${detail === null ? "" : ` (${detail})`}: ${fateText(message)}${lying ? "; a lie" : ""}`;
+}
+
+/** The light colours of `packages/play/src/style.css`, because pictures have no style sheet. */
+export const PAGE_COLOURS: Readonly<Record<string, string>> = {
+  "var(--ink)": INK,
+  "var(--muted)": FAINT,
+  "var(--faint)": "#a9b0b5",
+  "var(--alarm)": ALARM,
+  "var(--surface)": PAPER,
+  "var(--paper)": "#f7f6f2",
+  "var(--v0)": "#0b6bb8",
+  "var(--v1)": "#eea20a",
+  "var(--v2)": "#007a5a",
+  "var(--v3)": "#c7659b",
+  "var(--v4)": "#8a6a45",
+  "var(--v5)": "#4aa8dc",
+};
+
+type Looks = ReturnType<typeof looksIn>;
+/** `name` is a word such as `Alice` or `x=1`. `ink` is the colour of text on top of `fill`. */
+type Look = Readonly<Record<"name" | "fill" | "ink", string>>;
+
+/** Gives messages and batches the names and colours that they have on the page of `bft play`. */
+function looksIn(chart: Chart) {
+  const contents = contentsOf(chart);
+  const batches = new Map(chart.executions.map(({ row, replica, digest }) => [`${row} ${replica}`, digest]));
+  const hex = (colour: string) => PAGE_COLOURS[colour] ?? colour;
+  const lookAt = (key: string): Look => {
+    const { fill, ink } = contents.colourOf(key);
+    return { name: contents.nameOf(key), fill: hex(fill), ink: hex(ink) };
+  };
+  return {
+    ofMessage(message: ChartMessage): Look {
+      const key = keyOf(message);
+      const plain = { name: message.detail ?? "", fill: INK, ink: hex("var(--paper)") };
+      return isOfView(message.phase) || key === null ? plain : lookAt(key);
+    },
+    ofExecution: (row: number, replica: number) => lookAt(batches.get(`${row} ${replica}`) ?? EMPTY_DIGEST),
+  };
 }

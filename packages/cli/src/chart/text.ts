@@ -34,7 +34,7 @@ export function chartLines(chart: Chart, columns: number): Line[] {
   return all.map((line) => fitLine(escaped(line), columns));
 }
 
-/** Leaves `NOTES` columns for notes if long names still fit. Otherwise leaves `NOTES_MIN`, if possible. */
+/** Notes get `NOTES` columns if long lane names still fit. Otherwise they get `NOTES_MIN`, if possible. */
 function laneWidth(lanes: number, room: number): number {
   const widest = Math.max(LONG_NAME, Math.floor((room - NOTES) / lanes));
   const width = Math.min(LANE_MAX, widest, Math.floor((room - NOTES_MIN) / lanes));
@@ -106,7 +106,7 @@ function draw(item: TextItem, cells: Span[], width: number): void {
     for (const { lane } of item.group) if (lane !== null) cells[centreOf(lane, width)] = span(sign, tone);
     return;
   }
-  // Later arrows cover earlier ones, so unknown fates go first, and then long arrows.
+  // Later arrows cover earlier ones. So draw unknown fates first, and long arrows before short ones.
   const isUnknown = (message: ChartMessage) => Number(outcomeOf(message) === "unknown");
   const length = ({ from, to }: ChartMessage) => Math.abs(to - from);
   for (const message of item.group.toSorted((a, b) => isUnknown(b) - isUnknown(a) || length(b) - length(a))) {
@@ -131,7 +131,6 @@ function toneOf({ lying }: ChartMessage): Tone {
   return lying ? "lying" : "plain";
 }
 
-/** Returns the note to the right of the lanes. */
 function noteOf(item: TextItem, room: number): Line {
   if (room < 4) return [];
   if (item.kind === "marks") {

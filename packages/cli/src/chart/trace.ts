@@ -61,7 +61,7 @@ export async function chartInAny(cluster: Cluster, source: TraceSource, selectio
   return chartFrom(source, selection, own);
 }
 
-/** A replica that is down without `bft down` counts as crashed right after its last event. */
+/** If a replica is down, but `bft down` did not stop it, it counts as crashed after its last event. */
 export function clusterSource(cluster: Cluster): TraceSource {
   const { dir, config } = cluster;
   const { protocol, replicas, faults, limits } = config;

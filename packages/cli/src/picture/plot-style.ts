@@ -7,7 +7,6 @@ import { LETTER } from "./vega.js";
 export const FONT = 7.5;
 /** The width of the labels next to the vertical axis. */
 const AXIS = 24;
-/** The space beside a plot's panels. */
 const LEFT = 38;
 export const RIGHT = 5;
 export const panelWidth = (widthMm: number) => pointsIn(widthMm) - LEFT - RIGHT;
@@ -85,7 +84,6 @@ export function axisFor(title: string, values: readonly number[], intervals = va
   return { type, scale, axis: { title: `${title}, log scale`, labelExpr: NUMBER, values: shown } };
 }
 
-/** Returns the lines of an axis title, with `notes` below it. */
 export function titled(title: string, notes: readonly string[], width: number): readonly string[] {
   const lines = runsOf(notes, (line, note) => [...line, note].join("; ").length * LETTER * FONT <= width);
   return [title, ...lines.map((line) => line.join("; "))];
@@ -136,7 +134,7 @@ export function faultsOverTime(faults: readonly Marked[], end: number, width: nu
 
 type Marked = Readonly<{ text: string; at: number }>;
 
-/** Gives each label the lowest row in which it covers no later label, and no line to a later label. */
+/** Gives each label the lowest row in which it covers neither a later label nor that label's line. */
 function placedFaults(faults: readonly Marked[], end: number, width: number) {
   const taken: { readonly row: number; readonly x: number; readonly from: number; readonly to: number }[] = [];
   const placed = faults

@@ -85,7 +85,7 @@ export async function startLiveServer(given: Cluster, pageFile: string, port: nu
     }
   }
 
-  /** The client keeps resending an unanswered request, so the cluster executes it once it works again. */
+  /** The client keeps resending an unanswered request, so a cluster that recovers still executes it. */
   async function submit(operation: string): Promise<string> {
     const { results } = await (await client.open()).submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
     return `The cluster answered: ${results.map(({ value }) => value ?? "no value").join("; ")}`;
@@ -126,7 +126,7 @@ function executedBy({ status }: Observation): number {
   return status?.machine.lastExecuted ?? 0;
 }
 
-/** True if the chart shows `last` executed by every honest replica that has reached it. */
+/** True if the chart shows the execution of `last` at every honest replica that has come so far. */
 export function isComplete({ executions }: Pick<Chart, "executions">, last: number, replicas: readonly Observation[]): boolean {
   const expected = replicas.filter((replica) => isHonest(replica) && executedBy(replica) >= last);
   return expected.every(({ id }) => executions.some(({ replica, seq }) => replica === id && seq === last));

@@ -1,4 +1,5 @@
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
@@ -33,7 +34,6 @@ export async function play(
   if (!isShown && (isOpened || chapter !== null)) output.note(span(`open it in a browser to play: ${address}`, "dim"));
 }
 
-/** Serves the page until the user ends the command. */
 export async function playLive(cluster: Cluster, port: number, { pageFile, isOpened, output }: PlayOptions): Promise<void> {
   refuseIfStopped(cluster);
   const signals = catchSignals();
@@ -51,17 +51,12 @@ export async function playLive(cluster: Cluster, port: number, { pageFile, isOpe
   }
 }
 
-function openInBrowser(target: string): Promise<boolean> {
+async function openInBrowser(target: string): Promise<boolean> {
   const { platform, env } = process;
   const hasScreen = platform !== "linux" || env["DISPLAY"] !== undefined || env["WAYLAND_DISPLAY"] !== undefined;
   const [command, ...args] = platform === "darwin" ? ["open"] : platform === "win32" ? ["cmd", "/c", "start", ""] : ["xdg-open"];
-  return new Promise((resolve) => {
-    if (!hasScreen || command === undefined) return resolve(false);
-    const child = spawn(command, [...args, target], { detached: true, stdio: "ignore" });
-    child.once("error", () => resolve(false));
-    child.once("spawn", () => {
-      child.unref();
-      resolve(true);
-    });
-  });
+  if (!hasScreen || command === undefined) return false;
+  const child = spawn(command, [...args, target], { detached: true, stdio: "ignore" });
+  child.unref();
+  return (await once(child, "spawn").catch(() => null)) !== null;
 }

@@ -1,6 +1,6 @@
 import { type MachineStatus, type RequestName, requestText, type SlotStatus, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { dirFlag, inputOf, markKind, type ReplayWish, ReplicaReplay, recordedParts } from "@bft/replica";
+import { dirFlag, inputOf, markKind, type ReplayWish, recordedParts, replayReplica } from "@bft/replica";
 import { CliError } from "../command-line/errors.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { counted, fit, missingText, printable, shorten } from "../terminal/text.js";
@@ -47,7 +47,7 @@ const DAMAGED = { kind: "damaged", text: null } as const;
 export function replayTo(request: ReplayWish, number: number) {
   const identity = identityOf(request);
   const { life, recorded, sinceStartMs } = lifeIn(request);
-  const replay = new ReplicaReplay({ ...request, life });
+  const replay = replayReplica({ ...request, life });
   const name = `input ${number} of run ${life}`;
   const restart = `bft restart ${request.replica}${dirFlag(request.dir)}`;
   const not = (why: string) => new CliError("not-replayable", `${name} cannot be replayed: ${why}`, 2);

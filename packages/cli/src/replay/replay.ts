@@ -1,7 +1,7 @@
 import { type Effect, happeningText, type Input, type MachineStatus, type MessageBase, replicaId, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import type { NotDone, ReplayEvent, ReplayWish } from "@bft/replica";
-import { calendarTime, dirFlag, hasEnded, ReplicaReplay, replicaProcess } from "@bft/replica";
+import { calendarTime, dirFlag, hasEnded, replayReplica, replicaProcess } from "@bft/replica";
 import { isHere } from "../cluster/cluster.js";
 import { CliError } from "../command-line/errors.js";
 import { sum } from "../command-line/median.js";
@@ -20,7 +20,7 @@ export function replayAll(request: ReplayWish, onLife: (life: number) => void) {
   const { dir, cluster, replica } = request;
   const isOurs = isHere({ dir, config: cluster }, replica);
   const running = isOurs ? replicaProcess(dir, replica)?.state === "running" : null;
-  const report = reportOf(new ReplicaReplay(request).events(), onLife);
+  const report = reportOf(replayReplica(request).events(), onLife);
   if (report.lives.length === 0 && report.unreadable === 0) throw nothingRecorded(request);
   const { until = null, boot = null } = report.lives.findLast((life) => life.until !== null) ?? {};
   const facts = {
@@ -117,7 +117,7 @@ function addInput(life: ReplayedLife, event: EventOf<"input">): void {
   }
 }
 
-/** A running replica records several inputs per second, so this long a silence means that its recording has stopped. */
+/** A running replica records several inputs per second. After this long without one, its recording has stopped. */
 const SILENT_MS = 10_000;
 
 export function replayLines(report: ReplayReport, facts: ReplayFacts, width: number): readonly Line[] {

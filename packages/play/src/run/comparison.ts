@@ -62,7 +62,7 @@ function equivalent(order: Order, protocol: string, replicas: number): Order | n
   const alike = ALIKE.find((lies) => lies.includes(order.behaviour ?? "")) ?? [];
   const behaviour = [order.behaviour, ...alike].find((lie) => knows(protocol, lie));
   if (behaviour === undefined) return null;
-  // If replicas trust their leader, one liar can do as much harm as several that collude.
+  // Keep only the first liar. If replicas trust their leader, one liar can do as much harm as several.
   const isLone = order.behaviour === "collude" && behaviour !== "collude";
   return { ...order, replicas: isLone ? ids.slice(0, 1) : ids, behaviour };
 }

@@ -22,12 +22,10 @@ const ORDERS_MAX = 1_000;
 const OPERATION_MAX = 200;
 const HOUR_MS = 3_600_000;
 
-/** Returns text such as `submit 0 set x 1`, `kill 0` or `partition 0,1 2,3`. */
 export function orderText(order: Order): string {
   return order.kind === "submit" ? `submit ${order.client} ${order.operations.join("; ")}` : faultText(order);
 }
 
-/** Returns null if the text isn't an order that this cluster can carry out. */
 function readOrder(text: string, { protocol, faults }: Setup): Order | null {
   const [, client, operation] = /^submit (\d) (\S.*)$/.exec(text) ?? [];
   if (client !== undefined && operation !== undefined)

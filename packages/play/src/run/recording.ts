@@ -44,8 +44,8 @@ function timesWithoutPhases({ messages, marks }: Chart): readonly number[] {
 }
 
 function timeInPhase({ bands }: Chart, row: number): number {
-  const last = bands.findLastIndex(({ from }) => from <= row);
-  const index = Math.max(0, last);
+  const found = bands.findLastIndex(({ from }) => from <= row);
+  const index = Math.max(0, found);
   const { from = 0, to = 0 } = bands[index] ?? {};
   const share = to > from ? Math.min(1, (row - from) / (to - from)) : 1;
   return index * (PHASE_MS + GAP_MS) + PHASE_MS - SPREAD_MS + share * SPREAD_MS;
@@ -121,7 +121,7 @@ function addStates(run: Run, chart: Chart, times: Times): void {
   const executed = new Map(chart.executions.map(({ seq, digest }) => [seq, digest]));
   const messages = groupBy(run.messages, ({ seq }) => seq);
   const led = run.messages.filter(({ phase }) => phase === "propose" || phase === "lead");
-  // The sender of a first proposal has led from the start. Before a first new view, the leader is unknown.
+  // If the chart begins with a proposal, its sender has led from the start. Otherwise, the first leader is unknown.
   const first = led[0]?.phase === "propose" ? led[0] : undefined;
   const slotOf = (replica: number, { slots }: RecordedState, at: number): ReplicaState["slot"] => {
     const last = slots.at(-1);

@@ -68,7 +68,7 @@ export interface ReplicaState {
   readonly at: number;
   readonly up: boolean;
   readonly leader: number | null;
-  /** If this replica wants a new leader, the replicas known to want one. */
+  /** The replicas known to want a new leader. Null unless this replica wants one. */
   readonly election: readonly number[] | null;
   readonly lastExecuted: number;
   readonly lie: string | null;
@@ -92,7 +92,6 @@ export function answerAt({ answer }: Request, t: number): Request["answer"] {
   return answer !== null && answer.at <= t ? answer : null;
 }
 
-/** Returns the latest item up to time `t`. */
 export function latest<Item extends { readonly at: number }>(items: readonly Item[] | undefined, t: number): Item | undefined {
   return items?.findLast(({ at }) => at <= t);
 }
@@ -138,7 +137,7 @@ export class Run {
   disagreement: { readonly at: number; readonly seq: number; readonly replicas: readonly [number, number] } | null = null;
   /** When a client first got a wrong answer. */
   misledAt = Number.POSITIVE_INFINITY;
-  /** True if answers contradict each other, and not only what the correct replicas executed. */
+  /** True if the clients' answers contradict each other. False if they only differ from what was executed. */
   isContradictory = false;
   /** By replica: when it will suspect its leader. `until` is null while no timer runs. */
   readonly clocks: readonly { readonly at: number; readonly until: number | null }[][];
@@ -244,8 +243,8 @@ export class Run {
   }
 
   /**
-   * Returns the sequence number that the cards show, usually the latest one.
-   * After all messages of a lying leader have arrived, it is the first number with contradictory proposals.
+   * Returns the sequence number that the replicas' cards show. That is usually the latest one.
+   * If the leader has lied and no message is in transit, it is the first number with contradictory proposals.
    */
   focusAt(t: number): number | null {
     const isProposal = ({ phase, seq, sent }: Message) =>
@@ -292,7 +291,6 @@ export class Run {
     return messages.filter(({ to, arrives, lost }) => to === replica && arrives <= t && !lost);
   }
 
-  /** The number that the page shows for `seq`. */
   numberOf(seq: number): number {
     return seq - [...this.unnumbered].filter((other) => other < seq).length;
   }

@@ -1,17 +1,8 @@
 import { clientId, clientPrincipal, EMPTY_DIGEST, type Protocol, principalName, type TraceEvent, toHex } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { allGroups } from "@bft/sim/faults";
-import {
-  type Flight,
-  type Order,
-  quietPlan,
-  SimulatedCluster,
-  simPorts,
-  simulate,
-  tracedRun,
-  type Violation,
-  writeTranscript,
-} from "@bft/sim/interactive";
+import type { Flight, Order, Violation } from "@bft/sim/interactive";
+import { quietPlan, SimulatedCluster, simPorts, simulate, tracedRun, writeTranscript } from "@bft/sim/interactive";
 import { CLIENTS, type Setup } from "./orders.js";
 import { clientAt, factsOf, type Message, PHASES, type ReplicaState, Run } from "./run.js";
 
@@ -21,7 +12,7 @@ const HOP_MS = 100;
 /** A run continues this long after its last message, so that the reader sees the effect. */
 export const LINGER_MS = 40;
 
-/** After this long without progress, clients have asked again and replicas have voted twice. */
+/** A cluster is stuck after this long without progress. By then, clients have asked again, and replicas have voted twice. */
 const STUCK_MS = 8_000;
 
 /** Liars can keep a cluster busy forever, so the page shows at most this much at once. */
@@ -60,7 +51,7 @@ export class Simulation {
   /** Receivers by time of arrival. An arrival can change the receiver's state. */
   readonly #arrivals = new Map<number, number>();
   readonly #changed = new Set<number>();
-  /** By sender, receiver and topic: whether a drawn copy of the message arrives. */
+  /** The drawn messages, by sender, receiver and topic. The value is true if a copy arrives. */
   readonly #drawn = new Map<string, boolean>();
   readonly #decided = new Map<number, number>();
   readonly #lies = new Map<number, string | null>();
@@ -75,10 +66,9 @@ export class Simulation {
       violated: (violation) => this.#accuse(violation),
     });
     this.#look();
-    this.cluster.at(1_200, [{ kind: "submit", client: 0, operations: ["set seat free"] }]);
+    this.cluster.at(1_200, { kind: "submit", client: 0, operations: ["set seat free"] });
     // The other clients also send a request, to learn which replica leads.
-    for (let client = 1; client < CLIENTS; client++)
-      this.cluster.at(2_000, [{ kind: "submit", client, operations: ["get seat"] }]);
+    for (let client = 1; client < CLIENTS; client++) this.cluster.at(2_000, { kind: "submit", client, operations: ["get seat"] });
     this.runTo(START);
   }
 
@@ -100,7 +90,7 @@ export class Simulation {
 
   obey(at: number, order: Order): void {
     while (this.cluster.nextDue < at) this.step();
-    this.cluster.at(at, [order]);
+    this.cluster.at(at, order);
     const { partitions, replicas } = this.run;
     if (order.kind === "partition") partitions.push({ at, groups: allGroups(order.groups, replicas.length) });
     if (order.kind === "heal") partitions.push({ at, groups: null });
@@ -293,7 +283,7 @@ export class Simulation {
     const reply = message as unknown as { client: number; timestamp: number; results: readonly { value: string | null }[] };
     const value = reply.results.map((each) => each.value ?? "nothing").join(", ");
     const request = `request ${reply.client} ${reply.timestamp}`;
-    // After a restart, replicas answer requests from before the story again.
+    // Skip replies to requests from before the story. Replicas repeat such replies after a restart.
     if (!this.run.requests.some(({ says }) => says === request)) return null;
     // A "yes" or "ok" has the request's colour.
     const says = value === "yes" || value === "ok" ? request : `answer ${value}`;

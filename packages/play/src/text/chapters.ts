@@ -19,7 +19,6 @@ export interface Step {
   readonly pauseMs?: number;
   readonly question?: string;
   readonly guesses?: readonly Guess[];
-  /** What happened, and why. */
   readonly why?: readonly string[];
   /** True if the step ended as `why` says. */
   readonly happened?: Fact;

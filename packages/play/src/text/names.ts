@@ -12,7 +12,6 @@ export function replicas(ids: readonly number[]): string {
   return `replica${ids.length === 1 ? "" : "s"} ${listed(ids.toSorted((a, b) => a - b))}`;
 }
 
-/** Returns the name of what a message says, or `empty`. */
 export function nameOr({ contents }: Run, says: string | null, empty = "nothing"): string {
   return (says === null ? "" : contents.nameOf(says)) || empty;
 }
@@ -26,7 +25,6 @@ export function passengerOf(operation: string): string | null {
   return /^cas seat free ([^ ]+)$/.exec(operation)?.[1] ?? null;
 }
 
-/** Returns text such as `Alice and Bob`. */
 export function peopleIn(requests: readonly Request[]): string {
   return listed(requests.flatMap(({ operation }) => passengerOf(operation) ?? []));
 }

@@ -5,7 +5,7 @@ import { answerText, capital, NUMBERS, nameOr, passengerOf, peopleIn, replicas }
 export function harmAt(run: Run, t: number): string | null {
   const done = Math.max(lastChange(run, t).at, ...run.requests.map(({ at }) => (at <= t ? at : 0)));
   const isQuiet = run.inTheAir(t).length === 0 && !run.isWaiting(t);
-  // While messages move, they matter more than harm from before the reader's latest action.
+  // Harm from before the reader's latest action is shown only while the cluster is quiet.
   const shown = (at = Number.POSITIVE_INFINITY) => (at <= t && (at >= done || isQuiet) ? at : 0);
   const [misledAt, disagreedAt] = [shown(run.misledAt), shown(run.disagreement?.at)];
   if (misledAt === 0 && disagreedAt === 0) return null;
@@ -32,7 +32,6 @@ function endsUndecided(run: Run, t: number): boolean {
   return isOver && focus !== null && run.executions.every(({ seq }) => seq < focus);
 }
 
-/** The latest thing that the reader did to the cluster. */
 function lastChange(run: Run, t: number): { readonly at: number; readonly text: string } {
   const [mark, partition] = [latest(run.marks, t), latest(run.partitions, t)];
   if (partition !== undefined && partition.at >= (mark?.at ?? 0)) {
@@ -78,7 +77,7 @@ function bothText(owners: readonly string[]): string {
   return `${listed(owners)} were ${owners.length === 2 ? "both" : "all"} told that the seat is theirs`;
 }
 
-/** The people who were told that the seat is theirs, after the last other write. */
+/** The people who were told that the seat is theirs. A write such as `set` cancels earlier bookings. */
 function ownersIn(requests: readonly Request[]): readonly string[] {
   const since = requests.findLastIndex(({ operation }) => passengerOf(operation) === null && !operation.startsWith("get ")) + 1;
   const booked = requests.slice(since).filter(({ answer }) => answer?.value === "yes");
@@ -88,7 +87,7 @@ function ownersIn(requests: readonly Request[]): readonly string[] {
 function despiteText(run: Run, t: number): string {
   if (run.misledAt <= t || run.disagreementAt(t) !== null) return "";
   const lied = run.replicas.filter((id) => !run.isHonest(id, t) && (run.lied.get(id) ?? Number.POSITIVE_INFINITY) <= t);
-  // A recording doesn't show what clients were told before or after it, so it can't claim "no harm".
+  // Don't claim "no harm" for a recording, because it shows only a part of what clients were told.
   if (lied.length > 0) return ` ${capital(replicas(lied))} lied${run.isRecorded ? "" : ", but did no harm"}.`;
   const executed = new Set(run.replicas.map((id) => run.stateAt(id, t)).map(({ up, lastExecuted }) => (up ? lastExecuted : -1)));
   return executed.size === 1 ? " All replicas agree." : "";

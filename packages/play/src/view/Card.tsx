@@ -17,7 +17,6 @@ interface CardProps extends Moment {
 /** The vertical positions of the two rows below a card's title and log. */
 const ROWS = [62, 88] as const;
 
-/** Shows what a replica has executed, and what it waits for. */
 export function Card(props: CardProps) {
   const { run, t, id, place, onOpen } = props;
   const { isDense } = place;
@@ -97,7 +96,7 @@ function noteOf(run: Run, t: number, id: number): { readonly text: string; reado
   return { text: leader === id ? run.facts.words.primary : "", isBad: false };
 }
 
-/** A hollow chip is a request that came too late to change anything. */
+/** A hollow chip stands for a request that came too late to change anything. */
 function chipAt(x: number, y: number, width: number, text: string, { fill, ink }: Colour, isHollow = false) {
   const [inside, colour] = isHollow ? ["none", "var(--muted)"] : [fill, ink];
   const decoration = isHollow && !text.endsWith("nothing") ? "line-through" : undefined;
@@ -138,7 +137,6 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
   // If only one round of votes fits, show the second as soon as it begins.
   return isDense || isShort ? (rows[rounds.findLastIndex(({ by }) => by.length > 0)] ?? rows[0]) : rows;
 
-  /** The liar's contradictory proposals, or else its false answers. */
   function lies() {
     const stories = run.storiesOf(id, t);
     const about = run.focusAt(t);
@@ -201,7 +199,6 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
     );
   }
 
-  /** A place for a vote, which shows the voter once the vote arrives. */
   function socket(by: number | undefined, says: string | null, size: number, isRing: boolean) {
     if (by === undefined) return <circle r={size / 2} fill="var(--socket)" />;
     const { fill, ink } = says === null ? grey("ink") : contents.colourOf(says);

@@ -50,7 +50,7 @@ async function share(lab: Lab): Promise<void> {
     await navigator.clipboard.writeText(new URL(address, location.href).href);
     lab.open({ notice: "Link copied" });
   } catch {
-    // The page isn't allowed to use the clipboard.
+    // The browser denies access to the clipboard.
     history.replaceState(null, "", address);
     lab.open({ notice: "The link is in the address bar" });
   }

@@ -106,7 +106,7 @@ function messageLines(run: Run, { xOf, isInView, left, right, lane, isNarrow }: 
     const word = phase === "word" ? nameOr(run, says, "message") : undefined;
     const [name, step, last] = [word ?? names[phase]?.toLowerCase(), `${word ?? phase} ${seq}`, titles.at(-1)];
     if (name === undefined || step === last?.step) continue;
-    // Stop at a title that doesn't fit yet, or a shorter, later title could take its place.
+    // If a title doesn't fit yet, stop. Otherwise, a shorter title of a later step could take its place.
     if (x(sent) + name.length * 6.2 > right) break;
     const end = last === undefined ? left : last.x + 4 + last.name.length * 6.2;
     if (x(sent) >= end) titles.push({ x: x(sent), name, step });

@@ -6,7 +6,8 @@ import { Page } from "./Page.js";
 export function RecordPage({ playback, recording }: { readonly playback: Playback; readonly recording: Recording }) {
   const { run, t } = playback;
   const { chart, violation } = recording;
-  const times = timesOf(chart);
+  const { arrival } = timesOf(chart);
+  const marks = chart.marks.filter(({ kind }) => kind !== "timer");
   return (
     <Page
       playback={playback}
@@ -22,17 +23,13 @@ export function RecordPage({ playback, recording }: { readonly playback: Playbac
           )}
           <h1>What they wrote down</h1>
           <ul class="log">
-            {chart.marks.map(({ row, lane, kind, text }) => {
-              const at = times.arrival(row);
-              const process = lane === null ? undefined : chart.lanes[lane];
-              return kind === "timer" ? null : (
-                <li class={at <= t ? "row" : "row muted"}>
-                  <button type="button" onClick={() => playback.seek(at + 1)}>
-                    <b class="muted">{process === undefined ? "network" : `${process.role} ${process.id}`}</b> {text}
-                  </button>
-                </li>
-              );
-            })}
+            {marks.map(({ row, lane, text }) => (
+              <li class={arrival(row) <= t ? "row" : "row muted"}>
+                <button type="button" onClick={() => playback.seek(arrival(row) + 1)}>
+                  <b class="muted">{chart.lanes[lane ?? -1]?.name ?? "network"}</b> {text}
+                </button>
+              </li>
+            ))}
           </ul>
           <p class="hint">{chart.notes.join(" ")}</p>
         </section>

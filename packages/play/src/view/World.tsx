@@ -186,7 +186,6 @@ function Flying(props: FlyingProps) {
   );
 }
 
-/** Returns a line between a group and the other replicas. */
 function lineAround(group: readonly number[], { spots }: Layout): string {
   const inside = spots.filter((_, id) => group.includes(id));
   const outside = spots.filter((_, id) => !group.includes(id));

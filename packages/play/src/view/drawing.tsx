@@ -4,7 +4,6 @@ import type { Phase, Run } from "../run/run.js";
 
 export type Moment = Readonly<{ run: Run; t: number }>;
 
-/** The symbol of a message. Its shape shows the phase. */
 export function Glyph({
   phase,
   r,
@@ -73,7 +72,6 @@ export function DrawnButton({ onPress, ...others }: SVGAttributes<SVGGElement> &
   return <g role="button" aria-haspopup="dialog" tabindex={0} onClick={onPress} onKeyDown={onKeyDown} {...others} />;
 }
 
-/** A word in the colour of what a message says. */
 export function Chip({ run, says, text }: { readonly run: Run; readonly says: string | null; readonly text: string | number }) {
   const { fill, ink } = says === null ? {} : run.contents.colourOf(says);
   return (

@@ -73,7 +73,7 @@ function contentBytes(input: Input<MessageBase>): number {
   return SIGNATURE_BYTES + input.signed.payload.length + (input.signed.attachment?.length ?? 0);
 }
 
-/** Writes the input of time `at` to `buffer`, from position `start`. Returns the position after the item. */
+/** Writes the input to `buffer`, from position `start`. Returns the position after the item. */
 export function encodeInput(
   buffer: Buffer,
   start: number,
@@ -112,7 +112,6 @@ function writeBytes(buffer: Buffer, at: number, bytes: Uint8Array): number {
   return at + 4 + bytes.length;
 }
 
-/** Fills in the length and the CRC-32. */
 function frame(item: Buffer): void {
   const body = item.subarray(FRAME_BYTES);
   item.writeUInt32BE(body.length, 0);
@@ -199,7 +198,7 @@ export function markKind({ code }: EffectMark): string {
 
 /**
  * A signature stands for its message, and is the same in every replay.
- * The results of an execution are left out, because they also affect replies and checkpoints.
+ * The results of an execution are left out, because other results would also change replies and checkpoints.
  */
 function checksum(effect: Effect<MessageBase>): number {
   switch (effect.kind) {

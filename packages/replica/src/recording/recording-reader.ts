@@ -3,16 +3,8 @@ import { ringSegments } from "../disk/ring.js";
 import { orNull } from "../errors.js";
 import { readJson } from "../text.js";
 import { type RecordedBase, readBase } from "./base.js";
-import {
-  decodeInput,
-  headerSchema,
-  ITEM,
-  itemAt,
-  RECORDING_BOUNDS,
-  type RecordedInput,
-  type RecordedMessage,
-  type RecordingHeader,
-} from "./format.js";
+import type { RecordedInput, RecordedMessage, RecordingHeader } from "./format.js";
+import { decodeInput, headerSchema, ITEM, itemAt, RECORDING_BOUNDS } from "./format.js";
 
 export type RecordingOf = Readonly<{ folder: string; clusterId: string; replica: number }>;
 

@@ -57,7 +57,7 @@ export class RecordingWriter extends RingWriter {
     this.#run = run;
   }
 
-  /** Must be called for every input, in order. */
+  /** Call this for every input, in order. */
   add(input: Input<MessageBase>, honest: readonly Effect<MessageBase>[]): void {
     const now = traceNow();
     const bytesMax = inputBytesMax(input, honest);

@@ -1,21 +1,7 @@
-import {
-  type DecodeError,
-  type Effect,
-  type Input,
-  type Machine,
-  type MachineStatus,
-  type MessageBase,
-  type Ports,
-  type Principal,
-  type Protocol,
-  principalName,
-  RecoveryError,
-  replicaId,
-  replicaPrincipal,
-  type Service,
-} from "@bft/core";
+import type { DecodeError, Effect, Input, Machine, MachineStatus, MessageBase, Ports, Protocol, Service } from "@bft/core";
+import { RecoveryError, replicaId, replicaPrincipal } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Keyring, type PublicKeys, portsOf, SIGNATURE_BYTES, sha256 } from "@bft/net";
+import { type Keyring, portsOf, SIGNATURE_BYTES, sha256 } from "@bft/net";
 import { type ClusterConfig, openKeyring, publicKeysOf } from "../cluster/config.js";
 import { accessTo, ClusterPaths, hasEnded } from "../cluster/paths.js";
 import { keyFileOf } from "../cluster/replica-keys.js";
@@ -63,45 +49,35 @@ interface ReplayWith {
 }
 
 /** The core is pure, so the same inputs must have the same effects. After a difference, the rest of the run is skipped. */
-export class Replay {
-  readonly #recording: Iterable<RecordingPart>;
-  readonly #with: ReplayWith;
+export function replayOf(recording: Iterable<RecordingPart>, { ports, service, protocolOf = protocolNamed }: ReplayWith) {
   /** Null if the rest of the current run can't be replayed. */
-  #replica: { readonly machine: Machine<MessageBase>; readonly protocol: Protocol } | null = null;
+  let replica: { readonly machine: Machine<MessageBase>; readonly protocol: Protocol } | null = null;
+  const status = () => replica?.machine.inspect() ?? null;
+  return { events, status };
 
-  constructor(recording: Iterable<RecordingPart>, parts: ReplayWith) {
-    this.#recording = recording;
-    this.#with = parts;
-  }
-
-  status(): MachineStatus | null {
-    return this.#replica?.machine.inspect() ?? null;
-  }
-
-  *events(): Generator<ReplayEvent> {
+  function* events(): Generator<ReplayEvent> {
     let current: number | null = null;
-    for (const part of this.#recording) {
+    for (const part of recording) {
       if (part.kind === "life") {
-        if (current !== null) yield { kind: "ended", life: current, status: this.status() };
+        if (current !== null) yield { kind: "ended", life: current, status: status() };
         current = part.life;
         const { inputsBefore, boot, protocol } = part.header;
-        yield { kind: "life", life: part.life, notDone: this.#begin(protocol, part.base), inputsBefore, boot };
+        yield { kind: "life", life: part.life, notDone: begin(protocol, part.base), inputsBefore, boot };
       } else if (part.kind === "input") {
         const { life, number, recorded } = part;
-        yield { life, number, at: recorded.at, ...this.#replayInput(recorded) };
+        yield { life, number, at: recorded.at, ...replayInput(recorded) };
       } else yield part;
     }
-    if (current !== null) yield { kind: "ended", life: current, status: this.status() };
+    if (current !== null) yield { kind: "ended", life: current, status: status() };
   }
 
-  #begin(name: string, base: RecordedBase | NoBase): NotDone | null {
-    this.#replica = null;
+  function begin(name: string, base: RecordedBase | NoBase): NotDone | null {
+    replica = null;
     if (typeof base === "string") return { kind: base, detail: null };
-    const { ports, service, protocolOf = protocolNamed } = this.#with;
     const protocol = orNull(() => protocolOf(name));
     if (protocol === null) return { kind: "unknown-protocol", detail: null };
     try {
-      this.#replica = { machine: protocol.replica(base.config, ports, service, base.saved), protocol };
+      replica = { machine: protocol.replica(base.config, ports, service, base.saved), protocol };
       return null;
     } catch (error) {
       if (error instanceof RangeError || error instanceof RecoveryError) return { kind: "damaged", detail: error.message };
@@ -109,12 +85,12 @@ export class Replay {
     }
   }
 
-  #replayInput({ input: raw, marks }: RecordedInput): Replayed {
-    if (this.#replica === null) return { kind: "skipped", because: null };
-    const { machine, protocol } = this.#replica;
+  function replayInput({ input: raw, marks }: RecordedInput): Replayed {
+    if (replica === null) return { kind: "skipped", because: null };
+    const { machine, protocol } = replica;
     const input = inputOf(raw, protocol);
     if ("code" in input) {
-      this.#replica = null;
+      replica = null;
       return { kind: "skipped", because: `${input.code}: ${input.detail}` };
     }
     const recorded = marks.map(markKind);
@@ -127,7 +103,7 @@ export class Replay {
       const thrown = error instanceof Error ? error.message : String(error);
       divergence = { index: 0, recorded: recorded[0] ?? null, now: null, thrown };
     }
-    if (divergence !== null) this.#replica = null;
+    if (divergence !== null) replica = null;
     return { kind: "input", input, effects, recorded, divergence };
   }
 }
@@ -156,18 +132,12 @@ function firstDifference(recorded: readonly EffectMark[], effects: readonly Effe
 /** Selects one run of a replica, or all runs if `life` is null. */
 export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null }>;
 
-/** Uses the replica's service, and its key if the key is here. Changes no files. */
-export class ReplicaReplay extends Replay {
-  /** @throws ClusterError if the replica's key or service can't be used */
-  constructor(wish: ReplayWish) {
-    const service = serviceOf(wish.dir, wish.cluster);
-    const { dir, cluster, replica } = wish;
-    const ports =
-      accessTo(dir, cluster, replica) === "here" && !hasEnded(dir)
-        ? portsOf(keyringOf(wish))
-        : portsWithoutKey(publicKeysOf(cluster), replicaPrincipal(replicaId(replica)));
-    super(recordedParts(wish), { service, ports });
-  }
+/** Uses the replica's service, and its key if the key is here. @throws ClusterError if either can't be used */
+export function replayReplica(wish: ReplayWish) {
+  const { dir, cluster, replica } = wish;
+  const service = serviceOf(dir, cluster);
+  const hasKey = accessTo(dir, cluster, replica) === "here" && !hasEnded(dir);
+  return replayOf(recordedParts(wish), { service, ports: hasKey ? portsOf(keyringOf(wish)) : portsWithoutKey(wish) });
 }
 
 export function* recordedParts({ dir, cluster, replica, life }: ReplayWish): Generator<RecordingPart> {
@@ -199,10 +169,11 @@ function keyringOf({ dir, cluster, replica }: ReplayWish): Keyring {
   }
 }
 
-/** Begins each signature that a replay without the replica's key makes up. No real signature begins like this. */
+/** Without the replica's key, a replay makes up signatures that begin with this mark. No real signature does. */
 const MARK = Buffer.from("needs the key of the replica");
 
-function portsWithoutKey(keys: PublicKeys, self: Principal): Ports {
+function portsWithoutKey({ cluster, replica }: ReplayWish): Ports {
+  const keys = publicKeysOf(cluster);
   const sign = (payload: Uint8Array) => {
     const digest = Buffer.from(sha256(payload), "hex");
     return new Uint8Array(Buffer.concat([MARK, digest, Buffer.alloc(SIGNATURE_BYTES)], SIGNATURE_BYTES));
@@ -211,7 +182,7 @@ function portsWithoutKey(keys: PublicKeys, self: Principal): Ports {
     hash: sha256,
     sign,
     verify: (signer, payload, signature) =>
-      principalName(signer) === principalName(self) && hasMark(signature)
+      signer.role === "replica" && signer.id === replica && hasMark(signature)
         ? sign(payload).every((byte, index) => byte === signature[index])
         : keys.verifyMessage(signer, payload, signature),
   };

@@ -1,23 +1,11 @@
-import {
-  appendFileSync,
-  closeSync,
-  existsSync,
-  fstatSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readSync,
-  renameSync,
-  rmSync,
-  statSync,
-} from "node:fs";
+import { appendFileSync, closeSync, existsSync, fstatSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import type { ClientHappening, OperationResult } from "@bft/core";
 import { bootId, traceNow } from "../disk/machine-clock.js";
 import { orNull } from "../errors.js";
 import { openFile, readJson } from "../text.js";
 import { type HistoryHeader, historyHeaderSchema, lineOf, TRACE_VERSION } from "./format.js";
-import { beginningOf, isPacked, pack, removeUnfinished } from "./packing.js";
+import { beginningOf, bytesIn, packParts } from "./packing.js";
 
 /** Limit on the total size of a cluster's histories. */
 const HISTORY_BYTES_MAX = 64 << 20;
@@ -157,39 +145,4 @@ function stateOf(path: string): { readonly part: number; readonly isFinished: bo
   const last = Buffer.of(NEWLINE);
   readSync(file.fd, last, 0, 1, Math.max(0, fstatSync(file.fd).size - 1));
   return { part: readJson(historyHeaderSchema, header)?.part ?? 0, isFinished: last[0] === NEWLINE };
-}
-
-function bytesIn(folder: string): number {
-  let sum = 0;
-  for (const name of readdirSync(folder)) sum += statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0;
-  return sum;
-}
-
-let packing: Promise<void> = Promise.resolve();
-
-/**
- * Packs the full files, and deletes the oldest ones. Never fails.
- * Calls take turns, or one call could delete a newer file while another is still packing the oldest.
- */
-export function packParts(folder: string, bytesMax: number): Promise<void> {
-  packing = packing.then(() => packNow(folder, bytesMax));
-  return packing;
-}
-
-async function packNow(folder: string, bytesMax: number): Promise<void> {
-  try {
-    await removeUnfinished(folder);
-    for (const name of readdirSync(folder)) if (isHistoryPart(name) && !isPacked(name)) await pack(join(folder, name));
-    const parts = readdirSync(folder)
-      .filter(isHistoryPart)
-      .map((name) => ({ path: join(folder, name), ...statSync(join(folder, name)) }))
-      .sort((a, b) => a.mtimeMs - b.mtimeMs);
-    for (const { path } of parts) if (bytesIn(folder) > bytesMax) rmSync(path, { force: true });
-  } catch {
-    // The disk might be full, or another client has just packed the same file.
-  }
-}
-
-function isHistoryPart(name: string): boolean {
-  return /^client-\d+\.\d+\.jsonl(\.gz)?$/.test(name);
 }

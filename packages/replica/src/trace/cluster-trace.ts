@@ -13,9 +13,13 @@ import { TraceReader, type TraceSummary } from "./trace-reader.js";
 
 type JudgedCluster = Pick<ClusterConfig, "clusterId" | "replicas" | "faults" | "start" | "earlier">;
 
-/** The traces of all replicas, and the clients' histories. The events can be read only once, and figures are complete only after that. */
+/** The replicas' traces and the clients' histories. Read the events only once. All counts are incomplete until then. */
 export class ClusterTrace {
   readonly histories: ReadHistories;
+  /** Executed requests that are missing from the histories for no known reason. */
+  unknownRequests = 0;
+  /** Executed requests of programs with a client file, which keep no history. */
+  requestsElsewhere = 0;
   /** False if the processes ran on several machines. The replicas' times are then only estimates. */
   readonly hasOneClock: boolean;
   /** Returns the same trace, but as if `replicas` had lied and recorded nothing. */
@@ -23,7 +27,7 @@ export class ClusterTrace {
   readonly #cluster: JudgedCluster;
   readonly #traces: readonly TraceFolder[];
   readonly #readers: readonly TraceReader[];
-  readonly #unknown: UnknownRequests;
+  readonly #clientsElsewhere: ReadonlySet<number>;
   readonly #isOfThisBoot: boolean;
   readonly #omitted: readonly number[];
 
@@ -51,7 +55,7 @@ export class ClusterTrace {
     const options = { folder: paths.history, clusterId, boot, until, before };
     const from = window.kind === "judged" ? judgedFrom(cluster, traces, historiesSince(options)) : beginningOf(cluster, traces);
     this.histories = histories ?? readHistories({ ...options, from });
-    this.#unknown = new UnknownRequests(this.histories, new Set(clientsElsewhere(dir).values()));
+    this.#clientsElsewhere = new Set(clientsElsewhere(dir).values());
     const part = window.kind === "judged" ? { ...window, from } : window;
     this.#readers = traces.map((trace, replica) => new TraceReader({ ...trace, clusterId, replica, until }, part));
   }
@@ -101,7 +105,8 @@ export class ClusterTrace {
     const readers = this.#readers.filter((_, replica) => !this.#omitted.includes(replica));
     const streams = [this.histories.events, ...readers.map((reader) => reader.events())];
     // With estimated times, a message could seem to arrive before it was sent.
-    return this.#unknown.withMissing(this.hasOneClock ? mergedByTime(streams) : mergedCausally(streams));
+    const merged = this.hasOneClock ? mergedByTime(streams) : mergedCausally(streams);
+    return withUnknown(merged, this.histories, this.#clientsElsewhere, this);
   }
 
   /** Each message is sent before it is received. The events of each replica in `down` end with a crash. */
@@ -117,15 +122,6 @@ export class ClusterTrace {
 
   get otherEngine(): string | null {
     return this.summaries().find(({ otherEngine }) => otherEngine !== null)?.otherEngine ?? null;
-  }
-
-  get unknownRequests(): number {
-    return this.#unknown.count;
-  }
-
-  /** Counts the executed requests of programs with a client file, which leave no history. */
-  get requestsElsewhere(): number {
-    return this.#unknown.elsewhere;
   }
 }
 
@@ -155,7 +151,7 @@ function beginningOf({ clusterId }: JudgedCluster, traces: readonly TraceFolder[
   return times.length === 0 ? Number.NEGATIVE_INFINITY : Math.min(...times);
 }
 
-/** Returns the earliest time that the histories and all but f traces cover. A replica with a small disk keeps less. */
+/** Traces begin at different times. Returns the earliest time that the histories and all but f traces cover. */
 function judgedFrom({ clusterId, faults }: JudgedCluster, traces: readonly TraceFolder[], histories: number | null): number {
   const starts = traces.map((trace) => startOf(clusterId, trace, true));
   const cuts = starts.flatMap(({ at, isWhole }) => (isWhole ? [] : (at ?? []))).sort((a, b) => b - a);
@@ -168,44 +164,33 @@ function startOf(clusterId: string, { folder, boot, shiftMs }: TraceFolder, incl
   return { at: first?.beginsAt, isWhole: isWhole && first === segments[0] };
 }
 
-/** Finds executed requests that no client's history contains. */
-export class UnknownRequests {
-  count = 0;
-  /** Counts the requests of clients that are known to keep no history. */
-  elsewhere = 0;
-  readonly #histories: ReadHistories;
-  readonly #clientsElsewhere: ReadonlySet<number>;
-  readonly #known = new Set<string>();
-  readonly #liars: ReadonlySet<number>;
+type Counts = Pick<ClusterTrace, "unknownRequests" | "requestsElsewhere">;
 
-  constructor(histories: ReadHistories, clientsElsewhere: ReadonlySet<number> = new Set()) {
-    this.#histories = histories;
-    this.#clientsElsewhere = clientsElsewhere;
-    this.#liars = new Set(histories.events.flatMap((event) => (event.kind === "client-behaves" ? [event.client] : [])));
-  }
-
-  /** Adds each missing `invoked` event just before the request's first execution. */
-  *withMissing(events: Iterable<TraceEvent>): Generator<TraceEvent> {
-    for (const event of events) {
-      for (const request of requestOf(event)) this.#known.add(request);
-      for (const { client, timestamp, operations } of event.kind === "executed" ? event.requests : []) {
-        const request = requestText({ client, timestamp });
-        if (this.#known.has(request) || this.#isCovered(client, timestamp)) continue;
-        this.#known.add(request);
-        const isOlder = event.at < (this.#histories.since ?? Number.NEGATIVE_INFINITY) + OPEN_MS_MAX;
-        // A new replica on another machine submits a no-op to say that it is ready, and keeps no history.
-        const asksNothing = operations.every((operation) => operation === NO_OPERATION);
-        if (this.#clientsElsewhere.has(client)) this.elsewhere += 1;
-        else if (!isOlder && !asksNothing && !this.#histories.earlier.has(request) && !this.#liars.has(client)) this.count += 1;
-        yield { at: event.at, kind: "invoked", client, timestamp, operations, readOnly: false };
-      }
-      yield event;
+/** Adds an `invoked` event just before the first execution of each request that no history contains, and counts these requests. */
+export function* withUnknown(
+  events: Iterable<TraceEvent>,
+  histories: ReadHistories,
+  elsewhere: ReadonlySet<number>,
+  counts: Counts,
+): Generator<TraceEvent> {
+  const { since, earlier, covered } = histories;
+  const liars = new Set(histories.events.flatMap((event) => (event.kind === "client-behaves" ? event.client : [])));
+  const known = new Set<string>();
+  for (const event of events) {
+    for (const request of requestOf(event)) known.add(request);
+    for (const { client, timestamp, operations } of event.kind === "executed" ? event.requests : []) {
+      const request = requestText({ client, timestamp });
+      if (known.has(request)) continue;
+      // If a complete part of the history lacks the request, the client never sent it.
+      if (covered.some((range) => range.client === client && range.first <= timestamp && timestamp <= range.last)) continue;
+      known.add(request);
+      const isOlder = since !== null && event.at < since + OPEN_MS_MAX;
+      // A new replica on another machine submits a no-op to say that it is ready, and keeps no history.
+      const asksNothing = operations.every((operation) => operation === NO_OPERATION);
+      if (elsewhere.has(client)) counts.requestsElsewhere += 1;
+      else if (!isOlder && !asksNothing && !earlier.has(request) && !liars.has(client)) counts.unknownRequests += 1;
+      yield { at: event.at, kind: "invoked", client, timestamp, operations, readOnly: false };
     }
-  }
-
-  /** True if the client's history is complete at this timestamp. A request that is missing there was never sent. */
-  #isCovered(client: number, timestamp: number): boolean {
-    const { covered } = this.#histories;
-    return covered.some((range) => range.client === client && range.first <= timestamp && timestamp <= range.last);
+    yield event;
   }
 }

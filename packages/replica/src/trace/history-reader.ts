@@ -6,20 +6,6 @@ import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderSch
 import { beginningOf, textOf } from "./packing.js";
 import type { TraceReaderOptions } from "./trace-reader.js";
 
-export interface ReadHistories {
-  /** In chronological order, up to the time at which a history `ended`. */
-  readonly events: readonly TraceEvent[];
-  /** True if a history of an earlier release stopped at its size limit. */
-  readonly ended: boolean;
-  /** The time from which all histories are complete. Null if no file was deleted or left out. */
-  readonly since: number | null;
-  /** Requests (`client:timestamp`) from before this machine last started. */
-  readonly earlier: ReadonlySet<string>;
-  /** Ranges of timestamps in which no request is missing. */
-  readonly covered: readonly { readonly client: number; readonly first: number; readonly last: number }[];
-  readonly damage: readonly string[];
-}
-
 /** The part of a history that one process wrote. */
 interface Section {
   readonly header: HistoryHeader;
@@ -28,20 +14,16 @@ interface Section {
   damage: string | null;
 }
 
-/** Returns `since` of `ReadHistories`, without reading the events. */
+/** Returns the time from which all histories are complete, or null if no file was deleted. */
 export function historiesSince(options: HistoryOptions): number | null {
   return completeSince(historyFiles(options.folder), options);
 }
 
-interface HistoryFile {
-  readonly path: string;
-  readonly header: HistoryHeader | null;
-  readonly beginsAt: number | null;
-}
+type HistoryFile = ReturnType<typeof historyFiles>[number];
 
 const BEGINNING_BYTES = 4096;
 
-function historyFiles(folder: string): readonly HistoryFile[] {
+function historyFiles(folder: string) {
   const names = new Set(namesIn(folder));
   return [...names]
     .filter((name) => /\.jsonl(\.gz)?$/.test(name) && !names.has(`${name}.gz`))
@@ -58,11 +40,13 @@ export const OPEN_MS_MAX = 60_000;
 
 interface HistoryOptions extends Omit<TraceReaderOptions, "replica"> {
   readonly from?: number;
-  /** The ids of the clusters from before changes of the members. Their histories are in the same files. */
+  /** Each change of the members begins a new cluster. The histories of these earlier clusters are in the same files. */
   readonly before?: readonly string[];
 }
 
-export function readHistories(options: HistoryOptions): ReadHistories {
+export type ReadHistories = Readonly<ReturnType<typeof readHistories>>;
+
+export function readHistories(options: HistoryOptions) {
   const { folder, clusterId, boot, until, from = Number.NEGATIVE_INFINITY } = options;
   const files = historyFiles(folder);
   const isNeeded = ({ header }: HistoryFile) => {
@@ -75,12 +59,16 @@ export function readHistories(options: HistoryOptions): ReadHistories {
   const ends = present.flatMap(({ ended }) => ended ?? []);
   const last = Math.min(until, ...ends);
   return {
+    /** In chronological order, up to the time at which a history `ended`. */
     events: present
       .flatMap(({ events }) => events)
       .filter(({ at }) => at <= last)
       .sort((a, b) => a.at - b.at || rank(a) - rank(b)),
+    /** True if a history of an earlier release stopped at its size limit. */
     ended: ends.length > 0,
+    /** The time from which all histories are complete. Null if no file was deleted or left out. */
     since: completeSince(needed, options),
+    /** Requests from before this machine last started. */
     earlier: new Set(sections.filter(({ header }) => header.boot !== boot).flatMap(({ events }) => events.flatMap(requestOf))),
     covered: present.flatMap(coverage),
     damage: present.flatMap(({ damage }) => damage ?? []),
@@ -136,7 +124,7 @@ function headerOf(line: string): HistoryHeader | null {
 }
 
 /** A client's timestamps always increase, so a section has every request between its first and its last. */
-function coverage({ header: { client }, events, damage }: Section): ReadHistories["covered"] {
+function coverage({ header: { client }, events, damage }: Section) {
   const timestamps = events.flatMap((event) => (event.kind === "invoked" || event.kind === "fell-back" ? event.timestamp : []));
   const [first] = timestamps;
   const last = timestamps.at(-1);

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { createWriteStream, existsSync, readSync } from "node:fs";
+import { createWriteStream, existsSync, readdirSync, readSync, rmSync, statSync } from "node:fs";
 import { open, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -29,7 +29,7 @@ export async function pack(path: string, omitted: RegExp | null = null): Promise
   async function* pieces(): AsyncGenerator<Buffer> {
     for await (const lines of piecesOf(path)) {
       const kept = omitted === null ? lines : without(omitted, lines);
-      // Gzip can still hold a small piece when the next read overwrites its memory, so copy the piece.
+      // Copy a small piece, because gzip can still hold it when the next read overwrites the buffer.
       yield kept.length < gzip.writableHighWaterMark ? Buffer.from(kept) : kept;
     }
   }
@@ -105,4 +105,37 @@ export function beginningOf(path: string, length: number): string {
   const bytes = Buffer.alloc(length);
   const beginning = bytes.subarray(0, readSync(file.fd, bytes));
   return (isPacked(path) ? gunzipSync(beginning, { finishFlush: constants.Z_SYNC_FLUSH }) : beginning).toString();
+}
+
+export function bytesIn(folder: string): number {
+  let sum = 0;
+  for (const name of readdirSync(folder)) sum += statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0;
+  return sum;
+}
+
+let packing: Promise<void> = Promise.resolve();
+
+/**
+ * Packs the full files of clients' histories, and deletes the oldest ones. Never fails.
+ * Calls run one after another. Otherwise, one could delete a newer file while another still packs the oldest.
+ */
+export function packParts(folder: string, bytesMax: number): Promise<void> {
+  packing = packing.then(() => packNow(folder, bytesMax));
+  return packing;
+}
+
+const isHistoryPart = (name: string) => /^client-\d+\.\d+\.jsonl(\.gz)?$/.test(name);
+
+async function packNow(folder: string, bytesMax: number): Promise<void> {
+  try {
+    await removeUnfinished(folder);
+    for (const name of readdirSync(folder)) if (isHistoryPart(name) && !isPacked(name)) await pack(join(folder, name));
+    const parts = readdirSync(folder)
+      .filter(isHistoryPart)
+      .map((name) => ({ path: join(folder, name), ...statSync(join(folder, name)) }))
+      .sort((a, b) => a.mtimeMs - b.mtimeMs);
+    for (const { path } of parts) if (bytesIn(folder) > bytesMax) rmSync(path, { force: true });
+  } catch {
+    // The disk might be full, or another client has just packed the same file.
+  }
 }

@@ -1,16 +1,5 @@
-import {
-  type Effect,
-  type Input,
-  type Machine,
-  type MessageBase,
-  messageIdOf,
-  type Principal,
-  type Protocol,
-  principalName,
-  type ReplicaConfig,
-  type ReplicaHappening,
-  type ReplicaId,
-} from "@bft/core";
+import type { Effect, Input, Machine, MessageBase, Principal, Protocol, ReplicaConfig, ReplicaHappening } from "@bft/core";
+import { messageIdOf, principalName, type ReplicaId } from "@bft/core";
 import { afterwards, type DurableLog, systemClock, tokenBucket } from "@bft/net";
 import { bootId } from "../disk/machine-clock.js";
 import { TraceWriter, type TraceWriterOptions } from "./trace-writer.js";
@@ -35,7 +24,7 @@ export class ReplicaTrace {
   readonly #self: ReplicaId;
   readonly #writer: TraceWriter;
   readonly #dropped = new Map<string, number>();
-  /** The latest counters, heartbeats and answers to heartbeats. */
+  /** The latest content of counters and heartbeats, for `#isNew`. */
   readonly #latest = new Map<string, string>();
   /** Without these limits, useless messages could push important events out of the trace. */
   readonly #rateLimits = new Map<string, () => number>();

@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { type RingSegment, ringSegments } from "../disk/ring.js";
+import { orNull } from "../errors.js";
 import { jsonOf } from "../text.js";
 import { eventOf, firstTimeIn, headerIn, type SegmentHeader } from "./format.js";
 import { beginningOf, isPacked } from "./packing.js";
@@ -16,22 +17,18 @@ export interface Segment extends RingSegment {
   readonly beginsAt: number | null;
 }
 
+const JUST_DELETED = { bytes: 0, header: null, position: null, beginsAt: null };
+
 /** Reads only the beginning of each segment. Include packed segments only for checkers: in a chart, their messages would look lost. */
 export function traceSegments(folder: string, includesPacked = false, shiftMs = 0): readonly Segment[] {
   const segments = ringSegments(folder).filter(({ path }) => includesPacked || !isPacked(path));
-  return segments.map((segment) => {
-    try {
-      const text = beginningOf(segment.path, BEGINNING_BYTES);
-      const header = headerIn(text);
-      const { size } = statSync(segment.path);
-      const first = firstTimeIn(text);
-      const beginsAt = first === null ? null : first + shiftMs;
-      return { ...segment, bytes: size, header, position: positionIn(text, header), beginsAt };
-    } catch {
-      // The segment has just been deleted.
-      return { ...segment, bytes: 0, header: null, position: null, beginsAt: null };
-    }
-  });
+  const read = (path: string) => {
+    const text = beginningOf(path, BEGINNING_BYTES);
+    const [header, first] = [headerIn(text), firstTimeIn(text)];
+    const beginsAt = first === null ? null : first + shiftMs;
+    return { bytes: statSync(path).size, header, position: positionIn(text, header), beginsAt };
+  };
+  return segments.map((segment) => ({ ...segment, ...(orNull(() => read(segment.path)) ?? JUST_DELETED) }));
 }
 
 /**

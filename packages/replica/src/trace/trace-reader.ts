@@ -18,23 +18,27 @@ export interface TraceReaderOptions {
   readonly shiftMs?: number;
 }
 
-export interface TraceSummary {
-  readonly replica: number;
-  readonly events: number;
-  readonly firstSeq: number | null;
-  /** The time since which no segment is missing. */
-  readonly since: number | null;
-  readonly fromTheBeginning: boolean;
-  /** False if one of the replica's processes ran with `--trace off`. */
-  readonly traced: boolean;
-  /** The latest engine that differs from our `ENGINE`. The user's code can give other results there. */
-  readonly otherEngine: string | null;
-  readonly lastExecuted: number;
-  readonly lied: boolean;
-  readonly damage: string | null;
+export type TraceSummary = Readonly<ReturnType<typeof emptySummary>>;
+
+function emptySummary(replica: number, segments: readonly Segment[], fromTheBeginning: boolean, lied: boolean) {
+  return {
+    replica,
+    events: 0,
+    firstSeq: null as number | null,
+    /** The time since which no segment is missing. */
+    since: null as number | null,
+    fromTheBeginning,
+    /** False if one of the replica's processes ran with `--trace off`. */
+    traced: segments.every(({ header }) => header?.traced !== false),
+    /** The latest engine that differs from our `ENGINE`. The user's code can give other results there. */
+    otherEngine: segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
+    lastExecuted: 0,
+    lied,
+    damage: null as string | null,
+  };
 }
 
-/** Another machine can send segments that unpack to far more than real ones do. */
+/** Limits a whole trace, because another machine can send segments that unpack to a huge size. */
 const LENGTH_MAX = 32 * TRACE_BOUNDS.totalBytesMax;
 
 export class TraceReader {
@@ -42,7 +46,7 @@ export class TraceReader {
   readonly #options: TraceReaderOptions;
   readonly #window: TraceWindow;
   readonly #segments: readonly Segment[];
-  readonly #summary: { -readonly [Field in keyof TraceSummary]: TraceSummary[Field] };
+  readonly #summary: ReturnType<typeof emptySummary>;
 
   constructor(options: TraceReaderOptions, window: TraceWindow = { kind: "all" }) {
     const { folder, clusterId, boot, replica, shiftMs = 0 } = options;
@@ -52,19 +56,9 @@ export class TraceReader {
     this.#window = window;
     this.#segments = segmentsIn(window, present);
     const isCut = window.kind === "judged" && this.#segments.length < present.length;
-    this.#summary = {
-      replica,
-      events: 0,
-      firstSeq: null,
-      since: null,
-      fromTheBeginning:
-        !isCut && isWhole && all.every(({ header }) => header === null || (header.boot === boot && header.traced)),
-      traced: this.#segments.every(({ header }) => header?.traced !== false),
-      otherEngine: this.#segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
-      lastExecuted: 0,
-      lied: all.some(({ header }) => header?.standing.lied === true),
-      damage: null,
-    };
+    const isTraced = all.every(({ header }) => header === null || (header.boot === boot && header.traced));
+    const lied = all.some(({ header }) => header?.standing.lied === true);
+    this.#summary = emptySummary(replica, this.#segments, !isCut && isWhole && isTraced, lied);
   }
 
   /** Adds a `started` event where segments are missing, and a `crashed` event before each later start. */

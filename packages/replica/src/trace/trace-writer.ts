@@ -10,7 +10,7 @@ export interface TraceWriterOptions {
   readonly folder: string;
   readonly clusterId: string;
   readonly replica: number;
-  /** The ids of the clusters that this replica belonged to before changes of the members. */
+  /** Each change of the members begins a new cluster. These are the earlier clusters of this replica. */
   readonly before?: readonly string[];
   /** The file with the replica's latest saved state. */
   readonly state?: string;
@@ -58,7 +58,7 @@ export class TraceWriter extends RingWriter {
     this.#write(traceNow(), event);
   }
 
-  /** Calls `tell` a little later, and adds its event. Until then, `tell` holds `bytes` of memory. */
+  /** Calls `tell` a little later, and adds the event that it returns. Until then, `tell` keeps `bytes` bytes in memory. */
   addLater(bytes: number, tell: () => ReplicaHappening | null): void {
     const at = traceNow();
     this.later(bytes, () => {

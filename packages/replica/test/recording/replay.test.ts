@@ -4,7 +4,7 @@ import { type Effect, type Input, InvariantError, type Machine, type MessageBase
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
 import { readRecording } from "../../src/recording/recording-reader.js";
-import { Replay, type ReplayEvent } from "../../src/recording/replay.js";
+import { type ReplayEvent, replayOf } from "../../src/recording/replay.js";
 import { Folders } from "../support/folders.js";
 import { CLUSTER, kv, PBFT, recordRun, replicaPorts, request } from "./support.js";
 
@@ -34,7 +34,7 @@ function changed(
 
 function replayed(folder: string, protocolOf: (name: string) => Protocol = () => PBFT) {
   const recording = readRecording({ folder, clusterId: CLUSTER, replica: 0 });
-  const replay = new Replay(recording, { ports: replicaPorts, service: kv, protocolOf });
+  const replay = replayOf(recording, { ports: replicaPorts, service: kv, protocolOf });
   const events: ReplayEvent[] = [...replay.events()];
   const done = events.flatMap((event) => (event.kind === "input" ? [event] : []));
   return { events, done, divergences: done.flatMap(({ divergence }) => divergence ?? []), status: replay.status() };

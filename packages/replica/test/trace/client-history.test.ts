@@ -2,8 +2,9 @@ import { appendFileSync, readdirSync, statSync, truncateSync, writeFileSync } fr
 import { join } from "node:path";
 import { expect } from "chai";
 import { bootId } from "../../src/disk/machine-clock.js";
-import { ClientHistory, packParts } from "../../src/trace/client-history.js";
+import { ClientHistory } from "../../src/trace/client-history.js";
 import { type ReadHistories, readHistories } from "../../src/trace/history-reader.js";
+import { packParts } from "../../src/trace/packing.js";
 import { Folders } from "../support/folders.js";
 import { CLUSTER, textIn } from "./support.js";
 

@@ -1,6 +1,6 @@
 import { type ClientId, NO_OPERATION, type Timestamp, type TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import { UnknownRequests } from "../../src/trace/cluster-trace.js";
+import { withUnknown } from "../../src/trace/cluster-trace.js";
 import type { ReadHistories } from "../../src/trace/history-reader.js";
 import { mergedByTime } from "../../src/trace/merge.js";
 
@@ -13,6 +13,15 @@ function crashed(replica: number, at: number): TraceEvent {
 function executes(timestamp: number, at = 5, operation = "set x 1"): TraceEvent {
   const request = { client: 2 as ClientId, timestamp: timestamp as Timestamp, operations: [operation], results: [] };
   return { kind: "executed", replica: 0, at, seq: 1, view: 0, digest: "ab", requests: [request] };
+}
+
+function finder(histories: ReadHistories, elsewhere = new Set<number>()) {
+  const found = {
+    unknownRequests: 0,
+    requestsElsewhere: 0,
+    withMissing: (events: readonly TraceEvent[]): Iterable<TraceEvent> => withUnknown(events, histories, elsewhere, found),
+  };
+  return found;
 }
 
 const invoked: TraceEvent = { kind: "invoked", client: 2, at: 4, timestamp: 7, operations: ["set x 1"], readOnly: false };
@@ -35,47 +44,48 @@ describe("a merged trace", () => {
   });
 
   it("adds the missing invocation of a request just before that request is first executed", () => {
-    const unknown = new UnknownRequests(NOTHING);
+    const unknown = finder(NOTHING);
     const events = [...unknown.withMissing([executes(7, 5), executes(7, 6)])];
     expect(events.map(({ kind }) => kind)).to.deep.equal(["invoked", "executed", "executed"]);
     expect(events[0]).to.deep.equal({ ...invoked, at: 5 });
-    expect(unknown.count).to.equal(1);
+    expect(unknown.unknownRequests).to.equal(1);
   });
 
   it("contains each invocation only once", () => {
-    const unknown = new UnknownRequests(NOTHING);
+    const unknown = finder(NOTHING);
     expect([...unknown.withMissing([invoked, executes(7)])]).to.deep.equal([invoked, executes(7)]);
-    expect(unknown.count).to.equal(0);
+    expect(unknown.unknownRequests).to.equal(0);
   });
 
   it("adds no invocation for a request that the client never made", () => {
-    const unknown = new UnknownRequests({ ...NOTHING, covered: [{ client: 2, first: 5, last: 9 }] });
+    const unknown = finder({ ...NOTHING, covered: [{ client: 2, first: 5, last: 9 }] });
     expect([...unknown.withMissing([executes(7)])].map(({ kind }) => kind)).to.deep.equal(["executed"]);
     expect([...unknown.withMissing([executes(10)])].map(({ kind }) => kind)).to.deep.equal(["invoked", "executed"]);
   });
 
-  for (const [title, histories] of [
+  const excused: readonly (readonly [string, ReadHistories])[] = [
     ["a request from before a reboot", { ...NOTHING, earlier: new Set(["2:7"]) }],
     [
       "a request from a lying client",
       { ...NOTHING, events: [{ at: 0, kind: "client-behaves", client: 2, behaviour: "b" } as const] },
     ],
-  ] as const)
+  ];
+  for (const [title, histories] of excused)
     it(`does not count ${title} as missing from the client's history`, () => {
-      const unknown = new UnknownRequests(histories);
+      const unknown = finder(histories);
       expect([...unknown.withMissing([executes(7)])]).to.have.length(2);
-      expect(unknown.count).to.equal(0);
+      expect(unknown.unknownRequests).to.equal(0);
     });
 
   it("counts requests of programs with client files apart, because those never keep a history", () => {
-    const unknown = new UnknownRequests(NOTHING, new Set([2]));
+    const unknown = finder(NOTHING, new Set([2]));
     expect([...unknown.withMissing([executes(7)])]).to.have.length(2);
-    expect([unknown.count, unknown.elsewhere]).to.deep.equal([0, 1]);
+    expect([unknown.unknownRequests, unknown.requestsElsewhere]).to.deep.equal([0, 1]);
   });
 
   it("does not count a new replica that says it is ready as a client without a history", () => {
-    const unknown = new UnknownRequests(NOTHING);
+    const unknown = finder(NOTHING);
     expect([...unknown.withMissing([executes(7, 5, NO_OPERATION)])]).to.have.length(2);
-    expect(unknown.count).to.equal(0);
+    expect(unknown.unknownRequests).to.equal(0);
   });
 });

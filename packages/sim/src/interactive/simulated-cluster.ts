@@ -8,7 +8,6 @@ import type { Action, Change, Deed, Plan } from "../plan/plan.js";
 import { historyCheck } from "../run/simulate.js";
 import { type Flight, World } from "../world/world.js";
 
-/** What a person can do to a cluster. */
 export type Order = { readonly kind: "submit"; readonly client: number; readonly operations: readonly string[] } | Fault;
 
 interface Watcher {
@@ -46,7 +45,6 @@ export class SimulatedCluster {
     return this.world.scheduler.now;
   }
 
-  /** The time of the next scheduled event. */
   get nextDue(): number {
     return this.world.scheduler.nextDue;
   }
@@ -55,10 +53,10 @@ export class SimulatedCluster {
     this.world.scheduler.runTo(time);
   }
 
-  /** Carries out the orders before anything else that is due at `time`. */
-  at(time: number, orders: readonly Order[]): void {
+  /** Carries out the order before anything else that is due at `time`. */
+  at(time: number, order: Order): void {
     this.world.scheduler.runBefore(time);
-    for (const order of orders) this.obey(order);
+    this.obey(order);
   }
 
   /** A `Change` of the members takes effect later. @throws RangeError if the protocol lacks the order's lie */
