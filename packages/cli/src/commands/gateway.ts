@@ -19,7 +19,6 @@ import { span } from "../terminal/line.js";
 const TIMEOUT_MS = 10_000;
 /** Many Redis clients repeat a command after 3 seconds without an answer. A repeated write could then count twice. */
 const REDIS_WRITE_TIMEOUT_MS = 2500;
-/** Maximum time to wait for running operations when the gateway shuts down. */
 const DRAIN_MS = 2000;
 
 export default folderCommand({
@@ -58,10 +57,8 @@ export default folderCommand({
     const until = signals().first;
     const { config } = client;
     const isKv = config.service === "kv" && config.module === null;
-    if (redis !== null && !isKv)
-      throw misuse(
-        `the Redis protocol works with the service kv, and this cluster has ${config.service}; use --http instead of --redis`,
-      );
+    const notKv = `the Redis protocol works with the service kv, and this cluster has ${config.service}`;
+    if (redis !== null && !isKv) throw misuse(`${notKv}; use --http instead of --redis`);
     const access = new Access(token, !isLoopback(host));
     const time = await clusterTime(client);
     const requests = new Requests(client, { limits: config.limits, isKv, now: time.now });
@@ -73,10 +70,10 @@ export default folderCommand({
     try {
       const httpPort = http === null ? null : await listen(web.server, http, host, "--http");
       const redisPort = redis === null ? null : await listen(store.server, redis, host, "--redis");
-      const announce = (name: string, port: number, hint: string) =>
-        output.lines([
-          [span(name.padEnd(7)), span(`${name}://${addressText({ host, port })}`, "strong"), span(`   ${hint}`, "dim")],
-        ]);
+      const announce = (name: string, port: number, hint: string) => {
+        const url = `${name}://${addressText({ host, port })}`;
+        output.lines([[span(name.padEnd(7)), span(url, "strong"), span(`   ${hint}`, "dim")]]);
+      };
       if (httpPort !== null) announce("http", httpPort, "described in /openapi.json");
       if (redisPort !== null) announce("redis", redisPort, `redis-cli -p ${redisPort}${access.needsToken ? " -a <token>" : ""}`);
       output.object({ event: "up", host, http: httpPort, redis: redisPort });

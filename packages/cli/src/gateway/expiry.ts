@@ -1,6 +1,6 @@
 import type { OperationResult } from "@bft/core";
 
-/** After this time, ask the cluster for the earliest deadline again, because other clients might have set new ones. */
+/** Other clients can set deadlines too, so ask the cluster for the earliest deadline again after this time. */
 const ASK_EVERY_MS = 100;
 const TIMER_MAX_MS = 2 ** 31 - 1;
 
@@ -16,7 +16,7 @@ interface Sweep {
  * @param now returns milliseconds since 1970, or null while the time is unknown; no key expires then
  */
 export function expiryOf(isKv: boolean, send: () => void, now: () => number | null) {
-  /** Falls back to `purge`, which removes at most 500 keys, because replicas of an earlier version do not know `sweep`. */
+  /** Replicas of an earlier release know only `purge`, which removes at most 500 keys. */
   let word: "sweep" | "purge" = "sweep";
   /** No key expires before this time, as far as we know. It starts at 0, because the cluster might have keys already. */
   let next = isKv ? 0 : Number.POSITIVE_INFINITY;
@@ -29,7 +29,7 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
   function startTimer(): void {
     clearTimeout(timer);
     if (next === Number.POSITIVE_INFINITY || unanswered.length > 0) return;
-    // A timer can fire slightly early, and can run for at most about 25 days. So if it fires before the deadline, start it again.
+    // A timer can fire slightly early, and runs for at most about 25 days.
     const leftMs = () => next - (now() ?? 0);
     const look = () => (leftMs() > 0 ? startTimer() : send());
     timer = setTimeout(look, Math.min(TIMER_MAX_MS, Math.max(0, leftMs()))).unref();
@@ -40,13 +40,12 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
     isDue: (isBusy: boolean) => (now() ?? -1) >= next && (isBusy || unanswered.length === 0),
     /** True if other clients might have set deadlines that we don't know. */
     isOld: () => now() !== null && performance.now() > askedAt + ASK_EVERY_MS,
-    /** True if the cluster has not answered the latest sweep yet. */
     isAsking: () => unanswered.length > 0,
     /** True if the cluster had no expired keys at some time from `since` (`performance.now()`) on. */
     wasClean: (since: number) => since <= cleanAt,
     /**
-     * Returns an operation that removes the expired keys. Call `learn` with the operation's result, or with undefined if there is no answer.
-     * `learn` returns whether the operation might have removed any keys.
+     * Returns an operation that removes the expired keys. Call `learn` with its result, or with undefined if there is no answer.
+     * `learn` returns whether any keys might have been removed.
      */
     sweep(): { readonly operation: string; readonly learn: (result: OperationResult | undefined) => boolean } {
       const sweep: Sweep = { now: now() ?? 0, askedAt: performance.now(), earliest: Number.POSITIVE_INFINITY };

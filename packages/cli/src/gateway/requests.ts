@@ -1,14 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isIdempotencyOperation, lacksRoom, type OperationResult, utf8Length } from "@bft/core";
-import {
-  type ClusterClient,
-  type ClusterConfig,
-  ClusterError,
-  type FolderClient,
-  mightTakeEffect,
-  NoQuorumError,
-  ReplacedError,
-} from "@bft/replica";
+import type { ClusterClient, ClusterConfig, FolderClient } from "@bft/replica";
+import { ClusterError, mightTakeEffect, NoQuorumError, ReplacedError } from "@bft/replica";
 import { quorumOf } from "../cluster/cluster.js";
 import { reasonOf } from "../command-line/errors.js";
 import { expiryOf } from "./expiry.js";
@@ -16,22 +9,23 @@ import { canWrite } from "./kv-operations.js";
 
 /** While this many requests are unanswered, new operations wait, so that they can share the next request. */
 const SHARED_MAX = 2;
-/** Maximum number of unanswered requests. The cluster accepts at most 64 from one client. */
+/** The cluster accepts at most 64 unanswered requests from one client. */
 const REQUESTS_MAX = 32;
-/** Maximum number of pending calls, and maximum total size of their operations. More calls fail at once. */
+/** Calls beyond these limits fail at once. */
 const WAITING_MAX = 10_000;
 const WAITING_BYTES_MAX = 64 << 20;
-/** If a request is still unanswered after this time, we stop waiting for it, and can send another request instead. */
+/** After this time, an unanswered request makes room for another one. */
 const GIVE_UP_MS = 600_000;
-/** How often we look for operations that have waited too long. */
 const LOOK_EVERY_MS = 50;
 /** If the cluster has not answered for this long, writes wait until it has answered another request. */
 const RECENT_MS = 50;
+/** If a program hangs up later than this after its last data, it has stopped waiting. `nc -N` hangs up at once, but still waits. */
+export const GAVE_UP_MS = 100;
 
 export class NotAnsweredError extends Error {
   override readonly name = "NotAnsweredError";
   readonly code: "no-quorum" | "replaced" | "busy" | "closed" | "operation-too-large" | "refused";
-  /** What happened. `message` also says whether the operations can still take effect. */
+  /** The message, without the part about `mayHaveExecuted`. */
   readonly what: string;
   /** True if the operations might have taken effect, or might still do so. If false, they never will. */
   readonly mayHaveExecuted: boolean;
@@ -44,7 +38,6 @@ export class NotAnsweredError extends Error {
   }
 }
 
-/** `seq` is the request's position in the cluster's order. */
 export interface Answer {
   readonly results: readonly OperationResult[];
   readonly seq: number;
@@ -55,7 +48,7 @@ export interface Call {
   /** Replaces `timeoutMs` if the operations change nothing. */
   readonly readTimeoutMs?: number;
   /** The earliest deadline that the operations set for a key. */
-  readonly deadline?: number;
+  readonly deadline?: number | undefined;
   /** The connection that the operations came from. See `abandon`. */
   readonly from?: object;
 }
@@ -66,7 +59,6 @@ interface Waiting {
   readonly call: Call;
   /** When the program began to wait (`performance.now()`). */
   readonly since: number;
-  /** True if these operations can share a request with others. */
   shares: boolean;
   isSent: boolean;
   /** When the operations joined the queue (`performance.now()`). */
@@ -101,9 +93,9 @@ export class Requests {
   /** The position of the latest answered request in the cluster's order. */
   seq = 0;
   #answeredAt = Number.NEGATIVE_INFINITY;
-  /** When we last sent a request while no other request was unanswered. */
+  /** When a request was last sent while no other request was unanswered. */
   #askedAt = 0;
-  /** Set if another cluster has replaced ours, and no program has been told yet. */
+  /** Set if another cluster has taken the place of ours, and no program has been told yet. */
   #untold: ReplacedError | null = null;
   /** The id of the latest replacement cluster that programs have been told about. */
   #cluster: string | null = null;
@@ -147,7 +139,7 @@ export class Requests {
     for (const each of dropped) this.#fail(each, "closed", "the program has closed its connection");
   }
 
-  /** Executes operations together. @throws NotAnsweredError */
+  /** @throws NotAnsweredError */
   async execute(operations: readonly string[], call: Call): Promise<Answer> {
     // An idempotency key applies to everything after it, so no other operations can join the request.
     const shares = operations.length === 1 && !operations.some(isIdempotencyOperation);
@@ -155,7 +147,6 @@ export class Requests {
     try {
       this.#client.check(operations);
     } catch (error) {
-      // `check` throws a `ClusterError` if the operations are invalid or too large.
       if (!(error instanceof ClusterError)) throw error;
       const code = error.code === "operation-too-large" ? error.code : "refused";
       throw new NotAnsweredError(code, error.message, false);
@@ -199,7 +190,7 @@ export class Requests {
     }
   }
 
-  /** Takes the first waiting call from the queue, and those behind it that fit into the same request. */
+  /** Takes as many waiting calls as fit into one request. */
   #take(withWrites: boolean): readonly Waiting[] {
     const [first] = this.#queue;
     if (first === undefined || !first.shares) return this.#queue.splice(0, 1);
@@ -231,20 +222,17 @@ export class Requests {
     } catch (error) {
       sweep?.learn(undefined);
       for (const unit of units) unit.isSent &&= mightTakeEffect(error);
-      if (error instanceof ReplacedError) {
-        this.#report(error);
-      } else {
-        const what = error instanceof NoQuorumError ? error.what : reasonOf(error);
-        for (const unit of units) this.#fail(unit, "no-quorum", what);
-      }
-      // Wait before the next attempt, because it would fail at once if the client can't send anything at the moment.
+      const what = error instanceof NoQuorumError ? error.what : reasonOf(error);
+      if (error instanceof ReplacedError) this.#report(error);
+      else for (const unit of units) this.#fail(unit, "no-quorum", what);
+      // If the client can't send anything at the moment, the next attempt would fail at once.
       await sleep(LOOK_EVERY_MS, null, { ref: false });
     }
     this.#onTheWay -= 1;
     this.#send();
   }
 
-  /** Tells all waiting programs that the cluster was replaced. If none is waiting, the next caller is told, because it might have read the old data. */
+  /** Tells all waiting programs. If there are none, tells the next caller, which might have read the old cluster's data. */
   #report(replaced: ReplacedError): void {
     if (this.#open.size > 0) this.#cluster = replaced.clusterId;
     for (const each of this.#open) this.#fail(each, "replaced", replaced.what);
@@ -258,7 +246,7 @@ export class Requests {
     for (const unit of units) {
       const own = results.slice(at, at + unit.operations.length);
       at += unit.operations.length;
-      // The request had too little room for the operation, which had no effect. Send the operation again in a request of its own.
+      // An operation that lacked room had no effect. Send it again in a request of its own.
       if (!isAlone && own.some(lacksRoom) && this.#open.has(unit)) {
         [unit.isSent, unit.shares, unit.queuedAt] = [false, false, performance.now()];
         again.push(unit);
@@ -294,10 +282,10 @@ export class Requests {
   }
 }
 
-/** If the cluster gives no answer for longer than this, the gateway reports that the cluster is unhealthy. */
+/** A cluster that is silent for this long is unhealthy. */
 const SICK_MS = 5000;
 
-/** Reads `client.config` on each call, because another cluster can have replaced the first one. */
+/** Reads `client.config` on each call, because the members can change. */
 export function healthOf(client: Pick<FolderClient, "config" | "reachable">, requests: Pick<Requests, "oldestMs" | "silentMs">) {
   const { config, reachable } = client;
   const needed = quorumOf(config);

@@ -5,14 +5,14 @@ import { quorumOf } from "../cluster/cluster.js";
 
 const ASK_EVERY_MS = 1000;
 const ANSWER_MS = 500;
-/** At startup, we wait this long for replicas that are down. */
+/** How long the start waits for replicas that are down. */
 const PATIENCE_MS = 2000;
-/** Changes of the agreed time up to this size are ignored, because they come from network delays. */
+/** Smaller changes of the agreed time come from network delays. */
 const EXACT_MS = 20;
 
 /**
- * Returns a clock with the time on which the replicas agree. If a gateway used its own machine's clock, it could expire others' locks too early.
- * Resolves when the time is known, or after two seconds if too few replicas have reported their time.
+ * Returns a clock with the time on which the replicas agree. With its own machine's clock, a gateway could expire the locks of
+ * other machines too early.
  */
 export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "config">) {
   /** How far the agreed time is ahead of `performance.now()`. Null until enough replicas have reported their time. */
@@ -21,7 +21,7 @@ export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "co
   async function ask(isPatient: boolean): Promise<void> {
     const { config } = client;
     const said = (await client.timesAhead(ANSWER_MS)).filter((each) => each !== null);
-    // Replicas of an earlier release do not report their time, so use our own clock in their place.
+    // Replicas of an earlier release report no time, so this machine's clock stands in for theirs.
     const times = said.map((each) => (each === "earlier-release" ? Date.now() - performance.now() : each));
     const isEnough = !isPatient && aheadMs === null && times.length >= quorumOf(config);
     const agreed = agreedTime(times, isEnough ? 0 : config.faults);

@@ -1,8 +1,8 @@
 import type { IncomingMessage } from "node:http";
 
-/** If no data arrives for this long, the request has failed. A slow connection can take longer for the whole body. */
+/** The longest pause within a body. The whole body can take longer. */
 const SILENCE_MS = 10_000;
-/** Up to this size, we read and discard a body that is too long, because some programs look for the answer only after they have sent everything. */
+/** Some programs read the answer only after they have sent everything. So a body that is too long is read up to this size. */
 const IGNORED_BYTES_MAX = 64 << 20;
 
 export class BodyError extends Error {

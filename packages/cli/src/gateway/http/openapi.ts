@@ -1,6 +1,8 @@
 const ref = (schema: string) => ({ $ref: `#/components/schemas/${schema}` });
 const json = (schema: string, text: string) => ({ description: text, content: { "application/json": { schema: ref(schema) } } });
 const failure = (description: string) => json("Failure", description);
+const field = (type: string, description: string) => ({ type, description });
+const textOrNull = (description: string) => ({ type: "string", nullable: true, description });
 const object = (properties: object, limits: object = {}) => {
   return { type: "object", required: Object.keys(properties), ...limits, properties };
 };
@@ -70,35 +72,30 @@ export function openapi(version: string, service: string, usage: string, needsTo
           { additionalProperties: false },
         ),
         Results: object({
-          ok: { type: "boolean", description: "True if the service accepted every operation." },
+          ok: field("boolean", "True if the service accepted every operation."),
           results: { type: "array", items: ref("Result"), description: "One for each operation." },
-          seq: { type: "integer", description: "Place in the cluster's order." },
+          seq: field("integer", "Place in the cluster's order."),
         }),
         Result: object({
           ok: { type: "boolean" },
-          value: { type: "string", nullable: true, description: "What the operation returned." },
-          error: {
-            type: "string",
-            nullable: true,
-            description: "Why the service refused the operation; it then changed nothing.",
-          },
+          value: textOrNull("What the operation returned."),
+          error: textOrNull("Why the service refused the operation; it then changed nothing."),
         }),
         Health: object({
           ok: { type: "boolean" },
           replicas: { type: "integer" },
-          reachable: { type: "integer", description: "Replicas to which the gateway is connected." },
-          needed: { type: "integer", description: "Replicas without which the cluster cannot answer." },
-          waitingMs: { type: "integer", description: "How long the cluster has not answered." },
+          reachable: field("integer", "Replicas to which the gateway is connected."),
+          needed: field("integer", "Replicas without which the cluster cannot answer."),
+          waitingMs: field("integer", "How long the cluster has not answered."),
         }),
         Failure: object({
           error: object({
             code: { type: "string" },
             message: { type: "string" },
-            mayHaveExecuted: {
-              type: "boolean",
-              description:
-                "False if the operations were not executed and will not be. If true, send them again with the same idempotency key.",
-            },
+            mayHaveExecuted: field(
+              "boolean",
+              "False if the operations were not executed and will not be. If true, send them again with the same idempotency key.",
+            ),
           }),
         }),
       },

@@ -6,12 +6,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation } from "@bft/core";
 import { bearerOf, requireUtf8, TextError } from "@bft/replica";
 import type { Access } from "../access.js";
-import { type Answer, NotAnsweredError, type Requests } from "../requests.js";
+import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
 import { BodyError, bodyOf } from "./body.js";
 
 const CONNECTIONS_MAX = 256;
-/** Maximum number of unanswered requests per connection. */
-const WAITING_MAX = 100;
+const REQUESTS_PER_CONNECTION_MAX = 100;
 const LIMITS = {
   headersTimeout: 10_000,
   // `bodyOf` ends requests whose body stops arriving.
@@ -24,19 +23,16 @@ const LIMITS = {
 } as const;
 /** Larger than the cluster's own limit for a request, because JSON can be longer than the text that it encodes. */
 const BODY_BYTES_MAX = 524_288;
-/** When the gateway ends, it accepts requests for this much longer, so that programs can learn from an answer that the connection will close. */
+/** When the gateway ends, it accepts requests for this much longer. Its answers tell programs that the connection will close. */
 const LAST_REQUESTS_MS = 250;
 /** The HTTP status for a request whose body has stopped arriving. */
 const SLOW = 408;
-/** If a program disconnects later than this after its request, we assume that it has stopped waiting for the answer. */
-const GAVE_UP_MS = 100;
 
 interface HttpOptions {
   readonly access: Access;
   readonly requests: Requests;
   readonly timeoutMs: number;
   readonly health: () => { readonly ok: boolean };
-  /** The description that GET /openapi.json returns. */
   readonly openapi: object;
 }
 
@@ -44,13 +40,12 @@ interface HttpOptions {
 const METHODS: Readonly<Record<string, "GET" | "POST">> = { "/operations": "POST", "/health": "GET", "/openapi.json": "GET" };
 
 export function httpServer({ access, requests, timeoutMs, health, openapi }: HttpOptions) {
-  /** The unfinished requests of each connection. */
   const unfinished = new Map<Socket, Promise<unknown>[]>();
   let isFinishing = false;
   const server: Server & { httpAllowHalfOpen?: boolean } = createServer(LIMITS, (request, response) => {
     void respond(request, response, false);
   });
-  // The program asks whether it should send the body (Expect: 100-continue). If the headers are wrong, we refuse before the body is sent.
+  // With `Expect: 100-continue`, a request with wrong headers is refused before its body is sent.
   server.on("checkContinue", (request: IncomingMessage, response: ServerResponse) => void respond(request, response, true));
   // A program can close its side after the request, and still read the answer.
   server.httpAllowHalfOpen = true;
@@ -78,7 +73,7 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
     const earlier = unfinished.get(socket) ?? [];
     unfinished.set(socket, earlier);
     // No honest program sends this many requests without reading the answers.
-    if (earlier.length === WAITING_MAX) socket.destroy();
+    if (earlier.length === REQUESTS_PER_CONNECTION_MAX) socket.destroy();
     const done = Promise.allSettled(earlier.slice(-1)).then(async () => {
       const [status, body, headers] = await answer(request, waits ? () => response.writeContinue() : null).catch(
         (error: unknown) => refusalOf(error).answer,
@@ -183,7 +178,7 @@ function operationsIn(body: Buffer): readonly string[] {
   const { operations, ...others } = (json ?? {}) as { readonly operations?: unknown };
   const isRight = Array.isArray(operations) && operations.length > 0 && operations.every((each) => typeof each === "string");
   if (!isRight) throw refuse("the body has no list of operations");
-  // Refuse operations that set an idempotency key. Otherwise, one user could store an answer under another user's key.
+  // With such an operation, one user could store an answer under another user's idempotency key.
   if (operations.some(isIdempotencyOperation))
     throw new Refusal(400, "bad-request", "an operation cannot set an idempotency key; use the header idempotency-key");
   const [unknown] = Object.keys(others);
@@ -202,7 +197,6 @@ function refusalOf(error: unknown): Refusal {
   return new Refusal(mayHaveExecuted ? 504 : status, code, message, {}, mayHaveExecuted);
 }
 
-/** An error, with the HTTP answer that the program gets. */
 class Refusal extends Error {
   readonly answer: readonly [status: number, body: object | null, headers: OutgoingHttpHeaders];
 
@@ -212,7 +206,6 @@ class Refusal extends Error {
   }
 }
 
-/** Returns the request's host and path. @throws Refusal if the host is ambiguous */
 function targetOf({ url = "/", headers, headersDistinct }: IncomingMessage) {
   // RFC 9112, §3.2: a server must reject a request with several hosts. A proxy might have checked a different host than we would use.
   if ((headersDistinct["host"]?.length ?? 0) > 1) throw new Refusal(400, "bad-request", "the request has several Host headers");

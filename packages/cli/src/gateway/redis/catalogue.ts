@@ -1,7 +1,7 @@
 import { answering, type Command, type Commands, command, commandIn, group, replying, takes } from "./command.js";
 import { matcher } from "./glob.js";
 import { type Reply, ReplyError, syntaxError } from "./reply.js";
-import { type Args, asciiOf, wordOf } from "./words.js";
+import { type Args, asciiOf, lowerOf, wordOf } from "./words.js";
 
 /** The places of the first and the last key among the words of a command, and the distance between keys. */
 type Places = readonly [first: number, last: number, step: number];
@@ -18,8 +18,9 @@ const READING = [
   ...["get", "mget", "strlen", "getrange", "substr", "exists", "touch", "type", "keys", "scan", "dbsize"],
   ...["ttl", "pttl", "expiretime", "pexpiretime"],
 ];
+const FLAGS = { read: ["readonly"], write: ["write"], scripting: ["noscript", "movablekeys"], connection: [] };
 
-/** Returns COMMAND, which describes the gateway's commands. @param data the commands that the cluster executes */
+/** @param data the commands that the cluster executes */
 export function commandCommand(data: Commands, all: () => Commands): Command {
   const isData = (name: string) => commandIn(data, name) !== undefined || name === "watch";
   const placesOf = (name: string): Places => {
@@ -31,18 +32,15 @@ export function commandCommand(data: Commands, all: () => Commands): Command {
     return /^(?:eval|script)/.test(name) ? "scripting" : READING.includes(name) ? "read" : "write";
   };
   const describe = (name: string): Reply => {
-    const [word = "", part] = name.split("|");
+    const [word = "", part, ...more] = name.split("|");
     const known = commandIn(all(), word);
     const described = part === undefined ? known : commandIn(known?.parts ?? {}, part);
-    if (described === undefined || name.split("|").length > 2) return null;
-    const flags = { read: ["readonly"], write: ["write"], scripting: ["noscript", "movablekeys"], connection: [] }[
-      categoryOf(word)
-    ];
-    const parts = Object.keys(described.parts ?? {}).map((each) => describe(`${name}|${each}`));
-    return [name, described.arity, flags.map((status) => ({ status })), ...placesOf(word), [], [], [], parts];
+    if (described === undefined || more.length > 0) return null;
+    const flags = FLAGS[categoryOf(word)].map((status) => ({ status }));
+    return [name, described.arity, flags, ...placesOf(word), [], [], [], partsOf(name, described).map(describe)];
   };
-  const names = () => Object.entries(all()).flatMap(([name, { parts = {} }]) => [name, ...partsOf(name, parts)]);
-  const partsOf = (name: string, parts: Commands) => Object.keys(parts).map((part) => `${name}|${part}`);
+  const names = () => Object.entries(all()).flatMap(([name, known]) => [name, ...partsOf(name, known)]);
+  const partsOf = (name: string, { parts = {} }: Command) => Object.keys(parts).map((part) => `${name}|${part}`);
   const describeAll = () => Object.keys(all()).map(describe);
 
   const about = group("COMMAND", {
@@ -53,16 +51,16 @@ export function commandCommand(data: Commands, all: () => Commands): Command {
       if (wordOf(by) === "PATTERN") return names().filter((name) => matcher(value)(Buffer.from(name)));
       if (wordOf(by) === "MODULE") return [];
       if (wordOf(by) !== "ACLCAT") throw syntaxError();
-      return names().filter((name) => categoryOf(name.split("|")[0] ?? "") === asciiOf(value).toLowerCase());
+      return names().filter((name) => categoryOf(name.split("|")[0] ?? "") === lowerOf(value));
     }),
-    info: answering(-1, (args) => (args.length === 0 ? describeAll() : args.map((arg) => describe(asciiOf(arg).toLowerCase())))),
+    info: answering(-1, (args) => (args.length === 0 ? describeAll() : args.map((arg) => describe(lowerOf(arg))))),
     docs: answering(-1, () => ({ pairs: [] })),
-    getkeys: answering(-2, (words) => keysIn(words)),
+    getkeys: answering(-2, keysIn),
   });
   return { ...about, ...command(-1, (args) => (args.length === 0 ? replying(describeAll()) : about.run(args))) };
 
   function keysIn(words: Args): readonly Buffer[] {
-    const name = asciiOf(words[0]).toLowerCase();
+    const name = lowerOf(words[0]);
     const known = commandIn(all(), name);
     if (known === undefined) throw new ReplyError("ERR Invalid command specified");
     if (!takes(known, words.length)) throw new ReplyError("ERR Invalid number of arguments specified for command");

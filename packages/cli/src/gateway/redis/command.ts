@@ -1,5 +1,5 @@
 import { type MultiResults, multiText } from "@bft/core";
-import { errorReply, type Reply, ReplyError, wrongNumber } from "./reply.js";
+import { errorReply, OK, type Reply, ReplyError, wrongNumber } from "./reply.js";
 import { type Args, asciiOf } from "./words.js";
 
 export interface Command {
@@ -7,7 +7,7 @@ export interface Command {
   readonly arity: number;
   /** @throws ReplyError if the arguments are wrong */
   readonly run: (args: Args) => Step;
-  /** Used instead of `run` inside a transaction, because `run` might need more than one operation. */
+  /** Replaces `run` inside a transaction, where a command must be a single operation. */
   readonly runAsOne: (args: Args) => Step;
   /** For a command such as CLIENT, whose second word says what to do. */
   readonly parts?: Commands;
@@ -55,7 +55,7 @@ export interface OperationStep {
   readonly kind: "operation";
   readonly operation: string;
   readonly reply: (value: string | null) => Reply;
-  /** The earliest expiry time that the operation sets for a key, in milliseconds since 1970. Infinity if it sets none. */
+  /** The earliest expiry time that the operation sets, in milliseconds since 1970, or Infinity. */
   readonly deadline: number;
 }
 
@@ -69,19 +69,27 @@ export function replying(reply: Reply, isLast = false) {
 export const answering = (arity: number, answer: (args: Args) => Reply): Command =>
   command(arity, (args) => replying(answer(args)));
 
+/** A command that only changes something in the gateway, and replies OK. */
+export function acting(arity: number, act: (args: Args) => void): Command {
+  return answering(arity, (args) => {
+    act(args);
+    return OK;
+  });
+}
+
 export function operating(operation: string, reply: OperationStep["reply"], deadline = Number.POSITIVE_INFINITY): OperationStep {
   return { kind: "operation", operation, reply, deadline };
 }
 
-/**
- * Combines operations so that they take effect together, or not at all if a key's value differs from the one in `expected`.
- * @param reply receives the value of each operation, or nothing if they had no effect
- */
+/** The values that keys must have for an operation to take effect. Null means that the key must not exist. */
+export type Expected = Readonly<Record<string, string | null>>;
+
+/** The operations take effect together. If they have no effect because of `expected`, `reply` gets an empty list. */
 export function together(
   operations: readonly string[],
   reply: (values: readonly (string | null)[]) => Reply,
   deadline?: number,
-  expected?: Readonly<Record<string, string | null>>,
+  expected?: Expected,
 ): OperationStep {
   const valuesOf = (text: string | null) =>
     ((JSON.parse(text ?? "[]") as MultiResults) ?? []).map((value) => {
@@ -95,8 +103,7 @@ export function paging(run: (ask: Ask) => Promise<Reply>): Step {
   return { kind: "pages", run };
 }
 
-/** Combines steps into one operation. If a key's value differs from the one in `expected`, none of the steps takes effect. */
-export function combined(steps: readonly Step[], expected: Readonly<Record<string, string | null>>): OperationStep {
+export function combined(steps: readonly Step[], expected: Expected): OperationStep {
   const operations = steps.filter((step) => step.kind === "operation");
   return operating(
     multiText({ if: expected, do: operations.map(({ operation }) => operation) }),

@@ -1,10 +1,11 @@
 import { commandCommand } from "./catalogue.js";
 import { clientCommands, nameOf } from "./client-commands.js";
-import { answering, type Commands, command, group, replying } from "./command.js";
+import { acting, answering, type Commands, command, group, replying } from "./command.js";
 import { matcher } from "./glob.js";
 import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.js";
 import type { Session } from "./session.js";
-import { type Args, asciiOf, integerOf, wordOf } from "./words.js";
+import { Statistics } from "./statistics.js";
+import { type Args, asciiOf, integerOf, lowerOf, wordOf } from "./words.js";
 
 const CONFIG = { save: "", appendonly: "yes", appendfsync: "always", databases: "1" };
 
@@ -17,8 +18,8 @@ export function connectionCommands(session: Session, all: () => Commands): Comma
     }),
     echo: answering(2, ([text]) => text ?? ""),
     quit: command(-1, () => replying(OK, true)),
-    select: answering(2, ([index]) => session.select(integerOf(index))),
-    auth: answering(-2, (args) => authenticate(session, args)),
+    select: acting(2, ([index]) => session.select(integerOf(index))),
+    auth: acting(-2, (args) => authenticate(session, args)),
     hello: answering(-1, (args) => hello(session, args)),
     time: answering(1, () => {
       const now = session.gateway.requests.now() ?? Date.now();
@@ -26,12 +27,11 @@ export function connectionCommands(session: Session, all: () => Commands): Comma
     }),
     client: clientCommands(session),
     config: group("CONFIG", {
-      resetstat: answering(1, () => {
-        session.gateway.statistics.reset();
-        return OK;
+      resetstat: acting(1, () => {
+        session.gateway.statistics = new Statistics();
       }),
       get: answering(-2, (patterns) => {
-        const matchers = patterns.map((pattern) => matcher(Buffer.from(asciiOf(pattern).toLowerCase())));
+        const matchers = patterns.map((pattern) => matcher(Buffer.from(lowerOf(pattern))));
         return { pairs: Object.entries(CONFIG).filter(([name]) => matchers.some((matches) => matches(Buffer.from(name)))) };
       }),
     }),
@@ -40,12 +40,12 @@ export function connectionCommands(session: Session, all: () => Commands): Comma
   };
 }
 
-function authenticate(session: Session, args: Args): Reply {
+function authenticate(session: Session, args: Args): void {
   if (args.length > 2) throw syntaxError();
   const [user, token] = args.length === 1 ? [null, args[0]] : [asciiOf(args[0]), args[1]];
   const { access } = session.gateway;
   if (!access.needsToken) {
-    if (user === "default") return OK;
+    if (user === "default") return;
     throw new ReplyError(
       "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?",
     );
@@ -53,7 +53,6 @@ function authenticate(session: Session, args: Args): Reply {
   if ((user !== null && user !== "default") || token === undefined || !access.isToken(token))
     throw new ReplyError("WRONGPASS invalid username-password pair or user is disabled.");
   session.isTrusted = true;
-  return OK;
 }
 
 function hello(session: Session, args: Args): Reply {
@@ -85,10 +84,9 @@ function hello(session: Session, args: Args): Reply {
 /** Programs use the version to find out which commands exist. */
 const REDIS_VERSION = "7.0.0";
 
-/** The sections of INFO. The last one is only there if a program asks for it. */
 function sectionsOf({ gateway }: Session) {
   const { statistics, connections } = gateway;
-  const [{ user, system }, { commands, errors }] = [process.cpuUsage(), statistics.total];
+  const { user, system } = process.cpuUsage();
   const seconds = (microseconds: number) => (microseconds / 1e6).toFixed(6);
   const uptime = Math.floor(process.uptime());
   return {
@@ -104,11 +102,7 @@ function sectionsOf({ gateway }: Session) {
     Clients: { connected_clients: connections.size, blocked_clients: gateway.pause.waiting },
     Memory: { used_memory: process.memoryUsage.rss(), maxmemory: 0 },
     Persistence: { loading: 0 },
-    Stats: {
-      total_connections_received: statistics.connections,
-      total_commands_processed: commands,
-      total_error_replies: errors,
-    },
+    Stats: statistics.totals,
     Replication: { role: "master", connected_slaves: 0, master_repl_offset: gateway.requests.seq },
     CPU: { used_cpu_sys: seconds(system), used_cpu_user: seconds(user) },
     Errorstats: statistics.errors,
@@ -117,16 +111,14 @@ function sectionsOf({ gateway }: Session) {
   };
 }
 
-/** @param args the names of the sections. By default, all except the statistics of commands. */
 function infoText(session: Session, args: Args): string {
-  const names = args.map((arg) => asciiOf(arg).toLowerCase());
+  const names = args.map(lowerOf);
   const has = (name: string) => names.includes(name);
   const isAll = has("all") || has("everything");
   const isDefault = isAll || has("default") || names.length === 0;
+  const linesOf = (fields: object) => Object.entries(fields).map(([name, value]) => `${name}:${value}\r\n`);
   return Object.entries(sectionsOf(session))
     .filter(([title]) => has(title.toLowerCase()) || (title === "Commandstats" ? isAll : isDefault))
-    .map(([title, fields]) =>
-      [`# ${title}`, ...Object.entries(fields).map(([name, value]) => `${name}:${value}`), ""].join("\r\n"),
-    )
+    .map(([title, fields]) => `# ${title}\r\n${linesOf(fields).join("")}`)
     .join("\r\n");
 }

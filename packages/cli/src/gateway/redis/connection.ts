@@ -2,57 +2,49 @@ import type { Socket } from "node:net";
 import { lacksRoom, type MultiResults, type OperationResult } from "@bft/core";
 import { reasonOf } from "../../command-line/errors.js";
 import { canWrite } from "../kv-operations.js";
-import { type Call, NotAnsweredError } from "../requests.js";
+import { type Call, GAVE_UP_MS, NotAnsweredError } from "../requests.js";
 import { type Ask, combined, repliesOf, replying, type Step } from "./command.js";
 import { CommandParser, ProtocolError } from "./parser.js";
 import { errorReply, type Reply, ReplyError, writeReply } from "./reply.js";
 import { noteWrites, type Peer, type Session } from "./session.js";
 
-/** If more bytes than this are waiting to be parsed, we stop reading. The program must then wait before it can send more. */
+/** Reading stops while more bytes than this wait for the parser. */
 const WAITING_BYTES_MAX = 131_072;
-/** Maximum number of commands to send to the cluster at once, and maximum total size of their operations. */
+/** Limits for the commands that share a request to the cluster. */
 const TOGETHER_MAX = 500;
 const TOGETHER_BYTES_MAX = 60_000;
-/** After our final reply, the program has this much time to read it. Then we close the connection. */
+/** The time that a program gets to read the final reply. */
 const LAST_WORDS_MS = 1000;
-/** A program that closes its side later than this after its last data has stopped waiting. `nc -N` closes at once, but still waits for replies. */
-const GAVE_UP_MS = 100;
 
 export type Timeouts = Pick<Call, "timeoutMs" | "readTimeoutMs">;
 
-interface Read {
+/** A command, with the state of the session just after the command was read. */
+interface Read extends Readonly<Pick<Session, "protocol" | "lastCommand" | "hasStarted">> {
   readonly step: Step;
-  readonly protocol: 2 | 3;
   readonly isSilent: boolean;
-  /** For the statistics. */
-  readonly name: string | null;
-  readonly isRejected: boolean;
 }
 
 /** Executes the commands of one program. Commands that arrive together share a request to the cluster. */
 export class Connection implements Peer {
   readonly session: Session;
   readonly since = performance.now();
-  /** When the latest data arrived. */
   heardAt = this.since;
   readonly #socket: Socket;
   readonly #timeouts: Timeouts;
   readonly #onDone: () => void;
   readonly #parser = new CommandParser();
-  /** Commands that must wait for earlier ones. */
   readonly #waiting: Read[] = [];
-  /** Maximum number of commands to execute together. It is halved if they don't fit into one request, and then grows again. */
+  /** How many commands can share a request. The number halves if they don't fit, and then grows again. */
   #most = TOGETHER_MAX;
   #isWorking = false;
   /** True if no more commands will arrive. */
   #isComplete = false;
   /** True if the program stopped waiting while the cluster did not answer. Its remaining commands must not take effect later. */
   #isAbandoned = false;
-  /** True if we have sent our final reply. */
   #isEnding = false;
-  /** When we last finished executing commands. While we execute, the socket can be paused, so that time does not count as the program's silence. */
+  /** When the latest commands were done. The socket can be paused during the work, so that time is not the program's silence. */
   #workedAt = 0;
-  /** The size of the most recently read command, or 0 once that command is done. */
+  /** The size of the latest command, until it is done. */
   #commandBytes = 0;
 
   /** @param onDone called once the connection is closed and all its commands are done */
@@ -135,12 +127,10 @@ export class Connection implements Peer {
         }
         this.#most = Math.min(TOGETHER_MAX, 2 * this.#most);
         this.#count(taken, replies, performance.now() - beganAt);
-        this.#write(
-          replies.filter((_, i) => taken[i]?.isSilent !== true),
-          first.protocol,
-        );
+        const wanted = replies.filter((_, i) => taken[i]?.isSilent !== true);
+        this.#write(wanted, first.protocol);
         if (taken.some(({ step }) => step.kind === "reply" && step.isLast)) return this.#close();
-        // This callback is called once everything before it is sent, or the connection is closed.
+        // The callback comes once all earlier data is sent, or the connection is closed.
         if (socket.writableNeedDrain) await new Promise((resolve) => socket.write("", resolve));
       }
       if (this.#isComplete) this.#close();
@@ -156,10 +146,10 @@ export class Connection implements Peer {
   }
 
   #count(taken: readonly Read[], replies: readonly Reply[], tookMs: number): void {
-    for (const [i, { name, isRejected }] of taken.entries()) {
+    for (const [i, { lastCommand, hasStarted }] of taken.entries()) {
       const reply = replies[i] ?? null;
       const error = typeof reply === "object" && reply !== null && "error" in reply ? reply.error : null;
-      this.session.gateway.statistics.note(name, tookMs, error, isRejected);
+      this.session.gateway.statistics.note(lastCommand, tookMs, error, hasStarted);
     }
   }
 
@@ -171,7 +161,7 @@ export class Connection implements Peer {
       if (next === null) break;
       const { step, protocol } = next;
       if (step.kind === "operation") bytes += Buffer.byteLength(JSON.stringify(step.operation)) + 1;
-      // HELLO can change the protocol version. Only commands with the same version are executed together.
+      // HELLO can change the protocol version, but replies that are written together need the same one.
       const fits = step.kind !== "pages" && bytes <= TOGETHER_BYTES_MAX && protocol === taken[0]?.protocol;
       if (taken.length > 0 && !fits) {
         this.#waiting.unshift(next);
@@ -187,8 +177,8 @@ export class Connection implements Peer {
     const session = this.session;
     const before = this.#parser.bytes;
     const read = (step: Step): Read => {
-      const { protocol, lastCommand: name, hasStarted } = session;
-      return { step, protocol, isSilent: session.takesSilence(), name, isRejected: !hasStarted };
+      const { protocol, lastCommand, hasStarted } = session;
+      return { step, protocol, isSilent: session.takesSilence(), lastCommand, hasStarted };
     };
     try {
       const words = this.#parser.next();
@@ -203,7 +193,7 @@ export class Connection implements Peer {
     }
   }
 
-  /** Returns one reply for each command. If they do not fit into one request, returns null, and none of them takes effect. */
+  /** Returns null if the commands do not fit into one request. None of them has then taken effect. */
   async #replies(taken: readonly Read[]): Promise<readonly Reply[] | null> {
     const steps = taken.map(({ step }) => step);
     const writes = () => steps.some((step) => step.kind === "operation" && canWrite(step.operation));
@@ -229,8 +219,7 @@ export class Connection implements Peer {
   async #execute(operation: string, deadline?: number): Promise<OperationResult> {
     const { requests, watching } = this.session.gateway;
     if (this.#isAbandoned) throw new NotAnsweredError("closed", "the program has closed its connection", false);
-    const call = { ...this.#timeouts, from: this, ...(deadline === undefined ? {} : { deadline }) };
-    const { results } = await requests.execute([operation], call);
+    const { results } = await requests.execute([operation], { ...this.#timeouts, from: this, deadline });
     const result = results[0] as OperationResult;
     if (result.ok) noteWrites(watching, operation, result.value);
     return result;
@@ -251,7 +240,7 @@ export class Connection implements Peer {
       this.#socket.write(Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part) : part))));
   }
 
-  /** Closes our side, but keeps reading and ignoring the program's data for a while. Otherwise, the program might not receive our last reply. */
+  /** Keeps reading for a while. Closing a socket with unread data would reset it, and the program might lose the last reply. */
   #close(): void {
     this.#isEnding = true;
     this.#socket.end();
@@ -259,7 +248,7 @@ export class Connection implements Peer {
   }
 }
 
-/** The first word of the returned text tells programs whether the command might still take effect. */
+/** The first word tells programs whether the command might still take effect. */
 function errorText({ code, what, mayHaveExecuted }: NotAnsweredError, step: Step | { readonly operation: string }): string {
   if (code === "operation-too-large")
     return "ERR too large: a command or transaction has at most 64 KiB, and what isn't text counts a third more";

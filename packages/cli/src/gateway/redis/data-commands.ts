@@ -1,40 +1,27 @@
 import { randomInt } from "node:crypto";
 import { type KeysPage, keyBytes, valueBytes } from "@bft/core";
-import {
-  type Ask,
-  type Command,
-  type Commands,
-  command,
-  type OperationStep,
-  operating,
-  paging,
-  type Step,
-  together,
-} from "./command.js";
+import type { Ask, Command, Commands, OperationStep, Step } from "./command.js";
+import { command, operating, paging, together } from "./command.js";
 import { matcher } from "./glob.js";
 import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.js";
-import {
-  type Args,
-  asciiOf,
-  deadlineOf,
-  type ExpiryOption,
-  integerOf,
-  isExpiryOption,
-  keyOf,
-  type Now,
-  textOf,
-  wordOf,
-} from "./words.js";
+import type { Args, ExpiryOption, Now, Word } from "./words.js";
+import { asciiOf, deadlineOf, integerOf, isExpiryOption, keyOf, lowerOf, optionsIn, textOf, wordOf } from "./words.js";
 
-/** Maximum number of keys that KEYS, DBSIZE and SCAN get from the cluster at a time. */
+/** KEYS, DBSIZE and SCAN get this many keys from the cluster at a time. */
 const PAGE_KEYS = 1000;
 const KEYS_BYTES_MAX = 16 << 20;
-/** Maximum number of SCAN cursors to remember. When there are more, the oldest one is forgotten. */
 const CURSORS_MAX = 10_000;
 
 const bulk = (value: string | null = null): Reply => (value === null ? null : valueBytes(value));
 const integer = (value: string | null): Reply => (value === null ? 0 : BigInt(value));
 const oneIfChanged = (value: string | null): Reply => (value === null ? 0 : 1);
+
+/** A command that is one operation on a key. `readers` turn the further arguments into words of the operation. */
+function onKey(word: string, reply: OperationStep["reply"], ...readers: readonly ((word: Word) => string | bigint)[]): Command {
+  return command(2 + readers.length, ([key, ...args]) =>
+    operating([word, keyOf(key), ...readers.map((read, i) => read(args[i]))].join(" "), reply),
+  );
+}
 
 /** The reply is the key's old value. */
 function readThen(name: string, operation: string, deadline?: number): Step {
@@ -56,14 +43,13 @@ function set(now: Now, [key, value, ...options]: Args): Step {
 }
 
 /** @param deadline a time in milliseconds since 1970, `never`, or `keep` for the key's current deadline */
-function put(key: Buffer | undefined, value: Buffer | undefined, deadline: string, when = "always", returnsOld = false): Step {
+function put(key: Word, value: Word, deadline: string, when = "always", returnsOld = false): Step {
   const [name, text] = [keyOf(key), textOf(value)];
   const isPlain = deadline === "never" && when === "always";
   const operation = isPlain ? `set ${name} ${text}` : `put ${name} ${deadline} ${when} ${text}`;
   const expires = /^\d/.test(deadline) ? Number(deadline) : undefined;
-  return returnsOld
-    ? readThen(name, operation, expires)
-    : operating(operation, (changed) => (changed === null ? null : OK), expires);
+  if (returnsOld) return readThen(name, operation, expires);
+  return operating(operation, (changed) => (changed === null ? null : OK), expires);
 }
 
 function getAndExpire(now: Now, [key, ...options]: Args): Step {
@@ -87,7 +73,7 @@ function getAndExpire(now: Now, [key, ...options]: Args): Step {
 function expire(now: Now, option: ExpiryOption, name: string): Command {
   return command(-3, ([key, time, ...words]) => {
     const conditions = words.map((word) => {
-      const condition = wordOf(word).toLowerCase();
+      const condition = lowerOf(word);
       if (["nx", "xx", "gt", "lt"].includes(condition)) return condition;
       throw new ReplyError(`ERR Unsupported option ${word}`);
     });
@@ -100,19 +86,16 @@ function expire(now: Now, option: ExpiryOption, name: string): Command {
   });
 }
 
-/** @param unit the length of the time unit, in milliseconds */
-function timeLeft(now: Now, unit: number, fromNow: boolean): Command {
-  return command(2, ([key]) =>
-    operating(`deadline ${keyOf(key)}`, (value) => {
-      if (value === null) return -2;
-      if (value === "never") return -1;
-      const time = fromNow ? Math.max(0, Number(value) - now()) : Number(value);
-      return Math.round(time / unit);
-    }),
-  );
+function timeLeft(now: Now, unitMs: number, fromNow: boolean): Command {
+  return onKey("deadline", (value) => {
+    if (value === null) return -2;
+    if (value === "never") return -1;
+    const time = fromNow ? Math.max(0, Number(value) - now()) : Number(value);
+    return Math.round(time / unitMs);
+  });
 }
 
-function subtracted(by: Buffer | undefined): bigint {
+function subtracted(by: Word): bigint {
   const amount = integerOf(by);
   if (amount === -(2n ** 63n)) throw new ReplyError("ERR decrement would overflow");
   return -amount;
@@ -135,7 +118,7 @@ function setAllNew(args: Args): Step {
   return together([...all.values()], ({ length }) => Number(length > 0), undefined, missing);
 }
 
-/** Runs an operation for each key, and returns how many keys existed. */
+/** The reply is the number of keys that existed. */
 function countOf(word: string): Command {
   return command(-2, (args) => {
     const operations = args.map((key) => `${word} ${keyOf(key)}`);
@@ -155,7 +138,7 @@ async function* pages(ask: Ask): AsyncGenerator<readonly string[]> {
   }
 }
 
-/** Gets all keys at once. The reply is an error if they do not fit on one page. */
+/** A transaction is one operation, so it gets only one page of keys. */
 function allKeys(reply: (keys: readonly string[]) => Reply): OperationStep {
   return operating(`keys ${PAGE_KEYS}`, (text) => {
     const { keys, next } = pageOf(text);
@@ -179,16 +162,18 @@ function keys([pattern]: Args): Step {
   });
 }
 
-async function countKeys(ask: Ask): Promise<number> {
-  let count = 0;
-  for await (const page of pages(ask)) count += page.length;
-  return count;
+function countKeys(): Step {
+  return paging(async (ask) => {
+    let count = 0;
+    for await (const page of pages(ask)) count += page.length;
+    return count;
+  });
 }
 
-/** SCAN cursors are numbers, but the cluster needs the last key of the previous page. So we remember a key for each number. */
+/** SCAN cursors are numbers, but the cluster needs the last key of the previous page. So remember a key for each number. */
 function scan(): Command {
   const cursors = new Map<string, string>();
-  /** Starts at a random number. So a cursor from another gateway or an earlier run is almost certainly unknown. */
+  /** With a random start, a cursor from another gateway or an earlier run is almost certainly unknown. */
   let next = randomInt(1, 2 ** 47);
   const cursorOf = (key: string | null) => {
     if (key === null) return "0";
@@ -204,9 +189,7 @@ function scan(): Command {
     const after = cursors.get(cursor);
     if (after === undefined && cursor !== "0") throw new ReplyError("ERR invalid cursor");
     let [count, matches, hasType]: [number, (key: Uint8Array) => boolean, boolean] = [10, () => true, true];
-    for (let i = 0; i < options.length; i += 2) {
-      const [option, value] = [wordOf(options[i]), options[i + 1]];
-      if (value === undefined) throw syntaxError();
+    for (const [option, value] of optionsIn(options)) {
       if (option === "COUNT") count = Number(integerOf(value));
       else if (option === "MATCH") matches = matcher(value);
       else if (option === "TYPE") hasType = wordOf(value) === "STRING";
@@ -220,28 +203,23 @@ function scan(): Command {
   });
 }
 
-function flush(): Command {
-  const asOne = (args: Args): Step => {
-    if (args.length > 1 || (args.length === 1 && !["ASYNC", "SYNC"].includes(wordOf(args[0])))) throw syntaxError();
-    return operating("empty", () => OK);
-  };
-  const run = (args: Args): Step => {
-    // This call only checks the arguments. Its result is not used.
-    asOne(args);
-    return paging(async (ask) => {
-      for (let last = await ask("clear"); last !== null; ) last = await ask(`clear ${last}`);
-      return OK;
-    });
-  };
-  return command(-1, run, asOne);
+function flushAsOne(args: Args): Step {
+  if (args.length > 1 || (args.length === 1 && !["ASYNC", "SYNC"].includes(wordOf(args[0])))) throw syntaxError();
+  return operating("empty", () => OK);
+}
+
+function flush(args: Args): Step {
+  // Check the arguments.
+  flushAsOne(args);
+  return paging(async (ask) => {
+    for (let last = await ask("clear"); last !== null; ) last = await ask(`clear ${last}`);
+    return OK;
+  });
 }
 
 export function dataCommands(now: Now): Commands {
-  const range = command(4, ([key, from, to]) => operating(`range ${keyOf(key)} ${integerOf(from)} ${integerOf(to)}`, bulk));
-  const add = (arity: number, by: (word: Buffer | undefined) => bigint) =>
-    command(arity, ([key, word]) => operating(`incr ${keyOf(key)} ${by(word)}`, integer));
   return {
-    get: command(2, ([key]) => operating(`get ${keyOf(key)}`, bulk)),
+    get: onKey("get", bulk),
     set: command(-3, (args) => set(now, args)),
     setnx: command(3, ([key, value]) => operating(`put ${keyOf(key)} never nx ${textOf(value)}`, oneIfChanged)),
     setex: command(4, ([key, time, value]) => put(key, value, String(deadlineOf(now, "EX", time, "setex", true)))),
@@ -249,22 +227,22 @@ export function dataCommands(now: Now): Commands {
     getset: command(3, ([key, value]) => put(key, value, "never", "always", true)),
     getdel: command(2, ([key]) => readThen(keyOf(key), `del ${keyOf(key)}`)),
     getex: command(-2, (args) => getAndExpire(now, args)),
-    append: command(3, ([key, value]) => operating(`append ${keyOf(key)} ${textOf(value)}`, integer)),
-    strlen: command(2, ([key]) => operating(`length ${keyOf(key)}`, integer)),
-    getrange: range,
-    substr: range,
+    append: onKey("append", integer, textOf),
+    strlen: onKey("length", integer),
+    getrange: onKey("range", bulk, integerOf, integerOf),
+    substr: onKey("range", bulk, integerOf, integerOf),
     setrange: command(4, ([key, offset, value]) => {
       if (integerOf(offset) < 0n) throw new ReplyError("ERR offset is out of range");
       return operating(`overwrite ${keyOf(key)} ${integerOf(offset)} ${textOf(value)}`, integer);
     }),
-    incr: add(2, () => 1n),
-    decr: add(2, () => -1n),
-    incrby: add(3, integerOf),
-    decrby: add(3, subtracted),
-    incrbyfloat: command(3, ([key, by]) => operating(`sum ${keyOf(key)} ${textOf(by)}`, bulk)),
+    incr: command(2, ([key]) => operating(`incr ${keyOf(key)} 1`, integer)),
+    decr: command(2, ([key]) => operating(`incr ${keyOf(key)} -1`, integer)),
+    incrby: onKey("incr", integer, integerOf),
+    decrby: onKey("incr", integer, subtracted),
+    incrbyfloat: onKey("sum", bulk, textOf),
     mget: command(-2, (args) => {
       const reads = args.map((key) => `get ${keyOf(key)}`);
-      return together(reads, (values) => values.map((value) => bulk(value)));
+      return together(reads, (values) => values.map(bulk));
     }),
     mset: command(-3, (args) => together([...assignments(args, "mset").values()], () => OK)),
     msetnx: command(-3, setAllNew),
@@ -272,7 +250,7 @@ export function dataCommands(now: Now): Commands {
     touch: countOf("length"),
     del: countOf("del"),
     unlink: countOf("del"),
-    type: command(2, ([key]) => operating(`length ${keyOf(key)}`, (size) => ({ status: size === null ? "none" : "string" }))),
+    type: onKey("length", (size) => ({ status: size === null ? "none" : "string" })),
     expire: expire(now, "EX", "expire"),
     pexpire: expire(now, "PX", "pexpire"),
     expireat: expire(now, "EXAT", "expireat"),
@@ -284,12 +262,8 @@ export function dataCommands(now: Now): Commands {
     pexpiretime: timeLeft(now, 1, false),
     keys: command(2, keys, ([pattern]) => allKeys((all) => all.map(keyBytes).filter(matcher(pattern)))),
     scan: scan(),
-    dbsize: command(
-      1,
-      () => paging(countKeys),
-      () => allKeys((all) => all.length),
-    ),
-    flushdb: flush(),
-    flushall: flush(),
+    dbsize: command(1, countKeys, () => allKeys((all) => all.length)),
+    flushdb: command(-1, flush, flushAsOne),
+    flushall: command(-1, flush, flushAsOne),
   };
 }

@@ -5,10 +5,7 @@ const PARTS_MAX = 1000;
 const PART = /\*+|\?|\[(\^?)((?:\\.|[^\]]-.|[^\]])*)\]?|\\?(.)/gs;
 const PART_OF_CLASS = /\\(.)|(.)-(.)|./gs;
 
-/**
- * Returns a function that matches keys against a pattern such as `user:*`. `?`, `[a-z]`, `[^a]` and `\` work as in Redis. The
- * time to match a key is at most proportional to the pattern's length times the key's length.
- */
+/** Matches keys against a Redis pattern such as `user:*`, in a time proportional to the pattern's length times the key's. */
 export function matcher(pattern: Uint8Array = Buffer.alloc(0)): (key: Uint8Array) => boolean {
   const parts = Array.from(latin1(pattern).matchAll(PART), ([part, not, listed, byte]) => {
     if (byte !== undefined) return escaped(byte);

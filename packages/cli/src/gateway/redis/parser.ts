@@ -1,35 +1,27 @@
-/** Maximum length of a word. Longer words are skipped, and their command gets an error. */
+/** A command that exceeds one of these limits is skipped, and gets an error. */
 const WORD_BYTES_MAX = 65_536;
-/** Maximum length of a skipped word, as in Redis. A longer word ends the connection. */
-const SKIPPED_BYTES_MAX = 512 << 20;
-/** Maximum total length of the words in a command. A longer command is skipped, and gets an error. */
 const COMMAND_BYTES_MAX = 131_072;
-/** Maximum number of words in a skipped command. A command with more words ends the connection. */
-const COMMAND_WORDS_MAX = 1 << 20;
-/** Maximum number of words in a command. A command with more words is skipped, and gets an error. */
 const WORDS_KEPT_MAX = 32_768;
-/** Maximum length of a line, as in Redis. A line holds either a command that a person or a script typed, or a number such as `*3`. */
+/** A command that exceeds one of these limits ends the connection. */
+const SKIPPED_BYTES_MAX = 512 << 20;
+const COMMAND_WORDS_MAX = 1 << 20;
 const LINE_BYTES_MAX = 65_536;
-/** When this many pieces of data are waiting, they are joined into one. */
-const PIECES_MAX = 64;
 /** As in Redis, a program can send only short commands until it has sent the token. */
 const UNKNOWN = { words: 10, wordBytes: 16_384 } as const;
 
+const PIECES_MAX = 64;
 const [CR, LF, STAR, DOLLAR] = [0x0d, 0x0a, 0x2a, 0x24];
 
-/** The bytes do not follow the Redis protocol. The connection must end, because we cannot find the next command. */
+/** The connection must end, because the next command cannot be found. */
 export class ProtocolError extends Error {
   override readonly name = "ProtocolError";
 }
 
-/** A command and its arguments, or `too-large` if we can't execute it. */
 type Words = readonly Buffer[] | "too-large";
 
-/** Finds the commands in a stream of bytes. The limits above keep memory use low. */
 export class CommandParser {
   /** The data that has not been parsed yet. Joining each new piece at once would copy the data again and again. */
   #pieces: readonly Buffer[] = [];
-  /** Number of bytes in `#pieces`. */
   bytes = 0;
   #hasBegun = false;
   readonly #commands = this.#read();
@@ -61,7 +53,6 @@ export class CommandParser {
     }
   }
 
-  /** @param line the first line, which contains the number of words */
   *#words(line: Buffer): Generator<null, Words> {
     const count = integerOf(line);
     if (count === null || count > COMMAND_WORDS_MAX) throw new ProtocolError("invalid multibulk length");
@@ -90,7 +81,6 @@ export class CommandParser {
     return length;
   }
 
-  /** Skips the bytes as they arrive, to save memory. */
   *#skip(length: number): Generator<null, void> {
     for (let left = length - this.#take(length).length; left > 0; left -= this.#take(left).length) yield null;
   }
@@ -105,7 +95,6 @@ export class CommandParser {
     return line.subarray(0, length);
   }
 
-  /** Removes up to `length` bytes. */
   #take(length: number): Buffer {
     const all = this.#joined();
     this.#pieces = [all.subarray(length)];
@@ -121,7 +110,7 @@ export class CommandParser {
   }
 }
 
-/** Returns the number in a line such as `*3` or `$12`, or null if there is none. */
+/** Reads a line such as `*3` or `$12`. */
 function integerOf(line: Buffer): number | null {
   const text = line.toString("latin1", 1);
   return /^-?\d{1,10}$/.test(text) ? Number(text) : null;
@@ -149,7 +138,7 @@ function inlineWords(line: string): readonly Buffer[] {
   return words;
 }
 
-/** Detects HTTP requests, because a web page could hide Redis commands in one. */
+/** A web page could hide Redis commands in an HTTP request. */
 function isHttp(line: string): boolean {
   return / HTTP\/\d\.\d$/.test(line) || /^(?:post|host:)(?:\s|$)/i.test(line);
 }

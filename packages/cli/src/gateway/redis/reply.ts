@@ -20,7 +20,6 @@ export class ReplyError extends Error {
 export const syntaxError = (): ReplyError => new ReplyError("ERR syntax error");
 export const wrongNumber = (name: string): ReplyError => new ReplyError(`ERR wrong number of arguments for '${name}' command`);
 
-/** Turns a `ReplyError` into a reply, and rethrows any other error. */
 export function errorReply(error: unknown): Reply {
   if (error instanceof ReplyError) return { error: error.message };
   throw error;
@@ -28,7 +27,6 @@ export function errorReply(error: unknown): Reply {
 
 export const OK: Reply = { status: "OK" };
 
-/** @param protocol 2, or 3 after `HELLO 3` */
 export function writeReply(parts: (string | Uint8Array)[], reply: Reply, protocol: 2 | 3): void {
   if (reply === null) parts.push(protocol === 3 ? "_\r\n" : "$-1\r\n");
   else if (typeof reply === "number" || typeof reply === "bigint") parts.push(`:${reply}\r\n`);

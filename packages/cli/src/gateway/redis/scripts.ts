@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
-import { answering, type Commands, command, group, type OperationStep, together } from "./command.js";
-import { OK, ReplyError } from "./reply.js";
-import { type Args, asciiOf, deadlineOf, type ExpiryOption, integerOf, keyOf, type Now, textOf } from "./words.js";
+import { acting, answering, type Commands, command, group, type OperationStep, together } from "./command.js";
+import { ReplyError } from "./reply.js";
+import { type Args, asciiOf, deadlineOf, type ExpiryOption, integerOf, keyOf, lowerOf, type Now, textOf } from "./words.js";
 
 /** A lock is a key whose value is its owner's token. */
 type Lock = Readonly<Record<"key" | "token", string>>;
@@ -9,7 +9,7 @@ type Lock = Readonly<Record<"key" | "token", string>>;
 /** What a script does with a lock. Its other arguments are times. */
 type Use = (lock: Lock, times: Args, now: Now) => OperationStep;
 
-/** Executes an operation if the lock has this token. The reply is 1 if the operation had an effect, and otherwise 0. */
+/** The reply is 1 if the lock has this token and the operation had an effect, and otherwise 0. */
 function ifOwner({ key, token }: Lock, operation: string, deadline?: number): OperationStep {
   return together([operation], ([value = null]) => (value === null ? 0 : 1), deadline, { [key]: token });
 }
@@ -28,11 +28,11 @@ const extend: Use = (lock, [time, replaces], now) => {
   return ifOwner(lock, `prolong ${lock.key} ${integerOf(time)}`, now());
 };
 
-/** Releases the lock. The reply is 1 on success, 0 if the lock has another owner, and -1 if there is no lock. */
+/** The reply is 1 if the lock was released, 0 if it has another owner, and -1 if there is no lock. */
 const releaseOrExplain: Use = (lock) => {
-  const parts = [release(lock).operation, `length ${lock.key}`];
-  return together(parts, ([released = null, length = null]) => {
-    return released === null ? (length === null ? -1 : 0) : 1;
+  return together([release(lock).operation, `length ${lock.key}`], ([released = null, length = null]) => {
+    if (released !== null) return 1;
+    return length === null ? -1 : 0;
   });
 };
 
@@ -55,18 +55,16 @@ function recognised(script: string): Use | null {
   return uses[word.toLowerCase()] ?? null;
 }
 
-/** Maximum number of other scripts to remember for EVALSHA. A program whose script is forgotten sends it again. */
+/** A program sends its script again if the gateway has forgotten it. */
 const LOADED_MAX = 1000;
 
-/** The gateway recognizes the usual scripts for locks, although services can't run Lua. Otherwise, an unreleased lock would block everybody. */
+/** Services can't run Lua, so the gateway recognizes the usual scripts for locks. Otherwise, nobody could release a lock. */
 export function scriptCommands(now: Now): Commands {
   const loaded = new Map<string, Use>();
-  const find = (digest: string) => KNOWN.get(digest.toLowerCase()) ?? loaded.get(digest.toLowerCase());
+  const find = (digest: string) => KNOWN.get(digest) ?? loaded.get(digest);
 
-  function load(script: Buffer | undefined): { readonly digest: string; readonly use: Use } {
-    const digest = createHash("sha1")
-      .update(script ?? "")
-      .digest("hex");
+  function load(script: Buffer = Buffer.alloc(0)): { readonly digest: string; readonly use: Use } {
+    const digest = createHash("sha1").update(script).digest("hex");
     const use = find(digest) ?? recognised(asciiOf(script));
     if (use === null)
       throw new ReplyError("ERR only scripts that release or extend a lock work here; use a transaction with WATCH instead");
@@ -85,17 +83,14 @@ export function scriptCommands(now: Now): Commands {
   return {
     eval: command(-3, ([script, ...args]) => run(load(script).use, args)),
     evalsha: command(-3, ([digest, ...args]) => {
-      const use = find(asciiOf(digest));
+      const use = find(lowerOf(digest));
       if (use === undefined) throw new ReplyError("NOSCRIPT No matching script. Please use EVAL.");
       return run(use, args);
     }),
     script: group("SCRIPT", {
       load: answering(2, ([script]) => load(script).digest),
-      exists: answering(-2, (digests) => digests.map((digest) => (find(asciiOf(digest)) === undefined ? 0 : 1))),
-      flush: answering(-1, () => {
-        loaded.clear();
-        return OK;
-      }),
+      exists: answering(-2, (digests) => digests.map((digest) => (find(lowerOf(digest)) === undefined ? 0 : 1))),
+      flush: acting(-1, () => loaded.clear()),
       kill: answering(1, () => ({ error: "NOTBUSY No scripts in execution right now." })),
     }),
   };

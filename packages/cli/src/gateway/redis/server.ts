@@ -30,19 +30,18 @@ export function redisServer({ access, requests, connectionsMax = 512, patienceMs
     return time;
   };
   const commands = { ...dataCommands(now), ...scriptCommands(now) };
-  const [statistics, pause] = [new Statistics(), new Pause()];
-  const gateway: Gateway = { access, requests, commands, connections, watching: new Set(), statistics, pause };
+  const pause = new Pause();
+  const gateway: Gateway = { access, requests, commands, connections, watching: new Set(), statistics: new Statistics(), pause };
   let lastId = 0;
   const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS, allowHalfOpen: true };
   const server = createServer(options, (socket) => {
-    // If a connection breaks, there is nobody to send an error to.
     socket.on("error", () => socket.destroy());
     if (connections.size >= connectionsMax) {
       socket.end("-ERR max number of clients reached\r\n");
       socket.destroySoon();
       return;
     }
-    gateway.statistics.connections += 1;
+    gateway.statistics.totals.total_connections_received += 1;
     const session = new Session(++lastId, gateway, connectionCommands);
     const connection = new Connection(socket, session, timeouts, () => {
       connections.delete(connection);
@@ -50,14 +49,13 @@ export function redisServer({ access, requests, connectionsMax = 512, patienceMs
     });
     connections.add(connection);
   });
-  // End slow connections, because they could otherwise use up the connection limit.
+  // Slow connections could use up the connection limit.
   const endSlow = () => {
     for (const connection of connections) connection.endIfSlow(patienceMs);
   };
   const looking = setInterval(endSlow, Math.min(1000, patienceMs / 4)).unref();
   return {
     server,
-    /** Answers the commands that have arrived, and closes the connections. */
     async finish(): Promise<void> {
       const closed = once(server, "close");
       server.close();

@@ -1,8 +1,8 @@
 import { EXPIRING_KEY_LENGTH_MAX, keyText, valueText } from "@bft/core";
-import { ReplyError } from "./reply.js";
+import { ReplyError, syntaxError } from "./reply.js";
 
 export type Args = readonly Buffer[];
-type Word = Buffer | undefined;
+export type Word = Buffer | undefined;
 
 const EMPTY = Buffer.alloc(0);
 /** The latest deadline that the kv service accepts is in the year 287396. A later one makes no difference. */
@@ -11,15 +11,24 @@ const [INTEGER_MIN, INTEGER_MAX] = [-(2n ** 63n), 2n ** 63n - 1n];
 
 export const asciiOf = (word: Word): string => (word ?? EMPTY).toString("latin1");
 export const wordOf = (word: Word): string => asciiOf(word).toUpperCase();
+export const lowerOf = (word: Word): string => asciiOf(word).toLowerCase();
 export const textOf = (word: Word): string => valueText(word ?? EMPTY);
+
+/** Yields each option in capitals, with its value. */
+export function* optionsIn(args: Args): Generator<readonly [option: string, value: Buffer]> {
+  for (let i = 0; i < args.length; i += 2) {
+    const value = args[i + 1];
+    if (value === undefined) throw syntaxError();
+    yield [wordOf(args[i]), value];
+  }
+}
 
 /** Returns the key's name in the kv service. @throws ReplyError if it is too long */
 export function keyOf(word: Word): string {
   const text = keyText(word ?? EMPTY);
   if (text.length <= EXPIRING_KEY_LENGTH_MAX) return text;
-  throw new ReplyError(
-    `ERR the key is too long: ${EXPIRING_KEY_LENGTH_MAX} bytes are the most, or 171 for a key with spaces or bytes that are not text`,
-  );
+  const limits = `${EXPIRING_KEY_LENGTH_MAX} bytes are the most, or 171 for a key with spaces or bytes that are not text`;
+  throw new ReplyError(`ERR the key is too long: ${limits}`);
 }
 
 export function integerOf(word: Word): bigint {
@@ -29,7 +38,6 @@ export function integerOf(word: Word): bigint {
   return value;
 }
 
-/** Each option's unit in milliseconds, and whether the time counts from now or from 1970. */
 const EXPIRIES = {
   EX: { unit: 1000n, fromNow: true },
   PX: { unit: 1n, fromNow: true },
@@ -45,7 +53,7 @@ export function isExpiryOption(word: string): word is ExpiryOption {
 /** Returns milliseconds since 1970, by the time of the cluster. @throws ReplyError if it is unknown */
 export type Now = () => number;
 
-/** Returns the time at which a key expires, in milliseconds since 1970. If that time has passed, returns 0. */
+/** Returns when a key expires, in milliseconds since 1970, or 0 if that time has passed. */
 export function deadlineOf(now: Now, option: ExpiryOption, word: Word, name: string, isPositive: boolean): number {
   const { unit, fromNow } = EXPIRIES[option];
   const amount = integerOf(word);
