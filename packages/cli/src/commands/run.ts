@@ -78,10 +78,10 @@ export default folderCommand({
       throw error instanceof ListenError ? new CliError("port-busy", error.message) : error;
     });
     const replica = await Promise.race([starting, stopped]);
-    if (typeof replica !== "string" && replica.isWaiting)
-      output.note(span(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`));
-    // A signal came while the replica was starting. Ending at once is safe, because the replica recovers as after a crash.
+    // After a signal during the start, ending at once is safe, because the replica recovers as after a crash.
     if (typeof replica === "string") return;
+    if (replica.isWaiting)
+      output.note(span(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`));
     void stopped.then((signal) => replica.stop(signal));
     const failure = await replica.ended;
     end();
@@ -95,15 +95,11 @@ function withoutCluster(dir: string, error: unknown): never {
   throw new CliError("no-cluster", `there is no cluster in ${dir}; name the folder of this host, from bft init, with --dir`);
 }
 
-/** Returns the replica whose key is in the folder. @throws CliError unless there is exactly one */
 function replicaOf(dir: string, config: ClusterConfig): number {
   const paths = new ClusterPaths(dir);
   const [id, ...others] = new Set(replicaKeyFiles(dir).map(({ id }) => id));
-  if (others.length > 0)
-    throw new CliError(
-      "several-replicas",
-      `${dir} has the keys of ${others.length + 1} replicas; start them together with: bft up${dirFlag(dir)}`,
-    );
+  const several = `${dir} has the keys of ${others.length + 1} replicas; start them together with: bft up${dirFlag(dir)}`;
+  if (others.length > 0) throw new CliError("several-replicas", several);
   if (id !== undefined) return id;
   if (existsSync(paths.operatorKey))
     throw new CliError("no-replica", `${dir} is the folder of the operator; use bft run in the folder of a host`);
@@ -112,7 +108,10 @@ function replicaOf(dir: string, config: ClusterConfig): number {
   throw new CliError("no-replica", `there is no replica's key in ${paths.keys}; copy it again from the operator's machine`);
 }
 
-/** A replica has left if its last log has no name (core/src/disk/record.ts). In earlier releases: no key in its record, and no copied state. */
+/**
+ * A replica has left if its last log has no name (core/src/disk/record.ts). In earlier releases, such a replica had no key in its
+ * record and no copied state.
+ */
 function hasLeft(paths: ClusterPaths, { earlier }: ClusterConfig): boolean {
   return replicasIn(paths.dir).some((id) => {
     const record = readRecord(paths.replica(id));
@@ -121,8 +120,8 @@ function hasLeft(paths: ClusterPaths, { earlier }: ClusterConfig): boolean {
 }
 
 /**
- * Keeps an old replica from starting instead of its replacement. If people copy a new replica's folder over an old one that still exists,
- * `scp` and `cp` put the new folder inside the old one. @throws CliError if `dir` contains the folder of another replica
+ * If the folder of an old replica still exists, `scp` and `cp` put the folder of its replacement inside it. The old replica must
+ * not start instead of the new one.
  */
 function refuseIfOtherInside(dir: string): void {
   const keysIn = (folder: string) => replicaKeyFiles(folder).map(({ file }) => readFileSync(file, "utf8"));

@@ -7,10 +7,9 @@ import { behaviourOf, lieOf, Random, readLiesWith } from "@bft/sim/byzantine";
 const HEARD_MAX = 64;
 const HEARD_BYTES_MAX = 16_384;
 
-/** Returns the catalogue of lies for a replica in this folder. */
 export function liesIn(dir: string): ReplicaProcessOptions["behaviour"] {
   const heard: { readonly after: number; readonly signed: Signed }[] = [];
-  // `bft byzantine` copies the user's own lies into the cluster's folder. Read them from there.
+  // `bft byzantine` copies the user's own lies into the cluster's folder.
   readLiesWith((name) => lieOf(defaultExportOf(readCode(dir, new ClusterPaths(dir).lie(name)).toString(), name), name));
   return (name, { protocol, ...context }) => {
     const after = context.config.start?.seq ?? 0;

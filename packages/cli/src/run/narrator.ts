@@ -7,10 +7,9 @@ import { span, type Tone } from "../terminal/line.js";
 import { clockTime } from "../terminal/text.js";
 
 const LOOK_EVERY_MS = 1000;
-/** These events are not reported, because there can be thousands of them per second. */
+/** These events are not reported, because there can be thousands per second. */
 const FREQUENT: readonly string[] = ["executed", "checkpoint-stable"] satisfies ReplicaEvent["event"]["kind"][];
 
-/** The parts of a replica's process that the narrator reports on. */
 type Narrated = Pick<ReplicaProcess, "cluster" | "listensAt" | "peers" | "links" | "whyWaiting">;
 
 /** Tells people in the terminal, or in the log of a container, what a replica does and why it waits. */
@@ -22,14 +21,14 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
   return { onEvent, follow, look, end };
 
   function onEvent(event: ReplicaEvent["event"]): void {
-    // Skip events about links, because `look` describes the links in more detail.
+    // `look` describes the links in more detail.
     const isAboutLink = event.kind === "link" || (event.kind === "refused" && /^told-|^handshake-timeout$/.test(event.reason));
     if (FREQUENT.includes(event.kind) || isAboutLink) return;
     const [entry] = withEvent(emptyFeed, id, { atMs: Date.now(), event }, config.protocol).entries;
     if (entry !== undefined) say(entryText(entry), entry.tone);
   }
 
-  /** Starts to report on `replica`. Call this again if another object takes over, for example because the members of the cluster have changed. */
+  /** Call this again whenever a new object takes over, for example after a change of the members. */
   function follow(replica: Narrated): void {
     const { clusterId, replicas, protocol, faults, service } = replica.cluster;
     const isSame = narrated?.cluster.clusterId === clusterId;
@@ -41,16 +40,13 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
     const at = host === null ? `port ${port}` : addressText({ host, port });
     const own = replicas[id];
     const others = own === undefined || addressText(own) === at ? "" : `; the others reach it at ${addressText(own)}`;
-    say(
-      `replica ${id} of ${replicas.length} (${titleOf(protocol)}, f = ${faults}, service ${service}) listens on ${at}${others}`,
-    );
+    const kind = `${titleOf(protocol)}, f = ${faults}, service ${service}`;
+    say(`replica ${id} of ${replicas.length} (${kind}) listens on ${at}${others}`);
     if (metrics !== null) say(`metrics: ${metrics}`);
     const { engine } = resultsDependOn(replica.cluster);
     const hosts = replicas.map((each) => each.host).join(", ");
-    if (engine !== "")
-      say(
-        `your code runs with Node.js ${process.version} (${engine}); to change to another version of these, change all hosts together: ${hosts}`,
-      );
+    const advice = `to change to another version of these, change all hosts together: ${hosts}`;
+    if (engine !== "") say(`your code runs with Node.js ${process.version} (${engine}); ${advice}`);
   }
 
   function end(): void {
@@ -58,7 +54,6 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
     say(`replica ${id} has stopped`);
   }
 
-  /** Reports what has changed. A timer calls this every second. */
   function look(): void {
     if (narrated === null) return;
     const places = narrated.peers();
@@ -66,7 +61,7 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
       const { host, port } = places[replica] ?? { host: "", port: 0 };
       const where = `replica ${replica} at ${addressText({ host, port })}`;
       if (connected) sayOnce(replica, `reaches ${where}`, "plain");
-      // `closed` is not a problem: this replica closes its own links when it ends, or moves to the next cluster.
+      // This replica closes its own links when it ends, and when the members change.
       else if (problem !== null && problem !== "closed")
         sayOnce(replica, `cannot reach ${where}: ${whyUnreachable(problem)}`, "warn");
     }
