@@ -82,7 +82,7 @@ function largeCluster(): number {
   const value = "v".repeat(100);
   const { messages } = measure(settingOf(experiment, run), (random) => ({
     preparation: [],
-    next: () => [`set key-${Math.floor(random() * 1_000)} ${value}`],
+    next: () => ({ operations: [`set key-${Math.floor(random() * 1_000)} ${value}`] }),
   }));
   return messages / cpuSeconds();
 }

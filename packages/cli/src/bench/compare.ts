@@ -8,7 +8,7 @@ import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { counted, exact } from "../terminal/text.js";
 
-/** Runs `bft bench --compare`: measures two commands in turn, so that other programs disturb both equally. @throws CliError */
+/** Measures two commands in turn, so that other programs disturb both equally. */
 export async function compareCommands(commands: readonly string[], rounds: number, output: Output): Promise<void> {
   const [first, second, ...more] = commands;
   if (first === undefined || second === undefined || more.length > 0)
@@ -17,10 +17,9 @@ export async function compareCommands(commands: readonly string[], rounds: numbe
   for (let round = 0; round < rounds; round++) {
     output.progress(`round ${round + 1} of ${rounds}`);
     // Swap the order in each round, because the command that runs second could have an advantage.
-    const inTurn = round % 2 === 0 ? [first, second] : [second, first];
-    const speeds: number[] = [];
-    for (const command of inTurn) speeds.push(await speedOf(command));
-    const [a = 0, b = 0] = round % 2 === 0 ? speeds : speeds.reverse();
+    const early = round % 2 === 0 ? null : await speedOf(second);
+    const a = await speedOf(first);
+    const b = early ?? (await speedOf(second));
     measured.push({ first: a, second: b, ratio: b / a });
   }
   const spreadOf = (field: "first" | "second" | "ratio") => {
@@ -36,7 +35,6 @@ export async function compareCommands(commands: readonly string[], rounds: numbe
   ]);
 }
 
-/** Returns text such as `1,230 (1,190 to 1,260)`. */
 function rangeText({ median, min, max }: Readonly<Record<"median" | "min" | "max", number>>, decimals: number): string {
   return `${exact(median, decimals)} (${exact(min, decimals)} to ${exact(max, decimals)})`;
 }

@@ -9,21 +9,19 @@ import { makeFault, refuseElsewhere, whenPossible } from "../faults/faults.js";
 import { planPartition } from "../faults/link-faults.js";
 import { replicasNamed } from "../terminal/text.js";
 
-/** Reads a fault with its time, such as `kill primary @5s`, for a cluster of this size. */
 export function parsePlannedFault(text: string, size: { readonly replicas: number; readonly faults: number }): TimedFault {
   const parsed = parseTimedFault(text, size.replicas, size.faults);
   if (!parsed.ok) throw misuse(`--fault "${text}": ${parsed.error}`);
   return parsed.value;
 }
 
-/** @throws CliError if a fault comes too late or does not fit the cluster */
 export function checkFaults(faults: readonly TimedFault[], cluster: Cluster, durationMs: number): void {
   const { config } = cluster;
   for (const { atMs, text, fault } of faults) {
     if (atMs >= durationMs)
       throw misuse(`--fault "${text}" comes too late, because the measurement lasts only ${durationMs / 1000} s`);
     if (fault.kind === "byzantine" && fault.behaviour !== null) behaviourNamed(config.protocol, fault.behaviour);
-    // Check only replicas that are named by id. Which replica a word such as `primary` means is not known yet.
+    // Check only ids, because it is not known yet which replica a word such as `primary` will mean.
     const named = withIds(fault, (selector) => selector.flatMap((each) => (each.kind === "id" ? [each.id] : [])));
     if (named.kind === "pause" || named.kind === "resume" || named.kind === "restart")
       for (const id of named.replicas) refuseElsewhere(cluster, id, named.kind);
@@ -50,7 +48,7 @@ export function faultInjector(cluster: Cluster) {
 
   async function carryOut(fault: Fault): Promise<void> {
     if (fault.kind === "partition" || fault.kind === "link") linksAreFaulty = true;
-    // Inject the fault into each replica separately, so that we know which ones are affected if an injection fails.
+    // Handle each replica separately, to know which ones are affected if an injection fails.
     if ("replicas" in fault && fault.kind !== "byzantine" && fault.replicas.length > 1)
       return void (await Promise.all(fault.replicas.map((id) => carryOut({ ...fault, replicas: [id] }))));
     await makeFault(cluster, fault);
@@ -67,7 +65,6 @@ export function faultInjector(cluster: Cluster) {
   }
 
   return {
-    /** @param elapsedMs returns the time since the start of the measurement */
     async inject({ text, fault }: TimedFault, elapsedMs: () => number, isLate: () => boolean): Promise<FaultOutcome> {
       let atMs = elapsedMs();
       try {
@@ -83,7 +80,6 @@ export function faultInjector(cluster: Cluster) {
         throw error;
       }
     },
-    /** The faults still in effect, such as `replica 0 is paused`, and the commands that undo them. */
     get left() {
       const flag = dirFlag(cluster.dir);
       return [
@@ -105,7 +101,7 @@ export function faultInjector(cluster: Cluster) {
   };
 }
 
-/** Marks a Byzantine fault as failed if none of the replicas that it names told a lie. In that case, the fault had no effect. */
+/** A Byzantine fault counts as failed if none of its replicas told a lie. */
 export function failIfNoLies(done: readonly FaultOutcome[], before: ClusterModel, after: ClusterModel): readonly FaultOutcome[] {
   const hasNotLied = (id: number) => {
     const [first, last] = [before, after].map(({ replicas }) => replicas[id]?.status);

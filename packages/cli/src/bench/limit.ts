@@ -2,15 +2,15 @@ import { counted } from "../terminal/text.js";
 
 /** Shares are numbers from 0 to 1. */
 export interface LimitFacts {
-  /** The outage that ended the measurement, or null. `afterMs` counts from the start of the measurement. */
+  /** The outage that ended the measurement. `afterMs` counts from the start of the measurement. */
   readonly outage: { readonly afterMs: number; readonly headline: string } | null;
   /** Planned and answered requests per second; null in a closed loop. */
   readonly offered: { readonly wanted: number; readonly got: number } | null;
   readonly clients: number;
-  /** The average load on all cores, including the load from other programs. */
+  /** The average load of all cores, including other programs. */
   readonly cores: number;
-  /** The number of cores, and the average use by replicas and by clients. `replicaCores` is null if a replica restarted, lied or did not answer. */
   readonly coreCount: number;
+  /** How many cores the replicas used. Null if a replica restarted, lied or did not answer. */
   readonly replicaCores: number | null;
   readonly clientCores: number;
   /** The largest share of time that any replica spent waiting for the disk. */

@@ -4,13 +4,13 @@ import type { BenchRequest } from "./workload.js";
 
 export type Submit = (request: BenchRequest) => Promise<Pick<SubmitOutcome, "results">>;
 
-/** The result of one request. Times are in milliseconds on the monotonic clock. */
+/** Times are in milliseconds on the clock of `LoadOptions`. */
 export interface Answered {
   readonly request: BenchRequest;
-  /** When the request was due. Latency is measured from this time, not from when the request was sent. */
+  /** When the request was due, which can be long before it was sent. */
   readonly intendedAt: number;
   readonly at: number;
-  /** Number of operations to which the service answered with an error; null if there was no answer in time. */
+  /** How many operations the service refused, or null if there was no answer in time. */
   readonly refused: number | null;
 }
 
@@ -32,8 +32,8 @@ export async function closedLoop(options: LoadOptions): Promise<void> {
 }
 
 /**
- * Open loop: a request is due every 1/rate seconds, even if earlier ones are unanswered. Latency includes the wait for a free
- * submitter. Otherwise, a stall would seem to delay only the requests already sent. Returns the number of requests never sent.
+ * Open loop: requests become due at a fixed rate. Latency includes the wait for a free submitter, because a stall would otherwise
+ * seem to delay only the requests already sent. Returns the number of requests never sent.
  */
 export async function openLoop(options: LoadOptions, ratePerSecond: number, sleep: (ms: number) => Promise<void>) {
   const { submitters, ended, now } = options;
@@ -74,11 +74,9 @@ async function send({ next, onAnswered, now }: LoadOptions, submit: Submit, inte
   onAnswered({ request, intendedAt, at: now(), refused });
 }
 
-/** Number of operations in each request that prepares the service. */
 const PREPARED_AT_ONCE = 100;
 const PAUSE_MS = 50;
 
-/** Opens clients, submits the operations that prepare the service, and closes the clients after `use`. */
 export async function withClients<Result>(
   dir: string,
   count: number,

@@ -1,11 +1,11 @@
 import type { ReplicaStatus } from "@bft/replica";
+import { meanOf } from "@bft/sim/perf";
 import { median, quantile, sum } from "../command-line/median.js";
 import type { Answered } from "./load.js";
 
 const SLICES = 60;
 const SLICE_MS_MIN = 100;
 
-/** Collects the answers that arrive during the measurement, and ignores all others. */
 export function measureBetween(from: number, to: number) {
   const sliceMs = Math.max(SLICE_MS_MIN, (to - from) / SLICES);
   const slicesUntil = (end: number) => Math.max(1, Math.ceil((end - from) / sliceMs - 1e-9));
@@ -28,7 +28,7 @@ export function measureBetween(from: number, to: number) {
       slice.operations += count;
       slice.latencies.push(Math.max(0, at - intendedAt));
     },
-    /** Latencies are per request, in milliseconds. @param until the time at which the measurement ended, if it ended early */
+    /** Latencies are per request. @param until when the measurement ended, if it ended early */
     figures(until = to) {
       const end = Math.max(from + 1, Math.min(until, to));
       const seconds = (end - from) / 1000;
@@ -53,53 +53,45 @@ function figuresOf(latencies: readonly number[]) {
   if (latencies.length === 0) return null;
   const sorted = latencies.toSorted((a, b) => a - b);
   const at = (share: number) => Number(quantile(sorted, share)?.toFixed(3));
-  const mean = sum(sorted, (ms) => ms) / sorted.length;
-  return { min: at(0), mean, p50: at(0.5), p90: at(0.9), p99: at(0.99), p999: at(0.999), max: at(1) };
+  return { min: at(0), mean: meanOf(sorted), p50: at(0.5), p90: at(0.9), p99: at(0.99), p999: at(0.999), max: at(1) };
 }
 
-/** Compares two reports of the replicas. Omits replicas that have restarted, because a restart resets their counters. */
-export function clusterFigures(
-  before: readonly ReplicaStatus[],
-  after: readonly ReplicaStatus[],
-  operations: number,
-  clientCpuMs: number,
-) {
+type Statuses = readonly ReplicaStatus[];
+
+/** Omits replicas that have restarted, because a restart resets their counters. */
+export function clusterFigures(before: Statuses, after: Statuses, operations: number, clientCpuMs: number) {
   const replicas = before.flatMap((first) => {
     const last = after.find(({ id, pid }) => id === first.id && pid === first.pid);
     return last === undefined ? [] : growth(first, last);
   });
   const each = (field: keyof (typeof replicas)[number]) => sum(replicas, (replica) => replica[field]) / operations;
   const [busiest] = replicas.filter(({ batches }) => batches > 0).sort((a, b) => b.batches - a.batches);
+  const perOperation = {
+    messages: each("messagesOut"),
+    bytes: each("bytesOut"),
+    signed: each("signed"),
+    verified: each("verified"),
+    /** This is the average per replica. The other figures are totals. */
+    cpuMs: each("cpuMs") / replicas.length,
+    clientCpuMs: clientCpuMs / operations,
+  };
   return {
     replicas,
-    /** `cpuMs` is the average per replica. `clientCpuMs` is the processor time of the clients' process. All other fields are totals. */
-    perOperation:
-      operations === 0 || replicas.length === 0
-        ? null
-        : {
-            messages: each("messagesOut"),
-            bytes: each("bytesOut"),
-            signed: each("signed"),
-            verified: each("verified"),
-            cpuMs: each("cpuMs") / replicas.length,
-            clientCpuMs: clientCpuMs / operations,
-          },
+    perOperation: operations === 0 || replicas.length === 0 ? null : perOperation,
     operationsPerBatch: busiest === undefined ? null : busiest.operations / busiest.batches,
   };
 }
 
 function growth(before: ReplicaStatus, after: ReplicaStatus) {
-  const grown = (of: (status: ReplicaStatus) => number) => of(after) - of(before);
   return {
     replica: after.id,
-    operations: grown(({ operationsExecuted }) => operationsExecuted),
-    batches: grown(({ machine }) => machine.lastExecuted),
-    messagesOut: grown(({ messagesOut }) => messagesOut),
-    bytesOut: grown(({ bytesOut }) => bytesOut),
-    cpuMs: grown(({ cpuMs }) => cpuMs),
-    signed: grown(({ signatures }) => signatures.made),
-    verified: grown(({ signatures }) => signatures.checked),
-    /** Time spent waiting for log records to reach the disk. */
-    diskMs: grown(({ diskMs }) => diskMs),
+    operations: after.operationsExecuted - before.operationsExecuted,
+    batches: after.machine.lastExecuted - before.machine.lastExecuted,
+    messagesOut: after.messagesOut - before.messagesOut,
+    bytesOut: after.bytesOut - before.bytesOut,
+    cpuMs: after.cpuMs - before.cpuMs,
+    signed: after.signatures.made - before.signatures.made,
+    verified: after.signatures.checked - before.signatures.checked,
+    diskMs: after.diskMs - before.diskMs,
   };
 }

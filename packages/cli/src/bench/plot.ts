@@ -2,28 +2,20 @@ import { extname } from "node:path";
 import type { TopLevelSpec } from "vega-lite";
 import { unknownExtension } from "../picture/extension.js";
 import { axisFor, faultsOverTime, LOOKS, NUMBER, PLOT_STYLE, panelWidth, seriesLooks, stacked } from "../picture/plot-style.js";
-import { PLOT_FORMATS, type PlotFormat, plotFile } from "../picture/vega.js";
+import { PLOT_FORMATS, type PlotFormat } from "../picture/vega.js";
 import { whatWasRun } from "./report.js";
 import type { BenchReport } from "./run.js";
 
 const LATENCIES = ["median", "99th percentile"];
 
-/** Longer measurements are plotted in minutes. */
 const SECONDS_MAX = 300;
 
-/** @throws CliError if the extension is unknown */
 export function plotFormatOf(file: string): PlotFormat {
   const format = PLOT_FORMATS.find((each) => extname(file).toLowerCase() === `.${each}`);
   if (format === undefined) throw unknownExtension("--plot", file, ".svg, .png or .json");
   return format;
 }
 
-/** @param root see `pngOf` */
-export function benchPlotFile(report: BenchReport, format: PlotFormat, widthMm: number, root: string) {
-  return plotFile(benchPlot(report, widthMm), format, widthMm, root);
-}
-
-/** Returns the Vega-Lite specification of a plot that shows throughput, latency and faults over time. */
 export function benchPlot(report: BenchReport, widthMm: number): TopLevelSpec {
   const { sliceMs, operationsPerSecond, medianMs, p99Ms } = report.clients.timeline;
   const lastMs = operationsPerSecond.length * sliceMs;

@@ -2,7 +2,6 @@ import { titleOf } from "@bft/core/protocols";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { type Line, span } from "../terminal/line.js";
 import { blocks, compact, counted, exact, fit, printable, replicasNamed, shorten, timeSpan, wrapped } from "../terminal/text.js";
-import type { FaultOutcome } from "./faults.js";
 import type { BenchReport } from "./run.js";
 
 const LABEL = 18;
@@ -44,19 +43,17 @@ function signedWords({ auth, crypto }: BenchReport["cluster"]): string {
   return `${auth === "macs" ? ", with MACs" : ""}${crypto === "noble" ? ", signatures in JavaScript" : ""}`;
 }
 
-/** Describes the benchmark in one sentence, which can also be the caption of a plot. */
+/** One sentence, which is also the caption of the plot. */
 export function whatWasRun({ plan, cluster, clients }: BenchReport): string {
-  const { ratePerSecond, operationsPerRequest, readShare, valueBytes, keys, distribution } = plan;
-  const loop =
-    ratePerSecond === null
-      ? "each waiting for its answer (closed loop)"
-      : `${exact(ratePerSecond)} requests per second (open loop)`;
+  const { ratePerSecond: rate, operationsPerRequest, readShare, valueBytes, keys, distribution } = plan;
+  const loop = rate === null ? "each waiting for its answer (closed loop)" : `${exact(rate)} requests per second (open loop)`;
   const reads = readShare === 0 ? "writes" : `${Math.round(readShare * 100)}% ${plan.fastReads ? "fast " : ""}reads`;
   const load = `${counted(plan.clients, "client")}, ${loop}, ${counted(operationsPerRequest, "operation")} per request, ${reads}`;
   const data = cluster.service === "kv" ? `, values of ${valueBytes} bytes, ${exact(keys)} keys (${distribution})` : "";
   const traced = cluster.trace === "off" ? ", not traced" : "";
-  const signed = signedWords(cluster);
-  return `${titleOf(cluster.protocol)}, n = ${cluster.replicas}, f = ${cluster.faults}, service ${cluster.service}, ${cluster.durability}${traced}${signed}: ${load}${data}; measured for ${timeSpan(clients.seconds * 1000)}`;
+  const { protocol, replicas, faults, service, durability } = cluster;
+  const setup = `${titleOf(protocol)}, n = ${replicas}, f = ${faults}, service ${service}, ${durability}`;
+  return `${setup}${traced}${signedWords(cluster)}: ${load}${data}; measured for ${timeSpan(clients.seconds * 1000)}`;
 }
 
 function latency({ clients: { latencyMs }, plan }: BenchReport): Line[] {
@@ -73,12 +70,10 @@ function costs({ perOperation, replicas, operationsPerBatch }: BenchReport): Lin
   const { messages, bytes, signed, verified, cpuMs, clientCpuMs } = perOperation;
   const signatures = `${figure(signed)} signatures made, ${figure(verified)} checked`;
   const named = replicasNamed(replicas.map(({ replica }) => replica));
+  const inReplicas = `${figure(cpuMs * 1000)} µs per operation and replica   (${named})`;
   return [
     row("per operation", `${figure(messages)} messages, ${compact(bytes)} bytes, ${signatures}`),
-    row(
-      "processor",
-      `${figure(cpuMs * 1000)} µs per operation and replica   (${named}), ${figure(clientCpuMs * 1000)} µs in the clients`,
-    ),
+    row("processor", `${inReplicas}, ${figure(clientCpuMs * 1000)} µs in the clients`),
     ...batches,
   ];
 }
@@ -95,11 +90,8 @@ function figure(value: number): string {
 const ROWS = 8;
 const AXIS = 7;
 
-export function plotLines(
-  { sliceMs, operationsPerSecond }: BenchReport["clients"]["timeline"],
-  faults: readonly FaultOutcome[],
-  columns: number,
-): Line[] {
+export function plotLines(timeline: BenchReport["clients"]["timeline"], faults: BenchReport["faults"], columns: number): Line[] {
+  const { sliceMs, operationsPerSecond } = timeline;
   const count = operationsPerSecond.length;
   const width = Math.max(1, Math.min(columns - AXIS - 1, Math.max(count, 30)));
   // A column that covers several time slices shows the slowest one, so that a short outage stays visible.

@@ -18,7 +18,7 @@ import { clusterFigures, measureBetween } from "./measurement.js";
 import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.js";
 
 const ANSWER_TIMEOUT_MS = 10_000;
-/** Requests still open at the end get this much more time, but their answers are not measured. */
+/** The time that open requests get at the end. Their answers are not measured. */
 const END_GRACE_MS = 1_000;
 const SAMPLE_MS = 500;
 /** Shorter outages do not count, because someone might be restarting the replicas by hand. */
@@ -34,21 +34,16 @@ interface Bench {
   readonly output: Output;
 }
 
-/**
- * Ends early if `stopped` returns true or the cluster stops serving requests. If `stopped` returns true or an error occurs, the
- * injected faults are undone. Otherwise, they stay in effect.
- */
+/** Ends early if the cluster stops serving. Undoes the injected faults only after an interruption or an error. */
 export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluster: Cluster }) {
   const cluster = followedCluster(given.cluster);
   const bench = { ...given, cluster };
   const { plan, stopped, output } = bench;
   const { config, dir } = cluster;
-  const service = workloadOf(cluster);
+  const service = serviceOf(cluster);
   const upWith = (flags: string) => `run bft down${dirFlag(dir)}, then: bft up ${flags}${dirFlag(dir)}`;
-  if (plan.clients > config.clients.length) {
-    const advice = upWith(`--clients ${plan.clients}`);
-    throw misuse(`this cluster allows ${config.clients.length} clients, not ${plan.clients}; ${advice}`);
-  }
+  const [allowed, wanted] = [config.clients.length, plan.clients];
+  if (wanted > allowed) throw misuse(`this cluster allows ${allowed} clients, not ${wanted}; ${upWith(`--clients ${wanted}`)}`);
   if (plan.fastReads && config.reads !== "fast")
     throw misuse(`--fast-reads: this cluster orders its reads; ${upWith("--reads fast")}`);
   checkFaults(plan.faults, cluster, plan.durationMs);
@@ -65,8 +60,7 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
       const measured = await measure(bench, clients, workload, injector);
       interrupted = stopped();
       if (interrupted) await injector.undo();
-      // After an interrupted run, `left` lists only the faults that could not be undone. After any other run, it lists all faults
-      // still in effect.
+      // After an interruption, `left` has only the faults that could not be undone.
       return { ...measured, interrupted, left: injector.left };
     } finally {
       if (interrupted) await injector.undo();
@@ -74,7 +68,7 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
   });
 }
 
-/** The returned function reports an outage once the cluster has been unable to serve for a while, and no later fault can repair it. */
+/** An outage counts once the cluster has not served for a while, and no planned fault can repair it. */
 export function outageDetector(repairIsPlanned: () => boolean) {
   let sinceMs: number | null = null;
   return (model: ClusterModel, nowMs: number) => {
@@ -84,7 +78,7 @@ export function outageDetector(repairIsPlanned: () => boolean) {
   };
 }
 
-function workloadOf({ dir, config }: Cluster): BenchService | readonly string[] {
+function serviceOf({ dir, config }: Cluster): BenchService | readonly string[] {
   const { service: name, module } = config;
   const known = BENCH_SERVICES.find((service) => service === name);
   if (module === null && known !== undefined) return known;
@@ -94,12 +88,8 @@ function workloadOf({ dir, config }: Cluster): BenchService | readonly string[] 
   throw new CliError("no-workload", `${name} has no examples of operations to submit; ${advice}`, 2);
 }
 
-async function measure(
-  { cluster, plan, stopped, output }: Bench,
-  clients: readonly ClusterClient[],
-  workload: Workload,
-  injector: FaultInjector,
-) {
+async function measure(bench: Bench, clients: readonly ClusterClient[], { next }: Workload, injector: FaultInjector) {
+  const { cluster, plan, stopped, output } = bench;
   const { ratePerSecond, warmUpMs, durationMs } = plan;
   const now = () => performance.now();
   const from = now() + warmUpMs;
@@ -111,13 +101,8 @@ async function measure(
   const isOver = () => stopped() || outage !== null;
   const ended = () => now() >= to || isOver();
   const timeoutMs = () => Math.max(1, Math.min(ANSWER_TIMEOUT_MS, to - now() + END_GRACE_MS));
-  const load: LoadOptions = {
-    submitters: clients.map((client) => submitTo(client, timeoutMs)),
-    next: () => workload.next(),
-    onAnswered: (answered) => measurement.add(answered),
-    ended,
-    now,
-  };
+  const submitters = clients.map((client) => submitTo(client, timeoutMs));
+  const load: LoadOptions = { submitters, next, onAnswered: measurement.add, ended, now };
   const loading = ratePerSecond === null ? closedLoop(load).then(() => 0) : openLoop(load, ratePerSecond, sleep);
   const until = async (at: number, onSample = () => {}) => {
     while (now() < at && !isOver()) {
@@ -133,7 +118,7 @@ async function measure(
   await until(from);
   const before = await lookAt(cluster);
   const coreUse = watchCores();
-  const faults = plan.faults.map(async (fault) => {
+  const injections = plan.faults.map(async (fault) => {
     await until(from + fault.atMs);
     const elapsedMs = () => now() - from;
     const done: FaultOutcome = isOver()
@@ -155,23 +140,21 @@ async function measure(
   await cluster.refresh();
   const after = await lookAt(cluster);
   const neverSent = await Promise.race([loading, sleep(END_GRACE_MS, 0)]);
-  const done = failIfNoLies(await Promise.all(faults), before, after);
+  const done = failIfNoLies(await Promise.all(injections), before, after);
   const windowFull = await looks;
 
   const figures = measurement.figures(endedAt);
-  // A change of the members resets the replicas' counters, so the earlier values cannot be used.
+  // A change of the members resets the replicas' counters.
   const counted = before.facts.clusterId === after.facts.clusterId ? statusesIn(before) : [];
   const costs = clusterFigures(counted, statusesIn(after), figures.operations, ownMs);
   const elapsedMs = Math.max(1, endedAt - from);
-  const { protocol, service, durability, reads, trace, auth, crypto } = cluster.config;
-  const size = { replicas: cluster.config.replicas.length, faults: cluster.config.faults };
+  const { protocol, replicas, faults, service, durability, reads, trace, auth, crypto } = cluster.config;
   return {
-    /** Each fault names its replicas by id, because programs that read the report expect ids. */
+    /** Programs that read the report expect ids in the faults, not words such as `primary`. */
     plan: { ...plan, faults: plan.faults.map((each, index) => ({ ...each, fault: done[index]?.fault ?? null })) },
-    cluster: { protocol, ...size, service, durability, reads, trace, auth, crypto },
+    cluster: { protocol, replicas: replicas.length, faults, service, durability, reads, trace, auth, crypto },
     coreCount: cpus().length,
     clients: figures,
-    /** Number of requests that were due but never sent. Always 0 in a closed loop. */
     neverSent,
     ...costs,
     faults: done,
@@ -181,7 +164,7 @@ async function measure(
       clients: plan.clients,
       cores,
       coreCount: cpus().length,
-      replicaCores: costs.replicas.length < size.replicas ? null : sum(costs.replicas, ({ cpuMs }) => cpuMs) / elapsedMs,
+      replicaCores: costs.replicas.length < replicas.length ? null : sum(costs.replicas, ({ cpuMs }) => cpuMs) / elapsedMs,
       clientCores: ownMs / elapsedMs,
       disk: Math.max(0, ...costs.replicas.map(({ diskMs }) => diskMs / elapsedMs)),
       window: windowFull,
@@ -213,7 +196,7 @@ function statusesIn({ replicas }: ClusterModel): readonly ReplicaStatus[] {
   return replicas.filter(votes).flatMap(({ status }) => status ?? []);
 }
 
-/** The returned function gives the average load of all cores (0 to 1) and this process's processor time, both since `watchCores` was called. */
+/** The returned function tells the load of all cores (0 to 1) and this process's processor time, both from now on. */
 function watchCores(): () => { readonly cores: number; readonly ownMs: number } {
   const [machine, own] = [machineTimes(), process.cpuUsage()];
   return () => {

@@ -1,11 +1,7 @@
 import { examplesOf } from "@bft/sim";
 import type { OperationsPlan, TimedFault } from "@bft/sim/perf";
 
-/** Fault times count from the start of the measurement. */
-export interface BenchPlan {
-  readonly clients: number;
-  /** The total rate of all clients in an open loop, or null for a closed loop. */
-  readonly ratePerSecond: number | null;
+interface WorkloadPlan {
   readonly operationsPerRequest: number;
   /** The share of operations that only read, from 0 to 1. */
   readonly readShare: number;
@@ -14,12 +10,17 @@ export interface BenchPlan {
   readonly valueBytes: number;
   readonly keys: number;
   readonly distribution: (typeof KEY_DISTRIBUTIONS)[number];
-  readonly warmUpMs: number;
-  readonly durationMs: number;
-  readonly faults: readonly TimedFault[];
 }
 
-type WorkloadPlan = Pick<BenchPlan, "operationsPerRequest" | "readShare" | "fastReads" | "valueBytes" | "keys" | "distribution">;
+export interface BenchPlan extends WorkloadPlan {
+  readonly clients: number;
+  /** The total rate of all clients in an open loop, or null for a closed loop. */
+  readonly ratePerSecond: number | null;
+  readonly warmUpMs: number;
+  readonly durationMs: number;
+  /** The times of the faults count from the end of the warm-up. */
+  readonly faults: readonly TimedFault[];
+}
 
 export const KEY_DISTRIBUTIONS = ["uniform", "zipf"] as const;
 
@@ -34,10 +35,7 @@ export type BenchService = (typeof BENCH_SERVICES)[number];
 
 export type Workload = ReturnType<typeof workloadFor>;
 
-/**
- * Generates requests according to the plan. `random` returns uniform numbers in [0, 1).
- * @param service a built-in service, or example operations for a user's own service
- */
+/** @param service a built-in service, or the example operations of a user's own service */
 export function workloadFor(plan: WorkloadPlan, service: BenchService | readonly string[], random: () => number) {
   const { operationsPerRequest, readShare, fastReads, valueBytes, keys } = plan;
   const pick = plan.distribution === "zipf" ? zipf(keys, random) : () => Math.floor(random() * keys);
@@ -87,12 +85,8 @@ function zipf(count: number, random: () => number): () => number {
   };
 }
 
-const KEYS = 1_000;
-
-/** Generates the requests of an experiment, so that real and simulated clusters get the same kind. */
 export function workloadOf(name: string, { perRequest, payloadBytes, reads }: OperationsPlan, random: () => number) {
   const service = BENCH_SERVICES.find((each) => each === name) ?? examplesOf(name);
-  const sizes = { operationsPerRequest: perRequest, valueBytes: payloadBytes, keys: KEYS };
-  const workload = workloadFor({ ...sizes, readShare: reads, fastReads: false, distribution: "uniform" }, service, random);
-  return { preparation: workload.preparation, next: () => workload.next().operations };
+  const sizes = { operationsPerRequest: perRequest, valueBytes: payloadBytes, keys: 1_000 };
+  return workloadFor({ ...sizes, readShare: reads, fastReads: false, distribution: "uniform" }, service, random);
 }

@@ -4,7 +4,7 @@ import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { Flags } from "@oclif/core";
 import { compareCommands } from "../bench/compare.js";
 import { parsePlannedFault } from "../bench/faults.js";
-import { benchPlotFile, plotFormatOf } from "../bench/plot.js";
+import { benchPlot, plotFormatOf } from "../bench/plot.js";
 import { benchCsv, benchExitCode, benchLines } from "../bench/report.js";
 import { runBench } from "../bench/run.js";
 import { KEY_DISTRIBUTIONS } from "../bench/workload.js";
@@ -24,6 +24,7 @@ import {
 import { outputWidth, writingTo } from "../command-line/output.js";
 import { loadOwnProtocol } from "../command-line/own-code.js";
 import { COLUMN_MM } from "../picture/size.js";
+import { plotFile } from "../picture/vega.js";
 import { span } from "../terminal/line.js";
 import { serviceToReplicate } from "../up/own-service.js";
 
@@ -98,14 +99,11 @@ export default folderCommand({
     const readShare = flags.reads ?? 0;
     if (flags["fast-reads"] && readShare === 0)
       throw misuse("--fast-reads has no effect without reads; add --reads, such as --reads 0.5");
-    const faults = flags.f ?? 1;
     const running = flags.fresh ? null : await open();
     const { protocol = DEFAULT_PROTOCOL } = flags;
     if (running === null && isOwnModule(protocol)) loadOwnProtocol(protocol);
-    const size =
-      running === null
-        ? { replicas: protocolNamed(protocol).replicasFor(faults), faults }
-        : { replicas: running.config.replicas.length, faults: running.config.faults };
+    const faults = running?.config.faults ?? flags.f ?? 1;
+    const replicas = running?.config.replicas.length ?? protocolNamed(protocol).replicasFor(faults);
     const plan = {
       clients: flags.clients,
       ratePerSecond: flags.rate ?? null,
@@ -117,17 +115,16 @@ export default folderCommand({
       distribution: flags.distribution,
       warmUpMs: flags["warm-up"],
       durationMs: flags.duration,
-      faults: (flags.fault ?? []).map((text) => parsePlannedFault(text, size)),
+      faults: (flags.fault ?? []).map((text) => parsePlannedFault(text, { replicas, faults })),
     };
     const service = await serviceToReplicate(flags.service ?? "kv");
     const options = { ...flags, faults, service, reads: flags["fast-reads"] ? "fast" : "ordered" } as const;
     const { stopped } = signals();
-    const { cluster, close } =
-      running === null ? await startTemporaryCluster(options, replicaCommand) : { cluster: running, close: async () => {} };
+    const { cluster, close } = running ? { cluster: running, close: null } : await startTemporaryCluster(options, replicaCommand);
     try {
       noteUnauthenticated(output, cluster.config);
       const measured = await runBench({ cluster, plan, stopped, output });
-      // Omit the faults that are still in effect, because a temporary cluster is deleted anyway.
+      // The faults of a temporary cluster end with that cluster.
       const report = flags.fresh ? { ...measured, left: [] } : measured;
       output.answer(report, benchLines(report, outputWidth(80)));
       const save = (file: string, flag: string, content: string | Uint8Array) => {
@@ -135,11 +132,11 @@ export default folderCommand({
         output.note(span(`saved ${file}`, "dim"));
       };
       if (flags.csv !== undefined) save(flags.csv, "--csv", benchCsv(report));
-      const plotFile = flags.plot ?? flags.svg;
-      if (plotFile !== undefined) save(plotFile, "--plot", await benchPlotFile(report, plotFormat, flags.width, root));
+      const { plot = flags.svg, width } = flags;
+      if (plot !== undefined) save(plot, "--plot", await plotFile(benchPlot(report, width), plotFormat, width, root));
       return benchExitCode(report);
     } finally {
-      await close(false);
+      await close?.(false);
     }
   },
 });

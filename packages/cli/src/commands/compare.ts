@@ -31,7 +31,7 @@ export default command({
   async run({ args, flags, ...context }) {
     const sim = flags.sim || (flags.protocol !== undefined && isProgram(flags.protocol));
     const request = await requestFor(args.scenario, { ...flags, sim }, context, flags.protocol);
-    const { scenario, place, withoutLies, columns } = request;
+    const { scenario, withoutLies, columns } = request;
     const { output } = context;
     const note = (lines: readonly Line[]) => {
       for (const line of lines) output.note(...line);
@@ -44,7 +44,7 @@ export default command({
       onEntry: (entry) => note(entryLines({ ...entry, say: null }, columns)),
     });
     if (outcomes === null) return interrupted(output);
-    const compared = { scenario: scenario.name, outcomes, withoutLies, place };
+    const compared = { scenario: scenario.name, outcomes, withoutLies, seed: sim ? flags.seed : null };
     output.answer(compareJson(compared), compareLines(compared, columns));
     return scenarioExitCode(outcomes);
   },

@@ -2,25 +2,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { listed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterClient, type CreateClusterOptions, DEFAULT_LIMITS, type ReplicaStatus } from "@bft/replica";
-import { faultText } from "@bft/sim/faults";
-import {
-  type Experiment,
-  type Figures,
-  faultsOf,
-  figuresOf,
-  type Load,
-  type MeasuredAnswer,
-  type Part,
-  partsOf,
-  plannedFaults,
-  type Run,
-  type Setting,
-  settingOf,
-  sizesOf,
-  Turns,
-  timeoutsFor,
-} from "@bft/sim/perf";
-import { closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
+import type { Experiment, Figures, Load, Part, Run, Setting } from "@bft/sim/perf";
+import { faultsOf, figuresOf, Observer, partsOf, plannedFaults, settingOf, sizesOf, timeoutsFor } from "@bft/sim/perf";
+import { type Answered, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
 import { workloadOf } from "../bench/workload.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
@@ -34,37 +18,33 @@ import { counted, timeSpan } from "../terminal/text.js";
 import { serviceToReplicate } from "../up/own-service.js";
 import type { Store } from "./store.js";
 
-/** One machine cannot run more replicas than this. */
 const REPLICAS_MAX = 31;
-/** Real processes must warm up, because they are slow right after their start, unlike simulated ones. */
+/** Real processes are slow right after their start. */
 const WARM_UP_MS = 3_000;
-/** Requests that are still open at the end get this much more time, so that their clients can close. */
+/** The time that open requests get at the end, so that their clients can close. */
 const GRACE_MS = 500;
 /** Longer than any outage that a run waits for. */
 const ANSWER_TIMEOUT_MS = 60_000;
-/** A run takes about this much longer than its measurement, because a cluster must start, warm up and stop. */
+/** About how long a cluster needs to start, warm up and stop. */
 const AROUND_MS = 5_500;
 
-/** Does the runs of an experiment with real processes, one after the other, because they share this machine. */
+/** Does the runs with real processes, one at a time, because they share this machine. */
 export async function measureAllLive(store: Store, replicaCommand: readonly string[], output: Output, stopped: () => boolean) {
   const { experiment } = store;
   const { common, protocols } = experiment;
   const note = (text: string) => output.note(span(text, "dim"));
   const ignored = [...(common.megabitsPerSecond === null ? [] : ["the bandwidth"]), ...(common.loss === 0 ? [] : ["the loss"])];
   note(`real processes ignore ${listed([...ignored, "the jitter and the cores"])} of the experiment`);
-  // Skip sizes that `bft up` cannot create: its clusters have exactly as many replicas as the protocol needs for some f.
+  // A real cluster has exactly as many replicas as its protocol needs for some f.
   const isPossible = ({ protocol, replicas }: Part) =>
     replicas <= REPLICAS_MAX && protocolNamed(protocol).replicasFor(faultsOf(protocol, replicas)) === replicas;
-  // Sort by seed, so that sizes and protocols take turns, and other programs on this machine disturb them all alike.
-  const parts = partsOf(experiment)
-    .filter(isPossible)
-    .sort((a, b) => a.seed - b.seed);
+  // Let sizes and protocols take turns, so that other programs on this machine disturb them all alike.
+  const parts = partsOf(experiment).filter(isPossible);
+  parts.sort((a, b) => a.seed - b.seed);
   const sizes = new Set(protocols.flatMap((protocol) => sizesOf(experiment, protocol)));
   const impossible = [...sizes].filter((n) => !parts.some((part) => part.replicas === n));
-  if (impossible.length > 0)
-    note(
-      `not measured with real processes: ${impossible.join(", ")} replicas; bft up has exactly as many as a protocol needs, up to ${REPLICAS_MAX}`,
-    );
+  const why = `bft up has exactly as many as a protocol needs, up to ${REPLICAS_MAX}`;
+  if (impossible.length > 0) note(`not measured with real processes: ${impossible.join(", ")} replicas; ${why}`);
   const left = parts.flatMap((part) => store.runsLeft(part));
   const durationMs = sum(left, (run) => AROUND_MS + settingOf(experiment, run).durationMs);
   if (left.length > 0) note(`about ${counted(left.length, "run")} with real processes, which take about ${timeSpan(durationMs)}`);
@@ -80,7 +60,6 @@ export async function measureAllLive(store: Store, replicaCommand: readonly stri
     }
 }
 
-/** Measures one run with real processes on this machine. Their messages are delayed as if they travelled between the experiment's regions. */
 async function measureLive(experiment: Experiment, run: Run, replicaCommand: readonly string[]): Promise<Figures> {
   const setting = settingOf(experiment, run);
   const options = await optionsFor(experiment, setting);
@@ -90,54 +69,50 @@ async function measureLive(experiment: Experiment, run: Run, replicaCommand: rea
   return withClients(cluster.dir, run.load.clients, preparation, measure).finally(() => close(false));
 }
 
-async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, setting: Setting, next: () => readonly string[]) {
+async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, setting: Setting, next: LoadOptions["next"]) {
   const beganAt = performance.now() + WARM_UP_MS;
   const elapsedMs = () => performance.now() - beganAt;
   const until = (atMs: number) => sleep(Math.max(0, atMs - elapsedMs()));
-  const answers: MeasuredAnswer[] = [];
-  let newestMs = Number.NEGATIVE_INFINITY;
+  const observer = new Observer(setting);
   let isOver = false;
-  const onAnswer = (answer: MeasuredAnswer) => {
-    const dueMs = answer.dueMs - beganAt;
-    newestMs = Math.max(newestMs, dueMs);
-    if (dueMs >= 0 && !isOver) answers.push({ ...answer, dueMs, atMs: answer.atMs - beganAt });
-  };
-  const loading = clients.map((client) =>
-    submitRequests(client, client.id % setting.roundTripMs.length, setting.load, next, () => isOver, onAnswer),
-  );
+  const loading = clients.map((client) => {
+    const region = client.id % setting.roundTripMs.length;
+    const onAnswered = ({ request, intendedAt: dueMs, at: atMs, refused }: Answered) => {
+      if (refused !== null && !isOver) observer.noteAnswer({ dueMs, atMs, operations: request.operations.length, region });
+    };
+    return submitRequests(client, setting.load, { next, onAnswered, ended: () => isOver, now: elapsedMs });
+  });
   await until(0);
   const before = await statusesOf(cluster);
-  const turns = new Turns(setting);
   const machines = async () => (await lookAt(cluster)).replicas.map(({ status }) => status?.machine ?? null);
   const liars = new Set<number>();
-  const caused: string[] = [];
   const causeFaults = async () => {
     for (const { atMs, fault } of plannedFaults(setting)) {
       await until(atMs);
       const chosen = await whenPossible(cluster, fault, liars, () => elapsedMs() >= setting.durationMs);
       if (!chosen.ok) return;
-      caused.push(`${faultText(chosen.value)} @${Math.round(elapsedMs())}ms`);
-      const led = await machines();
+      const causedMs = elapsedMs();
+      const statuses = await machines();
       await makeFault(cluster, chosen.value, true);
-      turns.note(chosen.value, led);
+      observer.noteFault(chosen.value, causedMs, statuses);
     }
   };
   const watch = async () => {
-    const looks = turns.untilFelt();
+    const looks = observer.untilFelt();
     let look = looks.next();
     while (look.done !== true) {
       await until(look.value);
-      const statuses = turns.areOver ? [] : await machines();
-      look = looks.next({ nowMs: elapsedMs(), newestMs, statuses });
+      const statuses = observer.needsStatuses ? await machines() : [];
+      look = looks.next({ nowMs: elapsedMs(), statuses });
     }
     return look.value;
   };
-  const [end] = await Promise.all([watch(), causeFaults()]);
+  const [observed] = await Promise.all([watch(), causeFaults()]);
   isOver = true;
   const used = (await statusesOf(cluster)).map((status, id) => usedSince(before[id] ?? null, status));
   await Promise.race([Promise.all(loading), sleep(GRACE_MS)]);
   const messages = sum(used, (each) => each.messages);
-  return figuresOf(setting, { ...end, caused, answers, replicas: used, messages });
+  return figuresOf(setting, observed, used, messages);
 }
 
 /** Asks again while a busy replica does not answer, because its figures would otherwise count as 0. */
@@ -152,8 +127,7 @@ async function statusesOf(cluster: Cluster, attempts = 20): Promise<readonly (Re
 async function optionsFor(experiment: Experiment, setting: Setting): Promise<Omit<CreateClusterOptions, "dir" | "basePort">> {
   const { protocol, replicas, load, batchOperations, pipelineDepth, diskMs } = setting;
   const { names, roundTripMs } = experiment.latencies;
-  const open = "outstanding" in load ? load.outstanding : 0;
-  const clientWindow = Math.max(DEFAULT_LIMITS.clientWindow, open);
+  const clientWindow = Math.max(DEFAULT_LIMITS.clientWindow, "outstanding" in load ? load.outstanding : 0);
   return {
     faults: faultsOf(protocol, replicas),
     protocol,
@@ -167,32 +141,17 @@ async function optionsFor(experiment: Experiment, setting: Setting): Promise<Omi
   };
 }
 
-/** Returns what a replica has used between two statuses. If it restarted in between, its counters began at 0 again. */
+/** A replica's counters begin at 0 again after a restart. */
 function usedSince(before: ReplicaStatus | null, after: ReplicaStatus | null) {
   const first = before?.pid === after?.pid ? before : null;
   const since = (counter: "cpuMs" | "bytesOut" | "messagesOut") => (after?.[counter] ?? 0) - (first?.[counter] ?? 0);
   return { busyUs: 1000 * since("cpuMs"), helpersUs: 0, bytesOut: since("bytesOut"), messages: since("messagesOut") };
 }
 
-/** Submits the requests of one client: at a fixed rate, or whenever an earlier request is answered. */
-async function submitRequests(
-  client: ClusterClient,
-  region: number,
-  load: Load,
-  next: () => readonly string[],
-  ended: () => boolean,
-  onAnswer: (answer: MeasuredAnswer) => void,
-): Promise<unknown> {
+async function submitRequests(client: ClusterClient, load: Load, given: Omit<LoadOptions, "submitters">): Promise<unknown> {
   const submit = submitTo(client, () => ANSWER_TIMEOUT_MS, GRACE_MS);
-  const options: LoadOptions = {
-    submitters: Array.from({ length: "rate" in load ? client.window : load.outstanding }, () => submit),
-    next: () => ({ operations: [...next()], readOnly: false }),
-    onAnswered({ request, intendedAt, at, refused }) {
-      if (refused !== null) onAnswer({ dueMs: intendedAt, atMs: at, operations: request.operations.length, region });
-    },
-    ended,
-    now: () => performance.now(),
-  };
+  const length = "rate" in load ? client.window : load.outstanding;
+  const options = { ...given, submitters: Array.from({ length }, () => submit) };
   if ("outstanding" in load) return closedLoop(options);
   const everyMs = (1000 * load.clients) / load.rate;
   await sleep(Math.random() * everyMs, null, { ref: false });

@@ -4,42 +4,35 @@ import { isOwnModule } from "@bft/core";
 import { sha256 } from "@bft/net";
 import { builtModule, decodeText, shellWord } from "@bft/replica";
 import { accept, type Parsed, refuse } from "@bft/sim/faults";
-import { type Experiment, parseExperiment } from "@bft/sim/perf";
+import { type Experiment, parseExperiment, type ReadFile } from "@bft/sim/perf";
 import { CliError, misuse, whyUnreadable } from "../command-line/errors.js";
 import { allowOwnModules } from "../command-line/own-code.js";
-import { problemText } from "../scenario/load.js";
+import { FILE_BYTES_MAX, invalidFile, type Report, reported } from "../scenario/load.js";
 import { explaining } from "../sim/subject.js";
-import { counted } from "../terminal/text.js";
 
-/** Everything that determines an experiment's results. It is saved with the results, so that others can repeat the experiment. */
+/** Everything that determines an experiment's results. `manifest.json` contains it, so that others can repeat the runs. */
 export interface Sources {
-  /** The version of bft. */
   readonly version: string;
   readonly source: string;
   /** The content of the files that the experiment names, such as a table of latencies. */
   readonly files: Readonly<Record<string, string>>;
-  /** The SHA-256 digest of each module of the user's own, with everything that it imports. */
+  /** The SHA-256 digest of each of the user's modules, including its imports. */
   readonly modules: Readonly<Record<string, string>>;
 }
 
 type Loaded = Readonly<{ experiment: Experiment; sources: Sources; notes: readonly string[] }>;
 
-/** No table of latencies is this long. */
-const FILE_BYTES_MAX = 1 << 20;
-const PROBLEMS_MAX = 10;
-
-/** Passes each problem to `report`. `notes` are warnings to show before the runs. @throws CliError if the file is not a valid experiment */
-export function loadExperiment(file: string, version: string, report: (problem: string) => void): Loaded {
+/** `notes` are warnings to show before the runs. @throws CliError if the file is not a valid experiment */
+export function loadExperiment(file: string, version: string, report: Report): Loaded {
   const files: Record<string, string> = {};
   const read = (path: string): Parsed<string> => {
     const text = textOf(path);
     if (text.ok) files[path] = text.value;
     return text;
   };
+  const verify = `bft experiment verify ${shellWord(file)}`;
   if (existsSync(join(file, "manifest.json")))
-    throw misuse(
-      `${file} has the results of an experiment; to repeat some of its runs: bft experiment verify ${shellWord(file)}`,
-    );
+    throw misuse(`${file} has the results of an experiment; to repeat some of its runs: ${verify}`);
   const source = textOf(file);
   if (!source.ok) throw new CliError("no-experiment", source.error, 2);
   const { experiment, notes } = parsed(file, source.value, read, report);
@@ -47,7 +40,7 @@ export function loadExperiment(file: string, version: string, report: (problem: 
   return { experiment, notes, sources: { version, source: source.value, files, modules } };
 }
 
-/** Reads the experiment that was saved with the results in `folder`. @throws CliError if one of the user's modules is missing or has changed */
+/** @throws CliError if one of the user's modules is missing or has changed */
 export function reloadExperiment(folder: string, { source, files, modules }: Sources): Experiment {
   const read = (path: string) => (Object.hasOwn(files, path) ? accept(files[path] ?? "") : refuse(`${path} is missing`));
   for (const name of Object.keys(modules))
@@ -60,15 +53,12 @@ export function reloadExperiment(folder: string, { source, files, modules }: Sou
   return experiment;
 }
 
-function parsed(name: string, source: string, read: (path: string) => Parsed<string>, report?: (problem: string) => void) {
+function parsed(name: string, source: string, read: ReadFile, report?: Report) {
   allowOwnModules();
   const found = explaining(name, () => parseExperiment(source, read));
   if (found.ok) return found;
   const { problems } = found;
-  for (const problem of problems.slice(0, PROBLEMS_MAX)) report?.(problemText(name, problem));
-  if (problems.length > PROBLEMS_MAX) report?.(`and ${counted(problems.length - PROBLEMS_MAX, "more problem")}`);
-  const why = report === undefined ? problems[0]?.message : counted(problems.length, "problem");
-  throw new CliError("bad-experiment", `${name} is not a valid experiment: ${why}; docs/experiments.md describes the format`, 2);
+  throw invalidFile("experiment", name, report === undefined ? `${problems[0]?.message}` : reported(name, problems, report));
 }
 
 function textOf(path: string): Parsed<string> {

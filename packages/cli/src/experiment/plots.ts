@@ -1,12 +1,15 @@
 import { groupBy } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
-import { type Experiment, faultsOf, type Load, type PlotName } from "@bft/sim/perf";
+import { type Experiment, faultsOf, type PlotName } from "@bft/sim/perf";
 import type { TopLevelSpec } from "vega-lite";
 import { axisFor, NUMBER, PLOT_STYLE, panelWidth, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { counted } from "../terminal/text.js";
-import type { Row, Rows } from "./rows.js";
-import { comparedWith, type Estimate, type Limit, largestOf, limitsOf, notesAbout, type Point, pointsOf } from "./summary.js";
+import type { Row } from "./rows.js";
+import type { Estimate, Limit, Point } from "./summary.js";
+import { byAmount, comparedWith, largestOf, limitsOf, notesAbout, pointsOf } from "./summary.js";
 import { overTime } from "./time-plot.js";
+
+type Rows = Readonly<Record<"simulated" | "live", readonly Row[]>>;
 
 interface Dot {
   readonly x: number | string;
@@ -21,13 +24,11 @@ interface Dot {
   readonly isOverloaded?: true;
 }
 
-/** All panels of a plot have the same axes. */
 interface Panel {
   readonly title: string | null;
   readonly dots: readonly Dot[];
 }
 
-/** Returns the Vega-Lite specification of a plot, which includes its data. */
 export function plotOf(name: PlotName, experiment: Experiment, rows: Rows, widthMm: number): TopLevelSpec {
   const width = panelWidth(widthMm) - RIGHT;
   const { protocols, seeds } = experiment;
@@ -67,10 +68,10 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
   const series = experiment.protocols
     .map((protocol) => seriesOf(protocol, experiment))
     .flatMap((title) => [title, `${title}, real`].filter((each) => named.has(each)));
-  const isTrue = all.filter((dot) => dot.isOverloaded !== true);
-  const values = (isTrue.length > 0 ? isTrue : all).map((dot) => dot.y);
+  const keptUp = all.filter((dot) => dot.isOverloaded !== true);
+  const values = (keptUp.length > 0 ? keptUp : all).map((dot) => dot.y);
   const intervals = all.flatMap(({ low, high }) => [low, high]);
-  const y = axisFor(along === "throughput" ? "latency (ms)" : (Y_TITLES[measure] ?? ""), values, intervals);
+  const y = axisFor(Y_TITLES[measure] ?? "", values, intervals);
   const notes = [
     ...(along === "throughput" ? ["each point: the median at one load"] : notesAbout(measure, experiment, simulated)),
     ...(along === "regions" ? [] : hiddenLines(panels, series)),
@@ -90,7 +91,7 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
     const point = {
       ...encoding,
       ...(sizes.length > 1 && panels.length === 1 && { shape }),
-      // Give each protocol its own offset and shape. Otherwise, equal values would hide each other, and all protocols would look alike in grey print.
+      // Offsets keep equal values from hiding each other, and shapes tell the protocols apart in grey print.
       ...(along === "regions" && {
         xOffset: { field: "series", scale: { domain: series } },
         shape: { ...shape, field: "series", scale: { domain: series, range: SHAPES } },
@@ -113,7 +114,6 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
 /** Lines hide each other if their values differ by at most this share. */
 const HIDDEN = 0.03;
 
-/** Names the protocols whose lines hide each other in all panels. */
 function hiddenLines(panels: readonly Panel[], series: readonly string[]): readonly string[] {
   const isHidden = (lower: string, upper: string) =>
     panels.every(({ dots }) => {
@@ -126,12 +126,12 @@ function hiddenLines(panels: readonly Panel[], series: readonly string[]): reado
   );
 }
 
-/** Marks the protocols that tolerate only crashes, in plots that also have protocols that tolerate lies. */
+/** Marks the protocols that tolerate only crashes, if other protocols in the plot tolerate lies. */
 const ONLY_CRASHES = "*";
 
 function seriesOf(protocol: string, { protocols }: Pick<Experiment, "protocols">): string {
-  const [others, own] = [protocols, [protocol]].map((all) => all.some((each) => protocolNamed(each).toleratesLies));
-  return others && !own ? `${titleOf(protocol)}${ONLY_CRASHES}` : titleOf(protocol);
+  const toleratesLies = (name: string) => protocolNamed(name).toleratesLies;
+  return titleOf(protocol) + (protocols.some(toleratesLies) && !toleratesLies(protocol) ? ONLY_CRASHES : "");
 }
 
 function xAxis(along: string, { latencies }: Experiment, dots: readonly Dot[], notes: readonly string[], width: number) {
@@ -151,7 +151,6 @@ function xAxis(along: string, { latencies }: Experiment, dots: readonly Dot[], n
   return { type: "quantitative", scale, axis: { values: sizes, labelExpr: NUMBER, title: titled(title, notes, width) } };
 }
 
-/** The shapes of dots distinguish the sizes of clusters or, in plots without lines, the protocols. */
 const SHAPES = ["circle", "square", "triangle-up", "cross", "diamond", "triangle-down"];
 
 /** If a plot would have more lines, each size of cluster gets a panel of its own. */
@@ -175,10 +174,9 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
     }),
   });
   const compared = (plan: string) => (limit: Limit) => comparedWith(plan, limit, experiment, rows);
-  const [first, ...others] = experiment.faults;
-  const quiet = compared(first?.name ?? "");
-  const when = others.length === 0 ? "" : first?.faults.length === 0 ? ", without faults" : `, ${first?.name}`;
-  // Do not mark these dots as overloaded, because a cluster often reaches its highest throughput when it is overloaded.
+  const quiet = compared(experiment.faults[0].name);
+  const when = experiment.faults.length === 1 ? "" : ", without faults";
+  // A cluster often reaches its highest throughput when it is overloaded, so don't mark these dots.
   if (measure === "throughput" || measure === "messages")
     return [panel(null, measure, ({ highest }) => ({ ...highest, keptUp: true }))];
   if (measure === "longest gap")
@@ -199,7 +197,6 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
   }));
 }
 
-/** Returns one dot, or none if there is no value. */
 function dotsAt(x: Dot["x"], value: Estimate | null | undefined, point: Point | null, experiment: Experiment): readonly Dot[] {
   if (point === null || value == null) return [];
   const [y, margin] = [value.mean, value.margin ?? 0];
@@ -207,17 +204,17 @@ function dotsAt(x: Dot["x"], value: Estimate | null | undefined, point: Point | 
   return [{ x, y, low: Math.max(0, y - margin), high: y + margin, ...line, ...(!point.keptUp && { isOverloaded: true }) }];
 }
 
-/** An overloaded cluster's latency depends on how long the run lasts. So its dot is capped at this multiple of the highest other latency. */
+/** An overloaded cluster's latency grows as long as the run lasts. So its dot is at most this many times as high as the others. */
 const ABOVE = 1.3;
 
 /** Returns one line of dots for each cluster: all loads that it keeps up with, and the lowest load that overloads it. */
 function curve(experiment: Experiment, rows: readonly Row[]): readonly Dot[] {
-  const points = pointsOf(rows).filter((point) => point.faults === experiment.faults[0]?.name);
+  const points = pointsOf(rows).filter((point) => point.faults === experiment.faults[0].name);
   const highest = Math.max(...points.flatMap(({ keptUp, latency }) => (keptUp && latency !== null ? latency.mean : [])));
   const limit = Number.isFinite(highest) ? ABOVE * highest : Number.POSITIVE_INFINITY;
   const clusters = groupBy(points, ({ protocol, replicas }) => JSON.stringify([protocol, replicas]));
   return [...clusters.values()].flatMap((cluster) => {
-    const byLoad = cluster.filter(({ latency }) => latency !== null).toSorted((a, b) => amountOf(a.load) - amountOf(b.load));
+    const byLoad = cluster.filter(({ latency }) => latency !== null).toSorted((a, b) => byAmount(a.load, b.load));
     const tooMuch = byLoad.find(({ keptUp }, index) => !keptUp && byLoad.slice(index).every((later) => !later.keptUp));
     return byLoad
       .filter((point) => point.keptUp || point === tooMuch)
@@ -227,8 +224,4 @@ function curve(experiment: Experiment, rows: readonly Row[]): readonly Dot[] {
         return { ...dot, ...(dot.isOverloaded && { y, low: y, high: y }), size: `${cluster[0].replicas} replicas`, order };
       });
   });
-}
-
-function amountOf(load: Load): number {
-  return "rate" in load ? load.rate : load.clients;
 }

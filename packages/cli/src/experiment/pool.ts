@@ -1,6 +1,9 @@
+import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { type Experiment, type Figures, type OperationsPlan, type Part, type Run, type Setting, settingOf } from "@bft/sim/perf";
+import { bundled } from "../command-line/command.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
+import { wholeNumberFlag } from "../command-line/flags.js";
 import { answerOf } from "../command-line/worker.js";
 
 export interface Task {
@@ -8,7 +11,6 @@ export interface Task {
   readonly operations: OperationsPlan;
 }
 
-/** `tookMs` is the real time that the run took on this machine. */
 export type Measured = { readonly figures: Figures; readonly tookMs: number };
 
 export type Runner = (run: Run) => Promise<Measured>;
@@ -16,33 +18,35 @@ export type Runner = (run: Run) => Promise<Measured>;
 /** Collecting garbage takes a third less time with this much room for new objects. */
 const YOUNG_MB = 128;
 
+export const jobsFlag = wholeNumberFlag("number of runs at a time (default: one per core)", 1, 256, { helpValue: "<number>" });
+
 export type Pool = ReturnType<typeof startPool>;
 
-/** Starts threads that each do one run at a time. */
-export function startPool(experiment: Experiment, workerFile: string, size: number) {
+/** Starts up to `most` threads, which each do one run at a time. */
+export function startPool(experiment: Experiment, root: string, most: number, jobs = availableParallelism()) {
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_MB, maxOldGenerationSizeMb: 8192 };
-  const workers = Array.from({ length: size }, () => new Worker(workerFile, { resourceLimits }));
+  const size = Math.min(jobs, most);
+  const workers = Array.from({ length: size }, () => new Worker(bundled(root, "experiment-worker.js"), { resourceLimits }));
+
+  async function runOn(worker: Worker, run: Run): Promise<Measured> {
+    const task: Task = { setting: settingOf(experiment, run), operations: experiment.operations };
+    return answerOf<Measured>(worker, task).catch((error: unknown) => {
+      throw new CliError("run-failed", `the run of ${partText(run)} failed: ${reasonOf(error)}`);
+    });
+  }
+
   return {
     size,
-    /** Calls `work` for each item, once a thread is free for it. */
-    async share<T>(items: readonly T[], work: (item: T, runner: Runner) => Promise<unknown>): Promise<void> {
-      const waiting = [...items].values();
-      await Promise.all(
-        workers.map(async (worker) => {
-          for (const item of waiting) await work(item, (run) => runOn(worker, experiment, run));
-        }),
-      );
+    /** Calls `work` for each item, once a thread is free. */
+    share<T>(items: readonly T[], work: (item: T, runner: Runner) => Promise<unknown>): Promise<unknown> {
+      const waiting = items.values();
+      const takeItems = async (worker: Worker) => {
+        for (const item of waiting) await work(item, (run) => runOn(worker, run));
+      };
+      return Promise.all(workers.map(takeItems));
     },
     close: () => Promise.all(workers.map((worker) => worker.terminate())),
   };
-}
-
-async function runOn(worker: Worker, experiment: Experiment, run: Run): Promise<Measured> {
-  try {
-    return await answerOf(worker, { setting: settingOf(experiment, run), operations: experiment.operations } satisfies Task);
-  } catch (error) {
-    throw new CliError("run-failed", `the run of ${partText(run)} failed: ${reasonOf(error)}`);
-  }
 }
 
 export function partText({ protocol, replicas, seed }: Part): string {

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { titleOf } from "@bft/core/protocols";
 import { type Experiment, PLOTS } from "@bft/sim/perf";
-import type { Output } from "../command-line/output.js";
+import type { Context } from "../command-line/command.js";
 import { COLUMN_MM } from "../picture/size.js";
 import { PLOT_FORMATS, plotFile } from "../picture/vega.js";
 import { type Line, span } from "../terminal/line.js";
@@ -12,8 +12,7 @@ import { csvOf, type Row } from "./rows.js";
 import type { Store } from "./store.js";
 import { comparedWith, type Estimate, limitsOf, loadText, type Point, pointsOf, toleratedBy, warningsAbout } from "./summary.js";
 
-/** Writes the table, the summary and the plots, and prints the summary. Returns the exit code. @param root see `pngOf` */
-export async function writeReport(store: Store, live: readonly Row[], root: string, output: Output): Promise<number> {
+export async function writeReport(store: Store, live: readonly Row[], { root, output }: Context): Promise<number> {
   const [{ experiment }, rows] = [store, store.rows()];
   const table = tableOf(experiment, rows);
   const measured = live.length === 0 ? null : tableOf(experiment, live);
@@ -48,15 +47,11 @@ interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** Returns a table with a row for each load. If the experiment searches for saturation, the rows are for half of the highest load. */
+/** In a search for saturation, the table shows the runs at half of the highest load. Otherwise, it shows all loads. */
 export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
   const cluster = (of: Pick<Point, "protocol" | "replicas">) => [titleOf(of.protocol), String(of.replicas), toleratedBy(of)];
-  const milliseconds = (estimate: Estimate | null) => (estimate === null ? "no answers" : `${rounded(estimate)} ms`);
-  const waits = ({ latency, p99, gap }: Point) => [
-    milliseconds(latency),
-    milliseconds(p99),
-    gap === null ? "unknown" : milliseconds(gap),
-  ];
+  const timeText = (estimate: Estimate | null) => (estimate === null ? "no answers" : `${rounded(estimate)} ms`);
+  const waits = ({ latency, p99, gap }: Point) => [timeText(latency), timeText(p99), gap === null ? "unknown" : timeText(gap)];
   const titles = ["median latency", "99th percentile", "longest gap"];
   if (experiment.load.kind === "saturation") {
     return {
@@ -90,7 +85,7 @@ function linesOf({ titles, rows }: Table): readonly Line[] {
   return tableLines(columns, rows);
 }
 
-/** Returns text such as `1,230 ± 40`. The mean has three significant digits, and the margin as many decimals as the mean. */
+/** Returns text such as `1,230 ± 40`. The mean has at least three significant digits. */
 function rounded({ mean, margin }: Estimate): string {
   const decimals = mean >= 100 ? 0 : mean >= 10 ? 1 : 2;
   return margin === null ? exact(mean, decimals) : `${exact(mean, decimals)} ± ${exact(margin, decimals)}`;
@@ -102,11 +97,17 @@ function summaryText(experiment: Experiment, simulated: Table, measured: Table |
     [titles, titles.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
   const { megabitsPerSecond, durationMs } = common;
   const network = megabitsPerSecond === null ? "unlimited bandwidth" : `${megabitsPerSecond} Mbit/s for each replica`;
-  return `# ${name}
-
-${about === null ? "" : `${about}\n\n`}${counted(seeds, "seed")}, runs of at least ${durationMs / 1000} s, costs "${costsFrom}", ${network}, ${counted(latencies.names.length, "region")}: ${latencies.names.join(", ")}.
-These figures are simulated. The longest gap is the longest time without any answer.${seeds > 1 ? " ± is the 95% confidence interval." : ""}
-
-${tableText(simulated)}
-${warnings.map((warning) => `\n**Note:** ${warning}.\n`).join("")}${measured === null ? "" : `\nMeasured with real processes on one machine, whose messages wait as long as between the regions:\n\n${tableText(measured)}\n`}`;
+  const regions = `${counted(latencies.names.length, "region")}: ${latencies.names.join(", ")}`;
+  const setup = `${counted(seeds, "seed")}, runs of at least ${durationMs / 1000} s, costs "${costsFrom}", ${network}, ${regions}.`;
+  const margins = seeds > 1 ? " ± is the 95% confidence interval." : "";
+  const real = "Measured with real processes on one machine, whose messages wait as long as between the regions:";
+  const paragraphs = [
+    `# ${name}`,
+    ...(about === null ? [] : [about]),
+    `${setup}\nThese figures are simulated. The longest gap is the longest time without any answer.${margins}`,
+    tableText(simulated),
+    ...warnings.map((warning) => `**Note:** ${warning}.`),
+    ...(measured === null ? [] : [real, tableText(measured)]),
+  ];
+  return `${paragraphs.join("\n\n")}\n`;
 }

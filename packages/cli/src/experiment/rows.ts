@@ -6,14 +6,7 @@ export interface Row {
   readonly figures: Figures;
 }
 
-/** Both kinds of rows have the same columns. */
-export interface Rows {
-  readonly simulated: readonly Row[];
-  /** From real processes. */
-  readonly live: readonly Row[];
-}
-
-/** The columns of `runs.csv`. Numbers have a fixed number of digits, so that the file is the same on every machine. */
+/** The columns of `runs.csv`. Numbers are rounded, so that the file is the same on every machine. */
 const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
   protocol: ({ run }) => run.protocol,
   replicas: ({ run }) => run.replicas,
@@ -42,15 +35,11 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
   crash_has_shown: ({ figures }) => (figures.unfelt === undefined ? "" : figures.unfelt ? "no" : "yes"),
 };
 
-/** If there are several regions, each gets a column with the median latency of its clients. */
 export function csvOf(rows: readonly Row[], { latencies }: Pick<Experiment, "latencies">): string {
   const regions = latencies.names.length === 1 ? [] : latencies.names;
-  const columns = [
-    ...Object.entries(COLUMNS),
-    ...regions.map((name, place) => {
-      const median = ({ figures }: Row) => figures.regions?.[place]?.p50.toFixed(2) ?? "";
-      return [`latency_median_ms_${name}`, median] as const;
-    }),
+  const cellsOf = (row: Row) => [
+    ...Object.values(COLUMNS).map((cell) => cell(row)),
+    ...regions.map((_, place) => row.figures.regions?.[place]?.p50.toFixed(2) ?? ""),
   ];
-  return csvText([columns.map(([name]) => name), ...rows.map((row) => columns.map(([, cell]) => cell(row)))]);
+  return csvText([[...Object.keys(COLUMNS), ...regions.map((name) => `latency_median_ms_${name}`)], ...rows.map(cellsOf)]);
 }

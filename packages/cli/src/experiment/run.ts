@@ -1,6 +1,6 @@
-import { availableParallelism } from "node:os";
 import { groupBy } from "@bft/core";
-import { type Part, partsOf, type Run, settingOf } from "@bft/sim/perf";
+import { type Part, partsOf, type Run, settingOf, sumOf } from "@bft/sim/perf";
+import type { Context } from "../command-line/command.js";
 import { CliError } from "../command-line/errors.js";
 import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
@@ -13,38 +13,26 @@ import { loadExperiment, reloadExperiment } from "./load.js";
 import { type Pool, partText, type Runner, startPool } from "./pool.js";
 import { writeReport } from "./report.js";
 import { type Shard, shardOf } from "./shard.js";
-import { readManifest, type Store, storeIn, writeManifest } from "./store.js";
+import { readManifest, type Store, storeIn } from "./store.js";
 
-export interface ExperimentRequest {
-  readonly file: string;
-  readonly out: string | undefined;
-  readonly jobs: number | undefined;
-  readonly shard: Shard | null;
-  /** The command that starts a replica, for runs with real processes. Null if there are no such runs. */
-  readonly live: readonly string[] | null;
-  readonly version: string;
-  /** The folder of the command line program. */
-  readonly root: string;
-  readonly workerFile: string;
-}
+export type RunFlags = Readonly<{ out: string | undefined; jobs: number | undefined; shard: Shard | undefined; live: boolean }>;
 
-/** Runs `bft experiment run`. Returns the exit code. @throws CliError */
-export async function runExperiment(request: ExperimentRequest, output: Output): Promise<number> {
-  const { file, version, shard, live: replicaCommand, workerFile, jobs = availableParallelism() } = request;
+export async function runExperiment(file: string, { out, jobs, shard, live }: RunFlags, context: Context): Promise<number> {
+  const { root, version, replicaCommand, output } = context;
   const { experiment, sources, notes } = loadExperiment(file, version, (problem) => output.note(span(problem, "bad")));
   for (const note of notes) output.note(span(note, "warn"));
-  const folder = request.out ?? experiment.name.replaceAll(" ", "-");
+  const folder = out ?? experiment.name.replaceAll(" ", "-");
   const store = storeIn(folder, experiment, sources);
-  writeManifest(store, sources);
-  const parts = shardOf(partsOf(experiment), shard);
+  store.writeManifest();
+  const parts = shardOf(partsOf(experiment), shard ?? null);
   const real = storeIn(folder, experiment, sources, true);
   const signals = catchSignals();
-  const pool = startPool(experiment, workerFile, Math.min(jobs, parts.length));
+  const pool = startPool(experiment, root, parts.length, jobs);
   const line = new ProgressLine();
   try {
     await Promise.race([simulateAll(store, parts, pool, output, line), signals.first]);
     line.clear();
-    if (replicaCommand !== null) await measureAllLive(real, replicaCommand, output, signals.stopped);
+    if (live) await measureAllLive(real, replicaCommand, output, signals.stopped);
     if (signals.stopped()) {
       output.note(span(`interrupted; ${folder} has all finished runs, and the same command continues`, "warn"));
       return 130;
@@ -53,44 +41,30 @@ export async function runExperiment(request: ExperimentRequest, output: Output):
     signals.dispose();
     await pool.close();
   }
-  if (shard !== null) {
-    output.object({ folder, shard: `${shard.index}/${shard.of}`, parts: parts.length });
-    const saved = `${counted(parts.length, "part")} saved in ${folder}`;
-    output.lines([[span(`${saved}; after all shards: bft experiment merge ${folder}`)]]);
-    return 0;
-  }
-  return writeReport(store, replicaCommand === null ? [] : real.rows(), request.root, output);
+  if (shard === undefined) return writeReport(store, live ? real.rows() : [], context);
+  const saved = `${counted(parts.length, "part")} saved in ${folder}; after all shards: bft experiment merge ${folder}`;
+  output.answer({ folder, shard: `${shard.index}/${shard.of}`, parts: parts.length }, saved);
+  return 0;
 }
 
-interface Work {
-  readonly protocol: string;
-  readonly replicas: number;
-  /** How long the run lasts in virtual time. */
-  readonly virtualMs: number;
-}
-
+type Work = Pick<Run, "protocol" | "replicas"> & { readonly virtualMs: number };
 type Done = Work & { readonly tookMs: number };
 
-/** A run's real time is assumed to grow with this power of n, because twice as many replicas exchange two to four times as many messages. */
+/** A run's real time grows about with n to this power: twice as many replicas exchange two to four times as many messages. */
 const EXPONENT = 1.5;
 
-/**
- * Estimates how long `parts` will take, from the runs in `done` with the same protocols. Returns NaN if a protocol has no such run.
- * @param threads how many parts can run at the same time; the runs of one part follow each other
- */
+/** Estimates how long `parts` will take, from the finished runs of the same protocols. NaN if a protocol has none. */
 export function timeLeft(parts: readonly (readonly Work[])[], done: readonly Done[], threads: number): number {
   const amount = ({ virtualMs, replicas }: Work) => virtualMs * replicas ** EXPONENT;
   const times = parts.map((runs) => {
     const same = done.filter(({ protocol }) => protocol === runs[0]?.protocol);
     return (sum(runs, amount) / sum(same, amount)) * sum(same, ({ tookMs }) => tookMs);
   });
-  return Math.max(sum(times, (ms) => ms) / threads, ...times);
+  return Math.max(sumOf(times) / threads, ...times);
 }
 
-/** If an experiment will take at least this long, the command prints an estimate early on. */
 const LONG_MS = 10_000;
 
-/** Does the runs that have not been done, and says how long they will take. */
 async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, output: Output, line: ProgressLine): Promise<void> {
   const left = new Map(parts.map((part) => [part, store.runsLeft(part)]));
   const done: Done[] = [];
@@ -114,7 +88,8 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
     return true;
   };
 
-  // Start with the largest clusters, which take longest. If they came last, one thread would work alone at the end.
+  // One run of each protocol's smallest cluster gives an early estimate. Then the largest clusters come first, so that no thread works
+  // alone at the end.
   const bySize = parts.filter((part) => left.get(part)?.length !== 0).sort((a, b) => b.replicas - a.replicas);
   const smallest = [...groupBy(bySize, ({ protocol }) => protocol).values()].flatMap((each) => each.slice(-1));
   await pool.share(smallest, doNext);
@@ -125,11 +100,8 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
   });
 }
 
-/**
- * Runs `bft experiment merge`: takes the runs of all folders into the first one, and writes its report. Returns the exit code.
- * @param root see `pngOf`
- */
-export async function mergeExperiment(folders: readonly string[], root: string, output: Output): Promise<number> {
+/** Copies the runs of all folders into the first folder, and writes its report. */
+export async function mergeExperiment(folders: readonly string[], context: Context): Promise<number> {
   const [first = "", ...others] = folders;
   const sources = readManifest(first);
   const experiment = reloadExperiment(first, sources);
@@ -145,5 +117,5 @@ export async function mergeExperiment(folders: readonly string[], root: string, 
     const what = `${counted(missing.length, "part")} of ${partsOf(experiment).length} are missing or unfinished`;
     throw new CliError("missing-runs", `${what}, such as ${partText(part)}; run their shards again`);
   }
-  return writeReport(store, [], root, output);
+  return writeReport(store, [], context);
 }

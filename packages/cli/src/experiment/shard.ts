@@ -22,7 +22,7 @@ export function shardOf<T>(items: readonly T[], shard: Shard | null): readonly T
   return shard === null ? items : items.filter((_, place) => place % shard.of === shard.index - 1);
 }
 
-/** Returns the seeds of one shard. They are consecutive, because a hunt learns from earlier seeds. */
+/** A shard of `bft sim run` gets consecutive seeds, because the search for bugs learns from earlier seeds. */
 export function rangeOf({ from, seeds }: { readonly from: number; readonly seeds: number }, shard: Shard | null) {
   if (shard === null) return { from, seeds };
   const [first, next] = [shard.index - 1, shard.index].map((done) => Math.floor((seeds * done) / shard.of)) as [number, number];

@@ -10,22 +10,21 @@ import type { Sources } from "./load.js";
 import type { Measured } from "./pool.js";
 import type { Row } from "./rows.js";
 
-/** The name of a file with the figures of one run. */
-const RUN = /^[0-9a-f]{20}\.json$/;
+const MANIFEST = "manifest.json";
+const RUN_FILE = /^[0-9a-f]{20}\.json$/;
 
-/** To estimate how many runs a search has left, assume that the cluster keeps up with this many requests per second. */
+/** The forecast of a search for saturation assumes that the cluster keeps up with this many requests per second. */
 const TYPICAL_RATE = 2_000;
 
 export type Store = ReturnType<typeof storeIn>;
 
 /**
- * The folder with the results of an experiment. Each run has its own file, whose name depends on everything that determines the run.
- * So a second command continues where the first one stopped, and it does no harm if two of them do the same run.
- * @param isLive whether the results come from real processes
+ * The folder with the results. The name of a run's file depends on everything that determines the run. So a second command
+ * continues where the first one stopped, and two commands can safely do the same run.
  */
-export function storeIn(folder: string, experiment: Experiment, { version, modules }: Sources, isLive = false) {
+export function storeIn(folder: string, experiment: Experiment, sources: Sources, isLive = false) {
   function nameOf(run: Run): string {
-    const of = [version, modules, experiment.operations, settingOf(experiment, run), ...(isLive ? ["live"] : [])];
+    const of = [sources.version, sources.modules, experiment.operations, settingOf(experiment, run), ...(isLive ? ["live"] : [])];
     return path.join("runs", `${sha256(Buffer.from(JSON.stringify(of))).slice(0, 20)}.json`);
   }
 
@@ -46,7 +45,7 @@ export function storeIn(folder: string, experiment: Experiment, { version, modul
     });
   }
 
-  /** Returns a part's saved runs in order as `rows`, and a forecast of its remaining runs as `left`. */
+  /** `rows` are the saved runs of a part, and `left` is a forecast of its remaining runs. */
   function runsIn(part: Part) {
     const [rows, left]: [Row[], Run[]] = [[], []];
     const plan = runsOf(experiment, part);
@@ -64,14 +63,14 @@ export function storeIn(folder: string, experiment: Experiment, { version, modul
     folder,
     experiment: experiment as Experiment,
     write,
+    writeManifest: () => write(MANIFEST, `${JSON.stringify({ ...sources, experiment }, null, 2)}\n`),
     save: (run: Run, { figures, tookMs }: Measured) => write(nameOf(run), `${JSON.stringify({ run, figures, tookMs })}\n`),
     runsLeft: (part: Part): readonly Run[] => runsIn(part).left,
     rows: (): readonly Row[] => partsOf(experiment).flatMap((part) => runsIn(part).rows),
     missing: (): readonly Part[] => partsOf(experiment).filter((part) => runsIn(part).left.length > 0),
-    /** Copies the runs of another folder. */
     take(other: string): void {
       for (const name of namesIn(path.join(other, "runs")))
-        if (RUN.test(name)) write(path.join("runs", name), readFileSync(path.join(other, "runs", name)));
+        if (RUN_FILE.test(name)) write(path.join("runs", name), readFileSync(path.join(other, "runs", name)));
     },
   };
 }
@@ -85,14 +84,6 @@ function jsonIn(file: string) {
   }
 }
 
-const MANIFEST = "manifest.json";
-
-/** Saves the sources of the results, and the experiment with all its settings resolved. */
-export function writeManifest({ write, experiment }: Store, sources: Sources): void {
-  write(MANIFEST, `${JSON.stringify({ ...sources, experiment }, null, 2)}\n`);
-}
-
-/** @throws CliError if the folder does not contain the results of an experiment */
 export function readManifest(folder: string): Sources {
   const { version, source, files, modules } = jsonIn(path.join(folder, MANIFEST));
   const areTexts = (record: unknown) =>

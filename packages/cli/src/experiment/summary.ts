@@ -1,7 +1,7 @@
 import { groupBy, listed } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
-import { type Experiment, estimateOf, type Figures, faultsOf, type Latency, type Load, settingOf, sizesOf } from "@bft/sim/perf";
-import { sum } from "../command-line/median.js";
+import type { Experiment, Figures, Latency, Load } from "@bft/sim/perf";
+import { estimateOf, faultsOf, loadsOf, settingOf, sizesOf, sumOf } from "@bft/sim/perf";
 import { counted } from "../terminal/text.js";
 import type { Row } from "./rows.js";
 
@@ -9,6 +9,8 @@ export type Estimate = ReturnType<typeof estimateOf>;
 
 /** The average of several seeds. */
 export type Point = NonNullable<ReturnType<typeof pointOf>>;
+
+const speedOf = ({ figures }: Row): number => figures.operationsPerSecond;
 
 function pointOf(rows: readonly Row[]) {
   const [first] = rows;
@@ -18,29 +20,20 @@ function pointOf(rows: readonly Row[]) {
     const values = rows.flatMap(({ figures }) => of(figures) ?? []);
     return values.length < rows.length ? null : estimateOf(values);
   };
-  /** The median and the 99th percentile. */
   const waits = (of: (figures: Figures) => Latency | null | undefined) => {
     return { latency: average((figures) => of(figures)?.p50), p99: average((figures) => of(figures)?.p99) };
   };
   return {
     ...first.run,
-    throughput: estimateOf(rows.map(({ figures }) => figures.operationsPerSecond)),
+    throughput: estimateOf(rows.map(speedOf)),
     ...waits((figures) => figures.latencyMs),
-    /** The latencies of the clients in each region. Empty if there is only one. */
     regions: (first.figures.regions ?? []).map((_, place) => waits((figures) => figures.regions?.[place])),
-    /** The longest time without an answer. */
     gap: average((figures) => figures.gapMs),
     /** The messages per answered operation. */
-    messages: average((figures) =>
-      answeredIn(figures) > 0 && figures.messages > 0 ? figures.messages / answeredIn(figures) : undefined,
-    ),
+    messages: average(({ messages, timeline }) => (sumOf(timeline) > 0 && messages > 0 ? messages / sumOf(timeline) : undefined)),
     // A closed loop cannot overload a cluster. In a run with a fault, growing latencies do not prove an overload.
     keptUp: "outstanding" in first.run.load || rows.every(({ figures }) => figures.keptUp || figures.caused !== undefined),
   };
-}
-
-function answeredIn({ timeline }: Figures): number {
-  return sum(timeline, (operations) => operations);
 }
 
 /** Returns a point for each protocol, number of replicas, fault plan and load. */
@@ -53,31 +46,23 @@ export function pointsOf(rows: readonly Row[]): readonly Point[] {
   return points.map((point) => ({ ...point, keptUp: !tooMuch.has(burdenOf(point)) }));
 }
 
-/** What one protocol with one number of replicas can do. */
 export type Limit = ReturnType<typeof limitsOf>[number];
 
-/** A run at half of the highest load can have up to this share of the highest throughput, because the highest load leaves requests unanswered. */
+/** The highest load leaves requests unanswered. So half of that load can reach more than half of the highest throughput. */
 const HALF_MAX = 0.65;
 
-/** Returns the run of one seed at about half of its highest throughput. */
 function halfOf(rows: readonly Row[]): Row | undefined {
-  const most = Math.max(...rows.map(({ figures }) => figures.operationsPerSecond));
-  const fromHalf = ({ figures }: Row) => Math.abs(figures.operationsPerSecond - most / 2);
-  const [half] = rows
-    .filter(({ figures }) => figures.keptUp && figures.operationsPerSecond <= HALF_MAX * most)
-    .sort((a, b) => fromHalf(a) - fromHalf(b));
-  return half;
+  const most = Math.max(...rows.map(speedOf));
+  const fromHalf = (row: Row) => Math.abs(speedOf(row) - most / 2);
+  const slower = rows.filter((row) => row.figures.keptUp && speedOf(row) <= HALF_MAX * most);
+  return slower.sort((a, b) => fromHalf(a) - fromHalf(b))[0];
 }
 
-/**
- * Returns what each protocol with each number of replicas can do. `highest` is the highest throughput of each seed, whatever the load.
- * `half` is the run in which the cluster kept up and reached about half of that throughput.
- */
+/** For each protocol and size, `highest` averages the fastest run of each seed, and `half` the runs at about half that speed. */
 export function limitsOf({ faults }: Experiment, rows: readonly Row[]) {
-  const sound = rows.filter(({ run }) => run.faults === faults[0]?.name);
+  const sound = rows.filter(({ run }) => run.faults === faults[0].name);
   const clusters = groupBy(sound, ({ run }) => JSON.stringify([run.protocol, run.replicas]));
-  const fastest = (all: readonly Row[]) =>
-    all.toSorted((a, b) => b.figures.operationsPerSecond - a.figures.operationsPerSecond)[0];
+  const fastest = (all: readonly Row[]) => all.toSorted((a, b) => speedOf(b) - speedOf(a))[0];
   return [...clusters.values()].flatMap((cluster) => {
     const [highest, half] = [pointOf(ofEachSeed(cluster, fastest)), pointOf(ofEachSeed(cluster, halfOf))];
     return highest === null ? [] : [{ protocol: highest.protocol, replicas: highest.replicas, highest, half }];
@@ -90,23 +75,21 @@ function ofEachSeed(rows: readonly Row[], choose: (rows: readonly Row[]) => Row 
 
 type Cluster = Pick<Point, "protocol" | "replicas">;
 
-/** Returns one run per seed of `cluster` with the fault plan `faults`, at the load at which clusters are compared. */
+/** Returns one run per seed, at the load at which clusters are compared. `faults` is the name of a plan of faults. */
 export function comparedRows(faults: string, cluster: Cluster, experiment: Experiment, rows: readonly Row[]): readonly Row[] {
   const { protocol, replicas } = cluster;
   const own = rows.filter(({ run }) => run.faults === faults && run.protocol === protocol && run.replicas === replicas);
-  const lowest = namedLoad(experiment, Math.min);
-  if (lowest !== null) return own.filter(({ run }) => loadText(run.load) === lowest);
-  return faults === experiment.faults[0]?.name ? ofEachSeed(own, halfOf) : own;
+  const [lowest] = namedLoads(experiment);
+  if (lowest !== undefined) return own.filter(({ run }) => loadText(run.load) === lowest);
+  return faults === experiment.faults[0].name ? ofEachSeed(own, halfOf) : own;
 }
 
-/** Returns the average of `comparedRows`, or null if there are no such runs. */
 export function comparedWith(faults: string, cluster: Cluster, experiment: Experiment, rows: readonly Row[]): Point | null {
   return pointOf(comparedRows(faults, cluster, experiment, rows));
 }
 
-/** Returns a warning for each problem that makes some runs misleading, such as a fault that never happened. */
 export function warningsAbout({ load }: Pick<Experiment, "load">, rows: readonly Row[]): readonly string[] {
-  // In a search for saturation, a run without faults may have no answers, because the search also tries loads that are far too high.
+  // A search for saturation also tries loads that are far too high, so its runs can lack answers.
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
   const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {
     "RUNS had no answers": (figures) => figures.latencyMs === null && needsAnswers(figures),
@@ -129,36 +112,37 @@ export function loadText(load: Load): string {
   return `${counted(load.clients, "client")} with ${counted(load.outstanding, "open request")} each`;
 }
 
-/** The lowest or the highest load that the file names, or null if the experiment searches for saturation. */
-function namedLoad({ load }: Experiment, choose: typeof Math.min): string | null {
-  if (load.kind === "saturation") return null;
-  if (load.kind === "rates") return loadText({ clients: load.clients, rate: choose(...load.rates) });
-  return loadText({ clients: choose(...load.clients), outstanding: load.outstanding });
+export function byAmount(a: Load, b: Load): number {
+  const amountOf = (load: Load) => ("rate" in load ? load.rate : load.clients);
+  return amountOf(a) - amountOf(b);
+}
+
+/** The loads that the file names, lowest first. Empty in a search for saturation. */
+function namedLoads({ load }: Experiment): readonly string[] {
+  return loadsOf(load).toSorted(byAmount).map(loadText);
 }
 
 export function largestOf(protocol: string, experiment: Experiment): number {
   return Math.max(...sizesOf(experiment, protocol));
 }
 
-/** Says how many faulty replicas a cluster tolerates, such as `1 liar`. */
 export function toleratedBy({ protocol, replicas }: Cluster): string {
   const faults = faultsOf(protocol, replicas);
   return protocolNamed(protocol).toleratesLies ? counted(faults, "liar") : `${counted(faults, "crash", "crashes")}, no lies`;
 }
 
-/** Returns the notes that a plot of `measure`, such as `latency`, needs. The first note says at which load the values were measured. */
 export function notesAbout(measure: string, experiment: Experiment, rows: readonly Row[]): readonly string[] {
   const { perRequest } = experiment.operations;
   // Plots count operations, but loads count requests.
   const requests = perRequest === 1 ? [] : [`a request has ${perRequest} operations`];
   if (measure === "throughput" || measure === "messages") {
-    const highest = namedLoad(experiment, Math.max);
-    const load = highest === null ? ["at the highest load"] : [`load: at most ${highest}`, ...requests];
+    const highest = namedLoads(experiment).at(-1);
+    const load = highest === undefined ? ["at the highest load"] : [`load: at most ${highest}`, ...requests];
     return measure === "messages" ? [...load, "messages: with requests and replies"] : load;
   }
-  const load = [namedLoad(experiment, Math.min) ?? "half of each cluster's highest load", ...requests];
+  const load = [namedLoads(experiment)[0] ?? "half of each cluster's highest load", ...requests];
   const timeouts = rows.slice(0, 1).map(({ run }) => `timeout: ${Math.round(settingOf(experiment, run).viewChangeTimeoutMs)} ms`);
   if (measure === "longest gap") return [...load, "gap: longest time without any answer", ...timeouts];
-  const isShort = ({ figures }: Row) => figures.keptUp && answeredIn(figures) < 100 * perRequest;
+  const isShort = ({ figures }: Row) => figures.keptUp && sumOf(figures.timeline) < 100 * perRequest;
   return measure === "latency" && rows.some(isShort) ? [...load, "some runs have fewer than 100 requests"] : load;
 }

@@ -1,15 +1,16 @@
 import { titleOf } from "@bft/core/protocols";
-import { type Experiment, SLICES, SLICES_IN_STEP, settingOf, timeOf } from "@bft/sim/perf";
+import { answeredInStep, type Experiment, SLICES, SLICES_IN_STEP, settingOf, timeOf } from "@bft/sim/perf";
 import { median, sum } from "../command-line/median.js";
 import { FONT, faultsOverTime, INK, NUMBER, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { exact } from "../terminal/text.js";
 import type { Row } from "./rows.js";
 import { comparedRows, largestOf, notesAbout, toleratedBy } from "./summary.js";
 
+const BESIDE = { align: { expr: "datum.align" }, dx: { expr: "datum.align === 'left' ? 2 : -2" } };
+
 /** One panel for each protocol, with its largest cluster, and one line for each plan of faults. */
 export function overTime(experiment: Experiment, rows: readonly Row[], width: number): object {
-  const [without, ...withFaults] = experiment.faults;
-  const shown = withFaults.length > 0 ? withFaults : without === undefined ? [] : [without];
+  const shown = experiment.faults.length > 1 ? experiment.faults.slice(1) : experiment.faults;
   const names = shown.map(({ name }) => name);
   const panels = experiment.protocols.map((protocol) => {
     const cluster = { protocol, replicas: largestOf(protocol, experiment) };
@@ -30,12 +31,8 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
     ...(panels.some(({ end }) => end < lastSecond) ? ["grey: the run had ended"] : []),
   ];
   const x = { field: "seconds", ...time, axis: { title: titled("time (s)", notes, width), tickCount: 6 } };
-  const y = {
-    field: "throughput",
-    type: "quantitative",
-    scale: { domain: [0, top], nice: false },
-    axis: { title: "operations/s", labelExpr: NUMBER, tickCount: 3 },
-  };
+  const axis = { title: "operations/s", labelExpr: NUMBER, tickCount: 3 };
+  const y = { field: "throughput", type: "quantitative", scale: { domain: [0, top], nice: false }, axis };
   const series = seriesLooks(names, names.length === 1 ? { legend: null } : {});
   const views = panels.map(({ title, lines, end }, index) => ({
     title,
@@ -50,11 +47,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
       { mark: { type: "line", interpolate: "step-after", clip: true }, encoding: { x, y, ...series } },
       {
         data: { values: lines.flatMap((line) => peaksIn(line, top, lastSecond)) },
-        mark: {
-          ...{ type: "text", baseline: "top", color: INK, fontSize: FONT },
-          align: { expr: "datum.align" },
-          dx: { expr: "datum.align === 'left' ? 2 : -2" },
-        },
+        mark: { type: "text", baseline: "top", color: INK, fontSize: FONT, ...BESIDE },
         encoding: { x, y: { value: 1 }, text: { field: "text" } },
       },
     ],
@@ -62,7 +55,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   return { datasets: { faults: placed }, ...stacked(views, x, width) };
 }
 
-/** Peaks above this multiple of the usual throughput are cut off and labelled. They follow outages, and would make the rest of the line look flat. */
+/** Peaks follow outages. Above this multiple of the usual throughput, they are cut off, so that the rest does not look flat. */
 const PEAK = 2.5;
 
 function topOf(panels: readonly (readonly number[])[]): number {
@@ -73,17 +66,15 @@ function topOf(panels: readonly (readonly number[])[]): number {
 /** Beyond this share of the time, there is no room for a label on the right. */
 const LATE = 0.8;
 
-/** Returns a label for each peak that is cut off. The label gives the peak's height, and stands beside the peak. */
+/** Returns a label with the height of each peak that is cut off. */
 function peaksIn(line: ReturnType<typeof timeline>, top: number, lastSecond: number) {
   return line.flatMap(({ throughput, seconds }, index) => {
     const isEnd = throughput <= top || index === line.length - 1;
     const first = line.findLastIndex((step, at) => at < index && step.throughput <= top) + 1;
     if (!isEnd || first >= index) return [];
-    const highest = Math.max(...line.slice(first, index).map((step) => step.throughput));
-    const text = `peak: ${exact(highest)}`;
-    return seconds > LATE * lastSecond
-      ? { seconds: line[first]?.seconds, align: "right", text }
-      : { seconds, align: "left", text };
+    const text = `peak: ${exact(Math.max(...line.slice(first, index).map((step) => step.throughput)))}`;
+    const isLate = seconds > LATE * lastSecond;
+    return isLate ? { seconds: line[first]?.seconds, align: "right", text } : { seconds, align: "left", text };
   });
 }
 
@@ -94,11 +85,10 @@ function timeline(series: string, experiment: Experiment, seeds: readonly Row[])
   const stepMs = (settingOf(experiment, first.run).durationMs / SLICES) * SLICES_IN_STEP;
   const lengths = seeds.map(({ figures }) => figures.timeline.length);
   const steps = Array.from({ length: Math.max(...lengths) / SLICES_IN_STEP }, (_, step) => {
-    const answered = seeds.flatMap(({ figures }) => figures.timeline.slice(step * SLICES_IN_STEP, (step + 1) * SLICES_IN_STEP));
-    // Runs can differ in length, because a run with a crash continues until the crashed replica would have been the leader.
+    const answered = sum(seeds, ({ figures }) => answeredInStep(figures.timeline, step));
+    // Runs with a crash differ in length (see `Observer` in the simulator).
     const running = lengths.filter((length) => length > step * SLICES_IN_STEP).length;
-    const throughput = sum(answered, (operations) => operations) / running / (stepMs / 1000);
-    return { seconds: (step * stepMs) / 1000, throughput, series };
+    return { seconds: (step * stepMs) / 1000, throughput: answered / running / (stepMs / 1000), series };
   });
   // Repeat the last value one step later, so that the last step has a width.
   return [...steps, ...steps.slice(-1).map((last) => ({ ...last, seconds: last.seconds + stepMs / 1000 }))];

@@ -1,10 +1,9 @@
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import path from "node:path";
 import { Random } from "@bft/sim";
+import type { Context } from "../command-line/command.js";
 import { CliError } from "../command-line/errors.js";
-import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { counted } from "../terminal/text.js";
 import { reloadExperiment } from "./load.js";
@@ -12,17 +11,13 @@ import { startPool } from "./pool.js";
 import { csvOf, type Row } from "./rows.js";
 import { readManifest, storeIn } from "./store.js";
 
-export interface VerifyRequest {
-  readonly folder: string;
-  readonly runs: number;
-  readonly jobs: number | undefined;
-  readonly version: string;
-  readonly workerFile: string;
-}
-
-/** Runs `bft experiment verify`: repeats a sample of the runs, and compares their rows in `runs.csv`. Returns the exit code. */
-export async function verifyExperiment(request: VerifyRequest, output: Output): Promise<number> {
-  const { folder, version, runs: wanted, workerFile, jobs = availableParallelism() } = request;
+export async function verifyExperiment(
+  folder: string,
+  runs: number,
+  jobs: number | undefined,
+  context: Context,
+): Promise<number> {
+  const { root, version, output } = context;
   const sources = readManifest(folder);
   const made = `${folder} was made with bft ${sources.version}`;
   if (sources.version !== version)
@@ -33,8 +28,9 @@ export async function verifyExperiment(request: VerifyRequest, output: Output): 
   if (store.missing().length > 0 || rows.length === 0)
     throw new CliError("unfinished", `${folder} has no complete results; run the experiment again`);
   const [head = "", ...lines] = readFileSync(path.join(folder, "runs.csv"), "utf8").trimEnd().split("\n");
-  const sample = new Random(randomInt(2 ** 32)).sample([...rows.keys()], wanted);
-  const pool = startPool(experiment, workerFile, Math.min(jobs, sample.length));
+  const sample = new Random(randomInt(2 ** 32)).sample([...rows.keys()], runs);
+  const sampled = counted(sample.length, "run");
+  const pool = startPool(experiment, root, sample.length, jobs);
   const different: { readonly saved: string; readonly repeated: string }[] = [];
   let done = 0;
   try {
@@ -44,18 +40,14 @@ export async function verifyExperiment(request: VerifyRequest, output: Output): 
       const [first = "", repeated = ""] = csvOf([{ run, figures }], experiment).split("\n");
       const saved = lines[index] ?? "";
       if (first !== head || repeated !== saved) different.push({ saved, repeated });
-      output.progress(`${++done} of ${counted(sample.length, "run")}`);
+      output.progress(`${++done} of ${sampled}`);
     });
   } finally {
     await pool.close();
   }
   output.object({ folder, repeated: sample.length, different });
-  const of = `${counted(sample.length, "run")} of ${rows.length}`;
-  if (different.length === 0) output.lines([[span("the same results", "good"), span(` in ${of}`)]]);
-  else
-    output.lines([
-      [span("different results", "bad"), span(` in ${different.length} of ${counted(sample.length, "run")}`)],
-      ...different.flatMap(({ saved, repeated }) => [[span(`saved     ${saved}`)], [span(`repeated  ${repeated}`)]]),
-    ]);
+  if (different.length === 0) output.lines([[span("the same results", "good"), span(` in ${sampled} of ${rows.length}`)]]);
+  else output.lines([[span("different results", "bad"), span(` in ${different.length} of ${sampled}`)]]);
+  for (const { saved, repeated } of different) output.lines([[span(`saved     ${saved}`)], [span(`repeated  ${repeated}`)]]);
   return different.length === 0 ? 0 : 1;
 }

@@ -10,12 +10,10 @@ import { type Output, outputWidth } from "../command-line/output.js";
 import { allowOwnCode, allowProgram, allowService } from "../command-line/own-code.js";
 import { SEED_MAX } from "../sim/flags.js";
 import { span } from "../terminal/line.js";
-import { catchSignals, type Signals } from "../terminal/signals.js";
 import { serviceToReplicate } from "../up/own-service.js";
 import { loadScenario } from "./load.js";
 import { realStage } from "./real-stage.js";
 
-/** Maximum width of the output in columns, even on a wider terminal. */
 const COLUMNS = 110;
 
 export const scenarioColumns = () => Math.min(outputWidth(COLUMNS), COLUMNS);
@@ -23,10 +21,10 @@ export const scenarioFolder = (root: string) => path.join(root, "scenarios");
 
 type PlayFlags = Readonly<{ sim: boolean; honest: boolean; seed: number; keep?: boolean }>;
 
-/** Returns what to play, and where. @param guest a protocol to add. @throws CliError if the scenario does not exist or is not valid */
+/** @param guest a protocol to add to those of the scenario */
 export async function requestFor(nameOrFile: string, flags: PlayFlags, context: Context, guest?: string) {
   const { sim, seed, honest, keep = false } = flags;
-  const { root, replicaCommand, output } = context;
+  const { root, replicaCommand, output, signals } = context;
   allowOwnCode(root);
   allowProgram(guest);
   const scenario = await loadScenario(nameOrFile, scenarioFolder(root), (problem) => output.note(span(problem, "bad")), guest);
@@ -42,8 +40,7 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, context: 
     if (keep) output.note(span(`the folder of this cluster will be kept: ${own.cluster.dir}`, "dim"));
     return realStage(own, keep);
   }
-  const place = sim ? ({ kind: "sim", seed } as const) : ({ kind: "real" } as const);
-  return { scenario, place, stageFor, withoutLies: honest, columns: scenarioColumns() };
+  return { scenario, stageFor, signals, withoutLies: honest, columns: scenarioColumns() };
 }
 
 export function interrupted(output: Output): number {
@@ -51,10 +48,10 @@ export function interrupted(output: Output): number {
   return 130;
 }
 
-export interface PlayOptions {
+export interface PlayOptions extends Pick<Context, "signals"> {
   readonly scenario: Scenario;
   readonly withoutLies: boolean;
-  /** The protocol to use, or null for all of the scenario's protocols. */
+  /** Null means all of the scenario's protocols. */
   readonly protocol: string | null;
   readonly stageFor: (protocol: ProtocolName) => Promise<Stage>;
   readonly onStage: (stage: Stage) => void;
@@ -63,31 +60,27 @@ export interface PlayOptions {
   readonly onOutcome?: (outcome: Outcome, stage: Stage) => Promise<void>;
 }
 
-/** Plays a scenario on each protocol in turn. Returns null if the user interrupted it. @throws CliError or ClusterError */
+/** Plays a scenario on each protocol in turn. Returns null if the user interrupted it. */
 export async function playScenario(options: PlayOptions): Promise<readonly Outcome[] | null> {
   const { scenario, protocol: asked } = options;
   const supported = scenario.plays.map(({ protocol }) => protocol);
   const protocols = supported.filter((protocol) => asked === null || protocol === asked);
   if (protocols.length === 0)
     throw misuse(`the scenario ${scenario.name} does not run on ${asked}; it runs on ${supported.join(", ")}`);
-  const signals = catchSignals();
   const outcomes: Outcome[] = [];
-  try {
-    for (const protocol of protocols) {
-      const outcome = await playOn(protocol, options, signals);
-      if (outcome === null) return null;
-      outcomes.push(outcome);
-    }
-    return outcomes;
-  } finally {
-    signals.dispose();
+  for (const protocol of protocols) {
+    const outcome = await playOn(protocol, options);
+    if (outcome === null) return null;
+    outcomes.push(outcome);
   }
+  return outcomes;
 }
 
-async function playOn(protocol: ProtocolName, options: PlayOptions, signals: Signals): Promise<Outcome | null> {
+async function playOn(protocol: ProtocolName, options: PlayOptions): Promise<Outcome | null> {
+  const signals = options.signals();
   const { scenario, withoutLies, stageFor, onStage, onEntry, onOutcome } = options;
   const stage = await stageFor(protocol).catch((error: unknown) => {
-    // Ignore errors after an interruption, because the signal can also end a replica that was just starting.
+    // The signal that interrupts the command can also end a replica that was just starting.
     if (signals.stopped()) return null;
     throw error;
   });

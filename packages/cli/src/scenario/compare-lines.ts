@@ -1,5 +1,5 @@
 import { groupBy, listed } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
+import { titleOf } from "@bft/core/protocols";
 import { type Divergence, type Outcome, operationsText, resultText } from "@bft/sim/scenario";
 import { median } from "../command-line/median.js";
 import { type Line, paragraph, type Span, span } from "../terminal/line.js";
@@ -11,7 +11,8 @@ export interface Compared {
   readonly scenario: string;
   readonly outcomes: readonly Outcome[];
   readonly withoutLies: boolean;
-  readonly place: { readonly kind: "real" } | { readonly kind: "sim"; readonly seed: number };
+  /** Null for real processes. */
+  readonly seed: number | null;
 }
 
 /** `found` has the first violation that each checker found. */
@@ -28,8 +29,8 @@ export function figuresOf({ requests, cost, violations }: Outcome) {
 
 const LABEL_WIDTH = 19;
 const NONE = span("–", "dim");
+const NOTHING = span("nothing", "good");
 const UNKNOWN = span("unknown", "warn");
-/** Longer operations are shortened in the table. The text below shows them in full. */
 const OPERATION = 40;
 
 const AS_EXPECTED: Readonly<Record<Outcome["verdict"], Span>> = {
@@ -39,31 +40,25 @@ const AS_EXPECTED: Readonly<Record<Outcome["verdict"], Span>> = {
   unknown: span("UNKNOWN: no lie told", "warn"),
 };
 
-type Column = Outcome & { readonly figures: ReturnType<typeof figuresOf> };
+type Column = Omit<Outcome, "requests"> & ReturnType<typeof figuresOf>;
 
-/** Each row's label, and a function that returns one protocol's cell as one or more lines. */
 const ROWS: readonly (readonly [label: string, cell: (compared: Column) => Span | readonly Span[]])[] = [
   ["replicas", ({ system }) => span(`${system.replicas}, f = ${system.faults}`)],
   ["quorum", ({ system }) => span(String(system.quorum))],
-  [
-    "liars",
-    ({ liars, cost }) => {
-      const lies = cost.lies === 0 ? "no lies" : counted(cost.lies, "lie");
-      return liars.length === 0 ? NONE : span(`${replicasNamed(liars)}: ${lies}`, "lying");
-    },
-  ],
-  ["requests answered", ({ figures: { answered, requests } }) => span(`${answered} of ${requests}`)],
-  ["messages/operation", ({ figures: { messagesPerOperation: each } }) => (each === null ? NONE : span(each.toFixed(1)))],
-  ["median latency", ({ figures: { medianLatencyMs: ms } }) => (ms === null ? NONE : span(timeSpan(ms)))],
+  ["liars", ({ liars, cost }) => (liars.length === 0 ? NONE : span(`${replicasNamed(liars)}: ${liesText(cost.lies)}`, "lying"))],
+  ["requests answered", ({ answered, requests }) => span(`${answered} of ${requests}`)],
+  ["messages/operation", ({ messagesPerOperation: each }) => (each === null ? NONE : span(each.toFixed(1)))],
+  ["median latency", ({ medianLatencyMs: ms }) => (ms === null ? NONE : span(timeSpan(ms)))],
   ["agreement", ({ agreement }) => (agreement === "held" ? span("held", "good") : span("BROKEN", "bad"))],
   ["  where they differ", ({ divergence }) => (divergence === null ? NONE : differing(divergence))],
   ["linearizable", ({ linearizable: is }) => (is === null ? UNKNOWN : is ? span("yes", "good") : span("NO", "bad"))],
-  [
-    "checkers found",
-    ({ figures: { found } }) => (found.length === 0 ? span("nothing", "good") : found.map(({ checker }) => span(checker, "bad"))),
-  ],
+  ["checkers found", ({ found }) => (found.length === 0 ? NOTHING : found.map(({ checker }) => span(checker, "bad")))],
   ["as expected", ({ verdict }) => AS_EXPECTED[verdict]],
 ];
+
+function liesText(lies: number): string {
+  return lies === 0 ? "no lies" : counted(lies, "lie");
+}
 
 function differing({ seq, sides }: Divergence): readonly Span[] {
   const rows = sides
@@ -72,10 +67,10 @@ function differing({ seq, sides }: Divergence): readonly Span[] {
   return [`at number ${seq}`, ...rows].map((row) => span(row, "bad"));
 }
 
-export function compareLines({ outcomes, withoutLies, place }: Compared, columns: number): readonly Line[] {
-  const isReal = place.kind === "real";
-  const where = isReal ? "on real processes" : `in the simulator, seed ${place.seed}`;
-  const time = isReal ? "" : " The latency is in virtual time.";
+export function compareLines({ outcomes, withoutLies, seed }: Compared, columns: number): readonly Line[] {
+  const where = seed === null ? "on real processes" : `in the simulator, seed ${seed}`;
+  const how = `${counted(outcomes.length, "protocol")}, ${where}${withoutLies ? ", without lies" : ""}`;
+  const time = seed === null ? "" : " The latency is in virtual time.";
   return [
     [],
     // The table comes last, so that it is still on the screen at the end.
@@ -84,10 +79,7 @@ export function compareLines({ outcomes, withoutLies, place }: Compared, columns
       ...outcome.entries.flatMap((entry) => (entry.verdict === "failed" ? entryLines(entry, columns) : [])),
       [],
     ]),
-    [
-      span("Comparison", "strong"),
-      span(`  ${counted(outcomes.length, "protocol")}, ${where}${withoutLies ? ", without lies" : ""}`, "dim"),
-    ],
+    [span("Comparison", "strong"), span(`  ${how}`, "dim")],
     [],
     ...tableLines(outcomes, columns),
     ...paragraph(`The messages include everything that replicas sent during the scenario.${time}`, columns, "dim"),
@@ -101,7 +93,7 @@ function tableLines(outcomes: readonly Outcome[], columns: number): readonly Lin
   const column = { align: "left", priority: 0 } as const;
   const layout = [
     { ...column, title: "", width: LABEL_WIDTH },
-    ...outcomes.map(({ protocol }) => ({ ...column, title: protocolNamed(protocol).title, width })),
+    ...outcomes.map(({ protocol }) => ({ ...column, title: titleOf(protocol), width })),
   ];
   const row = (label: string, cells: readonly (Span | readonly Span[])[]): readonly Line[] => {
     const lines = cells.map((cell) =>
@@ -112,7 +104,7 @@ function tableLines(outcomes: readonly Outcome[], columns: number): readonly Lin
     );
   };
   const answers = answersIn(outcomes).flatMap(({ asks, told }) => [...paragraph(asks, columns), ...row("  answer", told)]);
-  const compared = outcomes.map((outcome) => ({ ...outcome, figures: figuresOf(outcome) }));
+  const compared = outcomes.map((outcome) => ({ ...outcome, ...figuresOf(outcome) }));
   return [
     headLine(layout, "strong"),
     ...answers,
@@ -139,7 +131,7 @@ function toldText(request: Outcome["requests"][number] | undefined): string {
 
 function verdictLine(outcomes: readonly Outcome[]): Line {
   const titles = (verdict: Outcome["verdict"]) =>
-    listed(outcomes.flatMap((each) => (each.verdict === verdict ? [protocolNamed(each.protocol).title] : [])));
+    listed(outcomes.filter((each) => each.verdict === verdict).map(({ protocol }) => titleOf(protocol)));
   const [failed, notRun, unknown] = [titles("failed"), titles("not-run"), titles("unknown")];
   if (notRun !== "") return [span(`the scenario could not be finished on ${notRun}`, "bad")];
   if (failed !== "") return [span(`the scenario did NOT go as expected on ${failed}`, "bad")];
@@ -147,19 +139,15 @@ function verdictLine(outcomes: readonly Outcome[]): Line {
   return [span("the scenario went as expected on every protocol", "good")];
 }
 
-export function compareJson({ scenario, outcomes, withoutLies, place }: Compared) {
-  return {
-    scenario,
-    withoutLies,
-    place: place.kind,
-    compared: outcomes.map((outcome) => {
-      const { protocol, system, verdict, liars, cost, agreement, divergence, linearizable, why, requests } = outcome;
-      const facts = { protocol, replicas: system.replicas, faults: system.faults, quorum: system.quorum };
-      const judged = { verdict, agreement, divergence, linearizable, why, liars, lies: cost.lies };
-      const told = requests.map(({ step, client, operations, answer }) => {
-        return { step, client, operations, results: answer?.results ?? null };
-      });
-      return { ...facts, ...judged, ...figuresOf(outcome), told };
-    }),
-  };
+export function compareJson({ scenario, outcomes, withoutLies, seed }: Compared) {
+  const compared = outcomes.map((outcome) => {
+    const { protocol, system, verdict, liars, cost, agreement, divergence, linearizable, why, requests } = outcome;
+    const facts = { protocol, replicas: system.replicas, faults: system.faults, quorum: system.quorum };
+    const judged = { verdict, agreement, divergence, linearizable, why, liars, lies: cost.lies };
+    const told = requests.map(({ step, client, operations, answer }) => {
+      return { step, client, operations, results: answer?.results ?? null };
+    });
+    return { ...facts, ...judged, ...figuresOf(outcome), told };
+  });
+  return { scenario, withoutLies, place: seed === null ? "real" : "sim", compared };
 }

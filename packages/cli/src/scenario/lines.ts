@@ -1,10 +1,10 @@
 import { listed } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
-import { type Entry, type Outcome, operationsText, type Scenario, type Stage } from "@bft/sim/scenario";
+import { titleOf } from "@bft/core/protocols";
+import { type Entry, executedText, type Outcome, type Scenario, type Stage } from "@bft/sim/scenario";
 import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.js";
 import { counted, fit, replicasNamed } from "../terminal/text.js";
 
-/** Column widths for the step number, the time, and the label of a fact. */
+/** The widths of columns. */
 const NUMBER = 3;
 const TIME = 9;
 const LABEL = 11;
@@ -14,7 +14,6 @@ function hanging(lead: Span, rows: readonly Line[]): readonly Line[] {
   return rows.map((row, index) => [index === 0 ? lead : span(" ".repeat(lead.text.length)), ...row]);
 }
 
-/** Blank lines separate the paragraphs of `text`. */
 function prose(text: string, columns: number, tone: Tone = "plain"): readonly Line[] {
   return paragraphsOf(text).flatMap((each) => paragraph(each, columns, tone));
 }
@@ -33,8 +32,8 @@ export function introLines({ name, about, question }: Scenario, columns: number)
 }
 
 export function stageLines({ protocol, system }: Stage): readonly Line[] {
-  const { title } = protocolNamed(protocol);
-  return [[], [span(title, "strong"), span(`  n = ${system.replicas}, f = ${system.faults}, quorum ${system.quorum}`, "dim")]];
+  const { replicas, faults, quorum } = system;
+  return [[], [span(titleOf(protocol), "strong"), span(`  n = ${replicas}, f = ${faults}, quorum ${quorum}`, "dim")]];
 }
 
 const MARKS: Readonly<Record<Entry["verdict"], Span>> = {
@@ -45,9 +44,10 @@ const MARKS: Readonly<Record<Entry["verdict"], Span>> = {
 };
 
 export function entryLines({ at, step, kind, say, did, verdict, why }: Entry, columns: number): readonly Line[] {
-  // Skip the last entry unless it failed, because the outcome is printed next and includes the same information.
+  // The outcome, which is printed next, repeats the last entry.
   if (kind === "end" && verdict !== "failed") return [];
-  const lead = span(`${fit(String(step ?? ""), NUMBER, "right")}${fit(clock(at), TIME, "right")}  `, "dim");
+  const clock = `${(at / 1000).toFixed(2)} s`;
+  const lead = span(`${fit(String(step ?? ""), NUMBER, "right")}${fit(clock, TIME, "right")}  `, "dim");
   const room = Math.max(30, columns - lead.text.length);
   return hanging(lead, [
     ...(say === null ? [] : prose(say, room, "primary")),
@@ -56,19 +56,12 @@ export function entryLines({ at, step, kind, say, did, verdict, why }: Entry, co
   ]);
 }
 
-function clock(at: number): string {
-  return `${(at / 1000).toFixed(2)} s`;
-}
-
 export function outcomeLines(outcome: Outcome, columns: number): readonly Line[] {
   const { protocol, agreement, linearizable, why, cost, liars, verdict } = outcome;
   const fact = (label: string, text: string, tone: Tone) =>
     paragraph(text, columns, tone, span(`    ${fit(label, LABEL)}`, "dim"));
   return [
-    [
-      span(`  ${protocolNamed(protocol).title} `, "strong"),
-      verdict === "held" && why !== null ? span("broke, as expected", "warn") : VERDICTS[verdict],
-    ],
+    [span(`  ${titleOf(protocol)} `, "strong"), verdict === "held" && why !== null ? BROKE : VERDICTS[verdict]],
     ...fact("agreement", agreementText(outcome), agreement === "held" ? "good" : "warn"),
     ...(why === null ? [] : fact("why", why, "warn")),
     ...fact("clients", clientsText(outcome), linearizable === false ? "warn" : "plain"),
@@ -79,18 +72,16 @@ export function outcomeLines(outcome: Outcome, columns: number): readonly Line[]
 
 function agreementText({ agreement, divergence }: Outcome): string {
   if (agreement === "held") return "held: no two correct replicas executed different operations at the same sequence number";
-  if (divergence === null) return "broken";
-  const sides = divergence.sides.map(({ replica, operations }) => `replica ${replica} executed ${operationsText(operations)}`);
-  return `broken: at number ${divergence.seq}, ${listed(sides)}`;
+  return divergence === null ? "broken" : `broken: at number ${divergence.seq}, ${listed(divergence.sides.map(executedText))}`;
 }
 
 function clientsText({ linearizable }: Outcome): string {
   if (linearizable === null) return "it is not known whether their answers are linearizable";
-  return linearizable
-    ? "their answers are linearizable"
-    : "their answers are not linearizable, so no order of the operations explains them";
+  if (linearizable) return "their answers are linearizable";
+  return "their answers are not linearizable, so no order of the operations explains them";
 }
 
+const BROKE = span("broke, as expected", "warn");
 const VERDICTS: Readonly<Record<Outcome["verdict"], Span>> = {
   held: span("held, as expected", "good"),
   failed: span("did NOT behave as expected", "bad"),
@@ -98,7 +89,6 @@ const VERDICTS: Readonly<Record<Outcome["verdict"], Span>> = {
   unknown: span("has no result, because the lie was never told", "warn"),
 };
 
-/** Returns 0 if everything went as expected and 1 if not. Returns 2 if a step was impossible or a lie was never told. */
 export function scenarioExitCode(outcomes: readonly Outcome[]): 0 | 1 | 2 {
   const verdicts = outcomes.map(({ verdict }) => verdict);
   if (verdicts.includes("not-run")) return 2;
@@ -111,7 +101,7 @@ export function scenarioListLines(scenarios: readonly Scenario[], columns: numbe
   return scenarios.flatMap(({ name, about, plays }) => {
     const [first = ""] = paragraphsOf(about);
     const sentence = /^.*?[.?](?=\s|$)/.exec(first)?.[0] ?? first;
-    const titles = plays.map(({ protocol }) => protocolNamed(protocol).title);
+    const titles = plays.map(({ protocol }) => titleOf(protocol));
     const rows = [...paragraph(sentence, columns - width - 2), [span(listed(titles), "dim")]];
     return hanging(span(`${fit(name, width)}  `, "strong"), rows);
   });

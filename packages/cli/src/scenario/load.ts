@@ -5,25 +5,21 @@ import { type Problem, parseScenario, type Scenario } from "@bft/sim/scenario";
 import { CliError, didYouMean, misuse, reasonOf, whyUnreadable } from "../command-line/errors.js";
 import { counted, printable } from "../terminal/text.js";
 
-/** Larger files are refused, because no scenario is that long. */
-const FILE_BYTES_MAX = 1 << 20;
+export const FILE_BYTES_MAX = 1 << 20;
 const PROBLEMS_MAX = 10;
 
-type Report = (problem: string) => void;
+export type Report = (problem: string) => void;
 
-/**
- * Loads a scenario from a file, or by name if it comes with bft.
- * @param guest a protocol to add to those of the scenario
- * @throws CliError if it does not exist, or has problems
- */
+/** Loads a scenario from a file, or by name if it comes with bft. @throws CliError */
 export async function loadScenario(nameOrFile: string, folder: string, report?: Report, guest?: string): Promise<Scenario> {
   const isFile = /\.ya?ml$/i.test(nameOrFile) || nameOrFile.includes("/") || nameOrFile.includes(path.sep);
   if (isFile) return readScenario(nameOrFile, report, guest);
   const names = await shippedNames(folder);
   if (names.includes(nameOrFile)) return readScenario(path.join(folder, `${nameOrFile}.yaml`), report, guest);
+  const advice = "to see all scenarios: bft scenario list; to run your own file, include its extension, such as mine.yaml";
   throw new CliError(
     "no-scenario",
-    `there is no scenario "${printable(nameOrFile)}"${didYouMean(nameOrFile, names)}; to see all scenarios: bft scenario list; to run your own file, include its extension, such as mine.yaml`,
+    `there is no scenario "${printable(nameOrFile)}"${didYouMean(nameOrFile, names)}; ${advice}`,
     2,
   );
 }
@@ -34,40 +30,40 @@ export async function shippedScenarios(folder: string): Promise<readonly Scenari
 }
 
 async function shippedNames(folder: string): Promise<readonly string[]> {
-  const files = await readdir(folder);
-  return files
-    .filter((file) => file.endsWith(".yaml"))
-    .map((file) => file.slice(0, -".yaml".length))
-    .sort();
+  const files = (await readdir(folder)).filter((file) => file.endsWith(".yaml"));
+  return files.map((file) => path.basename(file, ".yaml")).sort();
 }
 
 async function readScenario(file: string, report?: Report, guest?: string): Promise<Scenario> {
   const bytes = await readFile(file).catch((error: Error) => {
     throw new CliError("no-scenario", `${file} cannot be read: ${whyUnreadable(error)}`, 2);
   });
-  if (bytes.length > FILE_BYTES_MAX)
-    throw new CliError("bad-scenario", `${file} is not a valid scenario: it is too large (${bytes.length} bytes)`, 2);
   const text = textOf(file, bytes);
   const usual = parseScenario(text);
   if (guest !== undefined && usual.ok && usual.scenario.plays.length === 1)
     throw misuse(`the scenario ${usual.scenario.name} is made for ${usual.scenario.plays[0]?.protocol} alone; use another one`);
   const parsed = guest === undefined || !usual.ok ? usual : parseScenario(text, guest);
   if (parsed.ok) return parsed.scenario;
-  const { problems } = parsed;
-  for (const problem of problems.slice(0, PROBLEMS_MAX)) report?.(problemText(file, problem));
-  if (problems.length > PROBLEMS_MAX) report?.(`and ${counted(problems.length - PROBLEMS_MAX, "more problem")}`);
-  const count = counted(problems.length, "problem");
-  throw new CliError("bad-scenario", `${file} is not a valid scenario: ${count}; docs/scenarios.md describes the format`, 2);
+  throw invalidFile("scenario", file, reported(file, parsed.problems, report));
 }
 
 function textOf(file: string, bytes: Buffer): string {
   try {
+    if (bytes.length > FILE_BYTES_MAX) throw new Error(`it is too large (${bytes.length} bytes)`);
     return decodeText(bytes);
   } catch (error) {
     throw new CliError("bad-scenario", `${file} is not a valid scenario: ${reasonOf(error)}`, 2);
   }
 }
 
-export function problemText(file: string, { line, column, message }: Problem): string {
-  return `${file}:${line}:${column}: ${printable(message)}`;
+/** Reports the first problems of a file. Returns a text such as `12 problems`. */
+export function reported(file: string, problems: readonly Problem[], report?: Report): string {
+  for (const { line, column, message } of problems.slice(0, PROBLEMS_MAX))
+    report?.(`${file}:${line}:${column}: ${printable(message)}`);
+  if (problems.length > PROBLEMS_MAX) report?.(`and ${counted(problems.length - PROBLEMS_MAX, "more problem")}`);
+  return counted(problems.length, "problem");
+}
+
+export function invalidFile(kind: "scenario" | "experiment", file: string, why: string): CliError {
+  return new CliError(`bad-${kind}`, `${file} is not a valid ${kind}: ${why}; docs/${kind}s.md describes the format`, 2);
 }

@@ -16,29 +16,23 @@ import { lookAt } from "../status/status.js";
 
 /** Longer than any scenario, so that the client never gives up first. The runner decides how long to wait. */
 const ANSWER_TIMEOUT_MS = 10 * 60_000;
-
 const ENTER_WITHIN_MS = 10_000;
 const ENTER_LOOK_MS = 50;
 
-/** @param keep whether to keep the cluster's folder when the stage is closed */
 export function realStage({ cluster: first, close }: TemporaryCluster, keep: boolean): Stage {
   let cluster = first;
   const { protocol } = first.config;
-  /** The clients by their names in the scenario. The key null stands for the client without a name. */
   const clients = new Map<string | null, Promise<ClusterClient>>();
   const counters = new Counters();
   const answers: (Answer | null)[] = [];
-  /** Partitions and faulty links since the most recent heal, oldest first. */
+  /** Partitions and faulty links since the latest `heal` step, oldest first. */
   let linkFaults: Fault[] = [];
   const beganMs = performance.now();
 
   async function look(): Promise<readonly (MachineStatus | null)[]> {
-    const model = await lookAt(cluster);
-    return model.replicas.map(({ status }) => {
-      if (status === null) return null;
-      counters.observe(status);
-      return status.machine;
-    });
+    const { replicas } = await lookAt(cluster);
+    for (const { status } of replicas) if (status !== null) counters.observe(status);
+    return replicas.map(({ status }) => status?.machine ?? null);
   }
 
   return {
@@ -54,13 +48,11 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       clients.set(name, opening);
       const client = await opening;
       const request = answers.push(null) - 1;
-      client.submit(operations, { timeoutMs: ANSWER_TIMEOUT_MS }).then(
-        ({ results, seq, latencyMs }) => {
-          answers[request] = { results, seq, latencyMs };
-        },
-        // Ignore errors. The runner treats a failed request like any other request without an answer.
-        () => undefined,
-      );
+      const onAnswer = ({ results, seq, latencyMs }: Answer) => {
+        answers[request] = { results, seq, latencyMs };
+      };
+      // For the runner, a failed request is a request without an answer.
+      client.submit(operations, { timeoutMs: ANSWER_TIMEOUT_MS }).then(onAnswer, () => undefined);
       return request;
     },
     answer: (request) => answers[request] ?? null,
@@ -71,7 +63,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
         await look();
       }
       await makeFault(cluster, fault, true).catch((error: unknown) => {
-        // If the behaviour is unknown, keep the replica's error message, because it lists the valid behaviours.
+        // The replica's message for an unknown behaviour lists the valid ones.
         if (error instanceof ClusterError && error.code === "refused") throw new RangeError(error.message);
         throw error;
       });
@@ -90,7 +82,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       cluster = await withOtherMembers(cluster, wanted, { note: () => undefined }).catch((error: unknown) => {
         throw error instanceof ClusterError || error instanceof CliError ? new RangeError(error.message) : error;
       });
-      // Replicas do not answer for a moment while they enter the next cluster.
+      // Replicas do not answer for a moment while the members change.
       const end = performance.now() + ENTER_WITHIN_MS;
       while ((await countDown()) > downBefore && performance.now() < end) await setTimeout(ENTER_LOOK_MS);
     },
@@ -102,7 +94,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       await setTimeout(SETTLE_MS);
       const operations = answers.flatMap((answer) => answer?.results ?? []).length;
       const cost = { messages: counters.sum("messagesOut"), operations };
-      const parts = [...(await clustersIn(cluster))].reverse().map((each) => judgeTraces(each, until));
+      const parts = (await clustersIn(cluster)).toReversed().map((each) => judgeTraces(each, until));
       const found = parts.map(({ linearizable }) => linearizable);
       return {
         violations: parts.flatMap(({ violations }) => violations),

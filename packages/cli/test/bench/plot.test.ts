@@ -1,9 +1,14 @@
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { benchPlot, benchPlotFile, plotFormatOf } from "../../src/bench/plot.js";
+import { benchPlot, plotFormatOf } from "../../src/bench/plot.js";
+import type { BenchReport } from "../../src/bench/run.js";
+import { type PlotFormat, plotFile } from "../../src/picture/vega.js";
 import { report } from "./example-report.js";
 
 const root = inProject("packages", "cli");
+
+const benchPlotFile = (report: BenchReport, format: PlotFormat, widthMm: number, root: string) =>
+  plotFile(benchPlot(report, widthMm), format, widthMm, root);
 
 describe("the plot of a benchmark", () => {
   it("is an SVG image as wide as a column, with units, round ticks and every fault", async () => {

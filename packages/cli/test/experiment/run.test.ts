@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
+import type { Context } from "../../src/command-line/command.js";
 import { Output } from "../../src/command-line/output.js";
-import { type ExperimentRequest, mergeExperiment, runExperiment } from "../../src/experiment/run.js";
+import { mergeExperiment, type RunFlags, runExperiment } from "../../src/experiment/run.js";
 import { verifyExperiment } from "../../src/experiment/verify.js";
 
 const SMALL = `
@@ -27,10 +28,10 @@ class Collected extends Output {
 }
 
 describe("bft experiment", () => {
-  const version = "1.2.3";
-  const root = inProject("packages", "cli");
-  const workerFile = inProject("packages", "cli", "bundle", "experiment-worker.js");
   const output = new Collected(true);
+  const root = inProject("packages", "cli");
+  const replicaCommand = [path.join(root, "bundle", "replica-main.cjs")];
+  const context = { version: "1.2.3", root, replicaCommand, output } as unknown as Context;
   let dir: string;
   before(() => {
     dir = mkdtempSync(path.join(tmpdir(), "bft-experiment-"));
@@ -40,11 +41,8 @@ describe("bft experiment", () => {
 
   const inDir = (...names: readonly string[]) => path.join(dir, ...names);
   const read = (...names: readonly string[]) => readFileSync(inDir(...names), "utf8");
-  const run = (out: string, other: Partial<ExperimentRequest> = {}) =>
-    runExperiment(
-      { file: inDir("small.yaml"), out: inDir(out), jobs: 1, shard: null, live: null, version, root, workerFile, ...other },
-      output,
-    );
+  const run = (out: string, { file = inDir("small.yaml"), ...other }: Partial<RunFlags & { file: string }> = {}) =>
+    runExperiment(file, { out: inDir(out), jobs: 1, shard: undefined, live: false, ...other }, context);
 
   it("keeps the runs of an earlier release, which lack the longest gap", async () => {
     const fields = ["name: old", "replicas: 4", "load: { clients: 1 }", "duration: 200 ms", "plots: longest gap over replicas"];
@@ -66,8 +64,7 @@ describe("bft experiment", () => {
     const fields = ["name: near", "protocols: hotstuff", "replicas: [4, 5]", "regions: [us-west-2, eu-west-1]"];
     const crash = "faults: { crash: [kill 1 @400ms] }";
     writeFileSync(inDir("near.yaml"), [...fields, "load: { clients: 2 }", "duration: 1 s", "timeout: 500 ms", crash].join("\n"));
-    const live = [inProject("packages", "cli", "bundle", "replica-main.cjs")];
-    expect(await run("near", { file: inDir("near.yaml"), live })).to.equal(0);
+    expect(await run("near", { file: inDir("near.yaml"), live: true })).to.equal(0);
     const [head = "", calm = "", crashed = "", ...others] = read("near", "live.csv").trimEnd().split("\n");
     expect(others).to.deep.equal([]);
     const cell = (row: string, column: string) => row.split(",")[head.split(",").indexOf(column)];
@@ -85,8 +82,7 @@ describe("bft experiment", () => {
     expect(
       await mergeExperiment(
         [1, 2, 3].map((index) => inDir(`shard-${index}`)),
-        root,
-        output,
+        context,
       ),
     ).to.equal(0);
     const table = read("whole", "runs.csv");
@@ -98,16 +94,19 @@ describe("bft experiment", () => {
     for (const format of [".svg", ".png"])
       expect(readdirSync(inDir("whole")).filter((name) => name.endsWith(format))).to.have.length(5);
 
-    // Without its worker, the command can only use what it has saved.
-    expect(await run("whole", { workerFile: inDir("no-such-file.js") })).to.equal(0);
+    // A run's file says how long the run took, so a repeated run would change its file.
+    const runFiles = () => readdirSync(inDir("whole", "runs")).map((name) => read("whole", "runs", name));
+    const before = runFiles();
+    expect(await run("whole")).to.equal(0);
+    expect(runFiles()).to.deep.equal(before);
     const [saved = ""] = readdirSync(inDir("shard-2", "runs"));
     rmSync(inDir("shard-1", "runs", saved));
-    const missing = await mergeExperiment([inDir("shard-1")], root, output).catch((error: Error) => error.message);
+    const missing = await mergeExperiment([inDir("shard-1")], context).catch((error: Error) => error.message);
     expect(missing).to.match(/^1 part of 2 are missing or unfinished, such as pbft with 4 replicas and seed [12]; run/);
   });
 
   it("lets a reviewer repeat the runs", async () => {
-    const verify = () => verifyExperiment({ folder: inDir("whole"), runs: 100, jobs: 1, version, workerFile }, output);
+    const verify = () => verifyExperiment(inDir("whole"), 100, 1, context);
     expect(await verify()).to.equal(0);
     writeFileSync(inDir("whole", "runs.csv"), read("whole", "runs.csv").replace(/,yes,\d/, ",yes,9"));
     expect(await verify()).to.equal(1);

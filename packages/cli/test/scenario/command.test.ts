@@ -2,6 +2,7 @@ import { type Outcome, parseScenario, type Scenario, SimStage, type Stage } from
 import { expect } from "chai";
 import { CliError } from "../../src/command-line/errors.js";
 import { type PlayOptions, playScenario } from "../../src/scenario/command.js";
+import type { Signals } from "../../src/terminal/signals.js";
 
 function scenarioOf(steps: string): Scenario {
   const parsed = parseScenario(`name: mine\nabout: x\nprotocols: [raft, pbft]\nsteps:\n${steps}`);
@@ -26,7 +27,8 @@ function stages(change: (stage: Stage) => void = () => undefined) {
   return { log, stageFor };
 }
 
-const silent = { onStage: () => undefined, onEntry: () => undefined, withoutLies: false };
+const signals = () => ({ first: new Promise(() => {}), stopped: () => false }) as Signals;
+const silent = { onStage: () => undefined, onEntry: () => undefined, withoutLies: false, signals };
 
 describe("a scenario run", () => {
   it("starts a new cluster for each protocol", async () => {

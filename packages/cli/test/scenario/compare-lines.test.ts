@@ -50,7 +50,7 @@ const compared = (outcomes: readonly Outcome[], rest: Partial<Compared> = {}): C
   scenario: "mine",
   outcomes,
   withoutLies: false,
-  place: { kind: "real" },
+  seed: null,
   ...rest,
 });
 
@@ -137,7 +137,7 @@ describe("the comparison of protocols", () => {
 
   it("says so if no replica lied", () => {
     const honest = { ...PBFT, liars: [], cost: { ...PBFT.cost, lies: 0 }, withoutLies: true };
-    const lines = rows([honest], 80, { withoutLies: true, place: { kind: "sim", seed: 7 } });
+    const lines = rows([honest], 80, { withoutLies: true, seed: 7 });
     expect(lines).to.include("Comparison  1 protocol, in the simulator, seed 7, without lies");
     expect(lines).to.include("liars                –");
     expect(lines.join(" ")).to.include("The latency is in virtual time.");

@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { CliError } from "../../src/command-line/errors.js";
-import { loadScenario, problemText, shippedScenarios } from "../../src/scenario/load.js";
+import { loadScenario, reported, shippedScenarios } from "../../src/scenario/load.js";
 
 const SCENARIO_FOLDER = inProject("packages", "cli", "scenarios");
 
@@ -69,7 +69,8 @@ describe("the scenario loader", () => {
   });
 
   it("escapes control characters in error messages", () => {
-    const text = problemText("a.yaml", { line: 1, column: 2, message: 'expected x, got "\u001b[2J"' });
-    expect(text).to.equal('a.yaml:1:2: expected x, got "\\u001b[2J"');
+    const texts: string[] = [];
+    reported("a.yaml", [{ line: 1, column: 2, message: 'expected x, got "\u001b[2J"' }], (text) => texts.push(text));
+    expect(texts).to.deep.equal(['a.yaml:1:2: expected x, got "\\u001b[2J"']);
   });
 });

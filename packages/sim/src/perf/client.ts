@@ -4,7 +4,6 @@ import { type Computer, Queue } from "./computer.js";
 import { meteredPorts } from "./costs.js";
 import type { Surroundings } from "./replica.js";
 
-/** Tells when a request was due, and how many operations it had. */
 type Answer = Readonly<{ dueMs: number; operations: number }>;
 
 /** A client that submits requests in the order in which they are due, as soon as its window has room. */
@@ -54,7 +53,6 @@ export function measuredClient(
     if (answer !== undefined) onAnswer(answer);
   }
 
-  /** Adds a request that is due now. The request might still have to wait for earlier ones. */
   function request(): void {
     due.push(scheduler.now);
     if (machine.canSubmit) computer.run(() => submit([]));

@@ -1,6 +1,6 @@
 import type { Scheduler } from "../world/scheduler.js";
 
-/** First in, first out. Unlike `shift` on an array, this also takes constant time if many items wait. */
+/** Unlike an array's `shift`, this queue takes constant time even if many items wait. */
 export class Queue<T> {
   #items: T[] = [];
   #first = 0;
@@ -21,14 +21,9 @@ export class Queue<T> {
     }
     return item;
   }
-
-  clear(): void {
-    this.#items = [];
-    this.#first = 0;
-  }
 }
 
-/** Processor cores. A program uses one of them at a time, and waits if all are busy. */
+/** A program uses one core at a time, and waits if all cores are busy. */
 export class Cores {
   #free: number;
   readonly #waiting = new Queue<() => void>();
@@ -50,26 +45,25 @@ export class Cores {
   }
 }
 
-/** A job runs at once, and reports its cost with `spend`. It returns a function, which is called after that much time has passed. */
-export type Job = () => () => void;
+/** A job runs at once, and reports its cost with `spend`. The function that it returns is called once that time has passed. */
+type Job = () => () => void;
 
 export interface Hardware {
-  /** The index of this computer among all computers, and the index of its region. */
   readonly index: number;
   readonly region: number;
   readonly cores: Cores;
-  /** The number of further cores that only check signatures. */
+  /** Further cores, which only check signatures. */
   readonly helpers: number;
-  /** The processor time that the program needs to give a helper a batch of signatures, and to take the answer. */
+  /** The program's processor time for passing a batch of signatures to a helper and back. */
   readonly handOverUs: number;
-  /** What the network link carries in each direction, in milliseconds per byte. 0 means that it has no limit. */
+  /** The link needs this long for a byte, in each direction. 0 means no limit. */
   readonly msPerByte: number;
 }
 
-/** How long a program can work before other programs get its core, as in Linux. An idle program gives up the core earlier. */
+/** A busy program gives its core to other programs after this time, as in Linux. */
 const SLICE_MS = 3;
 
-/** One program on its computer. The program handles one job at a time, like a replica with one thread. */
+/** One program on its computer. The program has one thread, so it handles one job at a time. */
 export class Computer {
   readonly hardware: Hardware;
   /** When the link will have carried everything that is on its way out or in. */
@@ -77,17 +71,14 @@ export class Computer {
   inFree = 0;
   bytesOut = 0;
   busyUs = 0;
-  /** How long the helpers worked, all together. */
   helpersUs = 0;
   readonly #scheduler: Scheduler;
   /** The processor time of the job that is running. */
   #us = 0;
-  readonly #jobs = new Queue<Job>();
-  /** When each helper will be free. */
-  readonly #helpersFree: number[] = [];
+  #jobs = new Queue<Job>();
+  readonly #helperFreeAt: number[] = [];
   #isWorking = false;
   isPaused = false;
-  /** When the program must let others use its core. */
   #sliceEnds = 0;
 
   constructor(hardware: Hardware, scheduler: Scheduler) {
@@ -104,10 +95,9 @@ export class Computer {
     this.#continue();
   }
 
-  /** Gives a helper work that takes this long. The helper begins it after all its earlier work. */
   help(helper: number, us: number, done: () => void): void {
-    const until = Math.max(this.#scheduler.now, this.#helpersFree[helper] ?? 0) + us / 1000;
-    this.#helpersFree[helper] = until;
+    const until = Math.max(this.#scheduler.now, this.#helperFreeAt[helper] ?? 0) + us / 1000;
+    this.#helperFreeAt[helper] = until;
     this.helpersUs += us;
     this.#scheduler.at(until, done);
   }
@@ -122,7 +112,7 @@ export class Computer {
   }
 
   forgetJobs(): void {
-    this.#jobs.clear();
+    this.#jobs = new Queue();
   }
 
   #continue(): void {

@@ -3,36 +3,21 @@ import { getOrCreate } from "../collections.js";
 import { simPorts } from "../world/keys.js";
 import type { Computer } from "./computer.js";
 
-/** Processor time in microseconds. */
-export interface Costs {
-  readonly sign: number;
-  readonly verify: number;
-  /** For each hash, and in addition for each KiB of its input. */
-  readonly hash: number;
-  readonly hashKb: number;
-  /** For each message or timer that a replica handles. */
-  readonly step: number;
-  /** For each message, and in addition for each KiB that is sent or received. */
-  readonly receive: number;
-  readonly send: number;
-  readonly kb: number;
-  /** For each operation that a replica executes. */
-  readonly execute: number;
-}
-
 /**
- * Fixed costs, so that results are the same on every machine. `native` is a replica in a fast language that signs about as fast as libsodium.
- * `free` charges nothing, like a network emulator.
+ * Processor time in microseconds. `hashKb` is added for each KiB that is hashed, and `kb` for each KiB that is sent or received.
+ * A replica spends `step` on each message or timer, and `execute` on each operation.
  */
+export type Costs = Readonly<Record<keyof typeof COST_PROFILES.native, number>>;
+
+/** `native` is a replica in a fast language that signs about as fast as libsodium. `free` is like a network emulator. */
 export const COST_PROFILES = {
   native: { sign: 17, verify: 43, hash: 0.5, hashKb: 0.6, step: 6, receive: 10, send: 8, kb: 1, execute: 3 },
   free: { sign: 0, verify: 0, hash: 0, hashKb: 0, step: 0, receive: 0, send: 0, kb: 0, execute: 0 },
-} as const satisfies Readonly<Record<string, Costs>>;
+} as const;
 
-/** The digests of all byte arrays so far. All replicas receive the same array object, so its digest is really computed only once. */
+/** All replicas receive the same array object, so its digest is really computed only once. */
 const digests = new WeakMap<Uint8Array, Digest>();
 
-/** @param isTrusted if true, nobody lies, and all signatures count as valid */
 export function meteredPorts(self: Principal, costs: Costs, computer: Computer, isTrusted: boolean): Ports {
   const real = simPorts(self);
   return {

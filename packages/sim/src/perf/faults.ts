@@ -10,31 +10,29 @@ import type { Links } from "./links.js";
 import type { MeasuredReplica } from "./replica.js";
 import { faultsOf, type Setting } from "./setting.js";
 
-/** `atMs` counts from the start of the run. `text` does not contain the time. */
+/** `atMs` counts from the start of the run. `text` is the fault without its time. */
 export type TimedFault = Readonly<{ atMs: number; text: string; fault: Fault<Selector> }>;
 
 const WITH_TIME = /^(.*\S)\s*@\s*(\S+)$/;
 
-/** Returns when a fault that `parseTimedFault` accepts will happen. */
+/** Returns the time of a valid fault, such as `kill primary @10s`. */
 export function timeOf(text: string): number {
   const at = parseDuration(WITH_TIME.exec(text.trim())?.[2] ?? "");
   return at.ok ? at.value : 0;
 }
 
-/** Reads a fault with its time, such as `kill primary @10s`, for a cluster of this size. */
 export function parseTimedFault(text: string, replicas: number, faults: number): Parsed<TimedFault> {
   const [, what, when] = WITH_TIME.exec(text.trim()) ?? [];
   if (what === undefined || when === undefined)
     return refuse(`"${text.slice(0, 60)}" has no time; write, for example: kill primary @10s`);
-  const isAtOnce = /^0+(ms|s|m)$/.test(when);
-  const at = isAtOnce ? accept(0) : parseDuration(when);
+  const at = /^0+(ms|s|m)$/.test(when) ? accept(0) : parseDuration(when);
   if (!at.ok) return at;
   const fault = parseFaultWith(what, selectorsFor(replicas, faults));
   if (!fault.ok) return fault;
   return accept({ atMs: at.value, text: what.split(/\s+/).join(" "), fault: fault.value });
 }
 
-/** Returns the faults of a run in their order. @throws RangeError if one is invalid */
+/** @throws RangeError if a fault is invalid */
 export function plannedFaults({ protocol, replicas, faults }: Setting): readonly TimedFault[] {
   const planned = faults.map((text) => {
     const parsed = parseTimedFault(text, replicas, faultsOf(protocol, replicas));
@@ -44,7 +42,6 @@ export function plannedFaults({ protocol, replicas, faults }: Setting): readonly
   return planned.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** Returns the lies in these faults that the protocol does not have. */
 export function missingLies(protocol: string, { faults }: { readonly faults: readonly string[] }): readonly string[] {
   const known = behavioursOf(protocol).map(({ name }) => name);
   const replicas = protocolNamed(protocol).replicasFor(1);
@@ -56,10 +53,7 @@ export function missingLies(protocol: string, { faults }: { readonly faults: rea
   });
 }
 
-/**
- * Replaces the selectors in `fault` with the ids that they match now, or says why one matches no replica. Keeps `liars` up to date.
- * @param statuses null for each replica that is down or paused
- */
+/** Replaces the selectors in `fault` with the ids that they match now. Keeps `liars` up to date. */
 export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<number>): Parsed<Fault> {
   const moment = { statuses, primary: primaryIn(statuses), liars };
   const problems: string[] = [];
@@ -69,8 +63,7 @@ export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<n
     problems.push(found.ok ? "there is no such replica at the moment" : found.error);
     return [];
   });
-  const [problem] = problems;
-  if (problem !== undefined) return refuse(problem);
+  if (problems[0] !== undefined) return refuse(problems[0]);
   if (chosen.kind === "byzantine")
     for (const id of chosen.replicas) {
       if (chosen.behaviour === null) liars.delete(id);
@@ -79,7 +72,7 @@ export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<n
   return accept(chosen);
 }
 
-/** Returns a function that causes a fault, given the replicas' current statuses. If the fault is impossible now, the result says why. */
+/** Returns a function that causes a fault, or says why the fault is impossible now. `onChange` reports each crash and restart. */
 export function faultsIn(replicas: readonly MeasuredReplica[], links: Links, onChange: (replica: number) => void) {
   const liars = new Set<number>();
   const deeds: Partial<ByKind<Deed, [], void>> = {

@@ -42,7 +42,6 @@ export function linksOf({ roundTripMs, jitter, loss, replicas, load, seed }: Set
 
   return {
     messages: 0,
-    /** @param from the sender, which cannot send before `notBefore` */
     send(from: Computer, to: Computer, bytes: number, notBefore: number, arrive: () => void): void {
       const [sender, receiver] = [from.hardware, to.hardware];
       const packets = Math.ceil(bytes / PACKET_BYTES);

@@ -1,6 +1,7 @@
 import { accept, type Parsed, refuse } from "../faults.js";
+import { notOneOf } from "../scenario/parse/schemas.js";
 
-/** Round trips in milliseconds between places, in the order of `names`. */
+/** The rows and columns are in the order of `names`. */
 export interface Latencies {
   readonly names: readonly string[];
   readonly roundTripMs: readonly (readonly number[])[];
@@ -29,15 +30,12 @@ const AWS: readonly (readonly [name: string, ...toLater: number[]])[] = [
 ];
 
 /** Within a region, AWS promises only "single-digit milliseconds"; half a millisecond is usual. */
-export const LOCAL_ROUND_TRIP_MS = 0.5;
+const LOCAL_ROUND_TRIP_MS = 0.5;
 
 export const AWS_LATENCIES: Latencies = {
   names: AWS.map(([name]) => name),
   roundTripMs: AWS.map((_, from) =>
-    AWS.map((_, to) => {
-      const [first, later] = [Math.min(from, to), Math.max(from, to)];
-      return first === later ? LOCAL_ROUND_TRIP_MS : Number(AWS[first]?.[later - first]);
-    }),
+    AWS.map((_, to) => (from === to ? LOCAL_ROUND_TRIP_MS : Number(AWS[Math.min(from, to)]?.[Math.abs(from - to)]))),
   ),
 };
 
@@ -65,47 +63,54 @@ export function parseLatencies(csv: string): Parsed<Latencies> {
   for (const from of names) {
     const row = rows.find(([name]) => name === from);
     if (row === undefined || rows.length !== names.length) return refuse(`there is not exactly one row for each place; ${form}`);
-    const values = names.map((_, index) => milliseconds(row[index + 1] ?? "", separator));
-    const wrong = values.findIndex((value) => !(value >= 0 && value <= ROUND_TRIP_MS_MAX));
-    if (wrong !== -1) {
-      const cell = row[wrong + 1] ?? "";
-      const problem = cell === "" ? "the round trip is missing" : `"${cell.slice(0, 40)}" is not a round trip in milliseconds`;
-      return refuse(`from ${from} to ${names[wrong]}: ${problem}`);
+    const values: number[] = [];
+    for (const [index, to] of names.entries()) {
+      const cell = row[index + 1] ?? "";
+      if (cell === "") return refuse(`from ${from} to ${to}: the round trip is missing`);
+      const ms = /^\d+([.,]\d+)?$/.test(cell) ? Number(cell.replace(",", ".")) : Number.POSITIVE_INFINITY;
+      if (ms > ROUND_TRIP_MS_MAX)
+        return refuse(`from ${from} to ${to}: "${cell.slice(0, 40)}" is not a round trip in milliseconds`);
+      values.push(ms);
     }
     roundTripMs.push(values);
   }
   return accept({ names, roundTripMs });
 }
 
-function milliseconds(text: string, separator: string): number {
-  const plain = separator === "," ? text : text.replace(",", ".");
-  return /^\d+(\.\d+)?$/.test(plain) ? Number(plain) : Number.NaN;
+export type ReadFile = (path: string) => Parsed<string>;
+
+interface Places {
+  readonly regions?: readonly string[] | undefined;
+  readonly latencies?: string | undefined;
+  readonly delay?: number | undefined;
 }
 
-/** If the file sets no timeout, the timeout is this many of the longest round trips. */
-const PATIENCE_ROUND_TRIPS = 8;
-const TIMEOUT_MS_MIN = 1_500;
-/** By default, a run lasts this many of the longest round trips, which is long enough for latencies to settle. */
-const SETTLED_ROUND_TRIPS = 15;
-const DURATION_MS_MIN = 3_000;
+export function latenciesFor({ regions, latencies: path, delay }: Places, readFile: ReadFile): Parsed<Latencies> {
+  const content = path === undefined ? null : readFile(path);
+  if (content?.ok === false) return content;
+  const table = content === null ? accept(AWS_LATENCIES) : parseLatencies(content.value);
+  if (!table.ok) return refuse(`${path}: ${table.error}`);
+  const { names, roundTripMs } = table.value;
+  const localMs = delay === undefined ? null : 2 * delay;
+  if (regions === undefined && path === undefined)
+    return accept({ names: ["one place"], roundTripMs: [[localMs ?? LOCAL_ROUND_TRIP_MS]] });
+  const chosen = regions ?? names;
+  const unknown = chosen.find((region) => !names.includes(region));
+  if (unknown !== undefined) return refuse(notOneOf(unknown, "a region", names));
+  const indexes = chosen.map((region) => names.indexOf(region));
+  const between = (from: number, to: number) => (from === to && localMs !== null ? localMs : Number(roundTripMs[from]?.[to]));
+  return accept({ names: chosen, roundTripMs: indexes.map((from) => indexes.map((to) => between(from, to))) });
+}
 
 export function defaultTimeoutMs({ roundTripMs }: Latencies): number {
-  return Math.max(TIMEOUT_MS_MIN, PATIENCE_ROUND_TRIPS * Math.max(...roundTripMs.flat()));
+  return Math.max(1_500, 8 * Math.max(...roundTripMs.flat()));
 }
 
+/** Long enough for latencies to settle. */
 export function defaultDurationMs({ roundTripMs }: Latencies): number {
-  return Math.max(DURATION_MS_MIN, SETTLED_ROUND_TRIPS * Math.max(...roundTripMs.flat()));
+  return Math.max(3_000, 15 * Math.max(...roundTripMs.flat()));
 }
 
-/** Shares of the timeout: how long a replica waits before it fetches what it lacks, and how long a client waits before it asks again. */
-const STATUS_SHARE = 1 / 4;
-const RETRY_SHARE = 1 / 2;
-
-/** The timeouts of a cluster. By default, they depend on the regions in which its replicas live. */
 export function timeoutsFor(latencies: Latencies, timeoutMs = defaultTimeoutMs(latencies)) {
-  return {
-    viewChangeMs: Math.ceil(timeoutMs),
-    statusMs: Math.ceil(timeoutMs * STATUS_SHARE),
-    clientRetryMs: Math.ceil(timeoutMs * RETRY_SHARE),
-  };
+  return { viewChangeMs: Math.ceil(timeoutMs), statusMs: Math.ceil(timeoutMs / 4), clientRetryMs: Math.ceil(timeoutMs / 2) };
 }

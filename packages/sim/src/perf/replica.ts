@@ -1,18 +1,5 @@
-import {
-  changesFor,
-  changesToSave,
-  type Effect,
-  type Input,
-  type Machine,
-  type MessageBase,
-  type Principal,
-  type Protocol,
-  type ReplicaConfig,
-  replicaPrincipal,
-  type Service,
-  type SessionId,
-  type Signed,
-} from "@bft/core";
+import type { Effect, Input, Machine, MessageBase, Principal, Protocol, ReplicaConfig, Service, Signed } from "@bft/core";
+import { changesFor, changesToSave, replicaPrincipal, type SessionId } from "@bft/core";
 import type { Behaviour } from "../byzantine/lie.js";
 import { getOrCreate, range, sameItems, without } from "../collections.js";
 import { simulatedLiar } from "../protocols/registry.js";
@@ -25,14 +12,12 @@ import { meteredPorts } from "./costs.js";
 import { bytesOf } from "./links.js";
 import type { Setting } from "./setting.js";
 
-/** The cluster as one of its replicas or clients sees it. */
 export interface Surroundings extends Pick<Setting, "costs" | "seed" | "diskMs"> {
   readonly protocol: Protocol;
   readonly service: Service;
   readonly scheduler: Scheduler;
-  /** False if a replica might lie. In that case, every signature is really checked. */
+  /** True if nobody lies in this run. All signatures then count as valid. */
   readonly isTrusted: boolean;
-  /** @param notBefore the time until which the sender must hold back the message */
   send(from: Computer, via: Principal, to: { role: Principal["role"]; id: number }, signed: Signed, notBefore: number): void;
 }
 
@@ -54,17 +39,16 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   let machine: Machine<MessageBase> | null = null;
   let behaviour: Behaviour | null = null;
   let lies = 0;
-  /** Increases with each start and crash, so that jobs from before a crash can be ignored. */
+  /** Increases with each start and crash. */
   let life = 0;
-  /** Messages whose signatures other cores will check. */
   let unchecked: MessageInput[] = [];
-  /** When the latest write to the disk begins, which can be in the future. All records are durable when that write ends. */
+  /** The latest disk write can begin in the future. Messages wait until that write ends. */
   let writeBegins = Number.NEGATIVE_INFINITY;
 
   const costOfBytes = (signed: Signed) => (bytesOf(signed) / 1024) * costs.kb;
   const wants = (input: MessageInput) => machine !== null && whyDropped(machine, input) === null;
 
-  /** Returns a function that does nothing after a crash. */
+  /** Returns a function that does nothing if the replica has crashed in the meantime. */
   function whileAlive(run: () => void): () => void {
     const then = life;
     return () => (then === life ? run() : undefined);
@@ -76,14 +60,14 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     computer.run(() => {
       computer.spend(costs.receive + costOfBytes(input.signed));
       if (!wants(input)) return NOTHING;
-      // Collects messages until the replica has time to hand them over, as in one turn of an event loop.
+      // Collect messages until the replica has time to hand them over, as in one turn of an event loop.
       if (helpers > 0) return whileAlive(() => unchecked.push(input) === 1 && computer.run(handOver));
       computer.spend(costs.verify);
       return step(input);
     });
   }
 
-  /** Gives the unchecked messages to the helper cores. The same helper checks all messages of a peer, so these messages stay in order. */
+  /** One helper checks all messages of a peer, so that they stay in order. */
   function handOver(): () => void {
     const batches = new Map<number, MessageInput[]>();
     for (const input of unchecked.splice(0)) getOrCreate(batches, input.via.id % helpers, () => []).push(input);
@@ -128,7 +112,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
       case "send":
       case "broadcast": {
         const sent = behaviour === null ? effect.signed : asReceived(effect.signed, effect.signed.signer, protocol.codec);
-        // Don't send a message that cannot be read or has a false signature, because every receiver would refuse it.
+        // Every receiver would refuse a message that is malformed or falsely signed.
         if (typeof sent === "string") return;
         for (const id of effect.kind === "send" ? [effect.to] : others)
           world.send(computer, principal, { role: "replica", id }, sent, writeBegins + diskMs);

@@ -1,10 +1,11 @@
+import { range } from "../collections.js";
 import { missingLies, timeOf } from "./faults.js";
 import type { Figures } from "./figures.js";
 import type { Experiment } from "./parse.js";
 import { timeoutsFor } from "./regions.js";
 import { type Load, type Setting, sizesOf } from "./setting.js";
 
-/** One run of an experiment. `faults` is the name of a fault plan. */
+/** `faults` is the name of a plan of faults. */
 export interface Run {
   readonly protocol: string;
   readonly replicas: number;
@@ -32,19 +33,17 @@ export function settingOf({ service, latencies, faults, common }: Experiment, ru
   };
 }
 
-/** A part of an experiment that depends on no other part. Its runs follow each other, because the search for saturation needs their results. */
+/** Parts are independent of each other. The runs of one part are not, because the search for saturation needs earlier results. */
 export type Part = Pick<Run, "protocol" | "replicas" | "seed">;
 
 export function partsOf(experiment: Experiment): readonly Part[] {
   const { protocols, seeds } = experiment;
   return protocols.flatMap((protocol) =>
-    sizesOf(experiment, protocol).flatMap((n) =>
-      Array.from({ length: seeds }, (_, index) => ({ protocol, replicas: n, seed: index + 1 })),
-    ),
+    sizesOf(experiment, protocol).flatMap((replicas) => range(seeds).map((index) => ({ protocol, replicas, seed: index + 1 }))),
   );
 }
 
-/** Requests per second from 10 to 100,000, in steps of about a quarter (the preferred numbers of ISO 3). */
+/** Requests per second from 10 to 80,000, in steps of about a quarter (the preferred numbers of ISO 3). */
 const RATES: readonly number[] = [10, 100, 1000, 10_000].flatMap((power) =>
   [1, 1.25, 1.6, 2, 2.5, 3.15, 4, 5, 6.3, 8].map((step) => Math.round(step * power)),
 );
@@ -55,26 +54,25 @@ const QUARTER = 6;
 /** The index of the first rate to try: 1000 requests per second. */
 const START = 20;
 
-/** Yields each run of a part, and takes its figures. The same figures always lead to the same runs. */
+export function loadsOf(load: Experiment["load"]): readonly Load[] {
+  if (load.kind === "clients") return load.clients.map((clients) => ({ clients, outstanding: load.outstanding }));
+  return load.kind === "rates" ? load.rates.map((rate) => ({ clients: load.clients, rate })) : [];
+}
+
+/** Yields each run of a part, and takes its figures. */
 export function* runsOf(experiment: Experiment, part: Part): Generator<Run, void, Pick<Figures, "keptUp">> {
   const { load } = experiment;
   const faults = experiment.faults.filter((plan) => missingLies(part.protocol, plan).length === 0);
-  const [{ name: noFaults } = { name: "none" }] = faults;
-  const withLoad = (each: Load, name = noFaults): Run => ({ ...part, faults: name, load: each });
-  if (load.kind === "clients") {
-    for (const { name } of faults)
-      for (const clients of load.clients) yield withLoad({ clients, outstanding: load.outstanding }, name);
-    return;
-  }
-  const { clients } = load;
-  if (load.kind === "rates") {
-    for (const { name } of faults) for (const rate of load.rates) yield withLoad({ clients, rate }, name);
+  if (load.kind !== "saturation") {
+    for (const { name } of faults) for (const each of loadsOf(load)) yield { ...part, faults: name, load: each };
     return;
   }
   const tried: number[] = [];
-  const rung = (index: number, name = noFaults) => withLoad({ clients, rate: RATES[Math.max(0, index)] as number }, name);
-  // `best` is the highest rate so far that the cluster kept up with, and `high` the lowest one that was too much. Rates double until
-  // one is too high. A search from above would take longer, because overloaded clusters send most messages more than once.
+  const rung = (index: number, name = experiment.faults[0].name): Run => {
+    return { ...part, faults: name, load: { clients: load.clients, rate: RATES[Math.max(0, index)] as number } };
+  };
+  // The cluster kept up with the rate at index `best`, but not with the rate at `high`. The search begins low and doubles the rate,
+  // because overloaded clusters are slow to simulate: they send most messages more than once.
   let [best, high, next] = [-1, RATES.length, START];
   while (high - best > 1) {
     tried.push(next);

@@ -1,22 +1,19 @@
 import { protocolNamed } from "@bft/core/protocols";
 import type { Costs } from "./costs.js";
 
-/** Everything that determines the result of one run. It is plain JSON. */
+/** Everything that determines the result of one run. The name of a saved run contains a hash of this object's JSON. */
 export interface Setting {
   readonly protocol: string;
   readonly service: string;
   readonly replicas: number;
-  /** Round trips between regions in milliseconds. Replicas and clients are assigned to the regions in turn. */
+  /** Replicas and clients are assigned in turn to the regions of this table. */
   readonly roundTripMs: readonly (readonly number[])[];
   /** The share by which delays vary, and the share of packets that are lost. */
   readonly jitter: number;
   readonly loss: number;
-  /** What the link of each replica carries in each direction, or null if it has no limit. */
+  /** The bandwidth of each replica in each direction, or null for no limit. */
   readonly megabitsPerSecond: number | null;
-  /**
-   * Each replica has `each` cores, or all replicas and clients share `shared` cores. A replica's first core runs its program, and its other
-   * cores only check signatures. The first core spends `handOverUs` on each batch of signatures that it gives to another core.
-   */
+  /** Each replica has `each` cores (see `Hardware`), or all replicas and clients use the same `shared` cores. */
   readonly cores: { readonly each: number; readonly handOverUs?: number } | { readonly shared: number };
   readonly costs: Costs;
   /** How long a write to the disk takes. */
@@ -44,10 +41,9 @@ export function faultsOf(protocol: string, replicas: number): number {
   return faults;
 }
 
-/** The sizes of the clusters, as numbers of replicas or as values of f. For each f, a protocol runs with as few replicas as it needs. */
+/** For each f in `faults`, a protocol runs with as few replicas as it needs. */
 export type Sizes = { readonly replicas: readonly number[] } | { readonly faults: readonly number[] };
 
-/** Returns the numbers of replicas with which this protocol is measured. */
 export function sizesOf({ sizes }: { readonly sizes: Sizes }, protocol: string): readonly number[] {
   return "replicas" in sizes ? sizes.replicas : sizes.faults.map((f) => protocolNamed(protocol).replicasFor(f));
 }

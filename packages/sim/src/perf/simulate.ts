@@ -1,38 +1,34 @@
-import type { ClientConfig, ClientId, Protocol, ReplicaConfig, ReplicaId } from "@bft/core";
+import type { ClientConfig, ClientId, ReplicaConfig, ReplicaId } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { replicaIds } from "../byzantine/lie.js";
 import { range } from "../collections.js";
-import { faultText } from "../faults.js";
 import { serviceNamed } from "../plan/service.js";
 import { Random } from "../random.js";
 import { Scheduler } from "../world/scheduler.js";
 import { measuredClient } from "./client.js";
 import { Computer, Cores } from "./computer.js";
 import { faultsIn, plannedFaults, type TimedFault } from "./faults.js";
-import { type Figures, figuresOf, type MeasuredAnswer } from "./figures.js";
+import { type Figures, figuresOf } from "./figures.js";
 import { bytesOf, linksOf } from "./links.js";
+import { Observer } from "./observer.js";
 import { measuredReplica, type Surroundings } from "./replica.js";
 import { faultsOf, type Load, type Setting } from "./setting.js";
-import { Turns } from "./turns.js";
 
-/** Generates the operations of each request. */
-export interface PerfWorkload {
-  /** Operations that must run before the others. */
+interface Workload {
   readonly preparation: readonly string[];
-  next(): readonly string[];
+  next(): { readonly operations: readonly string[] };
 }
 
 /** The computer of a client. */
 const NO_LIMITS = { helpers: 0, handOverUs: 0, msPerByte: 0 };
 const PREPARED_AT_ONCE = 100;
-/** If a fault is impossible at the moment, for example because there is no primary, it is tried again after this time. */
+/** A fault is tried again after this time if no replica matches, for example because there is no primary. */
 const RETRY_MS = 20;
-
 const WINDOW = 64;
 const CHECKPOINT_INTERVAL = 128;
 
-/** Measures one cluster in virtual time. The same setting always gives the same figures. @throws RangeError if a name is unknown */
-export function measure(setting: Setting, workloadWith: (random: () => number) => PerfWorkload): Figures {
+/** Measures one cluster in virtual time. The same setting always gives the same figures. */
+export function measure(setting: Setting, workloadWith: (random: () => number) => Workload): Figures {
   const { replicas: n, load, seed, megabitsPerSecond, cores, roundTripMs } = setting;
   const protocol = protocolNamed(setting.protocol);
   const faults = faultsOf(setting.protocol, n);
@@ -61,28 +57,25 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
     },
   };
 
-  const common = replicaSettings(setting, protocol, faults);
+  const common = replicaSettings(setting, faults, Math.min(CHECKPOINT_INTERVAL, protocol.checkpointIntervalMax(quorums)));
   const replicas = replicaIds(n).map((self) => measuredReplica({ ...common, self }, computer(self, self, ofReplica), world));
 
-  const answers: MeasuredAnswer[] = [];
-  let newestMs = Number.NEGATIVE_INFINITY;
+  const observer = new Observer(setting);
   const random = new Random(seed, "operations");
   const workload = workloadWith(() => random.next());
   const preparation = [...workload.preparation];
-  const operations = () => (preparation.length > 0 ? preparation.splice(0, PREPARED_AT_ONCE) : workload.next());
+  const operations = () => (preparation.length > 0 ? preparation.splice(0, PREPARED_AT_ONCE) : workload.next().operations);
   const rules = { ...protocol.clientRules(quorums, "ordered"), replicas: n, reads: "ordered", session: 0, after: 0 };
   const oneComputer = shared === null ? null : computer(n, 0);
   const clients = range(load.clients).map((id) => {
     const config = { ...rules, self: id as ClientId, window: common.clientWindow, retryMs: setting.clientRetryMs };
     return measuredClient(config as ClientConfig, oneComputer ?? computer(n + id, id), world, operations, (answer) => {
-      answers.push({ ...answer, atMs: scheduler.now, region: id % roundTripMs.length });
-      newestMs = Math.max(newestMs, answer.dueMs);
+      observer.noteAnswer({ ...answer, atMs: scheduler.now, region: id % roundTripMs.length });
       if ("outstanding" in load) clients[id]?.request();
     });
   });
 
   for (const replica of replicas) replica.start();
-  /** Tells a client that its connection to a replica works or ends. */
   const link = (client: (typeof clients)[number], id: number) =>
     client.take({ kind: "link", replica: id as ReplicaId, up: replicas[id]?.isUp() === true, hint: null });
   for (const client of clients) for (const id of range(n)) link(client, id);
@@ -90,34 +83,29 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
     for (const client of clients) link(client, id);
   });
   const statuses = () => replicas.map((replica) => replica.status());
-  const turns = new Turns(setting);
-  const caused: string[] = [];
   const attempt = (fault: TimedFault["fault"]) => {
     const before = statuses();
     const made = cause(fault, before);
-    if (!made.ok) return scheduler.at(scheduler.now + RETRY_MS, () => attempt(fault));
-    caused.push(`${faultText(made.value)} @${Math.round(scheduler.now)}ms`);
-    turns.note(made.value, before);
+    if (made.ok) observer.noteFault(made.value, scheduler.now, before);
+    else scheduler.at(scheduler.now + RETRY_MS, () => attempt(fault));
   };
   for (const { atMs, fault } of planned) scheduler.at(atMs, () => attempt(fault));
   startLoad(load, clients, scheduler, new Random(seed, "arrivals"));
-  const looks = turns.untilFelt();
+  const looks = observer.untilFelt();
   let next = looks.next();
   while (next.done !== true) {
     scheduler.runTo(next.value);
-    next = looks.next({ nowMs: scheduler.now, newestMs, statuses: turns.areOver ? [] : statuses() });
+    next = looks.next({ nowMs: scheduler.now, statuses: observer.needsStatuses ? statuses() : [] });
   }
   const computers = replicas.map((replica) => replica.computer);
-  const figures = figuresOf(setting, { ...next.value, caused, answers, replicas: computers, messages: links.messages });
+  const figures = figuresOf(setting, next.value, computers, links.messages);
   const hasLiars = planned.some(({ fault }) => fault.kind === "byzantine" && fault.behaviour !== null);
   return hasLiars ? { ...figures, lies: replicas.reduce((sum, { lies }) => sum + lies(), 0) } : figures;
 }
 
 /** Sizes that the experiment's file does not set are the same as in `bft up`, except that a batch can have more bytes. */
-function replicaSettings(setting: Setting, protocol: Protocol, faults: number): Omit<ReplicaConfig, "self"> {
+function replicaSettings(setting: Setting, faults: number, checkpointInterval: number): Omit<ReplicaConfig, "self"> {
   const { replicas, load, viewChangeTimeoutMs, statusIntervalMs, batchOperations, pipelineDepth } = setting;
-  const longest = protocol.checkpointIntervalMax(protocol.quorums(replicas, faults));
-  const checkpointInterval = Math.min(CHECKPOINT_INTERVAL, longest);
   return {
     replicas,
     faults,
@@ -139,18 +127,15 @@ function startLoad(load: Load, clients: readonly { request(): void }[], schedule
     return;
   }
   const times = dueTimes(load.rate, random);
-  const waitFor = (atMs: number, index: number) =>
-    scheduler.at(atMs, () => {
+  const schedule = (index: number) =>
+    scheduler.at(times.next().value, () => {
       clients[index % clients.length]?.request();
-      waitFor(times.next().value, index + 1);
+      schedule(index + 1);
     });
-  waitFor(times.next().value, 0);
+  schedule(0);
 }
 
-/**
- * Yields the times at which requests become due, whether or not earlier ones have been answered. The times are random, but each second has
- * exactly `rate` requests. Otherwise, the load of a short run would vary by chance.
- */
+/** The times are random, but each second has exactly `rate` requests, so that the load of a short run does not vary. */
 function* dueTimes(rate: number, random: Random): Generator<number, never> {
   for (let second = 0; ; second++) yield* Float64Array.from({ length: rate }, () => 1000 * (second + random.next())).sort();
 }

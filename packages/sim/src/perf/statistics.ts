@@ -1,7 +1,4 @@
-/**
- * Returns how many of the first values to drop as the warm-up, so that the mean of the rest is the most certain (the marginal
- * standard error rule, White 1997). It is at most half of the values.
- */
+/** Returns how many of the first values are warm-up, by the marginal standard error rule (White 1997). At most half are. */
 export function warmUpOf(values: readonly number[]): number {
   let [best, shortest] = [Number.POSITIVE_INFINITY, 0];
   let [count, sum, squares] = [0, 0, 0];
@@ -17,9 +14,10 @@ export function warmUpOf(values: readonly number[]): number {
   return shortest;
 }
 
-/** The lower end of the 95% confidence interval for the slope of the line that fits the points best. Returns 0 if there are too few points. */
+/** The lower end of the 95% confidence interval for the slope of the best line through the points, or 0 if they are too few. */
 export function slopeAtLeast(points: readonly (readonly [x: number, y: number])[]): number {
-  const [x, y] = [0, 1].map((axis) => meanOf(points.map((point) => point[axis] as number))) as [number, number];
+  const x = meanOf(points.map(([a]) => a));
+  const y = meanOf(points.map(([, b]) => b));
   let [shared, spread, scatter] = [0, 0, 0];
   for (const [a, b] of points) {
     shared += (a - x) * (b - y);
@@ -32,8 +30,12 @@ export function slopeAtLeast(points: readonly (readonly [x: number, y: number])[
   return slope - quantileOf(freedom) * Math.sqrt(Math.max(0, scatter - slope * shared) / freedom / spread);
 }
 
+export function sumOf(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0);
+}
+
 export function meanOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
+  return sumOf(values) / values.length;
 }
 
 /** The 97.5% quantiles of Student's t distribution for 1 to 30 degrees of freedom. */
@@ -44,10 +46,10 @@ const T = [
 
 const quantileOf = (freedom: number): number => T[freedom - 1] ?? 1.96 + 2.4 / freedom;
 
-/** The mean, and how far the 95% confidence interval reaches to both sides. A single value has no interval. */
+/** `margin` is half the width of the 95% confidence interval. */
 export function estimateOf(values: readonly number[]): { readonly mean: number; readonly margin: number | null } {
   const [mean, freedom] = [meanOf(values), values.length - 1];
   if (freedom < 1) return { mean, margin: null };
-  const variance = values.reduce((sum, value) => sum + (value - mean) ** 2, 0) / freedom;
+  const variance = sumOf(values.map((value) => (value - mean) ** 2)) / freedom;
   return { mean, margin: quantileOf(freedom) * Math.sqrt(variance / values.length) };
 }

@@ -1,6 +1,6 @@
-export { type ParsedScenario, parseScenario } from "./parse/scenario.js";
+export { parseScenario, type Scenario } from "./parse/scenario.js";
 export type { Problem } from "./parse/yaml-file.js";
-export { operationsText, resultText } from "./play/words.js";
+export { executedText, operationsText, resultText } from "./play/words.js";
 export { type Outcome, runScenario } from "./runner.js";
-export type { Answer, Divergence, Entry, Judgement, Scenario, Stage, Step } from "./scenario.js";
-export { SimStage, type SimStageOptions } from "./sim-stage.js";
+export type { Answer, Divergence, Entry, Judgement, Stage, Step } from "./scenario.js";
+export { SimStage } from "./sim-stage.js";

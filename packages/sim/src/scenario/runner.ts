@@ -1,20 +1,19 @@
-import { listed, viewName } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
-import { type ByKind, byKind } from "../collections.js";
+import { listed } from "@bft/core";
+import { titleOf } from "@bft/core/protocols";
+import { ascending, type ByKind, byKind } from "../collections.js";
 import { allGroups, type Fault, faultText } from "../faults.js";
 import type { Selector } from "../selector.js";
+import { type Expectations, PROPERTIES } from "./parse/conditions.js";
+import type { Scenario } from "./parse/scenario.js";
 import type { Observation, Verdict } from "./play/observations.js";
 import { divergenceOf, judgeEvidence, judgeProperty, newestSlot, observe, propertyOf } from "./play/observations.js";
 import { Situation, StepError } from "./play/situation.js";
 import { operationsText, replicasText, resultText, spanText, valueText } from "./play/words.js";
-import type { Entry, Expectations, Judgement, Scenario, Stage, Step } from "./scenario.js";
-import { PROPERTIES } from "./scenario.js";
+import type { Entry, Judgement, Stage, Step } from "./scenario.js";
 
 /**
- * Carries out a scenario's steps and reports each step as an entry. After the last step, reports whether the checkers found a
- * violation. Does not close the stage.
- * @param withoutLies leaves out the steps that make replicas lie. The scenario then fails if a checker finds any violation.
- * @throws RangeError if the scenario has no steps for the protocol of the stage
+ * Reports an entry for each step, and a last entry with the checkers' findings. Does not close the stage.
+ * @param withoutLies leaves out the steps that make replicas lie; any violation then fails the scenario
  */
 export async function runScenario(scenario: Scenario, stage: Stage, withoutLies: boolean, onEntry: (entry: Entry) => void) {
   const { name, plays } = scenario;
@@ -33,7 +32,7 @@ export async function runScenario(scenario: Scenario, stage: Stage, withoutLies:
   const now = new Situation(stage, withoutLies);
   const isFinished = await carryOut(steps, now, report);
   const judgement = await stage.judge();
-  const liars = withoutLies ? [] : [...now.liars].sort((a, b) => a - b);
+  const liars = withoutLies ? [] : ascending(now.liars);
   const properties = steps.flatMap((step) => (step.kind === "expect" ? PROPERTIES.map((each) => step.expectations[each]) : []));
   if (isFinished) report(conclusion(liars, judgement, stage, !withoutLies && properties.includes("broken")));
   const hasFailed = entries.some(({ verdict }) => verdict === "failed");
@@ -48,12 +47,10 @@ export async function runScenario(scenario: Scenario, stage: Stage, withoutLies:
     entries,
     requests: now.requests.map((request) => ({ ...request })),
     liars,
-    /** All violations, expected or not, in the order in which the checkers found them. */
     violations: judgement.violations,
     /** A checker's explanation of the divergence or, if there is none, of the first violation. */
     why: propertyOf("safety", judgement).what,
     agreement: propertyOf("agreement", judgement).is === "broken" ? "broken" : "held",
-    /** The two executions that show most clearly how agreement was broken, or null if agreement held. */
     divergence: divergenceOf(judgement),
     linearizable: judgement.linearizable,
     cost: { ...judgement.cost, lies: judgement.lies },
@@ -61,10 +58,9 @@ export async function runScenario(scenario: Scenario, stage: Stage, withoutLies:
   } as const;
 }
 
-/** The result of playing a scenario on one protocol. It contains only plain JSON data. */
+/** Plain JSON data, which `--json` prints. */
 export type Outcome = Awaited<ReturnType<typeof runScenario>>;
 
-/** Waits for the first primary. */
 const START = { number: null, kind: "start", say: null } as const;
 
 async function carryOut(steps: readonly Step[], now: Situation, report: (entry: Omit<Entry, "at">) => void): Promise<boolean> {
@@ -89,7 +85,7 @@ function conclusion(liars: readonly number[], judgement: Judgement, stage: Stage
   const broken = new Set(judgement.violations.map(({ checker }) => checker));
   const passed = is === "broken" ? `violated ${listed([...broken])}` : "passed all checks";
   const judged = liars.length === 0 ? "all replicas are correct" : `not counting ${replicasText(liars)}, which lied`;
-  const about = { step: null, kind: "end", say: null, did: `${protocolNamed(protocol).title} ${passed} (${judged})` } as const;
+  const about = { step: null, kind: "end", say: null, did: `${titleOf(protocol)} ${passed} (${judged})` } as const;
   if (is !== "broken" || canBreak) return { ...about, verdict: "held", why: null };
   const bound = liars.length > system.faults ? `; ${replicasText(liars)} lied, but f = ${system.faults}` : "";
   return { ...about, verdict: "failed", why: `no step expects a violation${bound}. ${what ?? ""}`.trim() };
@@ -99,7 +95,7 @@ function conclusion(liars: readonly number[], judgement: Judgement, stage: Stage
 const WITHOUT_LIE_MS = 2_000;
 /** Replicas execute a batch at different times, and record it only afterwards. So a violation can take a moment to show. */
 const BROKEN_WITHIN_MS = 5_000;
-/** The pause between two runs of the checkers. It is longer than for other polls, because the checkers read all records each time. */
+/** The checkers read all records each time, so they run less often than other polls. */
 const JUDGE_EVERY_MS = 250;
 
 type Result = Pick<Entry, "did" | "verdict" | "why">;
@@ -108,13 +104,11 @@ function result(verdict: Entry["verdict"], did: string, why: string | null = nul
   return { did, verdict, why };
 }
 
-/** Carries out each kind of step. @throws StepError if that is impossible; the stage can also throw a RangeError */
+/** @throws StepError if a step is impossible; the stage can also throw a RangeError */
 const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
   async start(_, now) {
-    const { replica, view } = await now.primary();
-    now.primaryBefore = { replica, view };
-    const led = `replica ${replica} is the ${now.words.primary} of ${now.words.view} ${viewName(view)}`;
-    return result("done", `${now.stage.system.replicas} replicas are up; ${led}`);
+    now.primaryBefore = await now.primary();
+    return result("done", `${now.stage.system.replicas} replicas are up; ${now.primaryText(now.primaryBefore)}`);
   },
 
   async submit({ number, operations, as, by, withinMs, gives, answer: expected }, now) {
@@ -216,8 +210,8 @@ const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
     return result("done", `${who} is replaced by a new replica ${replica}`);
   },
 
-  grow: (change, now) => resize(change, now),
-  shrink: (change, now) => resize(change, now),
+  grow: resize,
+  shrink: resize,
 
   async wait({ ms }, now) {
     await now.stage.wait(ms);
@@ -232,9 +226,8 @@ const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
     const shown = allHold(seen) ? seen : seen.filter(({ holds }) => !holds);
     const did = `after ${spanText(stage.now - began)}: ${shown.map(({ saw }) => saw).join("; ")}`;
     if (allHold(seen)) return result("held", did);
-    return lieOmitted
-      ? result("skipped", did, "without the lie, this does not have to happen")
-      : result("failed", did, "this did not happen in time");
+    if (lieOmitted) return result("skipped", did, "without the lie, this does not have to happen");
+    return result("failed", did, "this did not happen in time");
   },
 
   async expect({ expectations }, now) {
@@ -245,10 +238,8 @@ const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
     const did = all.map(({ saw }) => saw).join("; ");
     const what = verdicts.find((each) => each.what !== null)?.what ?? null;
     if (allHold(all)) return result("held", did, what);
-    const reasons = all.flatMap((each) => {
-      if (each.holds) return [];
-      return ["expected" in each ? `expected ${each.expected}; ${each.saw}` : each.saw];
-    });
+    const unmet = all.filter(({ holds }) => !holds);
+    const reasons = unmet.map((each) => ("expected" in each ? `expected ${each.expected}; ${each.saw}` : each.saw));
     return result("failed", did, `${reasons.join("; ")}${what === null ? "" : `. ${what}`}`);
   },
 };

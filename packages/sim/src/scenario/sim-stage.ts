@@ -8,22 +8,16 @@ import type { Answer, Judgement, Stage } from "./scenario.js";
 const CHANGE_WITHIN_MS = 30_000;
 const CHANGE_LOOK_MS = 25;
 
-/** The seed determines the delay of each message and the random choices of liars. The scenario determines everything else. */
-export type SimStageOptions = Parameters<typeof quietPlan>[0];
-
 /** A cluster in virtual time, which passes only during `wait`. The same options and steps always cause the same events. */
 export class SimStage implements Stage {
   readonly protocol: ProtocolName;
   readonly #cluster: SimulatedCluster;
   readonly #requests: { readonly client: number; timestamp: number | null; invokedAt: number; answer: Answer | null }[] = [];
-  /** Each client's name, by its id. */
   readonly #clients: (string | null)[] = [];
 
-  /** @throws RangeError if there is no such protocol or service */
-  constructor(options: SimStageOptions) {
-    const plan = quietPlan(options);
+  constructor(options: Parameters<typeof quietPlan>[0]) {
     this.protocol = options.protocol;
-    this.#cluster = new SimulatedCluster(plan, { happened: (event) => this.#follow(event), detail: true });
+    this.#cluster = new SimulatedCluster(quietPlan(options), { happened: (event) => this.#follow(event), detail: true });
   }
 
   get system(): QuorumSystem {
@@ -87,7 +81,7 @@ export class SimStage implements Stage {
     const request = this.#requests.find((each) => each.client === event.client && each.timestamp === timestamp);
     if (request === undefined) return;
     request.timestamp = event.timestamp;
-    if (event.kind === "invoked") return;
-    request.answer = { results: event.results, seq: event.seq, latencyMs: event.at - request.invokedAt };
+    if (event.kind === "answered")
+      request.answer = { results: event.results, seq: event.seq, latencyMs: event.at - request.invokedAt };
   }
 }

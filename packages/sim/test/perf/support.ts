@@ -27,6 +27,6 @@ export function measured(change: Partial<Setting> = {}, payload = 100) {
   const value = "x".repeat(payload);
   return measure({ ...IDEAL, ...change }, (random) => ({
     preparation: [],
-    next: () => [`set k${Math.floor(random() * 100)} ${value}`],
+    next: () => ({ operations: [`set k${Math.floor(random() * 100)} ${value}`] }),
   }));
 }

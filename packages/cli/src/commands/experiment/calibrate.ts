@@ -14,7 +14,5 @@ export default command({
   flags: {
     output: Flags.string({ summary: "where to save the costs", helpValue: "<file>", default: "./costs.json" }),
   },
-  async run({ flags, output, replicaCommand }) {
-    return await calibrate(flags.output, replicaCommand, output);
-  },
+  run: (context) => calibrate(context.flags.output, context),
 });

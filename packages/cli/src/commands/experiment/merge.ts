@@ -13,7 +13,5 @@ export default command({
   examples: ["bft experiment merge geo", "bft experiment merge geo from-host-2/geo from-host-3/geo"],
   strict: false,
   args: { folder: Args.string({ required: true, description: "one or more folders with results" }) },
-  async run({ argv, output, root }) {
-    return await mergeExperiment([...argv], root, output);
-  },
+  run: (context) => mergeExperiment(context.argv, context),
 });

@@ -1,6 +1,6 @@
 import { Args, Flags } from "@oclif/core";
-import { bundled, command } from "../../command-line/command.js";
-import { wholeNumberFlag } from "../../command-line/flags.js";
+import { command } from "../../command-line/command.js";
+import { jobsFlag } from "../../experiment/pool.js";
 import { runExperiment } from "../../experiment/run.js";
 import { shardFlag } from "../../experiment/shard.js";
 
@@ -22,18 +22,12 @@ export default command({
   args: { file: Args.string({ required: true, description: "the experiment, such as geo.yaml" }) },
   flags: {
     out: Flags.string({ summary: "folder for the results (default: the name of the experiment)", helpValue: "<folder>" }),
-    jobs: wholeNumberFlag("number of runs at a time (default: one per core)", 1, 256, { helpValue: "<number>" }),
+    jobs: jobsFlag,
     shard: shardFlag(),
     live: Flags.boolean({
       summary: "also measure the clusters of up to 31 replicas with real processes on this machine",
       exclusive: ["shard"],
     }),
   },
-  async run({ args, flags, output, root, version, replicaCommand }) {
-    const { out, jobs, shard = null } = flags;
-    const workerFile = bundled(root, "experiment-worker.js");
-    const live = flags.live ? replicaCommand : null;
-    const request = { file: args.file, out, jobs, shard, live, version, root, workerFile };
-    return await runExperiment(request, output);
-  },
+  run: ({ args, flags, ...context }) => runExperiment(args.file, flags, context),
 });

@@ -1,6 +1,7 @@
 import { Args } from "@oclif/core";
-import { bundled, command } from "../../command-line/command.js";
+import { command } from "../../command-line/command.js";
 import { wholeNumberFlag } from "../../command-line/flags.js";
+import { jobsFlag } from "../../experiment/pool.js";
 import { verifyExperiment } from "../../experiment/verify.js";
 
 export default command({
@@ -14,12 +15,8 @@ export default command({
   args: { folder: Args.string({ required: true, description: "folder with the results" }) },
   flags: {
     runs: wholeNumberFlag("how many runs to repeat", 1, 100_000, { default: 5 }),
-    jobs: wholeNumberFlag("number of runs at a time (default: one per core)", 1, 256, { helpValue: "<number>" }),
+    jobs: jobsFlag,
   },
   givesVerdict: true,
-  async run({ args, flags, output, root, version }) {
-    const workerFile = bundled(root, "experiment-worker.js");
-    const request = { folder: args.folder, runs: flags.runs, jobs: flags.jobs, version, workerFile };
-    return await verifyExperiment(request, output);
-  },
+  run: ({ args, flags, ...context }) => verifyExperiment(args.folder, flags.runs, flags.jobs, context),
 });

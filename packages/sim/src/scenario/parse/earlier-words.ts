@@ -5,31 +5,22 @@ import { isObject } from "../../collections.js";
  * `kill: [0, 1]` and `heal: all`. Leaves all other steps as they are.
  */
 export function inPresentWords(step: unknown): unknown {
-  if (!isObject(step)) return step;
-  const fields = Object.entries(step).map(([word, value]): readonly [string, unknown] => {
-    switch (word) {
-      case "lie": {
-        if (!isObject(value)) return ["byzantine", value];
-        const { replica, replicas = replica, behaviour } = value;
-        return ["byzantine", `${replicasText(replicas) ?? ""} ${behaviour ?? ""}`];
-      }
-      case "honest":
-        return ["byzantine", `${replicasText(value) ?? ""} off`];
-      case "partition":
-        return [word, Array.isArray(value) ? value.map((group) => replicasText(group) ?? "").join(" ") : value];
-      case "kill":
-      case "restart":
-        return [word, replicasText(value) ?? value];
-      case "heal":
-        return [word, value === "all" ? null : value];
-      default:
-        return [word, value];
-    }
-  });
-  return Object.fromEntries(fields);
+  return isObject(step) ? Object.fromEntries(Object.entries(step).map(translated)) : step;
 }
 
-/** The first release wrote replicas as a text or as a list, possibly nested. Returns null for anything else. */
+function translated([word, value]: readonly [string, unknown]): readonly [string, unknown] {
+  if (word === "lie" && isObject(value)) {
+    const { replica, replicas = replica, behaviour } = value;
+    return ["byzantine", `${replicasText(replicas) ?? ""} ${behaviour ?? ""}`];
+  }
+  if (word === "lie") return ["byzantine", value];
+  if (word === "honest") return ["byzantine", `${replicasText(value) ?? ""} off`];
+  if (word === "partition" && Array.isArray(value)) return [word, value.map((group) => replicasText(group) ?? "").join(" ")];
+  if (word === "kill" || word === "restart") return [word, replicasText(value) ?? value];
+  return [word, word === "heal" && value === "all" ? null : value];
+}
+
+/** The first release wrote replicas as a text or as nested lists. */
 function replicasText(value: unknown): string | null {
   if (Array.isArray(value)) return value.flat(10).join();
   return typeof value === "string" ? value : null;

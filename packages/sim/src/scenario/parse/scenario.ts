@@ -1,63 +1,58 @@
-import { isOwnModule, type ProtocolName, SERVICES } from "@bft/core";
-import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
+import { isOwnModule, type ProtocolName } from "@bft/core";
+import { DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import * as v from "valibot";
 import { behavioursOf } from "../../byzantine/index.js";
 import { isObject } from "../../collections.js";
-import { accept, FAULT_WORDS, type Fault, type Parsed, parseDuration, parseFaultWith, refuse } from "../../faults.js";
+import { accept, FAULT_WORDS, type Parsed, parseDuration, parseFaultWith, refuse } from "../../faults.js";
 import { CLIENTS_MAX } from "../../plan/plan.js";
-import { type Selector, selectorsFor } from "../../selector.js";
-import { type Action, PHASES, type Scenario, type Step, type Submission } from "../scenario.js";
+import { selectorsFor } from "../../selector.js";
+import type { Action, Step, Submission } from "../scenario.js";
+import { conditionSchemas } from "./conditions.js";
 import { inPresentWords } from "./earlier-words.js";
 import { expected, fields, identifier, isIdentifier, listOf, notOneOf, oneOf, quoted, reads, text } from "./schemas.js";
-import { type Path, type Problem, YamlFile } from "./yaml-file.js";
+import { type Path, PROTOCOL, SERVICE, YamlFile } from "./yaml-file.js";
 
-export type ParsedScenario =
-  | { readonly ok: true; readonly scenario: Scenario }
-  | { readonly ok: false; readonly problems: readonly Problem[] };
+/** Says, step by step and for each protocol, what happens to a cluster and what must then be true (docs/scenarios.md). */
+export type Scenario = Extract<ReturnType<typeof parseScenario>, { readonly ok: true }>["scenario"];
 
 const STEPS_MAX = 100;
-const PROTOCOL = oneOf("a protocol", ALL_PROTOCOL_NAMES, isOwnModule);
+
+function faultCount(min: 0 | 1, what: string) {
+  const pattern = new RegExp(`^[${min}-5]$`);
+  return reads((value) => (typeof value === "string" && pattern.test(value) ? accept(Number(value)) : expected(what, value)));
+}
 
 const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field of a scenario", {
   name: identifier("the scenario's name"),
   about: text("what the scenario shows"),
   question: v.optional(text("a question")),
   protocols: v.optional(listOf(PROTOCOL, "a list of protocols, such as [pbft, raft]", 8)),
-  f: v.optional(
-    reads((value) =>
-      typeof value === "string" && /^[0-5]$/.test(value)
-        ? accept(Number(value))
-        : expected("f, a whole number from 0 to 5", value),
-    ),
-    "1",
-  ),
-  service: v.optional(oneOf("a service", [...SERVICES.keys()], isOwnModule), "kv"),
-  /** This field only counts the steps. Later, `stepReader` reads the content of each step, once for each protocol. */
+  f: v.optional(faultCount(0, "f, a whole number from 0 to 5"), "1"),
+  service: SERVICE,
+  /** Only counts the steps. `stepReader` reads them later, once for each protocol. */
   steps: reads((value) => {
     if (!Array.isArray(value) || value.length === 0) return expected("a list of steps, each beginning with a dash", value);
-    return value.length <= STEPS_MAX
-      ? accept(value.length)
-      : refuse(`a scenario has at most ${STEPS_MAX} steps, but this has ${value.length}`);
+    if (value.length <= STEPS_MAX) return accept(value.length);
+    return refuse(`a scenario has at most ${STEPS_MAX} steps, but this has ${value.length}`);
   }),
 });
 
 /**
- * Reads a scenario from an untrusted source. Lists the problems in the order in which they appear in the file.
- * @param guest an extra protocol that the scenario need not name. If it tolerates lies, it gets the steps and values for PBFT
+ * Reads a scenario from an untrusted source.
+ * @param guest a protocol that the scenario need not name; if it tolerates lies, it gets the steps and values for PBFT
  */
-export function parseScenario(source: string, guest: ProtocolName | null = null): ParsedScenario {
-  const file = new YamlFile(source);
+export function parseScenario(source: string, guest: ProtocolName | null = null) {
+  const file = new YamlFile(source, "a scenario needs name, about and steps");
   const head = file.problems.length > 0 ? null : file.read([], SCENARIO);
-  if (head === null) return { ok: false, problems: file.problems };
+  if (head === null) return { ok: false as const, problems: file.problems };
   const { name, about, question = null, protocols = PROTOCOL_NAMES, f: faults, service, steps } = head;
-  const plays = [...new Set([...protocols, ...(guest === null ? [] : [guest])])].map((protocol) => {
-    const isGuest = protocol === guest && !protocols.includes(guest);
-    const like = isGuest && protocolNamed(guest).toleratesLies ? DEFAULT_PROTOCOL : protocol;
+  const plays = [...new Set(guest === null ? protocols : [...protocols, guest])].map((protocol) => {
+    const like = !protocols.includes(protocol) && protocolNamed(protocol).toleratesLies ? DEFAULT_PROTOCOL : protocol;
     const readStep = stepReader(file.forProtocol(protocol, like), protocol, like, faults);
     return { protocol, steps: Array.from({ length: steps }, (_, index) => readStep(index)).filter((step) => step !== null) };
   });
-  if (file.problems.length > 0) return { ok: false, problems: file.problems };
-  return { ok: true, scenario: { name, about, question, faults, service, plays } };
+  if (file.problems.length > 0) return { ok: false as const, problems: file.problems };
+  return { ok: true as const, scenario: { name, about, question, faults, service, plays } };
 }
 
 const CHANGES = ["replace", "grow", "shrink"] as const;
@@ -91,9 +86,10 @@ const VERB = reads((value) => {
   return refuse(`a step can do only one thing, but this has ${[verb, ...more].join(" and ")}; start another step with a dash`);
 });
 
-const VERDICT = v.optional(oneOf("held or broken", ["held", "broken"]));
 const NAMES = "names for replicas, such as { old: primary, late: one backup }";
 const OPERATIONS = listOf(text("an operation, such as set x 1", 1000), "operations", 100);
+
+const WITHIN = { within: v.optional(timeSpan, `${DEFAULT_WITHIN_MS}ms`) };
 
 const SUBMIT_OPTIONS = {
   by: v.optional(identifier("the name of a client")),
@@ -112,21 +108,7 @@ const SUBMIT_OPTIONS = {
   within: v.optional(timeSpan),
 };
 
-const LOCATED = ["executed", "not executed", "phase", "primary"];
-
-function conditionsOf<E extends v.ObjectEntries>(example: string, a: string, entries: E) {
-  const what = `a condition such as ${example}`;
-  return v.pipe(
-    fields(what, a, entries),
-    v.check((found) => Object.keys(found).length > 0, `this is empty; expected ${what}`),
-    v.check(
-      (found) => !("on" in found) || LOCATED.some((name) => name in found),
-      "on says where to look, but nothing says what to look for",
-    ),
-  );
-}
-
-/** Reads the steps for one protocol. The steps must be read in order, because a step can use names that earlier steps defined. */
+/** Reads the steps for one protocol. Read them in order, because a step can use names that earlier steps defined. */
 function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, faults: number) {
   const selectors = selectorsFor(protocolNamed(protocol).replicasFor(faults), faults);
   const clients = new Set<string>();
@@ -143,35 +125,7 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
     v.record(v.pipe(v.string(), isIdentifier("the name of a replica")), replicas),
   );
 
-  const readRequest = (value: unknown): Parsed<string> => {
-    if (typeof value !== "string") return expected("the name of a request", value);
-    if (requests.includes(value)) return accept(value);
-    const known = requests.length === 0 ? "no request has a name" : `the named requests are: ${requests.join(", ")}`;
-    return refuse(`no earlier step submits a request as ${quoted(value)}; ${known}`);
-  };
-  const several = v.optional(listOf(reads(readRequest), "names of requests", 100));
-  const upTo = v.optional(
-    reads((value): Parsed<string | number> => {
-      return typeof value === "string" && /^\d{1,6}$/.test(value) ? accept(Number(value)) : readRequest(value);
-    }),
-  );
-
-  const state = {
-    answered: several,
-    unanswered: several,
-    executed: upTo,
-    "not executed": upTo,
-    phase: v.optional(oneOf("a phase", PHASES)),
-    primary: v.optional(oneOf("known or changed", ["known", "changed"])),
-    on: v.optional(replicas),
-  };
-  const judged = { agreement: VERDICT, validity: VERDICT, linearizability: VERDICT, safety: VERDICT };
-  const conditions = conditionsOf("{ executed: 3 }", "something to wait for", state);
-  const expectations = conditionsOf("{ agreement: held }", "something to expect", {
-    ...judged,
-    evidence: v.optional(replicas),
-    ...state,
-  });
+  const { conditions, expectations } = conditionSchemas(replicas, requests);
 
   function submission(path: Path, operations: readonly string[], options: OptionsOf<typeof SUBMIT_OPTIONS>): Submission {
     const { by = null, as = null, answer, gives, within } = options;
@@ -186,26 +140,26 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
     return { kind: "submit", operations, by, as, answer, gives, withinMs };
   }
 
-  function newFaults(verb: "grow" | "shrink", value: unknown): Parsed<number> {
+  function newFaults(verb: "grow" | "shrink") {
     const present = selectors.present.faults;
-    if (typeof value !== "string" || !/^[1-5]$/.test(value)) return expected(`the new f, such as "${verb}: 2"`, value);
-    const isRight = verb === "grow" ? Number(value) > present : Number(value) < present;
-    return isRight
-      ? accept(Number(value))
-      : refuse(`the cluster has f = ${present} at this step, so it cannot ${verb} to f = ${value}`);
+    const isPossible = (next: number) => (verb === "grow" ? next > present : next < present);
+    return v.pipe(
+      faultCount(1, `the new f, such as "${verb}: 2"`),
+      v.check(isPossible, ({ input }) => `the cluster has f = ${present} at this step, so it cannot ${verb} to f = ${input}`),
+    );
   }
 
   /** The syntax is that of the command line, but replicas can also be described in words, such as `one backup`. */
-  function readFault(verb: string, value: unknown): Parsed<Fault<Selector>> {
-    if (value !== null && typeof value !== "string")
-      return expected(`a text as on the command line, such as "${EXAMPLES[verb] ?? `${verb}: 0,1`}"`, value);
-    const fault = parseFaultWith(`${verb} ${value ?? ""}`, selectors);
-    if (!fault.ok || fault.value.kind !== "byzantine" || fault.value.behaviour === null) return fault;
-    const { behaviour } = fault.value;
-    const known = behavioursOf(protocol).map(({ name }) => name);
-    if (known.includes(behaviour) || isOwnModule(behaviour)) return fault;
-    return refuse(notOneOf(behaviour, "a behaviour of this protocol", known));
-  }
+  const faultWith = (verb: string) =>
+    reads((value) => {
+      if (value !== null && typeof value !== "string")
+        return expected(`a text as on the command line, such as "${EXAMPLES[verb] ?? `${verb}: 0,1`}"`, value);
+      const fault = parseFaultWith(`${verb} ${value ?? ""}`, selectors);
+      const lie = fault.ok && fault.value.kind === "byzantine" ? fault.value.behaviour : null;
+      if (lie === null || isOwnModule(lie)) return fault;
+      const known = behavioursOf(protocol).map(({ name }) => name);
+      return known.includes(lie) ? fault : refuse(notOneOf(lie, "a behaviour of this protocol", known));
+    });
 
   /** Returns null if the step is invalid, or if it is only for other protocols. */
   return (index: number): Step | null => {
@@ -214,9 +168,8 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
     if (only === null || (only !== undefined && !only.includes(protocol) && !only.includes(like))) return null;
     const value = file.valueAt(path);
     // A step can be a plain string, such as `- heal` or `- kill 0`.
-    const step = inPresentWords(
-      typeof value === "string" ? { [/^\S*/.exec(value)?.[0] ?? ""]: value.replace(/^\S*\s*/, "") } : value,
-    );
+    const [, word = "", rest] = /^(\S*)\s*(.*)/s.exec(typeof value === "string" ? value : "") ?? [];
+    const step = inPresentWords(typeof value === "string" ? { [word]: rest } : value);
     const verb = file.read(path, VERB, step);
     if (verb === null) return null;
 
@@ -242,27 +195,18 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
         return read(replicas, (who) => ({ kind: "replace", replicas: who }));
       case "grow":
       case "shrink":
-        return read(
-          reads((value) => newFaults(verb, value)),
-          (next) => {
-            Object.assign(selectors.present, { faults: next, replicas: protocolNamed(protocol).replicasFor(next) });
-            return { kind: verb, faults: next };
-          },
-        );
+        return read(newFaults(verb), (next) => {
+          Object.assign(selectors.present, { faults: next, replicas: protocolNamed(protocol).replicasFor(next) });
+          return { kind: verb, faults: next };
+        });
       case "wait":
         return read(timeSpan, (ms) => ({ kind: "wait", ms }));
       case "wait until":
-        return read(
-          conditions,
-          (wanted, { within }) => ({ kind: "wait-until", conditions: wanted, withinMs: within ?? DEFAULT_WITHIN_MS }),
-          { within: v.optional(timeSpan) },
-        );
+        return read(conditions, (wanted, { within }) => ({ kind: "wait-until", conditions: wanted, withinMs: within }), WITHIN);
       case "expect":
         return read(expectations, (wanted) => ({ kind: "expect", expectations: wanted }));
-      default: {
-        const fault = reads((words) => readFault(verb, words));
-        return read(fault, (found) => found);
-      }
+      default:
+        return read(faultWith(verb), (fault) => fault);
     }
   };
 }

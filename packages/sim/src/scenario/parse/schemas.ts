@@ -3,7 +3,6 @@ import * as v from "valibot";
 import { isObject } from "../../collections.js";
 import { accept, type Parsed, refuse } from "../../faults.js";
 
-/** Creates a schema from `parse`, which returns either the value or an error message for the author of the file. */
 export function reads<T>(parse: (value: unknown) => Parsed<T>): v.GenericSchema<unknown, T> {
   return v.pipe(
     v.unknown(),
@@ -30,7 +29,6 @@ export function quoted(text: string): string {
   return `"${text.length > 60 ? `${text.slice(0, 60)}…` : text}"`;
 }
 
-/** For example `"kil" is not a step; expected one of: kill, restart; did you mean kill?` */
 export function notOneOf(word: string, a: string, known: readonly string[]): string {
   const meant = nearest(word.slice(0, 80), known);
   return `${quoted(word)} is not ${a}; expected one of: ${known.join(", ")}${meant === null ? "" : `; did you mean ${meant}?`}`;
@@ -54,13 +52,10 @@ export function isIdentifier(what: string) {
   });
 }
 
-/** @param isOther returns true for other words that are also accepted */
 export function oneOf<const T extends string>(a: string, known: readonly T[], isOther: (word: string) => boolean = () => false) {
   return reads((value) => {
     if (typeof value !== "string") return expected(a, value);
-    return (known as readonly string[]).includes(value) || isOther(value)
-      ? accept(value as T)
-      : refuse(notOneOf(value, a, known));
+    return known.includes(value as T) || isOther(value) ? accept(value as T) : refuse(notOneOf(value, a, known));
   });
 }
 
@@ -76,7 +71,7 @@ export function listOf<T>(item: v.GenericSchema<unknown, T>, what: string, max: 
   );
 }
 
-/** Accepts an object with these fields. `what` describes the object, and `a` describes one of its fields. */
+/** `what` describes the object, and `a` describes one of its fields. */
 export function fields<E extends v.ObjectEntries>(what: string, a: string, entries: E) {
   return v.pipe(
     reads((value) => (isObject(value) ? accept(value) : expected(what, value))),

@@ -1,10 +1,10 @@
-import { isOwnModule, type ProtocolName } from "@bft/core";
+import { isOwnModule, type ProtocolName, SERVICES } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import * as v from "valibot";
 import { isAlias, isMap, LineCounter, type Node, parseDocument, visit, type YAMLMap } from "yaml";
-import { notOneOf } from "./schemas.js";
+import { notOneOf, oneOf } from "./schemas.js";
 
-/** A mistake in a scenario file, described for its author. Positions are counted from 1. */
+/** A mistake in a file, described for its author. Positions count from 1. */
 export interface Problem {
   readonly line: number;
   readonly column: number;
@@ -12,12 +12,14 @@ export interface Problem {
 }
 
 const LENGTH_MAX = 32 * 1024;
-/** Maximum depth of nested brackets, and maximum number of dashes at the start of a line. */
 const DEPTH_MAX = 12;
 const INDENT_MAX = 100;
 
 /** Stands for all protocols that are not named beside it, as in `{ pbft: held, others: broken }`. */
 const OTHERS = "others";
+
+export const PROTOCOL = oneOf("a protocol", ALL_PROTOCOL_NAMES, isOwnModule);
+export const SERVICE = v.optional(oneOf("a service", [...SERVICES.keys()], isOwnModule), "kv");
 
 export type Path = readonly (string | number)[];
 
@@ -28,17 +30,11 @@ export class YamlFile {
   readonly #document: ReturnType<typeof parseDocument>;
   readonly #problems: Map<string, Problem>;
 
-  /** @param needs what a file must contain, for people whose file is empty */
-  constructor(source: string, problems = new Map<string, Problem>(), needs = "a scenario needs name, about and steps") {
+  /** @param needs the advice for an empty file */
+  constructor(source: string, needs: string, problems = new Map<string, Problem>()) {
     this.#source = source;
     this.#problems = problems;
-    // Check the size and the depth before parsing. The parser is recursive, and deep nesting makes it slow.
-    const refusal =
-      source.length > LENGTH_MAX
-        ? `the file has ${source.length} characters, but can have at most ${LENGTH_MAX}`
-        : mayBeDeep(source)
-          ? `the file is nested too deeply; it can have at most ${DEPTH_MAX} levels`
-          : null;
+    const refusal = whyTooBig(source);
     this.#document = parseDocument(refusal === null ? source : "", {
       // Values stay as they were written: `1.0` doesn't become 1.
       schema: "failsafe",
@@ -84,11 +80,11 @@ export class YamlFile {
   }
 
   /**
-   * Returns a copy in which each choice such as `{ pbft: held, others: broken }` is replaced by its value. The copy shares the list of problems.
-   * @param like the protocol whose values apply if there is none for `protocol` itself
+   * Returns a copy in which each choice such as `{ pbft: held, others: broken }` is replaced by its value. The copy shares the
+   * list of problems. If a choice does not name `protocol`, the value for `like` applies.
    */
-  forProtocol(protocol: ProtocolName, like = protocol): YamlFile {
-    const file = new YamlFile(this.#source, this.#problems);
+  forProtocol(protocol: ProtocolName, like: ProtocolName): YamlFile {
+    const file = new YamlFile(this.#source, "", this.#problems);
     visit(file.#document, {
       Map: (_, map) => (map.items.some(({ key }) => isName(String(key))) ? file.#choose(map, protocol, like) : undefined),
     });
@@ -96,21 +92,19 @@ export class YamlFile {
   }
 
   #choose(map: YAMLMap, protocol: ProtocolName, like: ProtocolName): Node {
-    const names = map.items.map(({ key }) => String(key));
     for (const { key } of map.items)
       if (!isName(String(key)))
         this.#add((key as Node).range?.[0] ?? 0, notOneOf(String(key), "a protocol", [...ALL_PROTOCOL_NAMES, OTHERS]));
     const chosen = (map.get(protocol, true) ?? map.get(like, true) ?? map.get(OTHERS, true)) as Node | undefined;
     if (chosen !== undefined) return chosen;
-    this.#add(
-      map.range?.[0] ?? 0,
-      `this has a value for ${names.join(", ")}, but none for ${protocol}; add ${protocol}: or ${OTHERS}:, or list the protocols of the scenario`,
-    );
-    // The problem has now been reported. Return any of the values, so that no second problem is reported in the same place.
+    const names = map.items.map(({ key }) => String(key)).join(", ");
+    const advice = `add ${protocol}: or ${OTHERS}:, or list the protocols of the scenario`;
+    this.#add(map.range?.[0] ?? 0, `this has a value for ${names}, but none for ${protocol}; ${advice}`);
+    // Return any of the values, so that no second problem is reported in the same place.
     return map.items[0]?.value as Node;
   }
 
-  /** Returns where the value at `path` begins, or its key if `ofKey` is true. If it is missing, returns where its parent begins. */
+  /** Returns where the value at `path` or its key begins. For a missing value, returns where the parent begins. */
   #offsetOf(path: Path, ofKey: boolean): number {
     const above = path.slice(0, -1);
     const parent = this.#document.getIn(above, true);
@@ -121,10 +115,9 @@ export class YamlFile {
 
   #add(offset: number, message: string): void {
     const { line, col } = this.#lines.linePos(offset);
-    const problem = { line: Math.max(1, line), column: Math.max(1, col), message };
-    // The steps are read once for each protocol, so the same problem can come up again with different numbers in its message.
+    // Ignore digits: each protocol reads the steps again, and can find the same problem with other numbers.
     const key = `${line}:${col} ${message.replaceAll(/\d+/g, "")}`;
-    if (!this.#problems.has(key)) this.#problems.set(key, problem);
+    if (!this.#problems.has(key)) this.#problems.set(key, { line: Math.max(1, line), column: Math.max(1, col), message });
   }
 }
 
@@ -132,7 +125,12 @@ function isName(key: string): boolean {
   return key === OTHERS || isOwnModule(key) || ALL_PROTOCOL_NAMES.includes(key);
 }
 
-/** Looks for deeply nested brackets, for many dashes at the start of a line, and for deep indentation. */
+/** Checks the text before the parser gets it. The parser is recursive, and deep nesting makes it slow. */
+function whyTooBig(text: string): string | null {
+  if (text.length > LENGTH_MAX) return `the file has ${text.length} characters, but can have at most ${LENGTH_MAX}`;
+  return mayBeDeep(text) ? `the file is nested too deeply; it can have at most ${DEPTH_MAX} levels` : null;
+}
+
 function mayBeDeep(text: string): boolean {
   let brackets = 0;
   for (const character of text) {

@@ -1,18 +1,15 @@
-import { listed, type MachineStatus, type SlotStatus, type TraceEvent, viewName } from "@bft/core";
+import { listed, type MachineStatus, type SlotStatus, type TraceEvent } from "@bft/core";
 import type { Selector } from "../../selector.js";
-import type { Answer, Conditions, Divergence, Judgement, Phase, Property } from "../scenario.js";
-import { PHASES } from "../scenario.js";
+import { type Conditions, PHASES, type Phase, type Property } from "../parse/conditions.js";
+import type { Answer, Divergence, Judgement } from "../scenario.js";
 import type { Situation } from "./situation.js";
-import { operationsText, replicasText } from "./words.js";
+import { executedText, replicasText } from "./words.js";
 
 export type Observation = { readonly holds: boolean; readonly saw: string };
 
-/** @param isWaiting true if the scenario waits for the conditions. Then a later phase than `phase` also counts. */
-export async function observe(
-  { answered, unanswered, executed, "not executed": notExecuted, phase, primary, on }: Conditions,
-  situation: Situation,
-  isWaiting: boolean,
-): Promise<readonly Observation[]> {
+/** @param isWaiting true for `wait until`, which also accepts a later phase than `phase` */
+export async function observe(conditions: Conditions, situation: Situation, isWaiting: boolean): Promise<readonly Observation[]> {
+  const { answered, unanswered, executed, "not executed": notExecuted, phase, primary, on } = conditions;
   const where = on ?? all("correct");
   const found: Observation[] = [];
   if (answered !== undefined) found.push(observeAnswers(answered, true, situation));
@@ -46,23 +43,23 @@ async function observeExecuted(upTo: string | number, wanted: boolean, on: Selec
   const statuses = await situation.stage.look();
   const up = (await situation.select(on)).filter((id) => statuses[id]);
   if (up.length === 0) return ALL_DOWN;
-  const last = up.map((id) => statuses[id]?.lastExecuted ?? 0);
-  const saw = up.map((id, index) => `replica ${id} has executed up to ${last[index]}`).join(", ");
-  return { holds: last.every((each) => each >= seq === wanted), saw: `${saw} (checked: number ${seq})` };
+  const lastOf = (id: number) => statuses[id]?.lastExecuted ?? 0;
+  const saw = up.map((id) => `replica ${id} has executed up to ${lastOf(id)}`).join(", ");
+  return { holds: up.every((id) => lastOf(id) >= seq === wanted), saw: `${saw} (checked: number ${seq})` };
 }
 
 async function observePhase(wanted: Phase, isWaiting: boolean, on: Selector, situation: Situation): Promise<Observation> {
-  const { slotBefore } = situation;
   const statuses = await situation.stage.look();
   const newest = newestSlot(statuses);
   const up = (await situation.select(on)).filter((id) => statuses[id]);
   if (up.length === 0) return ALL_DOWN;
-  const phases = up.map((id) => phaseOf(newest > slotBefore ? statuses[id]?.slots.find(({ seq }) => seq === newest) : undefined));
+  const hasSlot = newest > situation.slotBefore;
+  const phases = up.map((id) => phaseOf(hasSlot ? statuses[id]?.slots.find(({ seq }) => seq === newest) : undefined));
   const at = (phase: Phase) => replicasText(up.filter((_, index) => phases[index] === phase));
   const saw = [...new Set(phases)].map((phase) => `${phase} at ${at(phase)}`).join(", ");
   return {
     holds: phases.every((each) => each === wanted || (isWaiting && PHASES.indexOf(each) > PHASES.indexOf(wanted))),
-    saw: newest > slotBefore ? `slot ${newest}: ${saw}` : "no replica has a slot for the request yet",
+    saw: hasSlot ? `slot ${newest}: ${saw}` : "no replica has a slot for the request yet",
   };
 }
 
@@ -82,13 +79,12 @@ async function observePrimary(wanted: "known" | "changed", on: Selector, situati
   const among = await situation.select(on);
   const now = await situation.primaryOf(among);
   if (now === null) return { holds: false, saw: `there is no ${words.primary} that most of ${replicasText(among)} follow` };
-  const saw = `replica ${now.replica} is the ${words.primary} of ${words.view} ${viewName(now.view)}`;
-  return { holds: wanted === "known" || before === null || now.view > before.view, saw };
+  return { holds: wanted === "known" || before === null || now.view > before.view, saw: situation.primaryText(now) };
 }
 
 export interface Verdict extends Observation {
   readonly expected: string;
-  /** The checker's explanation of a violation, or null if there is no explanation. */
+  /** The checker's explanation of a violation. */
   readonly what: string | null;
   /** False if a later judgement might meet the expectation, or show the violation more clearly. */
   readonly isFinal: boolean;
@@ -115,10 +111,7 @@ export function propertyOf(property: Property, judgement: Judgement) {
       ...(first.seq === null ? [] : [`number ${first.seq}`]),
       ...(first.replicas.length === 0 ? [] : [replicasText(first.replicas)]),
     ].join(", ");
-    const sides = visible === undefined ? [] : (divergence?.sides ?? []);
-    const details = sides
-      .map(({ replica, operations }) => `replica ${replica} executed ${operationsText(operations)}`)
-      .join(", ");
+    const details = visible && divergence ? divergence.sides.map(executedText).join(", ") : "";
     return { is: "broken", saw: `broken${place && ` (${place})`}${details && `: ${details}`}`, what: first.what } as const;
   }
   if (property === "linearizability" && linearizable === null)

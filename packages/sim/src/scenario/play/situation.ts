@@ -1,3 +1,4 @@
+import { type Protocol, viewName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Fault } from "../../faults.js";
 import type { Change } from "../../plan/plan.js";
@@ -10,7 +11,6 @@ export class StepError extends Error {
 }
 
 interface Request {
-  /** The number of the step that submitted the request. */
   readonly step: number;
   readonly name: string | null;
   readonly client: string | null;
@@ -21,22 +21,22 @@ interface Request {
 
 /** After this time, no step begins, and steps stop waiting for answers and conditions. */
 const TOTAL_MS = 5 * 60_000;
-/** Time limit for finding a primary. A new cluster needs a moment. A cluster whose primary has crashed needs even longer. */
+/** Long enough to replace a primary that has crashed. */
 const PRIMARY_WITHIN_MS = 15_000;
 
-/** Knows the results of earlier steps, and works out which replicas a scenario refers to at this moment. */
+/** Remembers the results of earlier steps, and finds the replicas that a step means. */
 export class Situation {
   readonly stage: Stage;
+  readonly words: Protocol["words"];
   readonly withoutLies: boolean;
   readonly requests: Request[] = [];
-  /** The replicas to which a `cast` step gave a name. */
   readonly roles = new Map<string, readonly number[]>();
   /** Replicas that lie or have lied. In a run without lies, the replicas that would have lied. */
   readonly liars = new Set<number>();
-  /** The ids of liars that a new replica has replaced. The new replicas are honest. */
+  /** The ids of liars that a new, honest replica has replaced. */
   readonly #renewed = new Set<number>();
   primaryBefore: Primary | null = null;
-  /** The highest slot number just before the most recent request was submitted. Slots with higher numbers belong to that request. */
+  /** The highest slot number just before the latest request was submitted. */
   slotBefore = 0;
   /** True if a step that makes replicas lie was left out. Later expectations might then not apply. */
   lieOmitted = false;
@@ -44,15 +44,16 @@ export class Situation {
 
   constructor(stage: Stage, withoutLies: boolean) {
     this.stage = stage;
+    this.words = protocolNamed(stage.protocol).words;
     this.withoutLies = withoutLies;
     this.deadline = stage.now + TOTAL_MS;
   }
 
-  get words() {
-    return protocolNamed(this.stage.protocol).words;
+  primaryText({ replica, view }: Primary): string {
+    return `replica ${replica} is the ${this.words.primary} of ${this.words.view} ${viewName(view)}`;
   }
 
-  /** Returns the current primary, and waits for one if necessary. @throws StepError if none appears in time */
+  /** Waits for a primary if necessary. @throws StepError if none appears in time */
   async primary(): Promise<Primary> {
     const primary = await this.poll(PRIMARY_WITHIN_MS, () => this.primaryOf());
     if (primary !== null) return primary;
@@ -68,8 +69,7 @@ export class Situation {
     const primary = needsPrimary(selector) ? await this.primary() : null;
     const liars = new Set([...this.liars].filter((id) => !this.#renewed.has(id)));
     const incorrect = this.withoutLies ? new Set<number>() : liars;
-    const { roles } = this;
-    const found = select(selector, { statuses: await this.stage.look(), primary, liars, incorrect, roles }, except);
+    const found = select(selector, { statuses: await this.stage.look(), primary, liars, incorrect, roles: this.roles }, except);
     if (!found.ok) throw new StepError(found.error);
     return found.value;
   }
@@ -90,7 +90,7 @@ export class Situation {
   async poll<T>(
     withinMs: number,
     look: () => Promise<T>,
-    isEnough: (result: T) => boolean = (result) => result !== null,
+    isEnough = (result: T): boolean => result !== null,
     everyMs = 25,
   ): Promise<T> {
     const end = Math.min(this.stage.now + withinMs, this.deadline);

@@ -5,9 +5,12 @@ export function replicasText(ids: readonly number[]): string {
   return ids.length === 1 ? `replica ${ids[0]}` : `replicas ${listed(ids)}`;
 }
 
-/** For example `"set x 1" and "get x"`, or `nothing` for a no-op. */
 export function operationsText(operations: readonly string[]): string {
   return operations.length === 0 ? "nothing" : listed(operations.map(valueText));
+}
+
+export function executedText({ replica, operations }: { readonly replica: number; readonly operations: readonly string[] }) {
+  return `replica ${replica} executed ${operationsText(operations)}`;
 }
 
 export function resultText({ ok, value }: OperationResult): string {

@@ -1,0 +1,59 @@
+import * as v from "valibot";
+import { accept, type Parsed, refuse } from "../../faults.js";
+import type { Selector } from "../../selector.js";
+import { expected, fields, listOf, oneOf, quoted, reads } from "./schemas.js";
+
+/** The progress of a slot at a replica (§4.2), in order. Raft skips `prepared`, and Multi-Paxos skips `pre-prepared`. */
+export const PHASES = ["nothing", "pre-prepared", "prepared", "committed", "executed"] as const;
+export type Phase = (typeof PHASES)[number];
+
+/** The checkers judge each property by everything that has happened so far. `safety` holds if no check fails. */
+export const PROPERTIES = ["agreement", "validity", "linearizability", "safety"] as const;
+export type Property = (typeof PROPERTIES)[number];
+
+/** All conditions must be true at the same moment. */
+export type Conditions = v.InferOutput<ReturnType<typeof conditionSchemas>["conditions"]>;
+export type Expectations = v.InferOutput<ReturnType<typeof conditionSchemas>["expectations"]>;
+
+const VERDICT = v.optional(oneOf("held or broken", ["held", "broken"]));
+const LOCATED = ["executed", "not executed", "phase", "primary"];
+
+/** @param requests the names that earlier steps gave to requests */
+export function conditionSchemas(replicas: v.GenericSchema<unknown, Selector>, requests: readonly string[]) {
+  const readRequest = (value: unknown): Parsed<string> => {
+    if (typeof value !== "string") return expected("the name of a request", value);
+    if (requests.includes(value)) return accept(value);
+    const known = requests.length === 0 ? "no request has a name" : `the named requests are: ${requests.join(", ")}`;
+    return refuse(`no earlier step submits a request as ${quoted(value)}; ${known}`);
+  };
+  const names = listOf(reads(readRequest), "names of requests", 100);
+  const nameOrSeq = reads<string | number>((value) =>
+    typeof value === "string" && /^\d{1,6}$/.test(value) ? accept(Number(value)) : readRequest(value),
+  );
+  const state = {
+    answered: v.optional(names),
+    unanswered: v.optional(names),
+    executed: v.optional(nameOrSeq),
+    "not executed": v.optional(nameOrSeq),
+    /** The phase of the latest request's slot. */
+    phase: v.optional(oneOf("a phase", PHASES)),
+    /** `known`: most replicas follow one running primary. `changed`: they do so in a later view than before the latest fault. */
+    primary: v.optional(oneOf("known or changed", ["known", "changed"])),
+    on: v.optional(replicas),
+  };
+  const judged = { agreement: VERDICT, validity: VERDICT, linearizability: VERDICT, safety: VERDICT };
+  const expectations = { ...judged, evidence: v.optional(replicas), ...state };
+  return {
+    conditions: someOf("a condition such as { executed: 3 }", "something to wait for", state),
+    expectations: someOf("a condition such as { agreement: held }", "something to expect", expectations),
+  };
+}
+
+function someOf<E extends v.ObjectEntries>(what: string, a: string, entries: E) {
+  const isLocated = (found: object) => !("on" in found) || LOCATED.some((name) => name in found);
+  return v.pipe(
+    fields(what, a, entries),
+    v.check((found) => Object.keys(found).length > 0, `this is empty; expected ${what}`),
+    v.check((found) => isLocated(found), "on says where to look, but nothing says what to look for"),
+  );
+}
