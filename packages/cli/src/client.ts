@@ -13,7 +13,7 @@ import {
   ClusterError as ReplicaError,
 } from "@bft/replica";
 
-/** If this client already has too many open requests, a call tries again after this time. */
+/** If too many requests are open, a call tries again after this time. */
 const RETRY_MS = 50;
 
 /** Options for `connect`. */
@@ -107,7 +107,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
         if (leftMs <= 0) throw new ClusterError("window-full", `earlier calls had no answer within ${callMs / 1000} s`, false);
         const answer = client.submit(operations, { timeoutMs: leftMs, linger: false, readOnly });
         const outcome = await orAborted(end, answer, () => ended(!readOnly)).catch((error: unknown) => {
-          // The requests of aborted calls can still count as open. If they leave no room for another request, try again later.
+          // The requests of aborted calls can still count as open.
           if (error instanceof ReplicaError && error.code === "window-full") return null;
           return rethrow(error, readOnly);
         });
@@ -129,12 +129,10 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
     submitAll: async (operations, options) => call(checkedOperations(operations), options),
     read: async (operation, options) => singleValue((await call([checkedOperation(operation)], options, true))[0]),
     async executed(options = {}) {
-      if (file !== undefined)
-        throw new ClusterError(
-          "refused",
-          "only the operator can follow all operations; use connect({ dir }) with the operator's folder",
-          false,
-        );
+      if (file !== undefined) {
+        const message = "only the operator can follow all operations; use connect({ dir }) with the operator's folder";
+        throw new ClusterError("refused", message, false);
+      }
       const waitMs = checkedTimeout(options.timeoutMs ?? timeoutMs);
       const batches = await followExecuted(dir, endOf(options.signal), waitMs).catch(rethrow);
       return (async function* () {
@@ -151,7 +149,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
   };
 }
 
-/** True if the service did not see this request, because it was part of a backup or of a change of the members. */
+/** True for the requests of a backup or of a change of the members, which the service does not see. */
 function isOfBft(operations: readonly string[]): boolean {
   return isSuccession(operations) || operations.every((operation) => operation === NO_OPERATION);
 }
@@ -189,7 +187,7 @@ function semaphoreOf(size: number) {
   let free = size;
   const waiting = new Set<() => void>();
   return {
-    /** Waits for a free place, but at most `timeoutMs`, and not after `ended` aborts. Always call `release` afterwards. */
+    /** Returns early after `timeoutMs`, or when `ended` aborts. Always call `release` afterwards. */
     async acquire(timeoutMs: number, ended: AbortSignal): Promise<void> {
       free -= 1;
       if (free >= 0) return;
@@ -213,7 +211,6 @@ function semaphoreOf(size: number) {
   };
 }
 
-/** Returns the result of `work`, or rejects with `why()` if the signal aborts first. */
 function orAborted<T>(ended: AbortSignal, work: Promise<T>, why: () => Error): Promise<T> {
   return new Promise((resolve, reject) => {
     const abort = () => reject(why());
@@ -222,14 +219,13 @@ function orAborted<T>(ended: AbortSignal, work: Promise<T>, why: () => Error): P
   });
 }
 
-/** JavaScript programs can pass anything. @throws TypeError */
+/** JavaScript programs can pass anything. */
 function checkedOperation(operation: unknown): string {
   if (typeof operation === "string") return operation;
   const advice = Array.isArray(operation) ? "; for several operations, use submitAll" : ', such as "set x 1"';
   throw new TypeError(`an operation must be a string, not ${kindOf(operation)}${advice}`);
 }
 
-/** @throws TypeError */
 function checkedOperations(operations: unknown): readonly string[] {
   if (Array.isArray(operations)) return operations.map(checkedOperation);
   throw new TypeError(`submitAll needs an array of operations, not ${kindOf(operations)}`);
@@ -238,7 +234,6 @@ function checkedOperations(operations: unknown): readonly string[] {
 /** The longest time that timers of Node.js can wait: 24 days. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 
-/** @throws TypeError */
 function checkedTimeout(timeoutMs: unknown): number {
   if (typeof timeoutMs === "number" && timeoutMs >= 0) return Math.min(timeoutMs, TIMEOUT_MS_MAX);
   throw new TypeError(`timeoutMs must be a number of milliseconds, not ${inspect(timeoutMs)}`);

@@ -7,21 +7,17 @@ import { refusePastedSigns } from "./command-line/pasted.js";
 import { rowsFor } from "./terminal/text.js";
 
 const [first, ...others] = process.argv.slice(2);
-/** `bft help submit` means `bft submit --help`, and `bft version` means `bft --version`. */
 const argv =
   first === "help" ? [...others, "--help"] : /^(version|-v|-V)$/.test(first ?? "") ? ["--version"] : process.argv.slice(2);
-
+const end = argv.indexOf("--");
 /** Like oclif, this ignores a `--json` after `--`. */
-function wantsJson(): boolean {
-  const end = argv.indexOf("--");
-  return argv.slice(0, end === -1 ? argv.length : end).includes("--json");
-}
+const wantsJson = argv.slice(0, end === -1 ? argv.length : end).includes("--json");
 
 function report(error: unknown, commands: readonly string[]): number {
   // A command that calls `this.exit(n)` has already printed its message.
   if (error instanceof Errors.ExitError) return error.oclif.exit ?? 0;
   const { code, message, exitCode } = explainError(error, { argv, commands });
-  if (wantsJson()) process.stdout.write(rowsFor(process.stdout, `${JSON.stringify({ error: { code, message } })}\n`));
+  if (wantsJson) process.stdout.write(rowsFor(process.stdout, `${JSON.stringify({ error: { code, message } })}\n`));
   else process.stderr.write(rowsFor(process.stderr, `error: ${asTyped(message)}\n`));
   if (process.env["DEBUG"] && error instanceof Error) process.stderr.write(`${error.stack}\n`);
   return exitCode;
@@ -37,7 +33,7 @@ process.on("uncaughtException", (error) => process.exit(report(error, [])));
 try {
   userInfo();
 } catch {
-  // Containers often run as a user that is not in /etc/passwd. oclif needs the user's shell and home, so provide defaults.
+  // Containers often run as a user that is not in /etc/passwd, and oclif needs the user's shell and home.
   process.env["SHELL"] ||= "/bin/sh";
   process.env["HOME"] ||= "/";
 }
@@ -48,7 +44,7 @@ try {
 } catch (error) {
   process.exitCode = report(error, config.commandIDs);
 }
-// Flush with an empty write, whose callback runs even if the output has closed early. oclif's `flush` would then wait forever.
+// oclif's `flush` would wait forever if the output has closed early.
 await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write("", resolve))));
 // Do not wait for anything that is still open, such as a connection to an unresponsive replica.
 process.exit();

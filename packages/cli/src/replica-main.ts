@@ -2,7 +2,7 @@ import { parseArgs } from "node:util";
 import { runReplica } from "@bft/replica/process";
 import { liesIn } from "./run/lies.js";
 
-/** Each replica of `bft up` runs this program. */
+// Each replica of `bft up` runs this program.
 const { values } = parseArgs({ options: { dir: { type: "string" }, id: { type: "string" } } });
 
 const dir = values.dir ?? ".bft";

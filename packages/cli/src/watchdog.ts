@@ -11,10 +11,10 @@ const { shared, folder } = workerData as { readonly shared: SharedArrayBuffer; r
 const places = new BigInt64Array(shared);
 const nobody = new Int32Array(new SharedArrayBuffer(4));
 const LOOK_EVERY_MS = 25;
-/** Programs that bft is not waiting for are checked only once in this many looks. */
+/** How often to check the programs that bft is not waiting for. */
 const LOOKS_UNTIL_OTHERS = 20;
 const PAGE_BYTES = 4096;
-/** The most additional time that a program gets because the machine is busy. */
+/** The most extra time that a program gets on a busy machine. */
 const WAITED_MS_MAX = 20_000;
 
 /** The answer that bft waits for. `waitedMs` is what `waitedFor` returned when bft began to wait. */
@@ -34,28 +34,26 @@ function faultOf(process: number): (typeof REASONS)[number] {
   const deadline = Atomics.load(places, PLACES.deadline);
   if (process !== latest.process || deadline !== latest.deadline) latest = { process, deadline, waitedMs: waitedFor(process) };
   const overdueMs = Date.now() - Number(deadline);
-  // Extend the deadline by the time spent waiting for a processor, so that a program does not lose points on a busy machine.
+  // Time spent waiting for a processor does not count, so that a program loses no points on a busy machine.
   if (overdueMs > 0 && overdueMs > Math.min(waitedFor(process) - latest.waitedMs, WAITED_MS_MAX)) return "time";
   if (memoryOf(process) > LIMITS.memoryBytes) return "memory";
   const notes = statSync(path.join(folder, String(process)), { throwIfNoEntry: false });
   return (notes?.size ?? 0) > LIMITS.notesBytes ? "notes" : "";
 }
 
-/** Ends programs that need too much memory while they have nothing to answer. The reason appears at the end of their stderr. */
+/** Ends programs that need too much memory while they have nothing to answer. */
 function endHoarders(): void {
   const asked = Number(Atomics.load(places, PLACES.process));
   // Each program has a file that is named after its process id.
   for (const process of numbersIn(folder)) {
     if (process === asked || memoryOf(process) <= LIMITS.memoryBytes) continue;
-    appendFileSync(
-      path.join(folder, String(process)),
-      `bft ended it, because it needed more than ${LIMITS.memoryBytes >> 20} MB of memory\n`,
-    );
+    const reason = `bft ended it, because it needed more than ${LIMITS.memoryBytes >> 20} MB of memory\n`;
+    appendFileSync(path.join(folder, String(process)), reason);
     endGroup(process);
   }
 }
 
-/** Returns the numeric names in the folder `place`, or none if the folder has disappeared. */
+/** The folder can disappear at any time. */
 function numbersIn(place: string): readonly number[] {
   try {
     return readdirSync(place)
@@ -86,7 +84,7 @@ function familyOf(process: number): readonly number[] {
   return [process, ...children.flatMap((child) => familyOf(Number(child)))];
 }
 
-/** Reads a file in /proc, which only Linux has. On other systems, memory is not limited, and a busy machine does not extend the deadline. */
+/** Only Linux has /proc. Elsewhere, memory is not limited, and a busy machine does not extend the deadline. */
 function factsOf(process: number, file: string): readonly string[] {
   try {
     return readFileSync(`/proc/${process}/${file}`, "utf8").trim().split(" ");

@@ -3,24 +3,28 @@ import path from "node:path";
 import { protocolNamed } from "@bft/core/protocols";
 import { accessTo, type ClusterConfig, ClusterPaths, dirFlag, hasEnded, loadCluster, replicaProcess } from "@bft/replica";
 import { CliError, misuse } from "../command-line/errors.js";
+import { idsOf } from "../terminal/text.js";
 
 export interface Cluster {
-  /** The path of the folder, exactly as the user typed it. Messages show this path. */
+  /** The folder, exactly as the user typed it. */
   readonly dir: string;
   readonly config: ClusterConfig;
   /** The arguments that make `node` start a replica process. */
   readonly replicaCommand: readonly string[];
 }
 
-/** False if the replica runs on another machine. */
 export function isHere({ dir, config }: Pick<Cluster, "dir" | "config">, id: number): boolean {
   return accessTo(dir, config, id) === "here";
 }
 
 /** Includes all replicas on other machines, because they might be running. */
 export function runningReplicas(cluster: Cluster): number[] {
-  const ids = cluster.config.replicas.map(({ id }) => id);
-  return ids.filter((id) => !isHere(cluster, id) || replicaProcess(cluster.dir, id) !== null);
+  return idsOf(cluster.config.replicas).filter((id) => !isHere(cluster, id) || replicaProcess(cluster.dir, id) !== null);
+}
+
+/** Returns the replicas of `now` that `before` does not have with the same key. */
+export function newMembers(before: ClusterConfig, now: ClusterConfig): number[] {
+  return idsOf(now.replicas.filter(({ id, publicKey }) => before.replicas[id]?.publicKey !== publicKey));
 }
 
 export function quorumOf({ protocol, replicas, faults }: ClusterConfig): number {
@@ -41,12 +45,11 @@ export function parseReplicaId(text: string, config: ClusterConfig): number {
   return id;
 }
 
-/** Returns the folder of the cluster that runs now. It contains the folders of the earlier clusters (docs/adr/0077). */
+/** A change of the members ends a cluster and starts a successor, whose folder contains the ended ones (docs/adr/0077). */
 function folderNow(dir: string): string {
   return hasEnded(dir) ? path.join(dir, "..", "..") : dir;
 }
 
-/** @throws CliError if the cluster has ended, so that only its records are left */
 export function refuseIfEnded(dir: string): void {
   if (!hasEnded(dir)) return;
   const now = folderNow(dir);
@@ -54,7 +57,7 @@ export function refuseIfEnded(dir: string): void {
   throw new CliError("ended", `the cluster in ${dir} has ended, and another one continues in ${now}; ${reading}`);
 }
 
-/** Returns the current cluster and all its predecessors in this folder, latest first. A host that joined later lacks the oldest clusters. */
+/** Returns the current cluster and its predecessors, latest first. A host that joined later lacks the oldest ones. */
 export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> {
   const dir = folderNow(cluster.dir);
   const config = dir === cluster.dir ? cluster.config : await loadCluster(dir);
@@ -66,16 +69,15 @@ export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> 
   return found;
 }
 
-/** Returns the cluster that decides this sequence number. The numbers continue from one cluster to the next. */
+/** Sequence numbers continue from a cluster to its successor. */
 export async function clusterAt(cluster: Cluster, seq: number): Promise<Cluster> {
   const clusters = await clustersIn(cluster);
   return clusters.find(({ config }) => seq > (config.start?.seq ?? 0)) ?? cluster;
 }
 
-/** The last sequence number before this cluster, and the folder with the earlier records. `dir` is null if these records are elsewhere. */
+/** The last sequence number of a cluster's predecessor, and the predecessor's folder, if this machine has it. */
 export type Before = Readonly<{ seq: number; dir: string | null }>;
 
-/** Returns null if `cluster` has no predecessor. */
 export async function beforeOf(cluster: Cluster): Promise<Before | null> {
   const { start } = cluster.config;
   if (start === null) return null;
@@ -83,7 +85,6 @@ export async function beforeOf(cluster: Cluster): Promise<Before | null> {
   return { seq: start.seq, dir: dir === cluster.dir ? null : dir };
 }
 
-/** Says that `command` has not looked at the time before the members changed. @param command for example `check` */
 export function beforeText({ seq, dir }: Before, command: string): string {
   const since = `this covers only what happened since the members changed, after sequence number ${seq}`;
   return dir === null ? since : `${since}; for the time before: bft ${command}${dirFlag(dir)}`;

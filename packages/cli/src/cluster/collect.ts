@@ -3,7 +3,7 @@ import { collect, hasEnded, type MissingPart, type Wanted } from "@bft/replica";
 import { printable, replicasNamed } from "../terminal/text.js";
 import { type Cluster, clustersIn } from "./cluster.js";
 
-/** Long enough to copy a busy cluster's traces over a slow connection. If time runs out, the next command continues the copying. */
+/** If time runs out, the next command continues the copying. */
 const COLLECT_MS_MAX = 120_000;
 const REPORT_EVERY_MS = 1_000;
 
@@ -14,17 +14,17 @@ interface CollectRequest {
   readonly onStep?: (doing: string) => void;
 }
 
-/** Like `collectParts`. Returns one clause for each reason why something is missing. */
+/** Returns one clause for each reason why something is missing. */
 export async function collectFiles(cluster: Cluster, request: CollectRequest): Promise<readonly string[]> {
   return missingTexts(await collectParts(cluster, request));
 }
 
-/** Copies what replicas on other machines have recorded into the cluster's folder. On one machine, there is nothing to do. */
+/** Copies what replicas on other machines have recorded into the cluster's folder. */
 export async function collectParts(
   cluster: Cluster,
   { onStep = () => undefined, timeoutMs = COLLECT_MS_MAX, ...request }: CollectRequest,
 ): Promise<readonly MissingPart[]> {
-  // Collect from the current cluster, because its files also contain the records of the clusters that have ended.
+  // The current cluster's files include the records of its predecessors.
   const { dir, config } = (hasEnded(cluster.dir) ? (await clustersIn(cluster))[0] : null) ?? cluster;
   const replicas = request.replicas?.filter((id) => id < config.replicas.length);
   let reportedAt = performance.now();
@@ -37,10 +37,8 @@ export async function collectParts(
 }
 
 export function missingTexts(missing: readonly MissingPart[]): readonly string[] {
-  return [...groupBy(missing, ({ why }) => why)].map(
-    ([why, parts]) =>
-      `the newest records of ${replicasNamed(parts.map(({ replica }) => replica))} are missing: ${printable(why)}`,
-  );
+  const groups = [...groupBy(missing, ({ why }) => why)];
+  return groups.map(([why, parts]) => `the newest records of ${replicasNamed(parts)} are missing: ${printable(why)}`);
 }
 
 function megabytes(bytes: number): string {

@@ -11,9 +11,9 @@ import {
 } from "@bft/replica";
 import type { Cluster } from "./cluster.js";
 
-/** Returns a cluster whose `refresh` follows changes of the members (docs/adr/0077). Programs that run for a long time need this. */
+/** For programs that run for a long time, during which the members can change (docs/adr/0077). */
 export function followedCluster({ dir, config, replicaCommand }: Cluster) {
-  // The empty version makes the first `refresh` read the file again, because the file might have changed since `config` was loaded.
+  // The file might have changed already. The empty version makes the first `refresh` read it again.
   let [present, version] = [config, ""];
   return {
     dir,
@@ -21,12 +21,12 @@ export function followedCluster({ dir, config, replicaCommand }: Cluster) {
     get config(): ClusterConfig {
       return present;
     },
-    /** Returns the previous configuration if the members have changed. Returns null if they have not, or if the folder now has an unrelated cluster. */
+    /** Returns the previous configuration if the members have changed, otherwise null. */
     async refresh(): Promise<ClusterConfig | null> {
       const now = configVersion(dir);
       if (now === null || now === version) return null;
       const before = present;
-      // Ignore an unreadable file. The next command that needs the file reports the error.
+      // The next command that needs an unreadable file reports the error.
       const next = await loadCluster(dir).catch(() => null);
       version = now;
       if (next === null || !next.earlier.includes(before.clusterId) || present !== before) return null;
@@ -38,14 +38,11 @@ export function followedCluster({ dir, config, replicaCommand }: Cluster) {
 
 export type FollowedCluster = ReturnType<typeof followedCluster>;
 
-/** This timeout is short, because a command waits that long if all hosts are down. */
+/** Short, because a command waits this long if all hosts are down. */
 const ANSWER_TIMEOUT_MS = 800;
 const CHANGE_TIMEOUT_MS = 5_000;
 
-/**
- * Returns the configuration of the cluster that runs now, and stores it in this folder. On several machines, somebody might have changed the members
- * from another copy of the operator's folder.
- */
+/** Updates the configuration in `dir` if somebody has changed the members from another copy of the operator's folder. */
 export async function followed(dir: string, config: ClusterConfig): Promise<ClusterConfig> {
   if (!isSpread(config) || !existsSync(new ClusterPaths(dir).operatorKey) || !(await hasEndedElsewhere(dir, config)))
     return config;
@@ -53,14 +50,14 @@ export async function followed(dir: string, config: ClusterConfig): Promise<Clus
   try {
     return await followed(dir, await client.nextCluster(config.clusterId, CHANGE_TIMEOUT_MS));
   } catch {
-    // Too few replicas confirm the change, so the command continues with the members that the folder knows.
+    // Too few replicas confirm the change.
     return config;
   } finally {
     await client.close();
   }
 }
 
-/** True if no replica answers as a member of this cluster, and at least one says that it belongs to another one. */
+/** True if no replica answers as a member, and at least one says that it belongs to another cluster. */
 async function hasEndedElsewhere(dir: string, { replicas }: ClusterConfig): Promise<boolean> {
   const asked = replicas.map(async ({ id }) => {
     try {

@@ -1,6 +1,6 @@
 import { isCodeOperation, isIdempotencyOperation, isSuccession, NO_OPERATION } from "@bft/core";
 
-/** Describes an operation for people, because some of bft's internal operations are not readable. */
+/** bft's internal operations are not readable. */
 export function operationText(operation: string): string {
   if (isSuccession([operation])) return "change of the members";
   if (isCodeOperation(operation)) return "change of the service's code";

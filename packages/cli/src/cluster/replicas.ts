@@ -13,7 +13,9 @@ import {
 import { CliError, reasonOf } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
+import { prefixed } from "../terminal/text.js";
 import type { Cluster } from "./cluster.js";
+import { newMembers } from "./cluster.js";
 import { replayText } from "./model/verdict.js";
 
 interface StartedReplica extends StartedProcess {
@@ -24,13 +26,13 @@ interface StartedReplica extends StartedProcess {
 
 export type StartOutcome = Awaited<ReturnType<typeof startAll>>;
 
-/** Starts all replicas at once. `signal` stops the replicas that are still starting. @throws CliError or ClusterError if no replica comes up */
+/** `signal` stops the replicas that are still starting. Throws if no replica comes up. */
 export async function startAll(cluster: Cluster, report?: StartReport, signal?: AbortSignal) {
   const { dir, config, replicaCommand: command } = cluster;
   await refuseIfRunningElsewhere(dir, config);
-  const started: StartedReplica[] = [];
+  let started: StartedReplica[] = [];
   const failed: { id: number; why: string }[] = [];
-  const start = ({ replicas }: ClusterConfig) =>
+  const start = (replicas: ClusterConfig["replicas"]) =>
     replicas.map(async ({ id, host, port }) => {
       try {
         const onReplay = (progress: ReplayProgress) => report?.onReplay(id, progress);
@@ -38,7 +40,7 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
         const replica = { id, pid, address: `${host}:${port}`, metrics: metricsUrl(config, id), recovers };
         started.push(replica);
         report?.onStarted(replica);
-        // If all replicas fail, they probably have the same problem. So don't report failures until a replica is up.
+        // If all replicas fail, they probably have the same problem. So report failures only once a replica is up.
         if (started.length === 1) for (const { why } of failed) report?.onFailed(why);
       } catch (error) {
         if (signal?.aborted) return;
@@ -47,13 +49,13 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
         if (started.length > 0) report?.onFailed(why);
       }
     });
-  await Promise.all(start(config));
-  // If the cluster was stopped during a change of the members, the new members are not running yet. Start them in place of the old ones.
+  await Promise.all(start(config.replicas));
+  // If the cluster stopped during a change of the members, start the new members in place of the old ones.
   const next = started.length === 0 || signal?.aborted ? config : await afterInterruptedChange(dir, config).catch(() => config);
-  const added = next.replicas.filter(({ id, publicKey }) => config.replicas[id]?.publicKey !== publicKey);
-  await Promise.all(added.map(({ id }) => stopReplica(dir, id)));
-  for (const { id } of added) started.splice(0, started.length, ...started.filter((each) => each.id !== id));
-  await Promise.all(start({ ...next, replicas: added }));
+  const added = newMembers(config, next);
+  await Promise.all(added.map((id) => stopReplica(dir, id)));
+  started = started.filter(({ id }) => !added.includes(id));
+  await Promise.all(start(next.replicas.filter(({ id }) => added.includes(id))));
   const [first] = failed;
   if (started.length === 0 && first !== undefined) throw new CliError("start-failed", `no replica could start; ${first.why}`);
   const byId = (a: { id: number }, b: { id: number }) => a.id - b.id;
@@ -80,11 +82,11 @@ export function startReport(output: Output, quorum: number, shows: "all" | "prob
       if (recovers === null) missing -= 1;
       if (missing === 0) reachQuorum();
       if (hasEnded || (shows === "problems" && recovers === null)) return;
-      const up = `replica ${id} is up on ${address}${metrics === null ? "" : `, metrics at ${metrics}`}`;
-      output.lines([[span(up), span(recovers === null ? "" : `; it has to recover: ${recovers}`, "warn")]]);
+      const up = `replica ${id} is up on ${address}${prefixed(", metrics at ", metrics)}`;
+      output.lines([[span(up), span(prefixed("; it has to recover: ", recovers), "warn")]]);
     },
     onFailed(why: string): void {
-      if (!hasEnded) output.note(span(why, "warn"));
+      if (!hasEnded) output.warn(why);
     },
     end(): void {
       hasEnded = true;
@@ -101,11 +103,11 @@ export function replayNotes(output: Output): (id: number, progress: ReplayProgre
     const now = performance.now();
     if (now - (reportedAt.get(id) ?? beganAt) < REPLAY_EVERY_MS) return;
     reportedAt.set(id, now);
-    output.note(span(replayText(id, progress), "dim"));
+    output.hint(replayText(id, progress));
   };
 }
 
-/** Stops all replicas, whoever started them, even those that are not members yet. Returns the ids of the replicas that were running. */
+/** Also stops replicas that are not members yet. Returns the ids of those that were running. */
 export async function stopAll({ dir }: Pick<Cluster, "dir">): Promise<number[]> {
   const ids = replicasIn(dir);
   const ran = await Promise.all(ids.map((id) => stopReplica(dir, id, "stop-too")));

@@ -1,14 +1,14 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { type ClusterConfig, type CreateClusterOptions, createCluster, openLifeline } from "@bft/replica";
+import { type CreateClusterOptions, createCluster, openLifeline } from "@bft/replica";
 import { CliError } from "../command-line/errors.js";
 import type { Cluster } from "./cluster.js";
 import { killAll, startAll } from "./replicas.js";
 
 export type TemporaryCluster = Awaited<ReturnType<typeof startTemporaryCluster>>;
 
-/** Starts a cluster that stops when this process ends, even if this process crashes. @throws ClusterError or CliError */
+/** The cluster stops when this process ends, even after a crash. */
 export async function startTemporaryCluster(
   options: Omit<CreateClusterOptions, "dir" | "basePort">,
   replicaCommand: readonly string[],
@@ -23,8 +23,7 @@ export async function startTemporaryCluster(
     if (!keep) await rm(home, { recursive: true, force: true });
   };
   try {
-    const config: ClusterConfig = await createCluster({ ...options, dir, basePort: null });
-    cluster = { dir, config, replicaCommand };
+    cluster = { dir, config: await createCluster({ ...options, dir, basePort: null }), replicaCommand };
     lifeline = await openLifeline(dir);
     const { failed } = await startAll(cluster);
     if (failed[0] !== undefined) throw new CliError("start-failed", failed[0].why);

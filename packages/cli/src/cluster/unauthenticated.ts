@@ -5,7 +5,6 @@ import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";
 import { fit, plural, wrapped } from "../terminal/text.js";
 
-/** Sorted from longest to shortest text. The first one that fits into the terminal is shown. */
 const WARNINGS = [
   "NOT AUTHENTICATED: messages are not signed, so anyone can impersonate anyone; only for measurements",
   "NOT AUTHENTICATED: anyone can impersonate anyone; only for measurements",
@@ -27,7 +26,7 @@ export function noteUnauthenticated(output: Output, config: ClusterConfig): void
   for (const line of authWarning(config, Number.POSITIVE_INFINITY)) output.note(...line);
 }
 
-/** What a cluster with MACs does not sign, such as "commits and replies". */
+/** Returns the messages that a cluster with MACs does not sign, such as `commits and replies`. */
 export function unsignedKinds(protocol: string): string {
   const { macs = [] } = isProtocol(protocol) ? protocolNamed(protocol) : {};
   return [...macs, "reply"].map(plural).join(" and ");

@@ -9,11 +9,7 @@ export interface Address {
 
 const NAME = /^(?=.{1,253}$)[a-z0-9_](?:[\w-]*[a-z0-9_])?(?:\.[a-z0-9_](?:[\w-]*[a-z0-9_])?)*$/i;
 
-/**
- * Reads `name`, `name:port`, an IP address, `10.0.0.1:port` or `[fd00::1]:port`.
- * @param port the port if the text has none; null if it must have one
- * @throws CliError that starts with `what`
- */
+/** Reads `name`, `name:port`, an IP address, `10.0.0.1:port` or `[fd00::1]:port`. If `port` is null, the text must have a port. */
 export function addressOf(text: string, port: number | null, what: string): Address {
   const [, inBrackets, plain, digits] = /^(?:\[(.+)\]|([^:]*))(?::(\d+))?$/.exec(text) ?? [];
   const host = (inBrackets ?? plain ?? text).toLowerCase();
@@ -27,7 +23,7 @@ export function addressOf(text: string, port: number | null, what: string): Addr
   return { host, port: given };
 }
 
-/** @param command how the user has named this address, such as `gateway --host 0.0.0.0` @throws CliError */
+/** @param command how the user has named the address, such as `gateway --host 0.0.0.0` */
 export function requireToken(host: string, token: string | null, command: string): void {
   if (token !== null || isLoopback(host)) return;
   throw misuse(`other machines can reach ${host}, so a token is needed; write: BFT_TOKEN=<secret> bft ${command} …`);

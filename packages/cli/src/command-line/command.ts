@@ -16,42 +16,36 @@ const jsonFlag = Flags.boolean({
 type FlagInput = Interfaces.FlagInput;
 type ArgInput = Interfaces.ArgInput;
 
-/** What every command gets besides its flags and arguments. */
 export interface Context {
   /** All arguments, for a command that is not `strict`. */
   readonly argv: readonly string[];
   readonly output: Output;
-  /** The folder and the version of this installation of bft. */
+  /** The folder in which bft is installed. */
   readonly root: string;
   readonly version: string;
   readonly replicaCommand: readonly string[];
-  /** From the first call until the command ends, signals no longer end the process. */
+  /** Makes the command responsible for handling signals. */
   readonly signals: () => Signals;
   readonly oclif: Command;
 }
 
 interface Definition<F extends FlagInput, A extends ArgInput, More> {
   readonly summary: string;
-  /** One text for each paragraph. */
   readonly description: readonly string[];
   /** Each is a command, or `command # description`. */
   readonly examples: readonly string[];
   readonly args?: A;
   readonly flags?: F;
-  /** False allows any number of arguments. */
   readonly strict?: boolean;
   /** True if exit code 1 is a verdict of this command. Its errors then have exit code 2. */
   readonly givesVerdict?: boolean;
-  /** True if the command only reads records, so it also works for a cluster that has ended. */
+  /** True if the command also works for a cluster that has ended. */
   readonly readsRecords?: boolean;
   /** Can return an exit code. */
   run(context: { flags: Interfaces.InferredFlags<F>; args: Interfaces.InferredArgs<A> } & Context & More): Promise<unknown>;
 }
 
-/**
- * Each file in commands/ exports one command. Shared or long code goes into the folder of its topic. For an example, see `status.ts`:
- * it calls `lookAt` to get the status of all replicas, including those on other machines. To ask a single replica, use `AdminClient.use`.
- */
+/** Each file in commands/ exports one command. Shared or long code goes into the folder of its topic. For an example, see `status.ts`. */
 export function command<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, unknown>): Command.Class {
   return class extends Command {
     static override summary = definition.summary;
@@ -72,7 +66,7 @@ export function command<F extends FlagInput, A extends ArgInput>(definition: Def
       if (typeof code === "number" && code !== 0) this.exit(code);
     }
 
-    /** Passes the error on to `main.ts`. Otherwise, oclif would print the error in oclif's own format. */
+    /** Leaves the error to `main.ts`, so that oclif does not print it in another format. */
     protected override async catch(thrown: Error): Promise<never> {
       const refusal = refusalOf(thrown);
       const system = refusal === null ? thrown : new CliError("system", refusal);
@@ -91,10 +85,9 @@ const dir = Flags.string({
   helpGroup: "GLOBAL",
 });
 
-/** `open` throws a ClusterError if the cluster does not exist or cannot be read, and a CliError if it has ended. */
+/** `open` throws if the cluster does not exist, cannot be read, or has ended. */
 type InFolder = { readonly flags: { readonly dir: string }; readonly open: () => Promise<Cluster> };
 
-/** A command with `--dir`. */
 export function folderCommand<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, InFolder>) {
   async function open(dir: string, replicaCommand: readonly string[]): Promise<Cluster> {
     if (!definition.readsRecords) refuseIfEnded(dir);
@@ -106,7 +99,6 @@ export function folderCommand<F extends FlagInput, A extends ArgInput>(definitio
   return command({ ...definition, flags: { dir, ...definition.flags }, run: run as never });
 }
 
-/** A command that always begins by opening the cluster. */
 export function clusterCommand<F extends FlagInput, A extends ArgInput>(
   definition: Definition<F, A, { readonly cluster: Cluster }>,
 ) {
@@ -121,7 +113,6 @@ function example(text: string) {
   return description === undefined ? command : { command, description };
 }
 
-/** Returns the path of one of the programs and files that come with bft. */
 export function bundled(root: string, name: string): string {
   return path.join(root, "bundle", name);
 }

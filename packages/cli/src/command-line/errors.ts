@@ -1,9 +1,10 @@
+import { prefixed } from "../terminal/text.js";
 import { type OtherWords, ownWord } from "./other-words.js";
 
-/** An error for the user. The message is one sentence that says what went wrong. If possible, it also says why, and what to do next. */
+/** An error for the user. Its message is one sentence: what went wrong, why, and what to do next. */
 export class CliError extends Error {
   override readonly name = "CliError";
-  /** The name of this kind of error in the JSON output. Programs can rely on it, because these names do not change. */
+  /** Appears in the JSON output. Programs rely on it, so it must not change. */
   readonly code: string;
   readonly exitCode: 1 | 2;
 
@@ -20,7 +21,6 @@ export function reasonOf(error: unknown): string {
 
 const FILE_REASONS: Readonly<Record<string, string>> = { ENOENT: "there is no such file", EISDIR: "it is a folder" };
 
-/** Returns why a file cannot be read. The caller's message names the file. */
 export function whyUnreadable(error: unknown): string {
   return FILE_REASONS[(error as NodeJS.ErrnoException).code ?? ""] ?? reasonOf(error);
 }
@@ -29,7 +29,7 @@ export function misuse(message: string): CliError {
   return new CliError("misuse", message, 2);
 }
 
-/** Turns a RangeError from `act` into a usage error. The simulator throws RangeErrors for invalid input. @param about begins the message */
+/** Turns a RangeError, which the simulator throws for invalid input, into a usage error. */
 export function asMisuse<T>(act: () => T, about = "", code = "misuse"): T {
   try {
     return act();
@@ -38,8 +38,6 @@ export function asMisuse<T>(act: () => T, about = "", code = "misuse"): T {
   }
 }
 
-/** Returns text such as `; did you mean --seed`, or an empty string if no known word is similar. */
 export function didYouMean(word: string, known: readonly string[], prefix = "", others: OtherWords = {}): string {
-  const similar = ownWord(word, known, others);
-  return similar === null ? "" : `; did you mean ${prefix}${similar}`;
+  return prefixed(`; did you mean ${prefix}`, ownWord(word, known, others));
 }

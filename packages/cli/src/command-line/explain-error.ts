@@ -1,4 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
+import { prefixed } from "../terminal/text.js";
 import { didYouMean } from "./errors.js";
 import { COMMANDS, COMMANDS_FOR_REPLICAS, FLAGS, OPERATIONS, ownWord, synonym } from "./other-words.js";
 
@@ -8,10 +9,9 @@ export interface ErrorReport {
   readonly exitCode: number;
 }
 
-/** Explains `--f` to people who tried to set the number of replicas. */
 const WHAT_F_IS = ", the number of faults to tolerate (PBFT has 4 replicas with --f 1, and 7 with --f 2)";
 
-/** For commands that take no arguments: the flag that people probably mean if they type a number. */
+/** The flag that people probably mean if they type a number after one of these commands. */
 const FLAGS_FOR_NUMBERS: Readonly<Record<string, string>> = { up: `--f${WHAT_F_IS}`, trace: "--seq" };
 
 type CommandLine = Readonly<Record<"argv" | "commands", readonly string[]>>;
@@ -19,61 +19,58 @@ type CommandLine = Readonly<Record<"argv" | "commands", readonly string[]>>;
 /** oclif does not export the error classes of its parser, so errors are recognized by their fields. */
 export function explainError(error: unknown, line: CommandLine): ErrorReport {
   if (!(error instanceof Error)) return { code: "unexpected", message: String(error), exitCode: 1 };
-  const { name, message, code, exitCode, oclif } = error as Error & {
-    code?: unknown;
-    exitCode?: unknown;
-    oclif?: { exit?: unknown };
-  };
+  const { name, message, code, exitCode, oclif } = error as OclifError;
   if (name === "CliError") return { code: String(code), message: plainMessage(message), exitCode: Number(exitCode) };
   if (name === "ClusterError") return { code: String(code), message, exitCode: 1 };
   // oclif uses exit code 2 for usage errors and 1 for its own failures.
-  if ("oclif" in error && oclif?.exit !== 1) return { code: "misuse", message: ofOclif(error, line), exitCode: 2 };
+  if ("oclif" in error && oclif?.exit !== 1) return { code: "misuse", message: ofOclif(error as OclifError, line), exitCode: 2 };
   return { code: "unexpected", message: `unexpected error: ${message}; to see where it happened, set DEBUG=1`, exitCode: 1 };
 }
 
 interface OclifError extends Error {
+  readonly code?: unknown;
+  readonly exitCode?: unknown;
+  readonly oclif?: { readonly exit?: unknown };
   readonly flags?: unknown;
   readonly args?: unknown;
   readonly parse?: { readonly input?: { readonly flags?: object } };
 }
 
-function ofOclif({ message, flags, args, parse }: OclifError, { argv, commands }: CommandLine): string {
-  const words = argv.filter((word) => !word.startsWith("-"));
+function ofOclif({ message, flags, args, parse }: OclifError, line: CommandLine): string {
+  const words = line.argv.filter((word) => !word.startsWith("-"));
   // Try two words before one, because `bft sim run` (`sim:run` in oclif) and `bft run` are both commands.
-  const command = words.flatMap((word, i) => [`${word}:${words[i + 1]}`, word]).find((name) => commands.includes(name));
-  const help = command === undefined ? "bft --help" : `bft ${command.replace(":", " ")} --help`;
-  if (/^command .* not found\.?$/i.test(message)) {
-    const [word, second] = words;
-    if (word === undefined)
-      return `there is no flag ${argv[0]}${didYouMean(String(argv[0]), ["--help", "--version"])}; see: ${help}`;
-    const isTopic = commands.some((name) => name.startsWith(`${word}:`));
-    const forOne = /^\d/.test(second ?? "") ? synonym(word, commands, COMMANDS_FOR_REPLICAS) : null;
-    // If a command takes no arguments, oclif looks for `bft down now` as one command.
-    if (commands.includes(word) && !isTopic) {
-      const flag = /^\d+$/.test(second ?? "") ? FLAGS_FOR_NUMBERS[word] : undefined;
-      const meant = flag === undefined ? "" : `; did you mean ${flag}`;
-      return `unexpected argument "${second}"${forOne === null ? meant : `; for one replica: bft ${forOne} ${second}`}; see: ${help}`;
-    }
-    const topic = isTopic ? `${word} ` : "";
-    const inTopic = commands.filter((each) => !isTopic || each.startsWith(`${word}:`));
-    const known = inTopic.map((each) => (isTopic ? each.slice(word.length + 1) : each.replace(":", " ")));
-    const similar = ownWord((isTopic ? second : word) ?? "", known, COMMANDS);
-    const meant = forOne !== null ? `${forOne} ${second}` : similar === "submit" ? `submit "${operationIn(words)}"` : similar;
-    const name = isTopic ? `${word} ${second}` : word;
-    return `there is no command "${name}"${meant === null ? "" : `; did you mean bft ${topic}${meant}`}; see: bft ${topic}--help`;
-  }
+  const command = words.flatMap((word, i) => [`${word}:${words[i + 1]}`, word]).find((name) => line.commands.includes(name));
+  const see = `; see: bft${prefixed(" ", command?.replace(":", " ") ?? null)} --help`;
+  if (/^command .* not found\.?$/i.test(message)) return unknownCommand(words, line, see);
   if (Array.isArray(flags)) {
     const known = Object.keys(parse?.input?.flags ?? {});
     const hint = didYouMean(String(flags[0]).replace(/^-+/, ""), known, "--", FLAGS);
-    return `there is no flag ${flags.join(" ")}${hint}${hint.endsWith("--f") ? WHAT_F_IS : ""}; see: ${help}`;
+    return `there is no flag ${flags.join(" ")}${hint}${hint.endsWith("--f") ? WHAT_F_IS : ""}${see}`;
   }
   if (message.startsWith("Missing") && Array.isArray(args)) {
     const missing = args.map(({ name, description }) => `<${name}>${description ? ` (${description})` : ""}`);
-    return `${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} missing; see: ${help}`;
+    return `${missing.join(" and ")} ${missing.length === 1 ? "is" : "are"} missing${see}`;
   }
-  if (message.startsWith("Unexpected argument") && Array.isArray(args))
-    return `unexpected argument "${args.join(" ")}"; see: ${help}`;
-  return `${plainMessage(message)}; see: ${help}`;
+  if (message.startsWith("Unexpected argument") && Array.isArray(args)) return `unexpected argument "${args.join(" ")}"${see}`;
+  return plainMessage(message) + see;
+}
+
+function unknownCommand(words: readonly string[], { argv, commands }: CommandLine, see: string): string {
+  const [word, second = ""] = words;
+  if (word === undefined) return `there is no flag ${argv[0]}${didYouMean(String(argv[0]), ["--help", "--version"])}${see}`;
+  const inTopic = commands.flatMap((name) => (name.startsWith(`${word}:`) ? name.slice(word.length + 1) : []));
+  const isTopic = inTopic.length > 0;
+  const forOne = /^\d/.test(second) ? synonym(word, commands, COMMANDS_FOR_REPLICAS) : null;
+  // If a command takes no arguments, oclif looks for `bft down now` as one command.
+  if (commands.includes(word) && !isTopic) {
+    const meant = /^\d+$/.test(second) ? prefixed("; did you mean ", FLAGS_FOR_NUMBERS[word] ?? null) : "";
+    return `unexpected argument "${words[1]}"${forOne === null ? meant : `; for one replica: bft ${forOne} ${second}`}${see}`;
+  }
+  const [bft, name] = isTopic ? [`bft ${word} `, `${word} ${words[1]}`] : ["bft ", word];
+  const known = isTopic ? inTopic : commands.map((each) => each.replace(":", " "));
+  const similar = ownWord(isTopic ? second : word, known, COMMANDS);
+  const meant = forOne !== null ? `${forOne} ${second}` : similar === "submit" ? `submit "${operationIn(words)}"` : similar;
+  return `there is no command "${name}"${prefixed(`; did you mean ${bft}`, meant)}; see: ${bft}--help`;
 }
 
 /** Returns `set x 1` for `put x 1`. */

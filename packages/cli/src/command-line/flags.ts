@@ -7,7 +7,22 @@ import { misuse } from "./errors.js";
 
 type Other = Pick<Partial<Interfaces.OptionFlag<string>>, "helpValue" | "exclusive" | "dependsOn" | "aliases">;
 
-/** The value can be undefined only if the flag has no default. */
+export function textFlag(summary: string, helpValue: string, other: Other = {}) {
+  return Flags.string({ summary, helpValue, ...other });
+}
+
+export function fileFlag(summary: string, other: Other = {}) {
+  return textFlag(summary, "<file>", other);
+}
+
+export function switchFlag(summary: string, other: Pick<Interfaces.BooleanFlag<boolean>, "char" | "exclusive"> = {}) {
+  return Flags.boolean({ summary, ...other });
+}
+
+export function requiredArg(description: string) {
+  return Args.string({ required: true, description });
+}
+
 type NumberFlag<D> = D extends undefined ? Interfaces.OptionFlag<number | undefined> : Interfaces.OptionFlag<number>;
 
 function millisecondsOf(text: string, name: string): number {
@@ -21,7 +36,7 @@ const timeFlag = Flags.custom<number>({
   parse: async (text, _context, { name }) => millisecondsOf(text, name),
 });
 
-/** A flag for a time span such as `10s`. Its value is in milliseconds. */
+/** Reads a time span such as `10s`, in milliseconds. */
 export function durationFlag<D extends string | undefined = undefined>(
   summary: string,
   preset?: D,
@@ -32,7 +47,7 @@ export function durationFlag<D extends string | undefined = undefined>(
   return timeFlag({ summary, ...defaults, ...other }) as NumberFlag<D>;
 }
 
-const numberFlag = Flags.custom<number, { min: number; max: number }>({
+const integerFlag = Flags.custom<number, { min: number; max: number }>({
   async parse(text, _context, { name, min, max }) {
     const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
     if (!(value >= min && value <= max)) throw misuse(`--${name} must be a whole number from ${min} to ${max}, not "${text}"`);
@@ -46,10 +61,13 @@ export function wholeNumberFlag<D extends number | undefined = undefined>(
   max: number,
   other: Other & { default?: D } = {},
 ): NumberFlag<D> {
-  return numberFlag({ summary, min, max, ...other }) as NumberFlag<D>;
+  return integerFlag({ summary, min, max, ...other }) as NumberFlag<D>;
 }
 
-/** @param preset the width in millimetres */
+/** A whole number that the help shows as `<number>`. */
+export const numberFlag: typeof wholeNumberFlag = (summary, min, max, other) =>
+  wholeNumberFlag(summary, min, max, { helpValue: "<number>", ...other });
+
 export function pictureWidthFlag(preset: number) {
   return wholeNumberFlag("width of the picture in millimetres; a column of a paper has about 84", 40, 1_000, { default: preset });
 }
@@ -58,7 +76,6 @@ export function choiceFlag<const T extends readonly string[]>(options: T, summar
   return Flags.option({ options, summary, ...other })();
 }
 
-/** A view as `viewName` writes it, or its number. */
 export const viewFlag = Flags.custom<number>({
   helpValue: "<view>",
   async parse(text, _context, { name }) {
@@ -68,7 +85,6 @@ export const viewFlag = Flags.custom<number>({
   },
 });
 
-/** The first of several ports. `auto` means any free ports, and `off` means none. */
 export const portsFlag = Flags.custom<number | "auto" | "off">({
   helpValue: "<port|auto|off>",
   async parse(text, _context, { name }) {
@@ -98,17 +114,16 @@ export const replicasArg = Args.string({
   description: "id of a replica, such as 0, or several, such as 0,1",
 });
 
-/** @param preset the default, as the help shows it */
 export function faultsFlag(preset: string) {
   const summary = `number of faulty replicas to tolerate (default: ${preset})`;
   return wholeNumberFlag(summary, 1, FAULTS_MAX, { helpValue: `<1-${FAULTS_MAX}>` });
 }
 
 export function serviceFlag(summary: string, other: Other = {}) {
-  return Flags.string({ summary, helpValue: "<name|./file.js>", ...other });
+  return textFlag(summary, "<name|./file.js>", other);
 }
 
-/** The help recommends BFT_TOKEN, because other users of the machine can see the command line. */
+/** BFT_TOKEN is safer, because other users of the machine can see the command line. */
 export function tokenFlag(summary: string) {
   return Flags.string({ summary: `${summary}; it is safer to set BFT_TOKEN`, env: "BFT_TOKEN", helpValue: "<secret>" });
 }
@@ -127,7 +142,7 @@ export function protocolFlag(summary: string, other: Other = {}) {
   });
 }
 
-/** The settings of a cluster that both `bft up` and `bft init` have. */
+/** The settings that `bft up` and `bft init` share. */
 export const settingFlags = {
   protocol: protocolFlag(
     "how the replicas agree: pbft, multipaxos, raft, hotstuff, tendermint or your own module (default: pbft)",

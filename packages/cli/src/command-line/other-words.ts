@@ -25,7 +25,6 @@ export const COMMANDS: OtherWords = {
   up: "start create launch apply begin boot serve deploy install enable",
 };
 
-/** Like `COMMANDS`, for commands that are followed by the id of a replica. */
 export const COMMANDS_FOR_REPLICAS: OtherWords = {
   kill: "stop down rm remove delete exit shutdown terminate crash",
   restart: "start run launch reload",
@@ -54,12 +53,10 @@ export const OPERATIONS: OtherWords = {
   transfer: "pay send move",
 };
 
-/** Returns the word in `known` that other tools call `word`, or null. */
 export function synonym(word: string, known: readonly string[], others: OtherWords): string | null {
   return known.find((own) => others[own]?.split(" ").includes(word.toLowerCase())) ?? null;
 }
 
-/** Returns the word in `known` that means the same as `word` or has a similar spelling, or null. */
 export function ownWord(word: string, known: readonly string[], others: OtherWords = {}): string | null {
   return known.find((own) => own === word.toLowerCase()) ?? synonym(word, known, others) ?? nearest(word, known);
 }

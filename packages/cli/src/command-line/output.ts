@@ -1,13 +1,10 @@
 import { openSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type Line, painter, span, wantsColour } from "../terminal/line.js";
+import { type Line, painter, type Span, span, wantsColour } from "../terminal/line.js";
 import { printable, rowsFor, wantsAscii } from "../terminal/text.js";
 import { CliError, reasonOf } from "./errors.js";
 
-/**
- * Writes the answer to stdout, and notes to stderr. With `--json`, only `object` writes an answer. Otherwise, only `lines` and
- * `values` do.
- */
+/** Writes the answer to stdout, and notes to stderr. `object` writes only with `--json`; `lines` and `values` write only without it. */
 export class Output {
   readonly json: boolean;
   readonly #onStdout = painterFor(process.stdout);
@@ -22,7 +19,7 @@ export class Output {
       process.stdout.write(`${lines.map((line) => this.#onStdout(line).trimEnd()).join("\n")}\n`);
   }
 
-  /** Escapes unprintable characters only in a terminal, so that programs get every byte unchanged. */
+  /** Programs get every byte unchanged. */
   values(values: readonly string[]): void {
     const shown = process.stdout.isTTY ? values.map(printable) : values;
     if (!this.json) process.stdout.write(`${shown.join("\n")}\n`);
@@ -32,18 +29,27 @@ export class Output {
     if (this.json) writeRows(`${JSON.stringify(value)}\n`);
   }
 
-  /** Prints `value` with `--json`, and `lines` without it. */
   answer(value: unknown, lines: string | readonly Line[]): void {
     this.object(value);
     this.lines(typeof lines === "string" ? [[span(lines)]] : lines);
   }
 
-  note(...line: Line): void {
+  note(...parts: readonly (Span | string)[]): void {
+    const line = parts.map((part) => (typeof part === "string" ? span(part) : part));
     process.stderr.write(`${this.#onStderr(line)}\n`);
   }
 
+  /** Prints one line for each text that is not null. */
+  warn(...texts: readonly (string | null)[]): void {
+    for (const text of texts) if (text !== null) this.note(span(text, "warn"));
+  }
+
+  hint(text: string): void {
+    this.note(span(text, "dim"));
+  }
+
   readonly progress = (doing: string): void => {
-    if (process.stderr.isTTY) this.note(span(`${doing} ...`, "dim"));
+    if (process.stderr.isTTY) this.hint(`${doing} ...`);
   };
 }
 
@@ -60,13 +66,11 @@ export function writeRows(text: string): void {
   process.stdout.write(rowsFor(process.stdout, text));
 }
 
-/** Returns the path relative to the current folder, or unchanged if the file is outside this folder. */
 export function fromHere(file: string): string {
   const near = path.relative(process.cwd(), file);
   return near.startsWith("..") ? file : near;
 }
 
-/** @param flag the flag that the user can set to write somewhere else @throws CliError if `act` throws an error */
 export function writingTo<T>(where: string, flag: string, act: () => T): T {
   try {
     return act();
@@ -75,10 +79,10 @@ export function writingTo<T>(where: string, flag: string, act: () => T): T {
   }
 }
 
-/** Text is written in pieces of about this size. A million separate writes would take too long. */
+/** A million separate writes would take too long. */
 const PIECE_CHARACTERS = 1 << 16;
 
-/** Writes lines to a file, or to stdout if `path` is null. The constructor and the methods throw a CliError if the file cannot be written. */
+/** Writes lines to a file, or to stdout if `path` is null. */
 export class LineWriter {
   bytes = 0;
   #text = "";
@@ -103,10 +107,10 @@ export class LineWriter {
 }
 
 const { BFT_PROGRAM: launcher = "", npm_lifecycle_event: npm } = process.env;
-/** The command with which the user runs bft: for example `./bft` in a clone, or `npx bft` in a project that has installed it. */
+/** How the user runs bft, such as `./bft` in a clone, or `npx bft`. */
 const program = (/[\s()&;]/.test(launcher) ? `'${launcher}'` : launcher) || (npm === "npx" ? "npx bft" : "bft");
 
-/** Replaces `bft` with `program` in a text such as `restart it with: bft restart 0`, so that people can copy the command. */
+/** Replaces `bft` with `program` in suggested commands, so that people can copy them. */
 export function asTyped(text: string): string {
   return text.replace(/(^|: |, then |mean )bft (?=[a-z-])/g, (_, before: string) => `${before}${program} `);
 }

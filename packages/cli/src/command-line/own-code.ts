@@ -18,7 +18,6 @@ function read(name: string): unknown {
   return modules.get(name);
 }
 
-/** Lets the simulator in this process use protocols and lies from the user's own files. */
 export function allowOwnModules(): void {
   readProtocolsWith((name) => {
     const protocol = read(name) as OwnProtocol;
@@ -29,19 +28,17 @@ export function allowOwnModules(): void {
   readLiesWith((name) => lieOf(read(name), name));
 }
 
-/** Loads the protocol in the user's own module. @throws CliError if there is none */
 export function loadOwnProtocol(name: string): void {
   if (!isOwnModule(name)) throw misuse(`"${name}" is not a module of your own, such as ./mine.js`);
   allowOwnModules();
   asMisuse(() => protocolNamed(name));
 }
 
-/** If `name` is the path to the user's own service, lets the simulator in this process use it. */
 export async function allowService(name: string | undefined): Promise<void> {
   if (name !== undefined && isOwnModule(name)) addService(name, openUserService(await buildUserService(name)));
 }
 
-/** True if `--protocol` names a program in any language: a command such as `python3 replica.py`, or a file that is no JavaScript module. */
+/** True for a command such as `python3 replica.py`, and for a file that is not a JavaScript module. */
 export function isProgram(name: string): boolean {
   if (ALL_PROTOCOL_NAMES.includes(name)) return false;
   return existsSync(name) ? !/\.[cm]?[jt]s$/.test(name) : /\S\s+\S/.test(name);
@@ -50,12 +47,12 @@ export function isProgram(name: string): boolean {
 let watchdogFile = "";
 let programs: Programs | null = null;
 
-/** Sets the path of the bundled watchdog. Each thread that runs programs must call this. */
+/** Each thread that runs programs must call this. */
 export function watchProgramsWith(file: string): void {
   watchdogFile = file;
 }
 
-/** Lets the simulator in the main thread run the user's modules and programs. @param root the folder of this installation of bft */
+/** Lets the simulator in the main thread run the user's modules and programs. */
 export function allowOwnCode(root: string): void {
   allowOwnModules();
   watchProgramsWith(path.join(root, "bundle", "watchdog.js"));
@@ -64,7 +61,7 @@ export function allowOwnCode(root: string): void {
 type Listener = (replica: number, text: string) => void;
 let listener: Listener | null = null;
 
-/** From now on, `next` gets each line that programs write to standard error. Null removes the listener. */
+/** `next` gets each line that programs write to standard error. */
 export function listenToPrograms(next: Listener | null): void {
   listener = next;
 }
@@ -84,7 +81,7 @@ function heard(program: Program): Program {
   return { ask, end: () => program.end() };
 }
 
-/** If `name` is a program, lets the simulator in this thread run it as a protocol. @throws CliError if it does not answer */
+/** If `name` is a program, lets the simulator in this thread run it as a protocol. */
 export function allowProgram(name: string | undefined): ProgramProtocol | null {
   if (name === undefined || !isProgram(name)) return null;
   if (process.platform === "win32") throw misuse("programs in other languages need Linux or macOS; on Windows, run bft in WSL");
@@ -98,22 +95,18 @@ export function allowProgram(name: string | undefined): ProgramProtocol | null {
   return protocol;
 }
 
-type Start = OwnProtocol["start"];
-
-/** Wraps `own` so that its errors say where in the user's file they happened. @param name the path of the protocol's module */
+/** Makes the protocol's errors say where in the user's file they happened. */
 function locating(own: OwnProtocol, name: string): OwnProtocol {
   if (typeof own?.start !== "function") return own;
-  const places = new Map<string, string>();
+  const places = new Map([["", ""]]);
 
   function placeOf(error: Error): string {
-    const [, line, column] = (error.stack ?? "").split(`${name}:`)[1]?.match(/^(\d+):(\d+)/) ?? [];
-    const key = `${line}:${column}`;
-    const place = places.get(key) ?? (line === undefined ? "" : (placeInSource(name, Number(line), Number(column)) ?? ""));
-    places.set(key, place);
+    const [at = "", line, column] = (error.stack ?? "").split(`${name}:`)[1]?.match(/^(\d+):(\d+)/) ?? [];
+    const place = places.get(at) ?? placeInSource(name, Number(line), Number(column)) ?? "";
+    places.set(at, place);
     return place;
   }
 
-  /** Wraps `run` without changing its `this` or its arguments. */
   function located<F extends (...args: never[]) => unknown>(run: F): F {
     return function (this: unknown, ...args: never[]) {
       try {
@@ -126,7 +119,7 @@ function locating(own: OwnProtocol, name: string): OwnProtocol {
     } as F;
   }
 
-  const start: Start = located((replica) => {
+  const start: OwnProtocol["start"] = located((replica) => {
     const rules = own.start(replica);
     for (const [rule, run] of Object.entries(rules ?? {}))
       if (typeof run === "function" && !Object.isFrozen(rules)) Object.assign(rules, { [rule]: located(run) });

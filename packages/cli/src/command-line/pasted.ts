@@ -1,6 +1,6 @@
 import { misuse } from "./errors.js";
 
-/** Dashes, quotes and spaces that look like the ASCII ones. Word processors, chats and web pages put them into commands. */
+/** Word processors, chats and web pages put these lookalikes of ASCII signs into commands. */
 const DASH = "[\\u2010-\\u2015\\u2212\\ufe58\\ufe63\\uff0d]";
 const QUOTE = "[\\p{Pi}\\p{Pf}„‚＂＇´′″「」『』〝〞〟]";
 const SPACE = "[\\u00a0\\u1680\\u2000-\\u200b\\u202f\\u205f\\u2060\\u3000\\ufeff]";
@@ -11,10 +11,7 @@ const openQuote = new RegExp(`(?:^|=)${QUOTE}`, "u");
 const quotes = new RegExp(`(?<=^|[\\s=])${QUOTE}|${QUOTE}(?=\\s|$)`, "u");
 const oddSpace = new RegExp(SPACE, "u");
 
-/**
- * Skips arguments that contain a normal space. The user put them in straight quotes, so any unusual characters in them are intended.
- * @throws CliError if an argument has a pasted dash, quote or space; the error says what to type instead
- */
+/** Skips arguments that contain a normal space. The user has quoted those, so their unusual characters are intended. */
 export function refusePastedSigns(argv: readonly string[]): void {
   const end = argv.indexOf("--");
   const words = argv.slice(0, end < 0 ? argv.length : end).filter((word) => !word.includes(" "));
@@ -31,12 +28,10 @@ export function refusePastedSigns(argv: readonly string[]): void {
   for (const word of words) refuseOddSpace(word, word);
 }
 
-/** Returns `set x 1` for `“set x 1”`. */
 export function withoutOddQuotes(text: string): string {
   return new RegExp(`^${QUOTE}\\s*(.*?)\\s*${QUOTE}?$`, "su").exec(text)?.[1] ?? text;
 }
 
-/** @throws CliError if `part`, which is a part of `text`, contains an unusual space such as a no-break space */
 export function refuseOddSpace(text: string, part: string): void {
   if (oddSpace.test(part))
     throw misuse(`"${text}" contains a no-break space, as in text copied from a web page; replace it with a usual one`);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { Worker } from "node:worker_threads";
 
-/** Sends `message` to `worker` and returns the answer. The worker must answer one message at a time. Rejects if the worker fails or ends. */
+/** The worker must answer one message at a time. Rejects if the worker fails or ends. */
 export async function answerOf<Answer>(worker: Worker, message: object): Promise<Answer> {
   const answered = new AbortController();
   const { signal } = answered;

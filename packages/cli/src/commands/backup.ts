@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { addressText, type Backup, isSpread, openLifeline, shellWord, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
-import { Args, Flags } from "@oclif/core";
 import { type Cluster, parseReplicaId, runningReplicas } from "../cluster/cluster.js";
 import { killAll, startAll, stopAll } from "../cluster/replicas.js";
 import { clusterCommand } from "../command-line/command.js";
 import { CliError } from "../command-line/errors.js";
+import { requiredArg, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { toolsIn } from "../init/deployment/write.js";
 import { compact } from "../terminal/text.js";
@@ -19,9 +19,9 @@ export default clusterCommand({
     "With --json: {file, bytes}.",
   ],
   examples: ["bft backup monday.backup", "bft backup rescued.backup --from 0 # when the others are lost for good"],
-  args: { file: Args.string({ required: true, description: "a new file, such as monday.backup" }) },
+  args: { file: requiredArg("a new file, such as monday.backup") },
   flags: {
-    from: Flags.string({ summary: "save what this replica has executed, without asking the others", helpValue: "<replica>" }),
+    from: textFlag("save what this replica has executed, without asking the others", "<replica>"),
   },
   async run({ args, flags, cluster, output }) {
     const { file } = args;
@@ -34,12 +34,12 @@ export default clusterCommand({
   },
 });
 
-/** Returns the command that restores `file` into a new folder, for the same hosts and deployment tools. */
+/** Uses a new folder, but the same hosts and deployment tools. */
 function commandToRestore({ dir, config }: Cluster, file: string): string {
   let free = "restored";
   for (let count = 2; existsSync(free); count++) free = `restored-${count}`;
   if (!isSpread(config)) return `bft restore ${shellWord(file)} --dir ${free}`;
-  const hosts = config.replicas.map((replica) => addressText(replica)).join(",");
+  const hosts = config.replicas.map(addressText).join(",");
   const tools = toolsIn(path.dirname(path.resolve(dir))).map((tool) => ` --${tool}`);
   return `bft init --hosts ${hosts} --backup ${shellWord(file)}${tools.join("")} --dir ${free}`;
 }

@@ -1,23 +1,23 @@
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { clusterExists, dirFlag } from "@bft/replica";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
-import { Args, Flags } from "@oclif/core";
-import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
+import { Args } from "@oclif/core";
+import { refuseIfStopped } from "../cluster/cluster.js";
 import { currentPrimary, isLying } from "../cluster/model/model.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { wholeNumberFlag } from "../command-line/flags.js";
-import { type Output, outputWidth } from "../command-line/output.js";
+import { switchFlag, textFlag, wholeNumberFlag } from "../command-line/flags.js";
+import { outputWidth } from "../command-line/output.js";
 import { allowOwnCode, allowProgram } from "../command-line/own-code.js";
 import { behaviourLines, clientLiesLines, grouped, honestLines, lieLines, tooManyLiars } from "../faults/behaviour-lines.js";
 import { behaviourNamed, clientBehaviourNamed } from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
 import { behave } from "../faults/faults.js";
-import { groupOf } from "../faults/link-faults.js";
+import { idsIn } from "../faults/link-faults.js";
 import { explaining } from "../sim/subject.js";
 import { lookAt } from "../status/status.js";
-import { span } from "../terminal/line.js";
+import { idsOf } from "../terminal/text.js";
 
 export default folderCommand({
   summary: "turn replicas or a client into liars",
@@ -44,12 +44,9 @@ export default folderCommand({
     }),
   },
   flags: {
-    off: Flags.boolean({ summary: "make the replicas honest again" }),
-    list: Flags.boolean({ summary: "list all lies, with their effects" }),
-    protocol: Flags.string({
-      summary: "with --list: show the lies for this protocol (default: the cluster's)",
-      helpValue: "<name|./file.js|command>",
-    }),
+    off: switchFlag("make the replicas honest again"),
+    list: switchFlag("list all lies, with their effects"),
+    protocol: textFlag("with --list: show the lies for this protocol (default: the cluster's)", "<name|./file.js|command>"),
     requests: wholeNumberFlag("number of requests that a lying client sends", 1, 10_000, { default: 20 }),
   },
   async run({ args, flags, open, output, root }) {
@@ -64,7 +61,15 @@ export default folderCommand({
       return output.answer({ behaviours }, behaviourLines(behaviours, outputWidth(80), protocol));
     }
     if (flags.protocol !== undefined) throw misuse("--protocol works only with --list, because a cluster has its own protocol");
-    if (args.replica === "client") return lieAsClient(args.behaviour ?? "same-timestamp", flags, open, output);
+    if (args.replica === "client") {
+      if (flags.off) throw misuse("a client stops lying when the command ends, so there is nothing to switch off");
+      const behaviour = clientBehaviourNamed(args.behaviour ?? "same-timestamp");
+      const cluster = await open();
+      refuseIfStopped(cluster);
+      const lies = await runLyingClient(cluster, behaviour.name, flags.requests);
+      output.answer(lies, clientLiesLines(lies, behaviour));
+      return noteUnauthenticated(output, cluster.config);
+    }
     if (flags.off && args.behaviour !== undefined) throw misuse("--off makes the replica honest; omit the behaviour");
     if (args.behaviour !== undefined && /^[\d,]+$/.test(args.behaviour))
       throw misuse(
@@ -77,10 +82,10 @@ export default folderCommand({
     const cluster = await open();
     const { protocol } = cluster.config;
     const behaviour = flags.off ? null : behaviourNamed(protocol, args.behaviour ?? "equivocate");
-    const replicas = [...new Set(groupOf(args.replica, cluster.config))];
+    const replicas = idsIn(args.replica, cluster.config);
     await behave(cluster, replicas, behaviour?.name ?? null);
     const seen = (await lookAt(cluster)).replicas;
-    const liars = seen.filter(isLying).map(({ id }) => id);
+    const liars = idsOf(seen.filter(isLying));
     output.object({ replica: replicas[0], replicas, behaviour: behaviour?.name ?? null, liars });
     const undo = `bft byzantine ${replicas.join(",")} --off${dirFlag(cluster.dir)}`;
     output.lines(
@@ -88,23 +93,7 @@ export default folderCommand({
         ? honestLines(replicas)
         : lieLines(replicas, behaviour, undo, protocol, currentPrimary(seen)?.id, outputWidth(Number.POSITIVE_INFINITY)),
     );
-    const warning = tooManyLiars(liars, cluster.config.faults, protocol);
-    if (warning !== null) output.note(span(warning, "warn"));
+    output.warn(tooManyLiars(liars, cluster.config.faults, protocol));
     noteUnauthenticated(output, cluster.config);
   },
 });
-
-async function lieAsClient(
-  name: string,
-  flags: { off: boolean; requests: number },
-  open: () => Promise<Cluster>,
-  output: Output,
-) {
-  if (flags.off) throw misuse("a client stops lying when the command ends, so there is nothing to switch off");
-  const behaviour = clientBehaviourNamed(name);
-  const cluster = await open();
-  refuseIfStopped(cluster);
-  const lies = await runLyingClient(cluster, behaviour.name, flags.requests);
-  output.answer(lies, clientLiesLines(lies, behaviour));
-  noteUnauthenticated(output, cluster.config);
-}

@@ -1,10 +1,9 @@
-import { Flags } from "@oclif/core";
 import { checkCluster } from "../check/check.js";
 import { checkHistoryFile } from "../check/history.js";
 import { checkExitCode, checkLines } from "../check/lines.js";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
-import { durationFlag } from "../command-line/flags.js";
+import { durationFlag, fileFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
 
 export default folderCommand({
@@ -23,7 +22,7 @@ export default folderCommand({
     "bft check --history history.json # check a client history in a file (docs/history-format.md)",
   ],
   flags: {
-    history: Flags.string({ summary: "check only the client history in this file, without a cluster", helpValue: "<file>" }),
+    history: fileFlag("check only the client history in this file, without a cluster"),
     within: durationFlag("time limit for a request, view change or election", "10s", { exclusive: ["history"] }),
   },
   givesVerdict: true,

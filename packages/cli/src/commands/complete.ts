@@ -10,7 +10,7 @@ import { completions } from "../complete/completions.js";
 import { scenarioFolder } from "../scenario/command.js";
 import { shippedScenarios } from "../scenario/load.js";
 
-/** Each script calls `bft complete -- <words>`, which prints one completion per line: the word, a tab and its meaning. */
+/** `bft complete -- <words>` prints one completion per line: the word, a tab and its meaning. */
 const SCRIPTS: Readonly<Record<string, string>> = {
   bash: `_bft() {
   local IFS=$'\\n'

@@ -4,7 +4,7 @@ import { parseReplicaId } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { durationFlag, wholeNumberFlag } from "../command-line/flags.js";
+import { durationFlag, fileFlag, wholeNumberFlag } from "../command-line/flags.js";
 import { writingTo } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { pages } from "../dashboard/state.js";
@@ -26,7 +26,7 @@ export default folderCommand({
     page: Flags.option({ options: pages, summary: "page to show first", default: "overview" as const })(),
     replica: wholeNumberFlag("replica to select first (default: 0)", 0, 99, { helpValue: "<id>" }),
     slot: wholeNumberFlag("slot to select first (default: the newest)", 1, Number.MAX_SAFE_INTEGER, { helpValue: "<seq>" }),
-    svg: Flags.string({ summary: "save one frame to this file as an SVG picture, and exit", helpValue: "<file>" }),
+    svg: fileFlag("save one frame to this file as an SVG picture, and exit"),
     columns: wholeNumberFlag("width of the picture (default: 120)", 20, 400, { helpValue: "<20-400>" }),
     rows: wholeNumberFlag("height of the picture (default: 36)", 5, 200, { helpValue: "<5-200>" }),
     watch: durationFlag("how long to watch before saving the picture (default: 3s)"),

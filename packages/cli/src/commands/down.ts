@@ -14,18 +14,20 @@ export default clusterCommand({
   ],
   examples: ["bft down"],
   async run({ cluster, output }) {
-    if (!cluster.config.replicas.some(({ id }) => isHere(cluster, id)))
+    const { dir, config } = cluster;
+    if (!config.replicas.some(({ id }) => isHere(cluster, id)))
       throw new CliError("other-machine", "the replicas run on other machines, so stop each of them there");
-    // If the replicas run in another container, refuse before anything changes.
-    for (const { id } of cluster.config.replicas) replicaHere(cluster.dir, id);
-    requestDown(cluster.dir);
+    // This throws if the replicas run in another container.
+    for (const { id } of config.replicas) replicaHere(dir, id);
+    requestDown(dir);
     const stopped = await stopAll(cluster);
-    await waitUntilUpEnds(cluster.dir);
-    const up = `bft ${isSpread(cluster.config) ? "run" : "up"}${dirFlag(cluster.dir)}`;
+    await waitUntilUpEnds(dir);
+    const [what, start] = isSpread(config) ? ["the replica", "run"] : ["the cluster", "up"];
+    const up = `bft ${start}${dirFlag(dir)}`;
     const text =
       stopped.length === 0
-        ? `${isSpread(cluster.config) ? "the replica" : "the cluster"} in ${cluster.dir} is not running; start it with: ${up}`
-        : `stopped ${replicasNamed(stopped)}; ${up} continues with the data in ${cluster.dir}`;
-    output.answer({ dir: cluster.dir, stopped }, text);
+        ? `${what} in ${dir} is not running; start it with: ${up}`
+        : `stopped ${replicasNamed(stopped)}; ${up} continues with the data in ${dir}`;
+    output.answer({ dir, stopped }, text);
   },
 });

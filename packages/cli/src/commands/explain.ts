@@ -30,9 +30,7 @@ export default clusterCommand({
   readsRecords: true,
   async run({ args, cluster, output }) {
     const meaning = reasonText(cluster.config.protocol, args.subject ?? "");
-    if (meaning !== null) {
-      return output.answer({ reason: args.subject, text: meaning }, paragraph(meaning, outputWidth(80)));
-    }
+    if (meaning !== null) return output.answer({ reason: args.subject, text: meaning }, paragraph(meaning, outputWidth(80)));
     const subject = args.subject === undefined ? null : subjectOf(args.subject);
     const explanation = await explainIn(cluster, subject, output.progress);
     output.answer(explanation, explainLines(explanation, outputWidth(80)));

@@ -1,8 +1,8 @@
 import { STAGES } from "@bft/sim/program";
-import { Args, Flags } from "@oclif/core";
+import { Args } from "@oclif/core";
 import { bundled, command } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { choiceFlag, durationFlag, wholeNumberFlag } from "../command-line/flags.js";
+import { choiceFlag, durationFlag, fileFlag, numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { commandFor, directCommand } from "../grade/command.js";
 import { type Grade, reportToClassroom, writeReports } from "../grade/reports.js";
 import { runGrade, type Subject } from "../grade/run.js";
@@ -29,34 +29,23 @@ export default command({
     'bft grade --run "java -cp out Replica" # any command',
     "bft grade submissions/*/replica.py --csv grades.csv # a whole class",
   ],
-  /** Allows several programs. */
   strict: false,
   givesVerdict: true,
   args: { program: Args.string({ description: "file with your program, or several files" }) },
   flags: {
-    run: Flags.string({ summary: "shell command that runs your program", helpValue: "<command>" }),
-    stage: wholeNumberFlag("grade only this stage", 1, STAGES.length, { helpValue: "<number>" }),
-    test: wholeNumberFlag("grade only this test of the stage", 1, 9, { helpValue: "<number>", dependsOn: ["stage"] }),
-    world: wholeNumberFlag("run only this world of the test", 1, 999, { helpValue: "<number>", dependsOn: ["test"] }),
-    seed: wholeNumberFlag(
-      "another number gives other worlds that test the same things, for example for another class",
-      1,
-      1_000_000,
-      {
-        default: 1,
-        helpValue: "<number>",
-      },
-    ),
-    svg: Flags.string({ summary: "with --world: draw this world to a file", helpValue: "<file>", dependsOn: ["world"] }),
-    page: Flags.string({
-      summary: "with --world: write a page that plays this world, like bft play",
-      helpValue: "<file>",
-      dependsOn: ["world"],
+    run: textFlag("shell command that runs your program", "<command>"),
+    stage: numberFlag("grade only this stage", 1, STAGES.length),
+    test: numberFlag("grade only this test of the stage", 1, 9, { dependsOn: ["stage"] }),
+    world: numberFlag("run only this world of the test", 1, 999, { dependsOn: ["test"] }),
+    seed: numberFlag("another number gives other worlds that test the same things, for example for another class", 1, 1_000_000, {
+      default: 1,
     }),
+    svg: fileFlag("with --world: draw this world to a file", { dependsOn: ["world"] }),
+    page: fileFlag("with --world: write a page that plays this world, like bft play", { dependsOn: ["world"] }),
     budget: durationFlag("longest time for each program; on a busy machine, up to four times as long", "8m"),
-    csv: Flags.string({ summary: "write the points of all programs to a table", helpValue: "<file>" }),
-    gradescope: Flags.string({ summary: "write the results for Gradescope", helpValue: "<file>" }),
-    classroom: Flags.boolean({ summary: "report to GitHub Classroom, through $GITHUB_OUTPUT" }),
+    csv: fileFlag("write the points of all programs to a table"),
+    gradescope: fileFlag("write the results for Gradescope"),
+    classroom: switchFlag("report to GitHub Classroom, through $GITHUB_OUTPUT"),
     starter: choiceFlag(LANGUAGES, "print a program to begin with", { exclusive: ["run", "stage"] }),
   },
   async run({ argv, flags, output, root }) {
@@ -76,20 +65,19 @@ export default command({
     const subjects = subjectsOf(argv, flags.run);
     if (subjects.length > 1 && (flags.gradescope !== undefined || flags.classroom))
       throw misuse("--gradescope and --classroom report about one program; name only one, or use --csv");
-    // Save the reports as grading proceeds, so that partial results exist if a grading service stops bft early.
+    // Save after each step, because a grading service might stop bft early.
     const save = (grades: readonly Grade[]) => writeReports(grades, flags);
     const grades = await runGrade(subjects, { stage, test, world, seed }, budget, files, output, save);
     const [first] = grades;
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);
-      // Exit with 0, because after a failed step GitHub would skip the step that reads the report.
+      // After a failed step, GitHub would skip the step that reads the report.
       return 0;
     }
     return grades.every(({ results }) => results.every(({ failed }) => failed === null)) ? 0 : 1;
   },
 });
 
-/** @throws CliError unless the user named programs that can be run */
 function subjectsOf(files: readonly string[], command: string | undefined): readonly Subject[] {
   if (process.platform === "win32") throw misuse("bft grade needs Linux or macOS; on Windows, run it in WSL");
   if (files.length > 0 && command !== undefined) throw misuse("name a program or use --run, not both");

@@ -1,8 +1,7 @@
 import { FAULTS_MAX } from "@bft/replica";
-import { Flags } from "@oclif/core";
 import { clusterCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { faultsFlag } from "../command-line/flags.js";
+import { faultsFlag, textFlag } from "../command-line/flags.js";
 import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
 
 export default clusterCommand({
@@ -13,10 +12,7 @@ export default clusterCommand({
   ],
   examples: ["bft grow # tolerate one more faulty replica", "bft grow --f 2 # tolerate two"],
   flags: {
-    hosts: Flags.string({
-      summary: "where the new replicas run, if the cluster runs on several machines",
-      helpValue: "<host[:port],...>",
-    }),
+    hosts: textFlag("where the new replicas run, if the cluster runs on several machines", "<host[:port],...>"),
     f: faultsFlag("one more than now"),
   },
   async run({ flags, cluster, output }) {

@@ -1,6 +1,14 @@
 import { Flags } from "@oclif/core";
 import { command } from "../command-line/command.js";
-import { choiceFlag, faultsFlag, serviceFlag, settingFlags, wholeNumberFlag } from "../command-line/flags.js";
+import {
+  choiceFlag,
+  faultsFlag,
+  fileFlag,
+  serviceFlag,
+  settingFlags,
+  switchFlag,
+  wholeNumberFlag,
+} from "../command-line/flags.js";
 import { runInit } from "../init/init.js";
 
 export default command({
@@ -23,9 +31,9 @@ export default command({
       required: true,
       helpValue: "<host[:port],...>",
     }),
-    systemd: Flags.boolean({ summary: "also write a unit for systemd into each host's folder" }),
-    compose: Flags.boolean({ summary: "also write a file for Docker Compose, which starts all replicas on one machine" }),
-    kubernetes: Flags.boolean({ summary: "also write manifests for Kubernetes" }),
+    systemd: switchFlag("also write a unit for systemd into each host's folder"),
+    compose: switchFlag("also write a file for Docker Compose, which starts all replicas on one machine"),
+    kubernetes: switchFlag("also write manifests for Kubernetes"),
     dir: Flags.string({ summary: "new folder for all the others", default: "cluster", helpValue: "<folder>" }),
     port: wholeNumberFlag("port of the hosts that you list without one", 1, 65_535, { default: 7000 }),
     f: faultsFlag("as many as the hosts allow"),
@@ -34,9 +42,7 @@ export default command({
       ["signatures", "macs"],
       "how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (docs/evidence.md)",
     ),
-    backup: Flags.string({
-      summary: "begin with the data, the service and the settings of this file from bft backup",
-      helpValue: "<file>",
+    backup: fileFlag("begin with the data, the service and the settings of this file from bft backup", {
       exclusive: [...Object.keys(settingFlags), "auth"],
     }),
     service: serviceFlag("service to replicate: kv, bank, counter or your own module (default: kv, or the one in the backup)"),

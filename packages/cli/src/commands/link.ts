@@ -1,8 +1,7 @@
 import { dirFlag } from "@bft/replica";
-import { Args, Flags } from "@oclif/core";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { durationFlag, shareFlag } from "../command-line/flags.js";
+import { durationFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";
 import { concluded, linkLines } from "../faults/link-fault-lines.js";
 import { directionsOf, impair, impairmentOf } from "../faults/link-faults.js";
 
@@ -20,8 +19,8 @@ export default folderCommand({
     "bft link 0 2 --off",
   ],
   args: {
-    from: Args.string({ required: true, description: "id of a replica, such as 0" }),
-    to: Args.string({ required: true, description: "id of the other replica" }),
+    from: requiredArg("id of a replica, such as 0"),
+    to: requiredArg("id of the other replica"),
   },
   flags: {
     delay: durationFlag("how long to delay every message"),
@@ -29,8 +28,8 @@ export default folderCommand({
     drop: shareFlag({ summary: "share of messages that are lost" }),
     duplicate: shareFlag({ summary: "share of messages that are sent twice" }),
     reorder: shareFlag({ summary: "share of messages that arrive after later ones" }),
-    "one-way": Flags.boolean({ summary: "affect only messages from the first replica to the second" }),
-    off: Flags.boolean({ summary: "remove all faults from this link" }),
+    "one-way": switchFlag("affect only messages from the first replica to the second"),
+    off: switchFlag("remove all faults from this link"),
   },
   async run({ args, flags, open, output }) {
     const { delay: delayMs, jitter: jitterMs, drop, duplicate, reorder, off } = flags;
@@ -41,9 +40,8 @@ export default folderCommand({
     const cluster = await open();
     const links = directionsOf(args.from, args.to, flags["one-way"], cluster.config);
     const result = await impair(cluster, links, impairment);
-    const flag = dirFlag(cluster.dir);
     output.object({ links, impairment, ...result });
-    if (result.told.length > 0) output.lines(linkLines(links, impairment && { ...impairment, cut: false }, flag));
+    if (result.told.length > 0) output.lines(linkLines(links, impairment && { ...impairment, cut: false }, dirFlag(cluster.dir)));
     return concluded(output, result, cluster.dir, impairment === null);
   },
 });

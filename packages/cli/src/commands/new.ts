@@ -3,13 +3,13 @@ import { dirname, join } from "node:path";
 import { Args } from "@oclif/core";
 import { bundled, command } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import { choiceFlag } from "../command-line/flags.js";
+import { choiceFlag, requiredArg } from "../command-line/flags.js";
 import { TEMPLATES } from "../new/templates.js";
 import { span } from "../terminal/line.js";
 
 const KINDS = Object.keys(TEMPLATES);
 
-/** True if package.json says `"type": "commonjs"`, as after `npm init`. Without a type, Node.js recognises modules by their text. */
+/** Without a type in package.json, Node.js recognises modules by their text. `npm init` writes `"type": "commonjs"`. */
 function isCommonJs(folder: string): boolean {
   const file = join(folder, "package.json");
   if (existsSync(file)) return /"type"\s*:\s*"commonjs"/.test(readFileSync(file, "utf8"));
@@ -33,7 +33,7 @@ export default command({
   ],
   args: {
     kind: Args.string({ required: true, options: KINDS, description: "what to write" }),
-    name: Args.string({ required: true, description: "its name: letters, digits and hyphens" }),
+    name: requiredArg("its name: letters, digits and hyphens"),
   },
   flags: {
     tolerates: choiceFlag(
@@ -44,7 +44,6 @@ export default command({
       exclusive: ["tolerates"],
     }),
   },
-
   async run({ args, flags, output, root }) {
     const { name } = args;
     const kind = args.kind as keyof typeof TEMPLATES;
@@ -53,7 +52,7 @@ export default command({
     for (const flag of ["tolerates", "like"] as const)
       if (flags[flag] !== undefined && kind !== "protocol") throw misuse(`--${flag} is only for protocols`);
     const like = flags.like ?? (flags.tolerates === "lies" ? "pbft" : "paxos");
-    // The bundled protocols use only the public interface, so a copy only needs a different import path.
+    // The bundled protocols use only the public interface, so only their import path changes.
     const source = readFileSync(bundled(root, `protocols/${like}.js`), "utf8");
     const examples = TEMPLATES[kind].files(name, source.replace("../own/interface.js", "bft-cli/protocol"));
     // In a CommonJS project, Node.js runs ES modules only if their names end with .mjs.

@@ -1,6 +1,7 @@
 import { dirFlag } from "@bft/replica";
-import { Args, Flags } from "@oclif/core";
+import { Args } from "@oclif/core";
 import { clusterCommand } from "../command-line/command.js";
+import { switchFlag } from "../command-line/flags.js";
 import { concluded, partitionLines } from "../faults/link-fault-lines.js";
 import { partition, planPartition } from "../faults/link-faults.js";
 
@@ -23,7 +24,7 @@ export default clusterCommand({
       description: "ids of replicas that can still reach each other, such as 0,1",
     }),
   },
-  flags: { "one-way": Flags.boolean({ summary: "drop only messages from the first group to the second" }) },
+  flags: { "one-way": switchFlag("drop only messages from the first group to the second") },
   async run({ args, flags, cluster, output }) {
     const plan = planPartition([args.group].flat(), flags["one-way"], cluster.config);
     const result = await partition(cluster, plan);

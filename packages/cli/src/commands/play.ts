@@ -1,11 +1,10 @@
 import { Flags } from "@oclif/core";
 import { folderCommand } from "../command-line/command.js";
-import { wholeNumberFlag } from "../command-line/flags.js";
+import { numberFlag, switchFlag, textFlag, wholeNumberFlag } from "../command-line/flags.js";
 import { allowOwnCode } from "../command-line/own-code.js";
 import { pageFileIn } from "../play/page.js";
 import { play, playLive } from "../play/play.js";
 
-const PORT_MAX = 65_535;
 const CHAPTERS = 8;
 
 export default folderCommand({
@@ -25,19 +24,15 @@ export default folderCommand({
   ],
   flags: {
     output: Flags.string({ summary: "the file to write", default: "bft-play.html", helpValue: "<file>", exclusive: ["live"] }),
-    protocol: Flags.string({
-      summary: "protocol to begin with: a built-in one, your own module, or a program in another language",
-      helpValue: "<name|./file.js|command>",
-      exclusive: ["live", "chapter"],
-    }),
-    behaviour: Flags.string({
-      summary: "add your own lie to the choices on the page",
-      helpValue: "<./file.js>",
-      exclusive: ["live"],
-    }),
-    chapter: wholeNumberFlag("the chapter to begin with", 1, CHAPTERS, { helpValue: "<number>", exclusive: ["live"] }),
-    live: Flags.boolean({ summary: "follow the running cluster instead of a simulated one" }),
-    port: wholeNumberFlag("the local port to serve the page on; 0 picks a free one", 0, PORT_MAX, {
+    protocol: textFlag(
+      "protocol to begin with: a built-in one, your own module, or a program in another language",
+      "<name|./file.js|command>",
+      { exclusive: ["live", "chapter"] },
+    ),
+    behaviour: textFlag("add your own lie to the choices on the page", "<./file.js>", { exclusive: ["live"] }),
+    chapter: numberFlag("the chapter to begin with", 1, CHAPTERS, { exclusive: ["live"] }),
+    live: switchFlag("follow the running cluster instead of a simulated one"),
+    port: wholeNumberFlag("the local port to serve the page on; 0 picks a free one", 0, 65_535, {
       helpValue: "<port>",
       dependsOn: ["live"],
     }),
@@ -45,10 +40,8 @@ export default folderCommand({
   },
   async run({ flags, open, output, root }) {
     const options = { pageFile: pageFileIn(root), isOpened: flags.open, output };
-    if (flags.live) await playLive(await open(), flags.port ?? 0, options);
-    else {
-      allowOwnCode(root);
-      await play(flags.output, flags.chapter ?? null, flags, options);
-    }
+    if (flags.live) return playLive(await open(), flags.port ?? 0, options);
+    allowOwnCode(root);
+    await play(flags.output, flags.chapter ?? null, flags, options);
   },
 });

@@ -1,7 +1,6 @@
-import { Flags } from "@oclif/core";
 import { parseReplicaId } from "../cluster/cluster.js";
 import { clusterCommand } from "../command-line/command.js";
-import { replicaArg } from "../command-line/flags.js";
+import { replicaArg, textFlag } from "../command-line/flags.js";
 import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
 
 export default clusterCommand({
@@ -13,10 +12,7 @@ export default clusterCommand({
   examples: ["bft replace 2 # a new replica 2 takes the place of the old one"],
   args: { replica: replicaArg },
   flags: {
-    host: Flags.string({
-      summary: "where the new replica runs, if the cluster runs on several machines",
-      helpValue: "<host[:port]>",
-    }),
+    host: textFlag("where the new replica runs, if the cluster runs on several machines", "<host[:port]>"),
   },
   async run({ args, flags, cluster, output }) {
     const replicas = [parseReplicaId(args.replica, cluster.config)];

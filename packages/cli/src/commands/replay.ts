@@ -1,13 +1,11 @@
-import { Flags } from "@oclif/core";
 import { beforeOf, beforeText, parseReplicaId } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { clusterCommand } from "../command-line/command.js";
-import { replicaArg, wholeNumberFlag } from "../command-line/flags.js";
+import { numberFlag, replicaArg, switchFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
 import { inputLines, LISTED_MAX, listInputs, listLines, replayTo } from "../replay/input.js";
 import { replayAll, replayExitCode, replayJson, replayLines } from "../replay/replay.js";
-import { span } from "../terminal/line.js";
 
 const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
 const LISTED = 20;
@@ -29,23 +27,13 @@ export default clusterCommand({
   ],
   args: { replica: replicaArg },
   flags: {
-    run: wholeNumberFlag("replay only this run (default: all runs; with --to or --list, the last run)", 0, NUMBER_MAX, {
+    run: numberFlag("replay only this run (default: all runs; with --to or --list, the last run)", 0, NUMBER_MAX, {
       aliases: ["life"],
-      helpValue: "<number>",
     }),
-    to: wholeNumberFlag("stop after this input, and show its effects and the state", 1, NUMBER_MAX, {
-      helpValue: "<number>",
-      exclusive: ["list"],
-    }),
-    list: Flags.boolean({ summary: "list the inputs without replaying them" }),
-    from: wholeNumberFlag("number of the first input to list (default: list the last inputs)", 1, NUMBER_MAX, {
-      helpValue: "<number>",
-      dependsOn: ["list"],
-    }),
-    count: wholeNumberFlag(`number of inputs to list (default: ${LISTED})`, 1, LISTED_MAX, {
-      helpValue: "<number>",
-      dependsOn: ["list"],
-    }),
+    to: numberFlag("stop after this input, and show its effects and the state", 1, NUMBER_MAX, { exclusive: ["list"] }),
+    list: switchFlag("list the inputs without replaying them"),
+    from: numberFlag("number of the first input to list (default: list the last inputs)", 1, NUMBER_MAX, { dependsOn: ["list"] }),
+    count: numberFlag(`number of inputs to list (default: ${LISTED})`, 1, LISTED_MAX, { dependsOn: ["list"] }),
   },
   givesVerdict: true,
   readsRecords: true,
@@ -54,8 +42,7 @@ export default clusterCommand({
     const replica = parseReplicaId(args.replica, config);
     noteUnauthenticated(output, config);
     const width = outputWidth(120);
-    const collected = { wanted: ["recording"], replicas: [replica], onStep: output.progress } as const;
-    for (const what of await collectFiles(cluster, collected)) output.note(span(what, "warn"));
+    output.warn(...(await collectFiles(cluster, { wanted: ["recording"], replicas: [replica], onStep: output.progress })));
     const request = { dir, cluster: config, replica, life: flags.run ?? null };
     if (flags.list) {
       const list = listInputs(request, flags.from ?? null, flags.count ?? LISTED);
@@ -69,7 +56,7 @@ export default clusterCommand({
     const { report, facts } = replayAll(request, (life) => output.progress(`run ${life}`));
     output.answer(replayJson(report, facts), replayLines(report, facts, width));
     const before = await beforeOf(cluster);
-    if (before !== null) output.note(span(beforeText(before, `replay ${replica}`), "dim"));
+    if (before !== null) output.hint(beforeText(before, `replay ${replica}`));
     return replayExitCode(report);
   },
 });

@@ -4,6 +4,7 @@ import { replicasArg } from "../command-line/flags.js";
 import { restart } from "../faults/faults.js";
 import { idsIn } from "../faults/link-faults.js";
 import { span } from "../terminal/line.js";
+import { prefixed } from "../terminal/text.js";
 
 export default clusterCommand({
   summary: "start a replica, or restart it if it is running",
@@ -17,9 +18,8 @@ export default clusterCommand({
     for (const replica of idsIn(args.replica, cluster.config)) {
       const { pid, recovers, wasRunning } = await restart(cluster, replica, replayNotes(output));
       const did = wasRunning ? "restarted" : "started";
-      output.object({ replica, did, pid, recovers });
-      const why = span(recovers === null ? "" : `; it has to recover: ${recovers}`, "warn");
-      output.lines([[span(`${did} replica ${replica} (process ${pid})`), why]]);
+      const why = span(prefixed("; it has to recover: ", recovers), "warn");
+      output.answer({ replica, did, pid, recovers }, [[span(`${did} replica ${replica} (process ${pid})`), why]]);
     }
   },
 });

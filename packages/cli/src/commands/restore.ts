@@ -1,7 +1,6 @@
 import { readBackup } from "@bft/replica";
-import { Args } from "@oclif/core";
 import { folderCommand } from "../command-line/command.js";
-import { serviceFlag } from "../command-line/flags.js";
+import { requiredArg, serviceFlag } from "../command-line/flags.js";
 import { runCluster, startFlags } from "../up/up.js";
 
 export default folderCommand({
@@ -17,7 +16,7 @@ export default folderCommand({
     "bft restore monday.backup --dir ./copy --detach # beside another cluster",
     "bft restore monday.backup --dir ./next --service ./votes.js # continue with changed code",
   ],
-  args: { file: Args.string({ required: true, description: "a file from bft backup" }) },
+  args: { file: requiredArg("a file from bft backup") },
   flags: {
     service: serviceFlag("service that continues with the data (default: the one in the backup)"),
     ...startFlags,

@@ -11,9 +11,7 @@ export default clusterCommand({
     ...ABOUT_CHANGE,
   ],
   examples: ["bft shrink # tolerate one fault less", "bft shrink --f 1 # tolerate only one"],
-  flags: {
-    f: faultsFlag("one fewer than now"),
-  },
+  flags: { f: faultsFlag("one fewer than now") },
   async run({ flags, cluster, output }) {
     const { faults, protocol, replicas } = cluster.config;
     const next = flags.f ?? faults - 1;

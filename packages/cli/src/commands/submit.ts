@@ -1,16 +1,15 @@
 import { NoQuorumError } from "@bft/replica";
-import { Args, Flags } from "@oclif/core";
+import { Args } from "@oclif/core";
 import type { Cluster } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { durationFlag } from "../command-line/flags.js";
+import { durationFlag, switchFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { explainUnanswered } from "../explain/explain.js";
 import { shortLines } from "../explain/lines.js";
 import { refuseMistyped } from "../submit/mistyped.js";
 import { outcomeLines, requestsOf, submitAll, submittedText, tooFewWarning } from "../submit/submit.js";
-import { span } from "../terminal/line.js";
 
 export default folderCommand({
   summary: "submit operations to the cluster and print the results",
@@ -32,11 +31,11 @@ export default folderCommand({
   },
   flags: {
     timeout: durationFlag("how long to wait for an answer", "10s"),
-    read: Flags.boolean({
-      char: "r",
-      summary: "for operations that only read: if the cluster was started with --reads fast, it answers without ordering them",
-    }),
-    quiet: Flags.boolean({ char: "q", summary: "print only the results, one per line" }),
+    read: switchFlag(
+      "for operations that only read: if the cluster was started with --reads fast, it answers without ordering them",
+      { char: "r" },
+    ),
+    quiet: switchFlag("print only the results, one per line", { char: "q" }),
   },
   async run({ args, flags, open, output }) {
     const operations = [args.operation].flat();
@@ -50,14 +49,14 @@ export default folderCommand({
     if (!fromInput) refuseMistyped(cluster, operations);
     if (!flags.quiet) noteUnauthenticated(output, cluster.config);
     const warning = tooFewWarning(cluster);
-    // Only a person at a terminal needs this warning. Programs need only the error that might follow.
-    if (warning !== null && process.stderr.isTTY) output.note(span(warning, "warn"));
+    // Programs need only the error that might follow.
+    if (process.stderr.isTTY) output.warn(warning);
     const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
     let first = true;
     const options = { timeoutMs: flags.timeout, readOnly: flags.read };
     const interrupt = () => {
-      output.note(span("stopped waiting; what was already sent might still be executed; see: bft explain", "warn"));
-      // Die by the signal instead of exiting, because only then does the shell end a loop around this command.
+      output.warn("stopped waiting; what was already sent might still be executed; see: bft explain");
+      // A shell ends a loop around this command only if the command dies by the signal.
       process.kill(process.pid, "SIGINT");
     };
     process.once("SIGINT", interrupt);
@@ -68,7 +67,7 @@ export default folderCommand({
       first = false;
     });
     process.off("SIGINT", interrupt);
-    if (failure !== null && fromInput) output.note(span(submittedText(counts), "warn"));
+    if (failure !== null && fromInput) output.warn(submittedText(counts));
     if (failure !== null) await explainFailure(failure, cluster, output);
     return accepted && failure === null ? 0 : 1;
   },
@@ -78,11 +77,10 @@ async function explainFailure(error: unknown, cluster: Cluster, output: Output):
   if (!(error instanceof NoQuorumError)) throw error;
   const { code, what, request } = error;
   const explanation = request === null ? null : await explainUnanswered(cluster, request);
-  // The replicas' reports are more helpful than the client's error message.
   const message = explanation?.advice ? `${what}; try: ${explanation.advice}` : error.message;
   output.object({ error: { code, message, explanation } });
   if (!output.json) {
-    output.note(span(`error: ${message}`));
-    for (const line of explanation === null ? [] : shortLines(explanation)) output.note(span(`  ${line}`));
+    output.note(`error: ${message}`);
+    for (const line of explanation === null ? [] : shortLines(explanation)) output.note(`  ${line}`);
   }
 }

@@ -1,18 +1,16 @@
 import { isOwnModule } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
 import { shellWord } from "@bft/replica";
-import { Flags } from "@oclif/core";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, chartInAny, clusterSource, fileSource } from "../chart/trace.js";
 import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../chart/trace-output.js";
 import { beforeOf, beforeText, clusterAt } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
 import { folderCommand } from "../command-line/command.js";
-import { choiceFlag, pictureWidthFlag, viewFlag, wholeNumberFlag } from "../command-line/flags.js";
+import { choiceFlag, fileFlag, numberFlag, pictureWidthFlag, switchFlag, textFlag, viewFlag } from "../command-line/flags.js";
 import { loadOwnProtocol } from "../command-line/own-code.js";
 import { unknownExtension } from "../picture/extension.js";
 import { PAGE_MM } from "../picture/size.js";
-import { span } from "../terminal/line.js";
 
 const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
 
@@ -34,27 +32,21 @@ export default folderCommand({
     "bft trace --file run.jsonl --seq 3 # draw from a saved trace, even on another machine",
   ],
   flags: {
-    seq: wholeNumberFlag("draw this sequence number", 1, NUMBER_MAX, { helpValue: "<number>", exclusive: ["view", "last"] }),
-    view: viewFlag({
-      summary: "draw the view change that begins this view",
-      exclusive: ["seq", "last"],
-    }),
-    last: wholeNumberFlag("how many of the latest sequence numbers to draw", 1, SLOTS_MAX, {
-      helpValue: "<number>",
-      exclusive: ["seq", "view"],
-    }),
+    seq: numberFlag("draw this sequence number", 1, NUMBER_MAX, { exclusive: ["view", "last"] }),
+    view: viewFlag({ summary: "draw the view change that begins this view", exclusive: ["seq", "last"] }),
+    last: numberFlag("how many of the latest sequence numbers to draw", 1, SLOTS_MAX, { exclusive: ["seq", "view"] }),
     format: choiceFlag(CHART_FORMATS, "format of the chart (default: text, or the extension of --output)", {
       exclusive: ["json", "events"],
     }),
-    output: Flags.string({ summary: "write to this file; - means standard output", helpValue: "<file>" }),
+    output: fileFlag("write to this file; - means standard output"),
     width: pictureWidthFlag(PAGE_MM),
-    events: Flags.boolean({ summary: "write all events as JSON lines", exclusive: ["seq", "view", "last"] }),
-    file: Flags.string({ summary: "read the events from this file instead of a cluster", helpValue: "<file>" }),
-    protocol: Flags.string({
-      summary: "if the file is about a protocol of your own: its module, which knows the names of the messages",
-      helpValue: "<./file.js>",
-      dependsOn: ["file"],
-    }),
+    events: switchFlag("write all events as JSON lines", { exclusive: ["seq", "view", "last"] }),
+    file: fileFlag("read the events from this file instead of a cluster"),
+    protocol: textFlag(
+      "if the file is about a protocol of your own: its module, which knows the names of the messages",
+      "<./file.js>",
+      { dependsOn: ["file"] },
+    ),
   },
   readsRecords: true,
   async run({ flags, open, output, root }) {
@@ -77,12 +69,12 @@ export default folderCommand({
       const setting = { root, widthMm: flags.width };
       const chart = cluster === null ? chartFrom(source, selection) : await chartInAny(cluster, source, selection);
       await writeChart(chart, format, file, setting, output);
-      // Only suggest the module instead of loading it, because anybody can write a module's path into a trace file.
+      // Do not load the module, because anybody can write a module's path into a trace file.
       if (isOwnModule(chart.protocol) && !isProtocol(chart.protocol))
-        output.note(span(`for the names that the protocol uses, add: --protocol ${shellWord(chart.protocol)}`, "dim"));
+        output.hint(`for the names that the protocol uses, add: --protocol ${shellWord(chart.protocol)}`);
     }
-    for (const what of [...missing, ...source.damage()]) output.note(span(what, "warn"));
+    output.warn(...missing, ...source.damage());
     const before = cluster === null || flags.seq !== undefined ? null : await beforeOf(cluster);
-    if (before !== null && flags.events) output.note(span(beforeText(before, "trace --events"), "dim"));
+    if (before !== null && flags.events) output.hint(beforeText(before, "trace --events"));
   },
 });

@@ -1,7 +1,6 @@
-import { Flags } from "@oclif/core";
 import { refuseIdleCrypto } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
-import { choiceFlag, faultsFlag, portsFlag, serviceFlag, settingFlags } from "../command-line/flags.js";
+import { choiceFlag, faultsFlag, portsFlag, serviceFlag, settingFlags, switchFlag, textFlag } from "../command-line/flags.js";
 import { regionsOf, runCluster, startFlags } from "../up/up.js";
 
 export default folderCommand({
@@ -30,11 +29,8 @@ export default folderCommand({
       ["signatures", "macs", "none"],
       "how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (docs/evidence.md); with none, ANYONE CAN IMPERSONATE ANYONE, so use it only for measurements",
     ),
-    regions: Flags.string({
-      summary: "delay messages as if the replicas were spread over these regions of AWS; off undoes that",
-      helpValue: "<a,b,…|off>",
-    }),
-    fresh: Flags.boolean({ summary: "delete the existing cluster and its data, and create a new one" }),
+    regions: textFlag("delay messages as if the replicas were spread over these regions of AWS; off undoes that", "<a,b,…|off>"),
+    fresh: switchFlag("delete the existing cluster and its data, and create a new one"),
     ...startFlags,
     metrics: portsFlag({
       summary: "replica i serves metrics for Prometheus on port <port> + i; auto uses free ports (default: off)",

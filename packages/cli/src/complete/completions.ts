@@ -6,7 +6,7 @@ type Completion = Readonly<Record<"word" | "about", string>>;
 
 type Values = Readonly<Record<string, readonly string[]>>;
 
-/** Completes the last word. `values` maps the name of each argument to its possible values. */
+/** Completes the last word. `values` has the possible values of each argument. */
 export function completions(words: readonly string[], commands: readonly Grammar[], values: Values): readonly Completion[] {
   const begun = words.at(-1) ?? "";
   const visible = commands.filter(({ hidden }) => hidden !== true);

@@ -3,8 +3,8 @@ import type { BehaviourInfo } from "@bft/sim/byzantine";
 import { Box } from "ink";
 import { grouped } from "../faults/behaviour-lines.js";
 import { type Line, span } from "../terminal/line.js";
-import { charactersOf, fit, glyphs, wrapped } from "../terminal/text.js";
-import { Fitting, firstShown, Rows, section } from "./sections/parts.js";
+import { charactersOf, fit, glyphs } from "../terminal/text.js";
+import { Fitting, firstShown, Rows, remarks, section } from "./sections/parts.js";
 import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
 
 type Choosing = Extract<Mode, { kind: "behaviours" }>;
@@ -16,7 +16,7 @@ function menuEntries({ behaviours }: DashboardState, filter: string): readonly B
   return [HONEST, ...grouped(behaviours)].filter(({ name, group }) => name.includes(wanted) || group.includes(wanted));
 }
 
-/** Opens the list at the replica's current lie, or at the first lie if the replica is honest. */
+/** Selects the replica's current lie, or else the first lie. */
 export function openBehaviours(state: DashboardState, replica: number): DashboardState {
   const current = state.cluster.replicas[replica]?.status?.behaviour;
   const index = menuEntries(state, "").findIndex(({ name }) => name === current);
@@ -28,7 +28,7 @@ export function behaviourKey(state: DashboardState, mode: Choosing, press: Press
   const entry = entries[mode.chosen];
   const choose = (chosen: number) => next({ ...state, mode: { ...mode, chosen } });
   const closed = { ...state, mode: { kind: "watch" } } as const;
-  /** Applies a filter and selects the first match. An empty filter does not change the selection. */
+  /** Selects the first match. An empty filter keeps the selection. */
   const find = (filter: string) => {
     if (filter === mode.filter) return next(state);
     const again = filter === "" ? menuEntries(state, "").findIndex(({ name }) => name === entry?.name) : 0;
@@ -59,7 +59,6 @@ function groupStep(entries: readonly BehaviourInfo[], at: number, step: 1 | -1):
   return starts[(current + step + starts.length) % starts.length] ?? 0;
 }
 
-/** The lies that a replica can tell, and an explanation of the chosen one. */
 export const BehaviourMenu = section<{ readonly rows: number }>((state, { rows }) => {
   const { mode, size, cluster } = state;
   if (mode.kind !== "behaviours") return null;
@@ -71,11 +70,9 @@ export const BehaviourMenu = section<{ readonly rows: number }>((state, { rows }
   const question = span(`  How should replica ${mode.replica} behave?`, "strong");
   const explanation = (entry: BehaviourInfo): Line[] => {
     const word = trustsLeader(cluster.facts.protocol) && entry !== HONEST ? "breaks" : "must hold";
-    const texts = [entry.summary, `${word}: ${entry.holds}`].flatMap((text) => wrapped(text, Math.max(1, size.columns - 4)));
-    return [[], ...texts.map((text) => [span(`  ${text}`, "dim")])];
+    return [[], ...remarks([entry.summary, `${word}: ${entry.holds}`], size.columns)];
   };
-  // Reserve room for the longest explanation, so that the list does not move. If the terminal is very small, keep three rows for
-  // the list and cut off the explanation.
+  // Reserve room for the longest explanation, so that the list does not move.
   const highest = Math.max(...all.map((entry) => explanation(entry).length));
   const room = Math.max(Math.min(3, rows - 1), rows - 1 - highest);
   const width = Math.max(...all.map(({ name }) => name.length));

@@ -4,28 +4,26 @@ import { Fitting, field, Rows, Scrolled, section, Texts } from "./sections/parts
 import type { DashboardState } from "./state.js";
 
 const REDRAW_MS = 1000;
-/** The pause after a redraw, as a multiple of the redraw's duration. The pause limits the load to a tenth of a core. */
+/** After a redraw, pause this many times as long as it took. This limits the load to a tenth of a core. */
 const PAUSE_FACTOR = 10;
-/** After a slot is executed, new messages about it can still appear in the traces for this long. */
+/** Messages about a slot can reach the traces this long after its execution. */
 const GROWS_MS = 4000;
 
 export function chartedSlot({ cluster, cursor }: Pick<DashboardState, "cluster" | "cursor">): number | null {
   return cursor ?? (cluster.executedTo > 0 ? cluster.executedTo : null);
 }
 
-/** Returns the slot to draw now, or null if there is nothing to draw. */
 export function wantedChart(state: DashboardState, atMs: number): number | null {
   const { page, size } = state;
   const { drawn, drawing } = state.chart;
   const seq = chartedSlot(state);
   if (page !== "chart" || seq === null || drawing !== null) return null;
-  // Draw at once if there is no chart yet, the user has chosen another slot, or the terminal's width has changed.
   if (drawn === null || (state.cursor !== null && drawn.seq !== seq) || drawn.columns !== size.columns) return seq;
   if (atMs - drawn.atMs < Math.max(REDRAW_MS, PAUSE_FACTOR * drawn.tookMs)) return null;
   return drawn.seq === seq && !canGrow(state, seq) ? null : seq;
 }
 
-/** Returns whether the chart might be incomplete, because a replica has not executed the slot or has only just done so. */
+/** True if the chart might be incomplete. */
 function canGrow({ cluster, chart }: DashboardState, seq: number): boolean {
   const behind = cluster.replicas.some(({ answers, status }) => answers && (status?.machine.lastExecuted ?? seq) < seq);
   const latest = cluster.feed.entries.findLast(({ executed }) => executed !== null && executed.to >= seq);

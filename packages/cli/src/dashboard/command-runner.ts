@@ -11,7 +11,6 @@ import type { Tone } from "../terminal/line.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
 const SUBMIT_TIMEOUT_MS = 10_000;
-/** If an operation has no answer after this time, a note in the feed says so. */
 const LATE_MS = 1_000;
 
 const DOING: Readonly<Record<Fault["kind"], string>> = {
@@ -62,19 +61,17 @@ export type ChartRequest = ChartCommand & { readonly dir: string };
 
 export type ChartAnswer = DrawnChart["result"];
 
-/** The thread's memory limit. Even the largest cluster's traces need less. */
+/** Even the largest cluster's traces need less memory. */
 const MEGABYTES_MAX = 1024;
-/** The thread ends after this much idle time, to free its memory. */
 const IDLE_MS = 15_000;
 
-/** Draws charts in a separate thread. Call `draw` again only after the previous chart is ready. */
+/** Draws charts in a thread. Call `draw` again only after the previous chart is ready. */
 export function chartDrawer({ dir, replicaCommand }: Cluster) {
   const [program = ""] = replicaCommand;
   const file = path.join(path.dirname(program), "chart-worker.js");
   let thread: Worker | null = null;
   let idle: NodeJS.Timeout | undefined;
 
-  /** Stops the thread. Otherwise, the thread would keep the process alive. */
   async function close(): Promise<void> {
     clearTimeout(idle);
     const ending = thread;
@@ -82,7 +79,6 @@ export function chartDrawer({ dir, replicaCommand }: Cluster) {
     await ending?.terminate();
   }
 
-  /** Never rejects. */
   async function draw({ seq, newest, columns }: ChartCommand): Promise<DrawnChart> {
     const beganMs = Date.now();
     clearTimeout(idle);

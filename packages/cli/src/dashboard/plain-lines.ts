@@ -6,20 +6,18 @@ import { newModel, observe } from "../cluster/model/observe.js";
 import { toneOf, verdictOf } from "../cluster/model/verdict.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
-import { clockTime } from "../terminal/text.js";
+import { clockTime, prefixed } from "../terminal/text.js";
 import { watchCluster } from "./watcher.js";
 
 /** Identical reports from several replicas within this time are printed as one line. */
 const GATHER_MS = 400;
 
-/** The dashboard needs a capable terminal for both input and output. It is not suitable for CI or screen readers. */
 export function hasScreen(): boolean {
   const { env, stdin, stdout } = process;
-  const inCi = env["CI"] !== undefined && env["CI"] !== "" && env["CI"] !== "0" && env["CI"] !== "false";
+  const inCi = !["", "0", "false"].includes(env["CI"] ?? "");
   return stdout.isTTY && stdin.isTTY && !inCi && env["TERM"] !== "dumb" && env["INK_SCREEN_READER"] !== "true";
 }
 
-/** Prints the cluster's events until `until` settles. This replaces the dashboard if there is no terminal. */
 export async function printFeed(given: Cluster, output: Output, until: Promise<unknown>): Promise<void> {
   const cluster = followedCluster(given);
   let model = newModel(factsOf(cluster));
@@ -35,11 +33,11 @@ export async function printFeed(given: Cluster, output: Output, until: Promise<u
     if (model.replicas.some(hasNotReported)) return;
     const verdict = verdictOf(model);
     const { kind, headline, why } = verdict;
-    // The headline keeps changing while requests are waiting. So print only the first headline of each wait.
+    // The headline keeps changing during a wait, so print only the first one.
     const news = kind === "waits" ? kind : headline;
     if (news === printed) return;
     printed = news;
-    output.lines([[span(headline, toneOf(verdict)), span(why === null ? "" : `: ${why}`)]]);
+    output.lines([[span(headline, toneOf(verdict)), span(prefixed(": ", why))]]);
     output.object({ event: "verdict", atMs: model.nowMs, ...verdict });
   };
   const timer = setInterval(print, GATHER_MS);

@@ -4,6 +4,7 @@ import { isIsolated } from "../cluster/model/links.js";
 import { throughput } from "../cluster/model/model.js";
 import { observe } from "../cluster/model/observe.js";
 import { verdictOf } from "../cluster/model/verdict.js";
+import { clamp } from "../command-line/median.js";
 import { stateSpan } from "../status/replica-cells.js";
 import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
@@ -20,7 +21,6 @@ import {
 } from "./state.js";
 import { startTyping, typingKey } from "./typing.js";
 
-/** Returns the next state and the commands to run. */
 export function reduce(state: DashboardState, action: DashboardAction): Transition {
   if (action.kind === "key") return onKey(state, action.press, action.atMs);
   if (action.kind === "resize") return next({ ...state, size: action.size });
@@ -51,9 +51,8 @@ function onKey(state: DashboardState, press: Press, atMs: number): Transition {
   if (ctrl || press.meta) return next(state);
   if (input === "q") return next(state, { kind: "quit" });
   if (mode.kind === "help") return next({ ...state, mode: { kind: "watch" } });
-  return input === "" || press.tab || press.return || press.escape
-    ? withChart(navigated(state, press), atMs)
-    : characterKey(state, input, atMs);
+  const isCharacter = input !== "" && !press.tab && !press.return && !press.escape;
+  return isCharacter ? characterKey(state, input, atMs) : withChart(navigated(state, press), atMs);
 }
 
 function navigated(state: DashboardState, press: Press): DashboardState {
@@ -67,13 +66,13 @@ function navigated(state: DashboardState, press: Press): DashboardState {
     if (press.home) return { ...state, cursor: reachOf(state)?.first ?? null };
     if (press.end) return { ...state, cursor: null };
   }
-  // On the chart page, the up and down arrows scroll instead of selecting a replica.
+  // The chart scrolls with these keys.
   if (press.upArrow || press.downArrow) return page === "chart" ? state : select(state, selected + step);
   if (press.home) return select(state, 0);
   return press.end ? select(state, cluster.replicas.length - 1) : state;
 }
 
-/** Opens a page. Escape leads from a detail page to the last page that was not a detail page, and from other pages to the overview. */
+/** Escape leads from a detail page back to where the user came from, and from other pages to the overview. */
 function openPage(state: DashboardState, page: Page): DashboardState {
   if (page === state.page) return state;
   const isDetail = (each: Page) => each === "replica" || each === "chart";
@@ -81,13 +80,13 @@ function openPage(state: DashboardState, page: Page): DashboardState {
   return { ...state, page, cameFrom: isDetail(page) ? cameFrom : "overview" };
 }
 
-/** Marks the chart as out of date. It stays on the screen until the new one is ready. */
+/** A chart of the wrong width is drawn again, and stays on the screen until then. */
 function redrawn(state: DashboardState): DashboardState {
   const { drawn } = state.chart;
   return { ...state, chart: { ...state.chart, drawn: drawn && { ...drawn, columns: 0 } } };
 }
 
-/** Selects the next or the previous slot. A step past the newest slot makes the page follow new slots again. */
+/** A step past the newest slot makes the page follow new slots again. */
 function withCursor(state: DashboardState, step: 1 | -1): DashboardState {
   const reach = reachOf(state);
   if (reach === null) return state;
@@ -97,7 +96,7 @@ function withCursor(state: DashboardState, step: 1 | -1): DashboardState {
 }
 
 function select(state: DashboardState, wanted: number): DashboardState {
-  return { ...state, selected: Math.max(0, Math.min(state.cluster.replicas.length - 1, wanted)) };
+  return { ...state, selected: clamp(wanted, 0, state.cluster.replicas.length - 1) };
 }
 
 const pageKeys: Readonly<Record<string, Page>> = { o: "overview", g: "slots", i: "replica", n: "links", c: "chart" };
@@ -129,12 +128,12 @@ function characterKey(state: DashboardState, character: string, atMs: number): T
   return next(state);
 }
 
-/** Counters such as messages per second change even in an idle cluster. If nothing else has changed, they can be this old. */
+/** Counters such as messages per second change even in an idle cluster. They alone cause a frame only this often. */
 const COUNTERS_MS = 20_000;
 
 export type DashboardStore = ReturnType<typeof dashboardStore>;
 
-/** Returns the parts of the state whose changes need a new frame. While the cluster waits, or on the replica page, each second is a change. */
+/** Returns the parts of the state whose changes need a new frame. */
 function newsIn({ cluster, ...others }: DashboardState) {
   const { feed, replicas, executedTo, waitingSinceMs, changingSinceMs, nowMs } = cluster;
   const verdict = verdictOf(cluster);
@@ -145,7 +144,7 @@ function newsIn({ cluster, ...others }: DashboardState) {
   return { ...others, feed, executedTo, verdict, second, transfers, states, rate: throughput(replicas) };
 }
 
-/** Holds the dashboard's state. The screen shows the state as of the latest `flush`. */
+/** The screen shows the state as of the latest `flush`. */
 export function dashboardStore(initial: DashboardState, run: (command: Command) => void) {
   let shown = initial;
   let redraw = () => {};
@@ -154,14 +153,14 @@ export function dashboardStore(initial: DashboardState, run: (command: Command) 
     dispatch(action: DashboardAction): void {
       const { state, commands } = reduce(store.state, action);
       store.state = state;
-      // While a command on a replica is running, ignore all other commands on this replica.
+      // Run only one command on a replica at a time.
       for (const command of commands) if (!("replica" in command && command.replica in state.busy)) run(command);
     },
     flush(): void {
       shown = store.state;
       redraw();
     },
-    /** Draws a frame only if there is news, because drawing takes much longer than anything else that the dashboard does. */
+    /** Drawing takes much longer than anything else that the dashboard does. */
     flushNews(pauseMs = 0): void {
       const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
       const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));

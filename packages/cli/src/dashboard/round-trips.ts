@@ -2,19 +2,17 @@ import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { jsonOf } from "@bft/replica";
 
-/** Only the last bytes of a history are read if it has grown by more than this. They are enough for a median. */
+/** The end of a history is enough for a median. */
 const READ_BYTES_MAX = 64 << 10;
-/** Matches the names of the history files to which clients currently write. */
 const HISTORY = /^client-\d+\.jsonl$/;
-/** Maximum number of unanswered requests to remember for each client. */
 const WAITING_MAX = 2000;
 
 /**
- * Uses the histories of the clients on this machine to measure how long requests take (docs/history-format.md). Each call of the
- * returned function gives the milliseconds that newly answered requests took. It skips what it cannot read, and never fails.
+ * Follows the histories of the clients on this machine (docs/history-format.md). Each call of the returned function gives the
+ * milliseconds that newly answered requests took. It skips what it cannot read.
  */
 export function roundTripsIn(folder: string): () => Promise<readonly number[]> {
-  /** How far each history has been read, and when each unanswered request was submitted, by the request's timestamp. */
+  /** `waiting` maps the timestamp of each unanswered request to the time of its submission. */
   const readings = new Map<string, { offset: number; readonly waiting: Map<number, number> }>();
   let [isFirst, isBusy] = [true, false];
 
@@ -27,7 +25,7 @@ export function roundTripsIn(folder: string): () => Promise<readonly number[]> {
       if (reading.offset === size) return [];
       const from = Math.max(reading.offset > size ? 0 : reading.offset, size - READ_BYTES_MAX);
       const { buffer } = await file.read(Buffer.alloc(size - from), 0, size - from, from);
-      // Leave an incomplete last line for the next call. An incomplete first line is not valid JSON, so it is ignored.
+      // Leave an incomplete last line for the next call. An incomplete first line is not JSON, so it is ignored.
       const end = buffer.lastIndexOf("\n") + 1;
       reading.offset = from + end;
       const lines = buffer.toString("utf8", 0, end).split("\n");
@@ -52,7 +50,7 @@ function answered(waiting: Map<number, number>, line: string): readonly number[]
   const { at, kind, timestamp, from } = Object(jsonOf(line)) as Readonly<Record<string, unknown>>;
   if (typeof at !== "number" || typeof timestamp !== "number") return [];
   if (kind === "invoked") waiting.set(timestamp, at);
-  // A fast read without a quorum is submitted again. Its duration is measured from the first attempt.
+  // A fast read without a quorum is submitted again. Measure from the first attempt.
   if (kind === "fell-back" && typeof from === "number") waiting.set(timestamp, waiting.get(from) ?? at);
   const [oldest] = waiting.keys();
   if (waiting.size > WAITING_MAX && oldest !== undefined) waiting.delete(oldest);

@@ -18,12 +18,12 @@ import { Palette } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press, type Size } from "./state.js";
 import { TICK_MS, watchCluster } from "./watcher.js";
 
-/** If Ink needs longer than this for a frame, the machine is slow or busy, so the dashboard draws only one frame per second. */
+/** After a slower frame, the dashboard draws only once per second. */
 const SLOW_FRAME_MS = 20;
 
-/** Returns the keys in one piece of input, because fast typing arrives as a single string. */
+/** Fast typing arrives as a single string. */
 export function pressesOf(input: string, key: Key): readonly Press[] {
-  // Discard the input after Ctrl+Z, because it was meant for the shell.
+  // The input after Ctrl+Z was meant for the shell.
   const [typed = "", ...others] = input.split("\u001a");
   const stop = others.length === 0 ? [] : [{ input: "z", ctrl: true }];
   const characters = charactersOf(typed);
@@ -32,10 +32,7 @@ export function pressesOf(input: string, key: Key): readonly Press[] {
   return [...pressed, ...stop];
 }
 
-/**
- * Gives the terminal to the shell while the process is stopped. When the process continues, the whole screen is redrawn, because the shell
- * has written over it.
- */
+/** Lends the terminal to the shell while the process is stopped, and redraws the whole screen afterwards. */
 function useJobControl() {
   const { suspendTerminal } = useApp();
   const isLent = useRef(false);
@@ -43,16 +40,16 @@ function useJobControl() {
   const lend = async (stop: () => void) => {
     if (isLent.current) return;
     isLent.current = true;
-    // Wait for the previous redraw, because the process might have been stopped again while Ink was drawing.
+    // The process might have been stopped again while Ink was redrawing.
     await drawn.current;
-    // If the process is in the background, this call blocks until the shell gives the terminal back. So nothing is written too early.
+    // In the background, this call blocks until the shell gives the terminal back.
     process.stdin.setRawMode(false);
     drawn.current = suspendTerminal(async () => {
       stop();
-      // Wait for signals to arrive. On a busy machine, Node.js might handle them only after the timer, so wait one more turn.
+      // On a busy machine, Node.js might handle signals only after the timer, so wait one more turn.
       await setTimeout(50);
       await setImmediate();
-      // Discard what was typed meanwhile, because it was not meant for the dashboard.
+      // What was typed meanwhile was not meant for the dashboard.
       while (process.stdin.read() !== null);
       isLent.current = false;
     });
@@ -62,11 +59,11 @@ function useJobControl() {
     process.on("SIGCONT", redraw);
     return () => void process.off("SIGCONT", redraw);
   });
-  // Stop the whole process group, because a shell that started `npm start` waits for every process in the group.
+  // A shell waits for every process in the group, such as that of `npm start`.
   return { redraw, stop: () => void lend(() => process.kill(0, "SIGTSTP")) };
 }
 
-/** Reads the keys. `Shown` displays the state, because Ink draws a frame whenever a component that reads keys is rendered. */
+/** `Shown` is a separate component, because Ink draws a frame whenever it renders a component that reads keys. */
 export function Dashboard({ store }: { readonly store: DashboardStore }) {
   const { redraw, stop } = useJobControl();
   useInput((input, key) => {
@@ -84,7 +81,7 @@ function Shown({ store }: { readonly store: DashboardStore }) {
   return <Screen state={useSyncExternalStore(store.subscribe, store.shown)} />;
 }
 
-/** Shows the dashboard until the user leaves it or `until` settles. @param owned whether the caller then stops the cluster */
+/** @param owned whether the caller stops the cluster afterwards */
 export async function runDashboard(given: Cluster, owned: boolean, until: Promise<unknown>, firstView: FirstView = {}) {
   const cluster = followedCluster(given);
   const { stdout, env } = process;
@@ -128,7 +125,7 @@ export async function runDashboard(given: Cluster, owned: boolean, until: Promis
       },
     },
   );
-  // Leave the alternate screen first. Otherwise, the error message of a crash would disappear with that screen.
+  // Otherwise, the message of a crash would disappear with the alternate screen.
   const crashed = () => ink.unmount();
   process.once("uncaughtExceptionMonitor", crashed);
   try {
@@ -142,20 +139,19 @@ export async function runDashboard(given: Cluster, owned: boolean, until: Promis
   }
 }
 
-/** Returns the rows of the screen. */
 export function frameOf(state: DashboardState): readonly Line[] {
   const rows = renderToString(<Screen state={state} />, { columns: state.size.columns }).split("\n");
   return rows.map((row) => merged(charactersIn(row).map(([text, codes]) => span(text, tones.get(codes) ?? "plain"))));
 }
 
-/** Returns the characters of a row that Ink has drawn, each with the codes of its style. */
+/** Returns each character of a row that Ink has drawn, with the codes of its style. */
 function charactersIn(row: string): readonly (readonly [text: string, codes: string])[] {
   return styledCharsFromTokens(tokenize(row)).map(({ value, styles }) => [value, JSON.stringify(styles)]);
 }
 
 const tones = new Map(Object.entries(styles).map(([tone, { colour }]) => [charactersIn(colour("x"))[0]?.[1], tone as Tone]));
 
-/** Watches the cluster for `watchMs` or until `until` settles, and returns one frame of the dashboard as an SVG picture. */
+/** Watches the cluster for a moment, and returns one frame as SVG. */
 export async function pictureOf(cluster: Cluster, size: Size, watchMs: number, until: Promise<unknown>, firstView: FirstView) {
   const initial = initialState({ cluster: newModel(factsOf(cluster)), size, owned: false, behaviours: [], ...firstView });
   const store = dashboardStore(initial, () => {});

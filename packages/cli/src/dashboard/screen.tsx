@@ -2,11 +2,12 @@ import { viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { isIsolated } from "../cluster/model/links.js";
-import { currentPrimary, currentView, rateOf, throughput } from "../cluster/model/model.js";
+import { type ClusterModel, currentPrimary, currentView, rateOf, throughput } from "../cluster/model/model.js";
 import { toneOf, verdictOf } from "../cluster/model/verdict.js";
 import { authBanner } from "../cluster/unauthenticated.js";
+import { sum } from "../command-line/median.js";
 import { span } from "../terminal/line.js";
-import { compact, glyphs } from "../terminal/text.js";
+import { compact, glyphs, prefixed, truthy } from "../terminal/text.js";
 import { BehaviourMenu } from "./behaviour-menu.js";
 import { ChartPage } from "./chart-view.js";
 import { Help } from "./sections/help.js";
@@ -19,7 +20,6 @@ import { SlotsPage } from "./sections/slots-page.js";
 import { type DashboardState, type Page, pages } from "./state.js";
 import { typingLine } from "./typing.js";
 
-/** The whole screen. */
 export function Screen({ state }: { readonly state: DashboardState }) {
   return (
     <Shown value={state}>
@@ -28,17 +28,14 @@ export function Screen({ state }: { readonly state: DashboardState }) {
   );
 }
 
-/** A small terminal shows only the most important parts. */
 const Parts = section((state) => {
   const { cluster, size, mode } = state;
   const isUnsigned = cluster.facts.auth === "none";
   // Writing to the terminal's last row could scroll the screen.
   const height = Math.max(1, size.rows - 1);
   const rows = height - (isUnsigned ? 1 : 0);
-  // The rows that are left once each replica has one.
   const spare = rows - cluster.replicas.length - 5;
   const isNarrow = size.columns < 60;
-  /** The help needs the whole screen of a small terminal. */
   const isBare = isNarrow || (mode.kind === "help" && spare < 20);
   const [hasFooter, hasTitle, hasTabs] = [rows > 1, rows > 3, height > 15 && !isBare];
   const pulse = spare < 10 || isBare ? 0 : spare < 20 ? 1 : 3;
@@ -81,8 +78,8 @@ const Title = section(({ cluster: { facts, replicas } }) => {
     span(`${words.view} ${view === null ? "–" : viewName(view)}`, "strong"),
     span(primary === null ? "" : `, ${words.primary} ${primary.id}`),
   ];
-  const settings = [...(facts.auth === "macs" ? ["with MACs"] : []), ...(facts.crypto === "noble" ? ["crypto noble"] : [])];
-  return <Fitting apart of={[left, ...[...settings, `${facts.dir} `].map((text) => [span(text, "dim")])]} />;
+  const settings = truthy([facts.auth === "macs" && "with MACs", facts.crypto === "noble" && "crypto noble", `${facts.dir} `]);
+  return <Fitting apart of={[left, ...settings.map((text) => [span(text, "dim")])]} />;
 });
 
 const VerdictLine = section<{ readonly rates: boolean }>(({ cluster }, { rates }) => {
@@ -90,10 +87,10 @@ const VerdictLine = section<{ readonly rates: boolean }>(({ cluster }, { rates }
   const verdict = verdictOf(cluster);
   const { kind, headline, why } = verdict;
   const bar = kind === "waits" ? "warnBar" : (`${toneOf(verdict)}Bar` as const);
-  const messages = replicas.reduce((total, replica) => total + (rateOf(replica, "messages") ?? 0), 0);
-  const operations = rates ? [`${compact(throughput(replicas) ?? 0)} op/s`] : [];
-  const load = [`executed ${executedTo}`, ...operations, `${compact(messages)} msg/s`].join(` ${glyphs.separator} `);
-  return <Fitting apart of={[[span(` ${headline} `, bar), span(why === null ? "" : ` ${why}`)], [span(`${load} `, "dim")]]} />;
+  const messages = sum(replicas, (replica) => rateOf(replica, "messages") ?? 0);
+  const operations = rates && `${compact(throughput(replicas) ?? 0)} op/s`;
+  const load = truthy([`executed ${executedTo}`, operations, `${compact(messages)} msg/s`]).join(` ${glyphs.separator} `);
+  return <Fitting apart of={[[span(` ${headline} `, bar), span(prefixed(" ", why))], [span(`${load} `, "dim")]]} />;
 });
 
 function pageTitle(page: Page): string {
@@ -132,21 +129,21 @@ function Keys({ hints }: { readonly hints: Hints }) {
   return <Fitting of={Object.entries(hints).map(([key, does]) => [span(key, "strong"), span(` ${does}`, "dim")])} />;
 }
 
-/** Returns the page's keys, most important first. If they do not all fit, the last ones are left out. */
+/** The most important keys come first, because the last ones might not fit. */
 function watchHints({ cluster, selected, cameFrom, page }: DashboardState): Hints {
-  const replica = cluster.replicas[selected];
-  const cut = isIsolated(selected, cluster.replicas) ? "heal" : "cut";
-  // On several machines, only the host of a replica can restart or pause it.
-  const faults = cluster.facts.isSpread
-    ? { K: "kill", L: "lie", X: cut }
-    : replica?.process === "down"
-      ? { R: "restart" }
-      : replica?.process === "paused"
-        ? { P: "resume", K: "kill", R: "restart", L: "lie", X: cut }
-        : { K: "kill", R: "restart", L: "lie", X: cut, P: "pause" };
+  const faults = faultHints(cluster, selected);
   const [actOnSelected, back] = [{ "↑↓": `replica ${selected}:`, ...faults }, { Esc: pageTitle(cameFrom) }];
   if (page === "overview") return { s: "submit", ...actOnSelected, Enter: "details" };
   if (page === "slots") return { "←→": "slot", End: "newest", c: "chart", ...back, s: "submit", ...actOnSelected };
   if (page === "chart") return { "←→": "slot", End: "newest", Enter: "redraw", ...back, s: "submit" };
   return { "↑↓": "replica", ...back, ...faults };
+}
+
+function faultHints({ replicas, facts }: ClusterModel, id: number): Hints {
+  const X = isIsolated(id, replicas) ? "heal" : "cut";
+  // On several machines, only the host of a replica can restart or pause it.
+  if (facts.isSpread) return { K: "kill", L: "lie", X };
+  if (replicas[id]?.process === "down") return { R: "restart" };
+  const usual = { K: "kill", R: "restart", L: "lie", X };
+  return replicas[id]?.process === "paused" ? { P: "resume", ...usual } : { ...usual, P: "pause" };
 }

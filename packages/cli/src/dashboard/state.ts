@@ -12,10 +12,9 @@ export type Page = (typeof pages)[number];
 
 export type Size = Readonly<Record<"columns" | "rows", number>>;
 
-/** A key as Ink reports it. `input` is what it types, or the letter that is pressed with Ctrl. */
+/** `input` is what the key types, or the letter that is pressed with Ctrl. */
 export type Press = Partial<Key> & { readonly input: string };
 
-/** Everything that the screen shows. Only `reduce` changes it. */
 export interface DashboardState {
   readonly cluster: ClusterModel;
   readonly size: Size;
@@ -31,7 +30,7 @@ export interface DashboardState {
   readonly chart: { readonly drawn: DrawnChart | null; readonly drawing: number | null };
   readonly mode: Mode;
   readonly history: readonly string[];
-  /** What is being done to the replicas, such as `restarting`. The keys are the replicas' ids. */
+  /** What is being done to each replica, such as `restarting`. */
   readonly busy: Readonly<Record<number, string>>;
   readonly behaviours: readonly BehaviourInfo[];
 }
@@ -44,30 +43,31 @@ export interface DrawnChart {
   readonly result: { readonly ok: true; readonly lines: readonly Line[] } | { readonly ok: false; readonly why: string };
 }
 
-export type Mode =
-  | { readonly kind: "watch" }
-  | { readonly kind: "help" }
-  /** `cursor` is the number of characters before the cursor. `recalled` is the text's index in the history, or null for a newly typed text. */
-  | { readonly kind: "typing"; readonly text: string; readonly cursor: number; readonly recalled: number | null }
-  /** The user is choosing how a replica lies. `chosen` is an index into the filtered menu. */
-  | { readonly kind: "behaviours"; readonly replica: number; readonly chosen: number; readonly filter: string };
+export type Mode = Readonly<
+  | { kind: "watch" | "help" }
+  /** `recalled` is the text's index in the history, or null for a new text. */
+  | { kind: "typing"; text: string; cursor: number; recalled: number | null }
+  /** The user is choosing a lie. `chosen` is an index into the filtered menu. */
+  | { kind: "behaviours"; replica: number; chosen: number; filter: string }
+>;
 
-export type DashboardAction =
+export type DashboardAction = Readonly<
   | WatchAction
-  | { readonly kind: "key"; readonly press: Press; readonly atMs: number }
-  | { readonly kind: "resize"; readonly size: Size }
-  | { readonly kind: "chart"; readonly drawn: DrawnChart }
-  /** If `doing` is null, a command on the replica has ended. Otherwise, a command has started. */
-  | { readonly kind: "busy"; readonly replica: number; readonly doing: string | null };
+  | { kind: "key"; press: Press; atMs: number }
+  | { kind: "resize"; size: Size }
+  | { kind: "chart"; drawn: DrawnChart }
+  /** A command on the replica has started, or has ended if `doing` is null. */
+  | { kind: "busy"; replica: number; doing: string | null }
+>;
 
 /** Work that the reducer cannot do itself, because it is a pure function. */
-export type Command =
-  | { readonly kind: "quit" }
-  /** The user caused the fault while `replica` was selected. */
-  | { readonly kind: "fault"; readonly replica: number; readonly fault: Fault }
-  | { readonly kind: "submit"; readonly operation: string }
+export type Command = Readonly<
+  | { kind: "quit" }
+  | { kind: "fault"; replica: number; fault: Fault }
+  | { kind: "submit"; operation: string }
   /** If `newest` is true and no trace contains the slot yet, the newest traced slot is drawn instead. */
-  | { readonly kind: "chart"; readonly seq: number; readonly newest: boolean; readonly columns: number };
+  | { kind: "chart"; seq: number; newest: boolean; columns: number }
+>;
 
 export type Transition = ReturnType<typeof next>;
 

@@ -1,3 +1,4 @@
+import { clamp } from "../command-line/median.js";
 import { type Line, span } from "../terminal/line.js";
 import { charactersOf, printable, widthOf } from "../terminal/text.js";
 import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
@@ -18,7 +19,7 @@ export function typingKey(state: DashboardState, mode: Typing, press: Press): Tr
   const after = characters.slice(mode.cursor);
   const edit = (start: readonly string[], end: readonly string[], recalled: number | null = null) =>
     next({ ...state, mode: { kind: "typing", text: [...start, ...end].join(""), cursor: start.length, recalled } });
-  const move = (to: number) => next({ ...state, mode: { ...mode, cursor: Math.max(0, Math.min(characters.length, to)) } });
+  const move = (to: number) => next({ ...state, mode: { ...mode, cursor: clamp(to, 0, characters.length) } });
   const recall = (step: -1 | 1) => {
     const at = (mode.recalled ?? state.history.length) + step;
     if (at < 0) return next(state);

@@ -1,4 +1,5 @@
 import { AdminClient, accessTo, ClusterPaths } from "@bft/replica";
+import { newMembers } from "../cluster/cluster.js";
 import type { FollowedCluster } from "../cluster/followed-cluster.js";
 import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { factsOf } from "../cluster/model/model.js";
@@ -6,28 +7,27 @@ import type { WatchAction } from "../cluster/model/observe.js";
 import { lookAtProcess, unreached, whyUnreached } from "../status/status.js";
 import { roundTripsIn } from "./round-trips.js";
 
-/** Time between polls of the replicas, and between ticks. The dashboard draws news only this often (docs/adr/0030-terminal-ui.md). */
+/** The dashboard polls the replicas and draws news only this often (docs/adr/0030-terminal-ui.md). */
 export const TICK_MS = 500;
 const CONNECT_TIMEOUT_MS = 1000;
-/** If a host loses its power, its connections stay open. So a replica on another machine counts as lost after this much silence. */
+/** A host that loses its power leaves its connections open. So this much silence counts as a lost connection. */
 const SILENT_MS = 3000;
 
-/** Watches every replica, even across restarts and after the members have changed, and reports observations as actions. */
+/** Watches every replica, even across restarts and changes of the members. */
 export function watchCluster(cluster: FollowedCluster, report: (action: WatchAction) => void) {
   const { dir } = cluster;
-  /** The connections to the replicas, by id. Null while connecting. */
+  /** Null while connecting. */
   const admins = new Map<number, AdminClient | null>();
   const accessToAll = () => cluster.config.replicas.map(({ id }) => accessTo(dir, cluster.config, id));
   let access = accessToAll();
   const heardAtMs = new Map<number, number>();
-  /** The replicas whose processes were running when we last looked. */
   const running = new Set<number>();
   let stopped = false;
   const onAction = (action: WatchAction) => {
     if (!stopped) report(action);
   };
 
-  /** Checks the processes now. Call this after a command has changed a process. @param all whether to also check replicas that answer */
+  /** Call this after a command has changed a process. Without `all`, it skips replicas that answer. */
   function check(all = true): void {
     if (stopped) return;
     void follow();
@@ -46,7 +46,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
       if (seen.process === "running") running.add(id);
       else running.delete(id);
       onAction(seen);
-      // Close the connection, so that a late report cannot make the replica seem to be running.
+      // Otherwise, a late report could make the replica seem to run.
       if (seen.process === "down") admins.get(id)?.close();
       if (seen.process === "running" && !admins.has(id)) void connect(id);
     }
@@ -57,9 +57,8 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     if (before === null) return;
     const { config } = cluster;
     access = accessToAll();
-    const isNew = (id: number) => config.replicas[id]?.publicKey !== before.replicas[id]?.publicKey;
-    for (const { id } of before.replicas) if (isNew(id)) admins.get(id)?.close();
-    const added = config.replicas.map(({ id }) => id).filter(isNew);
+    const added = newMembers(before, config);
+    for (const id of newMembers(config, before)) admins.get(id)?.close();
     onAction({ kind: "members", atMs: Date.now(), facts: factsOf(cluster), seq: config.start?.seq ?? 0, added });
     check();
   }
@@ -95,11 +94,11 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     if (tookMs.length > 0) onAction({ kind: "round-trips", atMs: Date.now(), tookMs });
   };
   let [ticks, tickedAtMs] = [0, Date.now()];
-  // Use one timer for everything, because waking up costs an idle process as much as the work that it then does.
+  // One timer does everything, because waking up costs an idle process as much as the work itself.
   const timer = setInterval(() => {
     const sinceMs = Date.now() - tickedAtMs;
     tickedAtMs += sinceMs;
-    // Skip this tick if this program was suspended, because it has not read the replicas' newest reports yet.
+    // After a suspension, this program has not read the replicas' newest reports yet.
     if (sinceMs > 3 * TICK_MS) return;
     check(false);
     if (ticks++ % 2 === 0) void measure();

@@ -17,9 +17,9 @@ import type { Cluster } from "../cluster/cluster.js";
 import { refuseUnsigned, unsignedKinds } from "../cluster/unauthenticated.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { type Line, span } from "../terminal/line.js";
-import { clockTime, counted, replicasNamed, wrapped } from "../terminal/text.js";
+import { clockTime, counted, replicasNamed, truthy, wrapped } from "../terminal/text.js";
 
-/** Compares the messages that replicas received, and saves the proofs that it finds. Returns all known proofs. */
+/** Compares the messages that replicas received, and saves the proofs that it finds. */
 export function gatherEvidence({ dir, config }: Cluster) {
   const folder = new EvidenceFolder(new ClusterPaths(dir).evidence, config);
   const { messages, witnesses, proofs } = crossExamine(dir, config);
@@ -27,7 +27,6 @@ export function gatherEvidence({ dir, config }: Cluster) {
   return { proofs: folder.proofs(), messages, witnesses, auth: config.auth, trace: config.trace };
 }
 
-/** @throws CliError if a file cannot be read, the second file is not a configuration, or the cluster has no signatures */
 export async function verifyEvidence(proofFile: string, configFile: string) {
   const config = await readConfig(configFile);
   refuseUnsigned(config, null);
@@ -59,7 +58,7 @@ type EvidenceReport = ReturnType<typeof gatherEvidence>;
 
 const INDENT = "  ";
 
-/** What a liar did to break each rule. The parentheses contain the rule or its section in the paper. */
+/** What a liar did to break each rule. */
 const RULES: Readonly<Record<Rule, string>> = {
   "two-pre-prepares": "it proposed two batches for the same sequence number and view (§4.2)",
   "two-prepares": "it sent prepares for two batches with the same sequence number and view (§4.2)",
@@ -72,13 +71,9 @@ const RULES: Readonly<Record<Rule, string>> = {
   "two-proposals": "as leader, it proposed two values for the same position (a leader proposes only one value for each position)",
 };
 
-export function evidenceLines(
-  { proofs, messages, witnesses, auth, trace }: EvidenceReport,
-  protocol: string,
-  columns: number,
-): Line[] {
-  const dim = (text: string) =>
-    wrapped(text, Math.max(1, columns - INDENT.length)).map((row): Line => [span(INDENT + row, "dim")]);
+export function evidenceLines(report: EvidenceReport, protocol: string, columns: number): Line[] {
+  const { proofs, messages, witnesses, auth, trace } = report;
+  const dim = (text: string) => wrapped(text, columns - INDENT.length).map((row): Line => [span(INDENT + row, "dim")]);
   const looked = `${counted(messages, "signed message")}${witnesses.length === 0 ? "" : ` from the recordings of ${replicasNamed(witnesses)}`}`;
   const unproven =
     auth === "macs" ? dim(`In this cluster, ${unsignedKinds(protocol)} carry no signatures, so they prove nothing.`) : [];
@@ -90,10 +85,10 @@ export function evidenceLines(
       ...unproven,
     ];
   const accused = [...new Set(proofs.map((proof) => proof.accused))];
-  const inOrder = [...proofs].sort((a, b) => a.accused - b.accused || a.foundAtMs - b.foundAtMs);
+  const inOrder = proofs.toSorted((a, b) => a.accused - b.accused || a.foundAtMs - b.foundAtMs);
   return [
     [span(`convicted: ${replicasNamed(accused)}`, "lying"), span(`, with ${counted(proofs.length, "proof")} in ${looked}`)],
-    // Show one proof for each rule that a replica broke. The other proofs show the same lie for other slots.
+    // Further proofs for the same rule only show the same lie in other slots.
     ...[...groupBy(inOrder, (proof) => `${proof.accused} ${proof.rule}`).values()].flatMap(([proof, ...others]) => [
       [],
       [span(`replica ${proof.accused}`, "lying"), span(`  ${RULES[proof.rule]}`)],
@@ -130,7 +125,5 @@ const refusals: Readonly<Record<Extract<ProofFileVerdict, { ok: false }>["reason
 
 function about({ view, seq }: Pick<KeptProof, "view" | "seq">, protocol: string): string {
   const words = wordsOf(protocol);
-  return [...(seq === null ? [] : [`${words.seq} ${seq}`]), ...(view === null ? [] : [`${words.view} ${viewName(view)}`])].join(
-    ", ",
-  );
+  return truthy([seq !== null && `${words.seq} ${seq}`, view !== null && `${words.view} ${viewName(view)}`]).join(", ");
 }

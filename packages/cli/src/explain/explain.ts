@@ -6,11 +6,11 @@ import { collectFiles } from "../cluster/collect.js";
 import { isHonest, type Observation, stateOf } from "../cluster/model/model.js";
 import { unsignedKinds } from "../cluster/unauthenticated.js";
 import { CliError } from "../command-line/errors.js";
+import { ascending } from "../command-line/median.js";
 import { lookAt } from "../status/status.js";
 import { submitToTry } from "../submit/mistyped.js";
-import { missingText, printable } from "../terminal/text.js";
-import { blockerOf } from "./blockers.js";
-import { adviceFor, faultsOf, refusalsOf, type VoteKind } from "./faults.js";
+import { idsOf, missingText, printable, truthy } from "../terminal/text.js";
+import { adviceFor, blockerOf, faultsOf, refusalsOf, voteAwaited } from "./faults.js";
 import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.js";
 import { judgeEnded, judgeNumber, judgeRequest, seqOfRequest } from "./judge-unordered.js";
 import { type Judgement, KINDS, type Phase, type Point, type Situation, shownSeq, situationOf, slotOf } from "./situation.js";
@@ -18,15 +18,11 @@ import { type Subject, sameRequest } from "./subject.js";
 import { noTrace, readTrace } from "./trace-search.js";
 import { upcoming } from "./upcoming.js";
 
-/** After a request has timed out, the user waits at most this long for an explanation. */
+/** How long the explanation of a request that has timed out may take. */
 const SHORT_MS = 1_000;
-/** The time for copying the newest events from other machines. */
 const COLLECT_MS = 15_000;
 
-/**
- * Looks at earlier clusters too, if the members have changed since. @param asked if null, `subjectNow` chooses the subject
- * @throws CliError if there is nothing to explain
- */
+/** Also looks at the cluster's predecessors, if the members have changed. If `asked` is null, `subjectNow` chooses the subject. */
 export async function explainIn(cluster: Cluster, asked: Subject | null, onStep: (doing: string) => void): Promise<Explanation> {
   if (asked === null) {
     refuseIfEnded(cluster.dir);
@@ -35,7 +31,7 @@ export async function explainIn(cluster: Cluster, asked: Subject | null, onStep:
   if (asked?.kind === "seq") return explainOne(await clusterAt(cluster, asked.seq), asked, onStep);
   const first = await explainOne(cluster, asked, onStep);
   if (asked === null && first.subject.kind === "seq") {
-    // If nothing has happened since the members changed, the newest sequence number belongs to an earlier cluster.
+    // If nothing has happened since the members changed, the newest sequence number belongs to a predecessor.
     const owner = await clusterAt(cluster, first.subject.seq);
     return owner.dir === cluster.dir ? first : explainOne(owner, first.subject, onStep);
   }
@@ -55,23 +51,21 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
   const { replicas } = await lookAt(cluster);
   const subject = asked ?? subjectNow(replicas);
   if (subject === null) {
-    const flag = dirFlag(cluster.dir);
     if (replicas.some(({ answers }) => answers))
       throw new CliError("nothing-to-explain", `there has been no request yet; submit one with: ${submitToTry(cluster)}`);
-    throw new CliError("no-answer", `no replica answers, so the waiting requests are not known; see: bft status${flag}`);
+    throw new CliError(
+      "no-answer",
+      `no replica answers, so the waiting requests are not known; see: bft status${dirFlag(cluster.dir)}`,
+    );
   }
   const missing = await collectFiles(cluster, { wanted: ["events"], timeoutMs: COLLECT_MS, onStep });
   onStep("reading the traces");
   const trace = readTrace(cluster, subject, subject.kind === "seq" ? subject.seq : shownSeq(replicas, subject));
-  const gaps = [...missing, ...(trace.gap === null ? [] : [trace.gap])];
-  const gap = gaps.length === 0 ? null : gaps.join("; ");
+  const gap = truthy([...missing, trace.gap]).join("; ") || null;
   return explainSlot(situationOf(cluster, replicas, { ...trace, gap }), subject);
 }
 
-/**
- * Returns the request that has waited longest at an honest replica or, if none is waiting, the newest sequence number. Ignores empty batches if
- * possible: in HotStuff, one follows each request.
- */
+/** Returns the oldest waiting request, or else the newest sequence number. Skips empty batches, because in HotStuff one follows each request. */
 export function subjectNow(replicas: readonly Observation[]): Subject | null {
   const machines = replicas.filter(isHonest).map(({ status }) => status.machine);
   const [oldest] = machines.flatMap(({ waiting }) => waiting.slice(0, 1));
@@ -83,12 +77,12 @@ export function subjectNow(replicas: readonly Observation[]): Subject | null {
   return seq === 0 ? null : { kind: "seq", seq };
 }
 
-/** Returns null if the replicas take too long. Never throws, because the caller already has an error to report. */
+/** Never throws, because the caller already has an error to report. */
 export async function explainUnanswered(cluster: Cluster, request: RequestName): Promise<Explanation | null> {
   try {
     const seen = await Promise.race([lookAt(cluster), setTimeout(SHORT_MS, null, { ref: false })]);
     if (seen === null) return null;
-    // The client did submit this request, so there is no need to read the client's history.
+    // The request was certainly submitted, so the client's history is not needed.
     const trace = { ...noTrace(""), gap: null, invokedAt: 0 };
     return explainSlot(situationOf(cluster, seen.replicas, trace), { kind: "request", ...request });
   } catch {
@@ -96,14 +90,12 @@ export async function explainUnanswered(cluster: Cluster, request: RequestName):
   }
 }
 
-/** Returns notes about what cannot be proven, if the cluster does not sign all messages. */
-function unproven({ auth, protocol }: Situation["config"]): readonly string[] {
+function unproven({ auth, protocol }: Situation["config"]): string | null {
   if (auth === "none")
-    return [
-      "this cluster does not sign its messages (bft up --auth none), so nobody has verified the senders that are named here",
-    ];
-  if (auth === "macs") return [`${unsignedKinds(protocol)} carry no signatures (--auth macs), so nobody can prove who sent them`];
-  return [];
+    return "this cluster does not sign its messages (bft up --auth none), so nobody has verified the senders that are named here";
+  return auth === "macs"
+    ? `${unsignedKinds(protocol)} carry no signatures (--auth macs), so nobody can prove who sent them`
+    : null;
 }
 
 /** `bft explain --json` prints this object. Fields can be added, but existing ones never change. */
@@ -127,30 +119,24 @@ export function explainSlot(s: Situation, subject: Subject) {
     ...requestsIn(s, seq),
     replicas: replicas.map((replica) => progressOf(s, replica, subject, seq)),
     /** The likeliest cause comes first. */
-    causes: distinct(verdict, isFinal ? causes : [...causes, ...faultsOf(s)]),
+    causes: distinct(verdict, truthy(isFinal ? causes : [...causes, ...faultsOf(s)])),
     refusals: isFinal ? [] : refusalsOf(s),
-    /** The earliest event comes first. */
     next: isFinal || kind === "diverged" ? [] : upcoming(s, awaited),
-    /** A step that would help, or null if there is none. If possible, the step is a command. */
     advice: isFinal ? null : adviceFor(s, kind),
     chart: seq === null || !hasChart ? null : `bft trace --seq ${seq}${dirFlag(dir)}`,
-    /** Reasons why the explanation might be incomplete or wrong, one sentence each. */
-    notes: [...(trace.gap === null ? [] : [trace.gap]), ...unproven(config)],
+    /** Why the explanation might be incomplete or wrong. */
+    notes: truthy([trace.gap, unproven(config)]),
   };
 }
 
 function judge(s: Situation, subject: Subject, seq: number | null): Judgement {
   const about = (name: string, judgement: Judgement): Judgement => ({ ...judgement, text: `${name} ${judgement.text}` });
-  if (s.isOver) {
-    const name = subject.kind === "seq" ? `${s.words.seq} ${subject.seq}` : `request ${requestText(subject)}`;
-    return about(name, judgeEnded(s, subject));
-  }
-  if (subject.kind === "seq") return about(`${s.words.seq} ${subject.seq}`, judgeSlot(s, subject.seq));
-  const request = `request ${requestText(subject)}`;
-  if (seq === null) return about(request, judgeRequest(s, subject));
+  const name = subject.kind === "seq" ? `${s.words.seq} ${subject.seq}` : `request ${requestText(subject)}`;
+  if (s.isOver) return about(name, judgeEnded(s, subject));
+  if (subject.kind === "seq") return about(name, judgeSlot(s, subject.seq));
+  if (seq === null) return about(name, judgeRequest(s, subject));
   const answer = judgeAnswer(s, seq);
-  if (answer !== null) return about(request, answer);
-  return about(`${request} is in ${s.words.seq} ${seq}, which`, judgeSlot(s, seq));
+  return answer === null ? about(`${name} is in ${s.words.seq} ${seq}, which`, judgeSlot(s, seq)) : about(name, answer);
 }
 
 function judgeSlot(s: Situation, seq: number): Judgement {
@@ -183,7 +169,6 @@ function progressOf(s: Situation, replica: Observation, subject: Subject, seq: n
     replica: replica.id,
     state: isChanging ? ("view-change" as const) : state,
     phase,
-    /** The slot's view, ballot or term. If the replica does not have the slot, this is the replica's current view, ballot or term. */
     view: slot?.view ?? machine?.view ?? null,
     digest: slot?.digest ?? null,
     votes: slot === null ? null : votesAwaited(s, replica, slot, phase),
@@ -207,13 +192,12 @@ function phaseOf(machine: MachineStatus, slot: SlotStatus | null, subject: Subje
 
 function votesAwaited(s: Situation, replica: Observation, slot: SlotStatus, phase: Phase) {
   if (phase !== "pre-prepared" && phase !== "prepared") return null;
-  const isCounted = !s.protocol.toleratesLies;
   // If the protocol does not tolerate lies, only the leader counts votes.
-  if (isCounted && !replica.status?.machine.isPrimary) return null;
-  const of: VoteKind = isCounted || phase === "prepared" ? "commit" : "prepare";
-  const have = [...(of === "prepare" ? slot.prepares : slot.commits)].sort((a, b) => a - b);
-  const others = s.replicas.map(({ id }) => id).filter((id) => !have.includes(id) && id !== replica.id);
-  return { of, needed: s.quorum, have, missing: others };
+  if (!s.toleratesLies && !replica.status?.machine.isPrimary) return null;
+  const of = voteAwaited(s, slot);
+  const have = ascending(slot[`${of}s`]);
+  const missing = idsOf(s.replicas).filter((id) => !have.includes(id) && id !== replica.id);
+  return { of, needed: s.quorum, have, missing };
 }
 
 function noteOf(s: Situation, replica: Observation, machine: MachineStatus, phase: Phase, seq: number | null): string {

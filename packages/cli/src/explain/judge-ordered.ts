@@ -1,26 +1,23 @@
 import { groupBy, listed, type Said, type SlotStatus, viewName } from "@bft/core";
 import { isCut } from "../cluster/model/links.js";
-import { isLying, type Observation, type Reporter } from "../cluster/model/model.js";
-import { missingText, plural, replicasNamed } from "../terminal/text.js";
-import { blockerOf, primaryProblem } from "./blockers.js";
-import { absences, being, faultsOf, namedIds, type VoteKind, whyAbsent, whyNoVote } from "./faults.js";
+import { isLying, lastExecutedBy, type Observation, type Reporter } from "../cluster/model/model.js";
+import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } from "../terminal/text.js";
+import { absences, being, blockerOf, faultsOf, namedIds, primaryProblem, voteAwaited, whyAbsent, whyNoVote } from "./faults.js";
 import { type Judgement, type Point, type Situation, slotOf } from "./situation.js";
 
 export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   const { replicas, sections, words, trace } = s;
   const has = executors(s, seq);
   if (has.length === 0) return null;
-  const slots = has.flatMap((replica) => slotOf(replica, seq) ?? []);
   const diverged = judgeDivergence(s, has, seq);
   if (diverged !== null) return diverged;
-  const others = replicas.filter(({ id }) => !has.some((replica) => replica.id === id));
+  const others = replicas.filter(({ id }) => !idsOf(has).includes(id));
   const hasNot = others.filter((replica) => !isLying(replica));
   if (hasNot.length > 0) return judgeBehind(s, seq, has, hasNot);
-  const by =
-    others.length === 0 ? `all ${replicas.length} replicas` : `all correct replicas (${listed(has.map(({ id }) => id))})`;
-  const view = trace.executed[0]?.view ?? slots[0]?.view;
-  const lies = absences(others, whyAbsent).join(", ");
-  const text = `was executed by ${by}${view === undefined ? "" : ` in ${words.view} ${viewName(view)}`}${lies === "" ? "" : `; ${lies}`}`;
+  const by = others.length === 0 ? `all ${replicas.length} replicas` : `all correct replicas (${listed(idsOf(has))})`;
+  const slots = has.flatMap((replica) => slotOf(replica, seq) ?? []);
+  const lies = absences(others, whyAbsent).join(", ") || null;
+  const text = `was executed by ${by}${inView(s, trace.executed[0]?.view ?? slots[0]?.view)}${prefixed("; ", lies)}`;
   const stable = Math.min(...has.map(({ status }) => status.machine.lowWaterMark));
   if (seq > stable || slots.length > 0) return { kind: "executed", text, section: sections.execution };
   const left = trace.executed.length > 0 ? "but the traces still contain them" : "and the traces do not contain them either";
@@ -28,11 +25,14 @@ export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   return { kind: "collected", text: discarded, section: sections.checkpoint };
 }
 
+function inView({ words }: Situation, view: number | undefined): string {
+  return view === undefined ? "" : ` in ${words.view} ${viewName(view)}`;
+}
+
 function executors({ heard }: Situation, seq: number): readonly Reporter[] {
   return heard.filter(({ status }) => status.machine.lastExecuted >= seq);
 }
 
-/** Returns null unless two replicas executed different batches at the same sequence number. */
 function judgeDivergence({ faults, protocol, sections }: Situation, has: readonly Reporter[], seq: number): Judgement | null {
   const executed = has.flatMap((replica) => {
     const slot = slotOf(replica, seq);
@@ -52,7 +52,7 @@ function judgeDivergence({ faults, protocol, sections }: Situation, has: readonl
 function judgeBehind(s: Situation, seq: number, has: readonly Reporter[], hasNot: readonly Observation[]): Judgement {
   const { answers, sections, slotWords, words } = s;
   const lagging = absences(hasNot, (replica) => whyBehind(s, replica, has, seq)).join(", ");
-  const text = `was executed by ${replicasNamed(has.map(({ id }) => id))}; ${lagging}`;
+  const text = `was executed by ${replicasNamed(has)}; ${lagging}`;
   const isFinal = has.length >= answers;
   const cause = isFinal
     ? `this is final: replicas that catch up execute the same at ${words.seq} ${seq}`
@@ -71,9 +71,9 @@ function whyBehind(s: Situation, replica: Observation, has: readonly Reporter[],
   });
   if (transfer !== null)
     return upTo(`fetching the state at ${transfer.seq} (${transfer.fetched} parts received${missingText(transfer)})`);
-  if (has.every((other) => isCut(other, replica))) return upTo(`cut off from ${replicasNamed(has.map(({ id }) => id))}`);
+  if (has.every((other) => isCut(other, replica))) return upTo(`cut off from ${replicasNamed(has)}`);
   if (viewChange !== null) return upTo(`changing to ${s.words.view} ${viewName(viewChange.view)}`);
-  if (s.protocol.toleratesLies || !slotOf(replica, seq)?.prePrepared) return upTo("catching up");
+  if (s.toleratesLies || !slotOf(replica, seq)?.prePrepared) return upTo("catching up");
   const { decided } = s.slotWords;
   return {
     one: `has it, but does not know yet that it is ${decided}`,
@@ -81,10 +81,9 @@ function whyBehind(s: Situation, replica: Observation, has: readonly Reporter[],
   };
 }
 
-/** Returns the replicas that no longer answer, but whose traces show that they executed the subject. */
+/** Returns the replicas that no longer answer, but executed the subject according to their traces. */
 function hadExecuted({ trace, replicas }: Situation): readonly number[] {
-  const ids = trace.executed.map(({ replica }) => replica);
-  return ids.filter((id) => replicas[id]?.answers === false);
+  return idsOf(trace.executed).filter((id) => replicas[id]?.answers === false);
 }
 
 export function judgeByTraces(s: Situation): Judgement | null {
@@ -104,43 +103,40 @@ export function judgeAnswer(s: Situation, seq: number): Judgement | null {
     return { kind: "refused-by-service", text: `${where}, but the service refused it: ${trace.serviceRefused}`, section };
   if (trace.invokedAt === null || trace.answered || executors(s, seq).length === 0) return null;
   const { text, causes } = whyUnanswered(s, seq);
-  const view = heard.flatMap((replica) => slotOf(replica, seq) ?? [])[0]?.view;
-  const inView = view === undefined ? "" : ` in ${words.view} ${viewName(view)}`;
-  return { kind: "unanswered", text: `${where}${inView}, but its client might not have its answer: ${text}`, section, causes };
+  const [slot] = heard.flatMap((replica) => slotOf(replica, seq) ?? []);
+  const doubt = `${where}${inView(s, slot?.view)}, but its client might not have its answer: ${text}`;
+  return { kind: "unanswered", text: doubt, section, causes };
 }
 
-/** Explains why the client might not have its answer. A client accepts an answer only if enough replicas send matching replies (§4.1). */
+/** A client accepts an answer only if enough replicas send matching replies (§4.1). */
 function whyUnanswered(s: Situation, seq: number): { readonly text: string; readonly causes: readonly Point[] } {
   const { trace, answers, sections } = s;
-  const [most, ...others] = [...groupBy(trace.replies, ({ answer }) => answer).values()]
-    .map((replies) => replies.map(({ replica }) => replica))
-    .sort((a, b) => b.length - a.length);
+  const byAnswer = groupBy(trace.replies, ({ answer }) => answer);
+  const [most, ...others] = [...byAnswer.values()].sort((a, b) => b.length - a.length);
   if (most === undefined) {
-    const has = executors(s, seq).map(({ id }) => id);
-    const text = `${namedIds(has, { one: "has", many: "have" })} executed it, and the client needs ${answers} matching replies`;
+    const has = executors(s, seq);
+    const text = `${replicasThat(has, "has", "have")} executed it, and the client needs ${answers} matching replies`;
     return { text, causes: has.length < answers ? faultsOf(s) : [] };
   }
-  const differ = others.length === 0 ? "" : `; ${others.map((ids) => `${replicasNamed(ids)} answered differently`).join(", ")}`;
+  const differ = others.length === 0 ? "" : `; ${others.map((some) => `${replicasNamed(some)} answered differently`).join(", ")}`;
   if (most.length < answers) {
     const text = `the client needs ${answers} matching replies, but only ${replicasNamed(most)} agreed${differ}`;
     return { text, causes: faultsOf(s) };
   }
+  const text = `${replicasNamed(most)} sent matching replies, which is enough${differ}`;
   const cause = "the replies were lost or came too late; the request took effect, so check before you submit it again";
-  return {
-    text: `${replicasNamed(most)} sent matching replies, which is enough${differ}`,
-    causes: [{ text: cause, section: sections.client }],
-  };
+  return { text, causes: [{ text: cause, section: sections.client }] };
 }
 
-type Holder = { readonly replica: Observation; readonly slot: SlotStatus };
+type Holder = Reporter & { readonly slot: SlotStatus };
 
 export function judgeInFlight(s: Situation, seq: number): Judgement | null {
   const holders = s.heard.flatMap((replica): Holder[] => {
     const slot = slotOf(replica, seq);
-    return slot === null ? [] : [{ replica, slot }];
+    return slot === null ? [] : [{ ...replica, slot }];
   });
-  if (holders.length === 0) return null;
   const best = furthest(s, holders);
+  if (best === undefined) return null;
   const proposed = holders.filter(({ slot }) => slot.view === best.slot.view && slot.prePrepared && slot.digest !== null);
   const byDigest = groupBy(proposed, ({ slot }) => slot.digest ?? "");
   const isAgreed = holders.some(({ slot }) => slot.prepared || slot.committed);
@@ -149,28 +145,22 @@ export function judgeInFlight(s: Situation, seq: number): Judgement | null {
   return best.slot.prePrepared ? waitsForVotes(s, seq, best) : waitsForProposal(s, best);
 }
 
-/** Returns the replica with the most progress. If there is a tie, prefers a leader that is counting the votes. */
-function furthest({ protocol }: Situation, holders: readonly Holder[]): Holder {
-  const ranks = ({ replica, slot }: Holder): readonly number[] => [
-    Number(slot.committed),
-    slot.view,
-    Number(slot.prepared) + Number(slot.prePrepared),
-    Number(!protocol.toleratesLies && replica.status?.machine.isPrimary === true),
-    slot.commits.length,
-    slot.prepares.length,
+/** In a tie, prefers a leader that is counting the votes. */
+function furthest({ toleratesLies }: Situation, holders: readonly Holder[]): Holder | undefined {
+  const ranks: readonly ((holder: Holder) => number)[] = [
+    ({ slot }) => Number(slot.committed),
+    ({ slot }) => slot.view,
+    ({ slot }) => Number(slot.prepared) + Number(slot.prePrepared),
+    ({ status }) => Number(!toleratesLies && status.machine.isPrimary),
+    ({ slot }) => slot.commits.length,
+    ({ slot }) => slot.prepares.length,
   ];
-  const lead = (a: Holder, b: Holder) =>
-    ranks(a)
-      .map((rank, index) => rank - (ranks(b)[index] ?? 0))
-      .find((by) => by !== 0) ?? 0;
-  return holders.reduce((a, b) => (lead(b, a) > 0 ? b : a));
+  return holders.toSorted((a, b) => ranks.map((rank) => rank(b) - rank(a)).find((lead) => lead !== 0) ?? 0)[0];
 }
 
 function conflict(s: Situation, byDigest: ReadonlyMap<string, readonly Holder[]>): Judgement {
   const { sections, slotWords, words, primary } = s;
-  const digests = [...byDigest].map(
-    ([digest, holders]) => `${digest.slice(0, 8)} at ${replicasNamed(holders.map(({ replica }) => replica.id))}`,
-  );
+  const digests = [...byDigest].map(([digest, holders]) => `${digest.slice(0, 8)} at ${replicasNamed(holders)}`);
   const proposer = primary === null ? "it" : `${words.primary} ${primary.id}`;
   const why = `a correct ${words.primary} sends only one ${slotWords.proposal} for a number, so ${proposer} lies`;
   const section = sections.order;
@@ -178,54 +168,49 @@ function conflict(s: Situation, byDigest: ReadonlyMap<string, readonly Holder[]>
   return { kind: "conflict", text, section, causes: [{ text: why, section }] };
 }
 
-function waitsForVotes(s: Situation, seq: number, { replica, slot }: Holder): Judgement {
+function waitsForVotes(s: Situation, seq: number, holder: Holder): Judgement {
   const { sections, slotWords } = s;
   const section = sections.order;
-  const of: VoteKind = s.protocol.toleratesLies && !slot.prepared ? "prepare" : "commit";
-  const have = of === "prepare" ? slot.prepares : slot.commits;
+  const of = voteAwaited(s, holder.slot);
+  const have = holder.slot[`${of}s`];
   const needed = s.quorum - have.length;
   const kind = `waits-for-${of}s` as const;
   const word = slotWords[of];
-  if (needed <= 0) return { kind, text: `has enough ${plural(word)} at replica ${replica.id}, and continues`, section };
+  if (needed <= 0) return { kind, text: `has enough ${plural(word)} at replica ${holder.id}, and continues`, section };
   const others = s.replicas.filter(({ id }) => !have.includes(id));
-  const lacking = absences(others, (voter) => whyNoVote(s, voter, replica, seq, of), listed).join(", ");
+  const lacking = absences(others, (voter) => whyNoVote(s, voter, holder, seq, of), listed);
   const voted = have.length === 0 ? "no replica has voted" : namedIds(have, slotWords.voted);
   const more = needed === 1 ? `one more ${word}` : `${needed} more ${plural(word)}`;
   const before = hadExecuted(s);
   const decided = `${replicasNamed(before)} had executed it, so it is ${slotWords.decided} and cannot change`;
-  return {
-    kind,
-    text: `waits for ${more}: ${voted}${lacking === "" ? "" : `, ${lacking}`}`,
-    section,
-    causes: [blockerOf(s) ?? [], before.length === 0 ? [] : { text: decided, section: sections.execution }].flat(),
-  };
+  const causes = [blockerOf(s), before.length === 0 ? null : { text: decided, section: sections.execution }];
+  return { kind, text: `waits for ${more}: ${[voted, ...lacking].join(", ")}`, section, causes };
 }
 
-function waitsForProposal(s: Situation, { replica, slot }: Holder): Judgement {
+function waitsForProposal(s: Situation, { id, slot }: Holder): Judgement {
   const { sections, slotWords, words, primary, trace } = s;
   const voters = [...new Set([...slot.prepares, ...slot.commits, ...slot.contrary])];
   const seen = voters.length === 0 ? "" : `; ${replicasNamed(voters)} already voted`;
   const from = primary === null ? "" : ` of ${words.primary} ${primary.id}`;
-  const isRefused = trace.refusals.some((each) => each.replica === replica.id && each.message === slotWords.proposalKind);
-  const why = isRefused ? `: replica ${replica.id} refused it` : "";
-  const text = `waits for the ${slotWords.proposal}${from}${why}${seen}`;
-  const cause: Point = primaryProblem(s) ?? {
-    text: `replica ${replica.id} did not receive it, or refused it`,
+  const isRefused = trace.refusals.some(({ replica, message }) => replica === id && message === slotWords.proposalKind);
+  const text = `waits for the ${slotWords.proposal}${from}${isRefused ? `: replica ${id} refused it` : ""}${seen}`;
+  const cause = primaryProblem(s) ?? {
+    text: `replica ${id} did not receive it, or refused it`,
     section: sections.retransmission,
   };
-  return { kind: "waits-for-proposal", text, section: sections.order, causes: [blockerOf(s) ?? [], cause].flat() };
+  return { kind: "waits-for-proposal", text, section: sections.order, causes: [blockerOf(s), cause] };
 }
 
 /** Slots are executed in order and without gaps (§4.2). */
-function waitsForEarlier(s: Situation, seq: number, { replica }: Holder): Judgement {
+function waitsForEarlier(s: Situation, seq: number, holder: Holder): Judgement {
   const { sections, words, slotWords } = s;
   const kind = "waits-for-earlier";
   const section = sections.execution;
-  const first = (replica.status?.machine.lastExecuted ?? 0) + 1;
-  const at = `is ${slotWords.decided} at replica ${replica.id}`;
+  const first = lastExecutedBy(holder) + 1;
+  const at = `is ${slotWords.decided} at replica ${holder.id}`;
   if (first >= seq) return { kind, text: `${at}, which executes it next`, section };
   const next = Array.from({ length: Math.min(seq - first, 4) }, (_, index) => first + index);
-  const missing = next.filter((each) => !slotOf(replica, each)?.committed);
+  const missing = next.filter((each) => !slotOf(holder, each)?.committed);
   const text = `${at}, but waits for ${words.seq} ${listed(missing.length === 0 ? [first] : missing)}, because execution is in order`;
   const { causes = [], ...earlier } = judgeInFlight(s, first) ?? {
     text: `is missing: it was never proposed, or its ${slotWords.proposal} was lost`,

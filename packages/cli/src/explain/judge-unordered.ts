@@ -1,19 +1,20 @@
-import { listed, type RequestName, SLOTS_SHOWN, viewName } from "@bft/core";
-import { counted, replicasNamed } from "../terminal/text.js";
-import { blockerOf, primaryProblem, whyNotProposed, whyNotStable } from "./blockers.js";
+import { listed, type MachineStatus, type RequestName, SLOTS_SHOWN, type SlotStatus, viewName } from "@bft/core";
+import { isCut } from "../cluster/model/links.js";
+import type { Reporter } from "../cluster/model/model.js";
+import { counted, idsOf, replicasNamed } from "../terminal/text.js";
+import { blockerOf, primaryProblem } from "./faults.js";
 import { type Judgement, type Point, type Situation, shownSeq } from "./situation.js";
 import { type Subject, sameRequest } from "./subject.js";
 
 /** Judges a sequence number that no replica reports. */
 export function judgeNumber(s: Situation, seq: number): Judgement {
-  const { heard, sections, words, slotWords } = s;
+  const { heard, machines, sections, words, slotWords } = s;
   const section = sections.order;
   const blocker = blockerOf(s);
-  const causes: readonly Point[] = blocker === null ? [] : [blocker];
-  const machines = heard.map(({ status }) => status.machine);
+  const causes = [blocker];
   if (machines.length === 0)
     return { kind: "too-few", text: "is not known, because no replica answers", section: sections.model, causes };
-  // A replica reports only its newest slots. Slot `seq` might be older.
+  // A replica reports only its newest slots.
   if (machines.some(({ slots }) => slots.length >= SLOTS_SHOWN && slots.every((slot) => slot.seq > seq)))
     return { kind: "not-shown", text: "is in progress, but the replicas report only newer numbers", section, causes };
   const refusal = refusedProposal(s);
@@ -23,7 +24,7 @@ export function judgeNumber(s: Situation, seq: number): Judgement {
     if (blocker?.kind === "view-change") return { ...blocker, text: `is not decided: ${blocker.text}` };
     const text = `is missing: ${words.seq} ${last} is in use, but no replica has a ${slotWords.proposal} for ${seq}`;
     const why = `the ${words.primary} skipped it, or its ${slotWords.proposal} was lost; the next ${words.primary} fills the gap with a ${words.noOp}`;
-    return { kind: "waits-for-proposal", text, section, causes: [...causes, { text: why, section: sections.viewChange }] };
+    return { kind: "waits-for-proposal", text, section, causes: [blocker, { text: why, section: sections.viewChange }] };
   }
   const high = Math.max(...machines.map(({ highWaterMark }) => highWaterMark));
   if (seq > high) {
@@ -37,22 +38,30 @@ export function judgeNumber(s: Situation, seq: number): Judgement {
       causes: isFull ? [{ text: whyNotStable(s, machine), section: sections.checkpoint }] : [],
     };
   }
-  const waiting = Math.max(...machines.map(({ queued }) => queued));
+  const waiting = queuedIn(s);
   if (waiting === 0 || seq > last + 1) {
     const next = seq === last + 1 ? "it is the next number" : `the next number is ${last + 1}`;
     const text = `has not been used yet: ${next}${waiting === 0 ? ", and no request is waiting" : ""}`;
     return { kind: "unused", text, section, causes: waiting === 0 ? [] : causes };
   }
-  const knownBy = heard.filter(({ status }) => status.machine.queued > 0).map(({ id }) => id);
-  const why = blocker ?? whyNotProposed(s, knownBy);
-  const text = `is the next number, but ${counted(waiting, "request is", "requests are")} still waiting: ${why.text}`;
-  return { kind: blocker?.kind ?? "not-proposed", text, section: why.section };
+  const knownBy = heard.filter(({ status }) => status.machine.queued > 0);
+  return notProposed(s, knownBy, `is the next number, but ${counted(waiting, "request is", "requests are")} still waiting`);
 }
 
-/** Judges `subject` in a cluster that has ended and has a successor (docs/adr/0077). The outcome is final. */
+function queuedIn({ machines }: Situation): number {
+  return Math.max(...machines.map(({ queued }) => queued));
+}
+
+function notProposed(s: Situation, knownBy: readonly Reporter[], what: string): Judgement {
+  const blocker = blockerOf(s);
+  const { text, section } = blocker ?? whyNotProposed(s, idsOf(knownBy));
+  return { kind: blocker?.kind ?? "not-proposed", text: `${what}: ${text}`, section };
+}
+
+/** Judges `subject` in a cluster that ended when the members changed (docs/adr/0077). */
 export function judgeEnded(s: Situation, subject: Subject): Judgement {
   const { trace, sections, words } = s;
-  const by = replicasNamed(trace.executed.map(({ replica }) => replica));
+  const by = replicasNamed(trace.executed);
   const [first] = trace.executed;
   if (first !== undefined) {
     const at = subject.kind === "seq" ? "" : ` at ${words.seq} ${trace.seq}`;
@@ -66,31 +75,24 @@ export function judgeEnded(s: Situation, subject: Subject): Judgement {
   return { kind: "collected", text, section: sections.checkpoint };
 }
 
-/** Returns null unless replicas refused a proposal for this sequence number. */
 function refusedProposal({ refusals, slotWords }: Situation): string | null {
   const faults = refusals.filter(({ message, kind }) => message === slotWords.proposalKind && kind === "fault");
   const [first] = faults;
   if (first === undefined) return null;
-  const by = [...new Set(faults.map(({ replica }) => replica))];
+  const by = [...new Set(idsOf(faults))];
   return `waits for the ${slotWords.proposal}: ${replicasNamed(by)} refused the one from ${first.from}, because ${first.words}`;
 }
 
 export function seqOfRequest({ heard, trace }: Situation, request: RequestName): number | null {
-  // After a view change, a request can appear under two sequence numbers. It is executed under only one of them.
+  // After a view change, a request can have two sequence numbers, but it is executed only once.
   return trace.executed.length > 0 ? trace.seq : (shownSeq(heard, request) ?? trace.seq);
 }
 
 export function judgeRequest(s: Situation, request: RequestName): Judgement {
   const { heard, sections, config, trace, words } = s;
   const section = sections.client;
-  const waitingAt = heard.flatMap(({ id, status }) =>
-    status.machine.waiting.some((each) => sameRequest(each, request)) ? id : [],
-  );
-  const blocker = blockerOf(s);
-  if (waitingAt.length > 0) {
-    const why = blocker ?? whyNotProposed(s, waitingAt);
-    return { kind: blocker?.kind ?? "not-proposed", text: `has no ${words.seq} yet: ${why.text}`, section: why.section };
-  }
+  const waitingAt = heard.filter(({ status }) => status.machine.waiting.some((each) => sameRequest(each, request)));
+  if (waitingAt.length > 0) return notProposed(s, waitingAt, `has no ${words.seq} yet`);
   if (request.client >= config.clients.length)
     return { kind: "unknown", text: `cannot exist: this cluster has clients 0 to ${config.clients.length - 1}`, section };
   if (trace.readOnly) {
@@ -102,35 +104,82 @@ export function judgeRequest(s: Situation, request: RequestName): Judgement {
   if (refusal !== null) return { kind: "refused", text: refusal, section };
   const wasSubmitted = trace.took.length > 0 || trace.invokedAt !== null;
   if (isCrowded(s) && (wasSubmitted || trace.gap !== null)) {
-    const queued = Math.max(...heard.map(({ status }) => status.machine.queued));
-    const waiting = `${counted(queued, "request is", "requests are")} waiting, and they report only the oldest`;
+    const waiting = `${counted(queuedIn(s), "request is", "requests are")} waiting, and they report only the oldest`;
     const text = `is not among the requests that the replicas report: ${waiting}`;
-    return { kind: "not-shown", text, section, causes: blocker === null ? [] : [blocker] };
+    return { kind: "not-shown", text, section, causes: [blockerOf(s)] };
   }
   if (!wasSubmitted) return { kind: "unknown", text: "is unknown: no replica, trace or client history mentions it", section };
   const now = heard.length === 0 ? "no replica answers" : "no replica that answers has it";
   const text =
     trace.took.length === 0 ? `was submitted by its client, but ${now}` : `reached ${replicasNamed(trace.took)}, but now ${now}`;
   const problem = heard.length === 0 ? null : primaryProblem(s);
-  const keeps = s.protocol.toleratesLies
+  const keeps = s.toleratesLies
     ? "a restarted replica has forgotten its waiting requests; a client that is still waiting sends it to all replicas again"
     : `only the ${words.primary} keeps requests; a client that is still waiting sends it again`;
-  return { kind: "lost", text, section, causes: [blocker ?? [], problem ?? [], { text: keeps, section }].flat() };
+  return { kind: "lost", text, section, causes: [blockerOf(s), problem, { text: keeps, section }] };
 }
 
-/** Returns null unless replicas refused the request itself and would refuse it again. */
+/** Ignores refusals that a second attempt would not meet. */
 function refusedRequest(s: Situation): string | null {
   const refusals = s.refusals.filter(({ message, kind }) => message === "request" && kind !== "repeat" && kind !== "timing");
   if (refusals.length === 0) return null;
-  const by = [...new Set(refusals.map(({ replica }) => replica))];
+  const by = [...new Set(idsOf(refusals))];
   return `was refused by ${replicasNamed(by)}: ${listed([...new Set(refusals.map(({ words }) => words))])}`;
 }
 
 /** True if a replica has more unexecuted requests than its status can list. */
-function isCrowded({ heard }: Situation): boolean {
-  return heard.some(
-    ({ status: { machine } }) =>
-      machine.queued > machine.waiting.length ||
-      machine.slots.some((slot) => !slot.executed && slot.requests > slot.contains.length),
+function isCrowded({ machines }: Situation): boolean {
+  const hidesRequests = (slot: SlotStatus) => !slot.executed && slot.requests > slot.contains.length;
+  return machines.some(({ queued, waiting, slots }) => queued > waiting.length || slots.some(hidesRequests));
+}
+
+/** @param knownBy the replicas that have the request */
+function whyNotProposed(s: Situation, knownBy: readonly number[]): Point {
+  const { primary, words, sections } = s;
+  const problem = primaryProblem(s);
+  const machine = primary?.status?.machine;
+  if (problem !== null || primary === null || machine === undefined)
+    return problem ?? { text: "there is no leader", section: null };
+  const name = `${words.primary} ${primary.id}`;
+  if (knownBy.includes(primary.id))
+    return whyFull(s, machine, name) ?? { text: `${name} has it, but has not proposed it`, section: sections.order };
+  return { text: `${name} ${whyUnknown(s, primary.id, knownBy)}`, section: sections.client };
+}
+
+function whyUnknown({ refusals, replicas, words }: Situation, primary: number, knownBy: readonly number[]): string {
+  const refused = refusals.find(
+    ({ replica, message, kind }) => replica === primary && message === "request" && (kind === "bound" || kind === "fault"),
   );
+  if (refused !== undefined) return `refused it: ${refused.words}`;
+  const from = replicasNamed(knownBy);
+  const isCutOff = knownBy.every((id) => replicas[id] && replicas[primary] && isCut(replicas[id], replicas[primary]));
+  if (isCutOff) return `does not have it, because it is cut off from ${from}`;
+  return `does not have it, although ${from} forwarded it: it was lost, or the ${words.primary} ignores it`;
+}
+
+/** Explains why the primary must wait with its next proposal, or returns null. */
+function whyFull(s: Situation, machine: MachineStatus, name: string): Point | null {
+  const { config, sections } = s;
+  const { lastExecuted, highWaterMark, slots } = machine;
+  const assigned = Math.max(lastExecuted, ...slots.flatMap(({ prePrepared, seq }) => (prePrepared ? seq : [])));
+  if (assigned >= highWaterMark) {
+    const text = `the window is full: ${name} can use numbers only up to H = ${highWaterMark}; ${whyNotStable(s, machine)}`;
+    return { text, section: sections.checkpoint };
+  }
+  const underWay = assigned - lastExecuted;
+  if (underWay <= 0) return null;
+  const many = `${counted(underWay, "slot")} after ${lastExecuted} ${underWay === 1 ? "is" : "are"} in progress`;
+  const text =
+    underWay >= config.limits.pipelineDepth
+      ? `the pipeline is full: ${many}`
+      : `${many}; the next batch waits until it is as large as the last one, or until nothing is in progress`;
+  return { text, section: sections.order };
+}
+
+function whyNotStable(s: Situation, { lowWaterMark, checkpointVotes }: MachineStatus): string {
+  const next = lowWaterMark + s.config.limits.checkpointInterval;
+  if (!s.toleratesLies) return `the ${s.words.checkpoint} at ${next} is not taken yet`;
+  const votes = checkpointVotes.find(({ seq }) => seq === next)?.replicas ?? [];
+  const voters = votes.length === 0 ? "" : `, from ${replicasNamed(votes)}`;
+  return `checkpoint ${next} is not stable, because it has ${votes.length} of ${s.quorum} votes${voters}`;
 }

@@ -1,16 +1,17 @@
 import { groupBy, listed, requestText, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
+import { sum } from "../command-line/median.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { counted, fit, plural, printable, replicasNamed, timeSpan, wrapped } from "../terminal/text.js";
+import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan, truthy, wrapped } from "../terminal/text.js";
 import type { Explanation, ReplicaProgress } from "./explain.js";
 import { KINDS, type Point, type Refusal, type Upcoming } from "./situation.js";
 
-/** The text output shows at most this many causes, refusals and next steps. The JSON output contains all of them. */
+/** Only the JSON output contains more causes, refusals and next steps. */
 const SHOWN_MAX = 5;
 const REQUESTS_SHOWN = 4;
 const INDENT = 2;
 const IDS_LISTED_MAX = 5;
-/** Minimum number of columns for the details beside a phase. If there are fewer, the details go on the next row. */
+/** With fewer columns beside a phase, its details go on the next row. */
 const DETAIL_WIDTH_MIN = 24;
 
 export function explainLines(explanation: Explanation, width: number): readonly Line[] {
@@ -34,19 +35,15 @@ export function explainLines(explanation: Explanation, width: number): readonly 
   ];
 }
 
-/** Explains in at most three lines why a request was not answered. Above these lines, the caller prints the advice. */
+/** Explains in at most three lines why a request was not answered. */
 export function shortLines({ verdict, causes, next, advice }: Explanation): readonly string[] {
   const cause = causes.find(({ text }) => !verdict.text.includes(text));
   const soon = advice === null ? next.find(({ inMs }) => inMs !== null) : undefined;
-  return [
-    withSection(verdict),
-    ...(cause === undefined ? [] : [`why: ${withSection(cause)}`]),
-    ...(soon === undefined ? [] : [`next: ${nextText(soon)}`]),
-  ].map(printable);
+  return truthy([withSection(verdict), cause && `why: ${withSection(cause)}`, soon && `next: ${nextText(soon)}`]).map(printable);
 }
 
 function withSection({ text, section }: Point): string {
-  return section === null || section === "" ? text : `${text} (${section})`;
+  return section ? `${text} (${section})` : text;
 }
 
 function requestTexts({ requests, requestCount }: Explanation): readonly string[] {
@@ -56,7 +53,6 @@ function requestTexts({ requests, requestCount }: Explanation): readonly string[
   return [`it contains ${counted(requestCount, "request")}: ${listed(more > 0 ? [...named, `${more} more`] : named)}`];
 }
 
-/** Phases with the same name in every protocol. */
 const PHASES = { unknown: "no answer", nothing: "does not have it", requested: "has the request", executed: "executed" };
 
 /** Returns rows such as `0  primary  prepared  2 of 3 commits (0 2), missing 1 3`. */
@@ -92,46 +88,39 @@ const STATE_TONES: Partial<Readonly<Record<ReplicaProgress["state"], Tone>>> = {
   ended: "dim",
 };
 
-/** The view and the digest are included only if they differ between replicas. */
+/** Names the view and the digest only if they differ between replicas. */
 function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress): string {
   const { state, votes, contrary, note, digest, view, phase } = progress;
   const differ = (field: "view" | "digest") => new Set(replicas.flatMap((each) => each[field] ?? [])).size > 1;
   const words = protocolNamed(protocol).explanations.slot;
   const have = votes === null || votes.have.length === 0 ? "" : ` (${idsText(votes.have)})`;
+  const showsView = phase !== "executed" && state !== "view-change" && differ("view");
   const parts = [
     votes && `${votes.have.length} of ${votes.needed} ${plural(words[votes.of])}${have}`,
     votes && votes.missing.length > 0 && `missing ${idsText(votes.missing)}`,
     digest !== null && differ("digest") && `digest ${digest.slice(0, 8)}`,
-    view !== null &&
-      phase !== "executed" &&
-      state !== "view-change" &&
-      differ("view") &&
-      `${wordsOf(protocol).view} ${viewName(view)}`,
+    view !== null && showsView && `${wordsOf(protocol).view} ${viewName(view)}`,
     contrary.length > 0 && `${replicasNamed(contrary)} voted for another digest`,
     note,
   ];
   return parts.filter(Boolean).join(", ");
 }
 
-/** Formats a few ids as `0 2`, and many as `0 to 6 and 8`. */
 function idsText(ids: readonly number[]): string {
   return ids.length > IDS_LISTED_MAX ? replicasNamed(ids).replace(/^replicas /, "") : ids.join(" ");
 }
 
-/** Replicas that refused the same kind of message for the same reason share one text. */
 function refusalTexts(refusals: readonly Refusal[]): readonly { readonly text: string; readonly tone: Tone }[] {
-  // Leave out refusals of repeated messages. Such refusals are normal, so they do not explain a problem.
   const useful = refusals.filter(({ kind }) => kind !== "repeat");
   const groups = [...groupBy(useful, ({ from, message, reason }) => `${from} ${message} ${reason}`).values()];
   return groups.slice(0, SHOWN_MAX).map((group) => {
     const [{ from, message, words, reason, section, kind }] = group;
-    const by = group.map(({ replica }) => replica);
-    const count = group.reduce((sum, refusal) => sum + refusal.count, 0);
+    const count = sum(group, (refusal) => refusal.count);
     const what =
       message === null
         ? `${counted(count, "message")} on the connection with ${from} since it started`
-        : `the ${message} from ${from}${count > by.length ? ` (${count} times)` : ""}`;
-    const text = `${replicasNamed(by)} refused ${what}: ${words} (${reason}${section === null ? "" : `, ${section}`})`;
+        : `the ${message} from ${from}${count > group.length ? ` (${count} times)` : ""}`;
+    const text = `${replicasNamed(group)} refused ${what}: ${words} (${reason}${prefixed(", ", section)})`;
     return { text, tone: kind === "fault" ? "warn" : "dim" };
   });
 }

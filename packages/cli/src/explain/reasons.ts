@@ -5,7 +5,7 @@ import type { CloseReason, ReceiveRefusal } from "@bft/net";
 /** Normal reasons for a connection to end. They are not counted. */
 type Ordinary = "peer-silent" | "closed-by-peer" | "socket-error" | "closed";
 
-/** Problems that the network counts in addition to refused frames and closed connections. */
+/** What the network counts besides refused frames and closed connections. */
 type Counted =
   | "client-rate"
   | "replica-rate"
@@ -14,7 +14,7 @@ type Counted =
   | "no-such-replica"
   | "client-not-connected";
 
-/** Explains refused messages, closed connections and other problems that the network counts. These explanations apply to every protocol. */
+/** These explanations apply to every protocol. */
 export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordinary> | Counted> = {
   "envelope-truncated": fault("it is shorter than any message"),
   "envelope-version": fault("its sender uses another version of the protocol"),
@@ -73,7 +73,6 @@ export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordi
   "client-not-connected": timing("the client disconnected before it was answered"),
 };
 
-/** For each kind of reason, whether it is normal that correct replicas refuse messages for it. */
 const NORMAL: Readonly<Record<ReasonKind, string>> = {
   repeat: "This is always normal, because the message contained nothing new.",
   timing: "This is normal now and then, for example during a view change. The message comes again if it matters.",
@@ -81,16 +80,14 @@ const NORMAL: Readonly<Record<ReasonKind, string>> = {
   fault: "This is never normal. The sender lies, or does not belong to this cluster.",
 };
 
-/** Explains a reason that `bft status` counts. Returns null if there is no such reason. */
 export function reasonText(protocol: ProtocolName, reason: string): string | null {
   const { kind, words, section } = wordsOfReason(protocol, reason);
   return words === reason ? null : `refused because ${words}${section === null ? "" : ` (${section})`}. ${NORMAL[kind]}`;
 }
 
-/** Unknown reasons, such as those from other versions, are returned unchanged. */
 export function wordsOfReason(protocol: ProtocolName, reason: string): ReasonWords {
   const tables: readonly ReasonTable<string>[] = [protocolNamed(protocol).explanations.reasons, NET_REASONS];
-  // Use `hasOwn`, because reasons come from files that anyone can edit, so a reason could be `constructor`.
+  // Reasons come from files that anyone can edit, so a reason could be `constructor`.
   const table = tables.find((each) => Object.hasOwn(each, reason));
   return table?.[reason] ?? { kind: "bound", words: reason, section: null };
 }

@@ -12,32 +12,32 @@ export type Situation = ReturnType<typeof situationOf>;
 
 export function situationOf({ dir, config }: Cluster, replicas: readonly Observation[], trace: TraceFacts) {
   const protocol = protocolNamed(config.protocol);
-  const { words, explanations } = protocol;
-  const { faults, quorum, weakQuorum } = protocol.quorums(replicas.length, config.faults);
-  const voters = replicas.filter(votes);
+  const { words, explanations, toleratesLies } = protocol;
+  const heard = credible(replicas);
+  const quorums = protocol.quorums(replicas.length, config.faults);
   const view = currentView(replicas);
   const leader = view === null ? null : protocol.leaderOf(view, replicas.length);
   return {
     dir,
     config,
-    faults,
-    quorum,
-    weakQuorum,
-    /** True if the cluster has ended, so only the traces know anything about it. */
+    ...quorums,
+    /** True if the cluster ended when the members changed. Only its traces are left. */
     isOver: hasEnded(dir),
     answers: rulesForClients(config).answers,
     replicas,
     trace,
     refusals: trace.refusals.map((each): Refusal => ({ ...each, ...wordsOfReason(config.protocol, each.reason) })),
     protocol,
+    toleratesLies,
     words,
     slotWords: explanations.slot,
     sections: explanations.sections,
     /** The honest replicas that answer. If there are none, the lying ones. */
-    heard: credible(replicas),
-    voters,
-    /** The voters that can still form a quorum. Empty if no quorum is possible. */
-    core: coreOf({ replicas, facts: { protocol: config.protocol, quorum } }),
+    heard,
+    machines: heard.map(({ status }) => status.machine),
+    voters: replicas.filter(votes),
+    /** A connected quorum of voters, or an empty list. */
+    core: coreOf({ replicas, facts: { protocol: config.protocol, quorum: quorums.quorum } }),
     view,
     primary: currentPrimary(replicas) ?? (leader === null ? null : (replicas[leader] ?? null)),
   };
@@ -54,7 +54,7 @@ export function shownSeq(replicas: readonly Observation[], request: RequestName)
 
 interface KindFacts {
   readonly tone: "good" | "warn" | "bad";
-  /** True if the outcome is final, so the current faults of the cluster do not matter. */
+  /** True if the current faults of the cluster no longer matter. */
   readonly isFinal?: true;
   /** False if the chart would be empty. */
   readonly hasChart?: false;
@@ -88,26 +88,24 @@ const kinds = {
 export type ExplainKind = keyof typeof kinds;
 export const KINDS: Readonly<Record<ExplainKind, KindFacts>> = kinds;
 
-/** The subject's progress, as one replica reports it. `unknown` means that the replica does not answer. */
+/** `unknown` means that the replica does not answer. */
 export type Phase = "unknown" | "nothing" | "requested" | "pre-prepared" | "prepared" | "committed" | "executed";
 
-/** A sentence, and the section of the paper behind it, if any. */
 export interface Point {
   readonly text: string;
   readonly section: string | null;
 }
 
-/** A verdict and its causes. The text omits the subject's name, as in `waits for one more commit`. */
+/** The text omits the subject's name, as in `waits for one more commit`. */
 export interface Judgement extends Point {
   readonly kind: ExplainKind;
-  readonly causes?: readonly Point[];
+  readonly causes?: readonly (Point | null)[];
 }
 
 /** Something that will happen even if the user does nothing. */
 export interface Upcoming extends Point {
-  /** The replicas whose timers will cause this, earliest timer first. */
+  /** The replicas whose timers will cause it, earliest first. */
   readonly replicas: readonly number[];
-  /** Milliseconds until the first of these timers fires, or null if there are none. */
   readonly inMs: number | null;
 }
 

@@ -3,7 +3,6 @@ import { misuse } from "../command-line/errors.js";
 
 export type Subject = { readonly kind: "seq"; readonly seq: number } | ({ readonly kind: "request" } & RequestName);
 
-/** @throws CliError unless the text is a sequence number, such as `12`, or the name of a request, such as `3:523411` */
 export function subjectOf(text: string): Subject {
   const seq = /^\d+$/.test(text) ? Number(text) : Number.NaN;
   if (Number.isSafeInteger(seq)) {

@@ -6,14 +6,13 @@ import { reasonOf } from "../command-line/errors.js";
 import { replicasNamed } from "../terminal/text.js";
 import { type Subject, sameRequest } from "./subject.js";
 
-/** What the traces and the client histories say about one subject. */
 export type TraceFacts = ReturnType<ReturnType<typeof searchFor>["facts"]>;
 
 export interface TraceRefusal {
   readonly replica: number;
-  /** The claimed signer, or the peer that delivered the message. `unauthenticated` means that the peer has not proven its identity. */
+  /** The claimed signer, the peer that delivered the message, or `unauthenticated`. */
   readonly from: string;
-  /** The kind of message, or null if it could not be decoded. */
+  /** Null if the message could not be decoded. */
   readonly message: string | null;
   readonly reason: string;
   readonly count: number;
@@ -23,17 +22,15 @@ export function noTrace(gap: string): TraceFacts {
   return searchFor({ kind: "seq", seq: 0 }, null).facts(gap);
 }
 
-/** Keep this short, because the user is waiting. */
 const READ_MS_MAX = 5_000;
 const EVENTS_PER_CHECK = 4_096;
-/** To find a request, we first read only the end of each trace. */
+/** The search for a request first reads only the end of each trace. */
 const END_BYTES = 8 << 20;
 const NOT_TRACED =
   "this cluster records no traces, so this shows only what the replicas report now; to record traces: bft up --trace full";
-
 const DELETED = "the oldest part of the traces has been deleted";
 
-/** Never throws. @param seq the subject's sequence number; null if it is not known yet */
+/** Never throws. `seq` is the subject's sequence number, if it is known. */
 export function readTrace(cluster: Cluster, subject: Subject, seq: number | null): TraceFacts {
   try {
     // Replicas exchange messages only for the 2K sequence numbers in the window (§4.3).
@@ -58,10 +55,10 @@ function readWindow({ dir, config }: Cluster, subject: Subject, seq: number | nu
     isLate = count % EVENTS_PER_CHECK === 0 && performance.now() > deadline;
     if (isLate) break;
   }
-  // If a client has stopped writing its history, answers might be missing. We then ignore all histories.
+  // If a client has stopped writing its history, answers might be missing.
   if (!trace.histories.ended) for (const event of trace.histories.events) search.observeClient(event);
   const facts = search.facts(isLate ? "the traces are so long that only their beginning was read" : gapIn(trace, count));
-  // If tracing is off, the traces are old and do not show the latest executions.
+  // If tracing is off, the traces are old.
   return config.trace === "full" ? facts : { ...facts, gap: NOT_TRACED, lastExecuted: new Map() };
 }
 
@@ -71,28 +68,33 @@ function gapIn(trace: ClusterTrace, events: number): string | null {
   if (damaged !== undefined) return `the trace of replica ${damaged.replica} ends early, because ${damaged.damage}`;
   if (trace.isWhole()) return null;
   const absent = trace.summaries().filter((each) => each.events === 0 && !each.fromTheBeginning);
-  const why = absent.length > 0 ? `nothing of ${replicasNamed(absent.map(({ replica }) => replica))} is in the traces` : DELETED;
+  const why = absent.length > 0 ? `nothing of ${replicasNamed(absent)} is in the traces` : DELETED;
   return `${why}, so this might not show everything`;
 }
 
-/** Keep at least this many of the latest refused messages. A later event can show that one of them is about the subject. */
+/** A later event can show that a refused message is about the subject. */
 const DROPPED_KEPT = 50_000;
 
 export function searchFor(subject: Subject, seq: number | null) {
-  const request = subject.kind === "request" ? requestKey(subject) : null;
+  const key = subject.kind === "request" ? requestKey(subject) : null;
   const names = (name: RequestName) => subject.kind === "request" && sameRequest(name, subject);
   let found = seq;
+  const request = {
+    /** The service's message for the first operation that failed. */
+    serviceRefused: null as string | null,
+    /** When the client submitted the request, on the trace's clock. */
+    invokedAt: null as number | null,
+    answered: false,
+    readOnly: false,
+  };
   let requests: readonly RequestName[] = [];
-  let serviceRefused: string | null = null;
-  let invokedAt: number | null = null;
-  let [answered, readOnly] = [false, false];
   const views = new Map<number, number>();
   const voted = new Map<number, { readonly kind: string; readonly view: number }>();
   const replies = new Map<number, string>();
   const lastExecuted = new Map<number, number>();
   const took = new Set<number>();
   const accused = new Set<number>();
-  /** The messages about the subject. */
+  /** The ids of the messages about the subject. */
   const ids = new Set<string>();
   let dropped: { readonly id: string; readonly refusal: Omit<TraceRefusal, "count"> }[] = [];
 
@@ -108,7 +110,7 @@ export function searchFor(subject: Subject, seq: number | null) {
     views.set(replica, view);
     requests = executed.map(({ client, timestamp }) => ({ client, timestamp }));
     const refused = own?.results.find(({ ok }) => !ok);
-    if (refused !== undefined) serviceRefused = refused.value ?? "it gave no reason";
+    if (refused !== undefined) request.serviceRefused = refused.value ?? "it gave no reason";
   }
 
   return {
@@ -121,53 +123,45 @@ export function searchFor(subject: Subject, seq: number | null) {
         ids.add(event.id);
         voted.set(event.replica, { kind, view });
       }
-      if (event.kind === "took" && event.message === "request" && `${event.signer}#${event.timestamp}` === request) {
+      if (event.kind === "took" && event.message === "request" && `${event.signer}#${event.timestamp}` === key) {
         took.add(event.replica);
         ids.add(event.id);
       }
       if (event.kind === "dropped" && event.id !== null) {
         const { id, replica, from, message, reason } = event;
         dropped.push({ id, refusal: { replica, from, message, reason } });
-        // Removing messages one by one would copy the list each time, so remove half of them at once.
+        // Removing messages one by one would copy the list each time.
         if (dropped.length > 2 * DROPPED_KEPT) dropped = dropped.slice(-DROPPED_KEPT);
       }
-      // Answers are compared as strings, so each string contains the same fields in the same order.
+      // Answers are compared as strings, so the order of the fields must be fixed.
       if (event.kind === "replied" && names(event))
         replies.set(event.replica, JSON.stringify([event.seq, event.results.map(({ ok, value }) => [ok, value])]));
       if (event.kind === "evidence" && isAbout(event.first)) accused.add(event.accused);
     },
     observeClient(event: TraceEvent): void {
       if (!("client" in event) || !("timestamp" in event) || !names(event)) return;
-      if (event.kind === "answered") answered = true;
-      else invokedAt = event.at;
-      if (event.kind === "invoked") readOnly = event.readOnly;
+      if (event.kind === "answered") request.answered = true;
+      else request.invokedAt = event.at;
+      if (event.kind === "invoked") request.readOnly = event.readOnly;
     },
-    /** @param gap why the traces are missing or incomplete; null if they are complete */
+    /** @param gap why the traces are incomplete */
     facts(gap: string | null) {
       const refusals = dropped.flatMap(({ id, refusal }) => (ids.has(id) ? refusal : []));
       return {
         gap,
-        /** The subject's sequence number. For a request, this is null until execution, because a replica might lie about the number before then. */
+        /** For a request, this is null until its execution, because replicas might lie about the number before then. */
         seq: subject.kind === "seq" || views.size > 0 ? found : null,
         requests,
         executed: [...views].map(([replica, view]) => ({ replica, view })),
-        /** The service's error message for the first operation that failed, or null if none failed. */
-        serviceRefused,
-        /** The latest vote or proposal that each replica sent for the subject. */
+        ...request,
+        /** The latest vote or proposal of each replica. */
         voted: [...voted].map(([replica, vote]) => ({ replica, ...vote })),
         refusals: [...groupBy(refusals, (refusal) => JSON.stringify(refusal)).values()].map(
           (equal): TraceRefusal => ({ ...equal[0], count: equal.length }),
         ),
         took: [...took],
-        /** Each replica's reply to the client. Matching replies have equal `answer` strings. */
         replies: [...replies].map(([replica, answer]) => ({ replica, answer })),
-        /** When the client submitted the request, on the trace's clock; null if unknown. */
-        invokedAt,
-        answered,
-        readOnly,
-        /** The highest sequence number that each replica has executed. Replicas that no longer answer are included. */
         lastExecuted: lastExecuted as ReadonlyMap<number, number>,
-        /** Replicas that signed contradictory messages about the subject. */
         accused: [...accused],
       };
     },

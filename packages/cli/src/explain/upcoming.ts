@@ -1,19 +1,19 @@
 import { groupBy, type MachineStatus, requestText, viewName } from "@bft/core";
 import type { Reporter } from "../cluster/model/model.js";
-import { replicasNamed, timeSpan } from "../terminal/text.js";
+import { idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
 import type { Situation, Upcoming } from "./situation.js";
 
 interface Awaited {
-  /** The request's sequence number if some replicas have already executed the request; otherwise null. */
+  /** The sequence number, if some replicas have already executed it. */
   readonly executed: number | null;
-  /** True if messages are missing or late. They will be resent. */
+  /** True if messages are missing or late. */
   readonly messages: boolean;
 }
 
-/** Describes what happens when the timers of one or many replicas fire. `names` is text such as `replicas 1 and 2`. */
+/** `names` is text such as `replicas 1 and 2`. */
 type Describe = (names: string, many: boolean) => string;
 
-/** Lists what happens when each timer fires, and what happens after that. The earliest event comes first. */
+/** Lists what happens when each timer fires, earliest first. */
 export function upcoming(s: Situation, awaited: Awaited): readonly Upcoming[] {
   const { sections, protocol } = s;
   const { catchUp, leader } = protocol.explanations.timers;
@@ -28,7 +28,7 @@ export function upcoming(s: Situation, awaited: Awaited): readonly Upcoming[] {
     .sort((a, b) => a.dueInMs - b.dueInMs);
   const timed = [...groupBy(timers, ({ describe }) => describe("", true)).values()].map((group): Upcoming => {
     const [{ dueInMs: inMs, describe, section }] = group;
-    const replicas = group.map(({ replica }) => replica);
+    const replicas = idsOf(group);
     const last = group.at(-1)?.dueInMs ?? inMs;
     const until = last - inMs >= 100 ? ` (the last in ${timeSpan(last)})` : "";
     const names = replicasNamed(replicas) + until;
@@ -42,11 +42,11 @@ export function upcoming(s: Situation, awaited: Awaited): readonly Upcoming[] {
 
 /** Returns null if the timer does not matter for the subject. */
 function consequenceOf(s: Situation, { status }: Reporter, timer: string, { executed, messages }: Awaited): Describe | null {
-  const { heard, slotWords, protocol } = s;
-  const { timers } = protocol.explanations;
+  const { machines, slotWords } = s;
+  const { timers } = s.protocol.explanations;
   const { lastExecuted, isPrimary, view } = status.machine;
-  const isBehind = lastExecuted < (executed ?? Math.max(...heard.map((each) => each.status.machine.lastExecuted)));
-  if (timer === timers.catchUp && (isBehind || (messages && protocol.toleratesLies)))
+  const isBehind = lastExecuted < (executed ?? Math.max(...machines.map((machine) => machine.lastExecuted)));
+  if (timer === timers.catchUp && (isBehind || (messages && s.toleratesLies)))
     return (names, many) => `${names} ${many ? "report their" : "reports its"} progress, and the others send what is missing`;
   if (timer === timers.leader && isPrimary && (messages || executed !== null))
     return (names) =>
@@ -75,14 +75,22 @@ function patience({ replicas }: Situation, { view, viewChange, transfer, waiting
   };
 }
 
-/** Describes how a new view begins after enough replicas have asked for it. */
-function afterwards({ quorum, weakQuorum, replicas, sections, heard, core, protocol }: Situation): readonly Upcoming[] {
-  // True if at least one replica has not asked for a new view yet, but might do so when its timer fires.
+/** Describes how a new view begins once enough replicas have asked for it. */
+function afterwards({
+  quorum,
+  weakQuorum,
+  replicas,
+  sections,
+  heard,
+  machines,
+  core,
+  toleratesLies,
+}: Situation): readonly Upcoming[] {
   const canAsk = heard.some(({ status: { machine, timers } }) => {
     return machine.viewChange === null && machine.transfer === null && timers.some(({ timer }) => timer === "view-change");
   });
-  if (!protocol.toleratesLies || !canAsk) return [];
-  const view = Math.max(...heard.map(({ status }) => status.machine.view)) + 1;
+  if (!toleratesLies || !canAsk) return [];
+  const view = Math.max(...machines.map((machine) => machine.view)) + 1;
   const text =
     core.length < quorum
       ? `view ${viewName(view)} begins only after ${quorum} connected replicas have asked for it`

@@ -2,15 +2,15 @@ import { groupBy, listed, type ProtocolName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf } from "@bft/sim/byzantine";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { counted, fit, replicasNamed } from "../terminal/text.js";
+import { counted, countsText, fit, replicasNamed, replicasThat } from "../terminal/text.js";
 import type { ClientLies } from "./client-lies.js";
 
-/** Sorts the behaviours by group. The groups keep the order in which they first appear. */
+/** The groups keep the order in which they first appear. */
 export function grouped<B extends { readonly group: string }>(behaviours: readonly B[]): readonly B[] {
   return [...groupBy(behaviours, ({ group }) => group).values()].flat();
 }
 
-/** The behaviours must already be sorted by group. */
+/** The behaviours must be `grouped`. */
 export function behaviourLines(behaviours: readonly BehaviourInfo[], columns: number, protocol: ProtocolName): readonly Line[] {
   const width = Math.max(0, ...behaviours.map(({ name }) => name.length));
   const indent = span(" ".repeat(width + 4));
@@ -25,7 +25,7 @@ export function behaviourLines(behaviours: readonly BehaviourInfo[], columns: nu
   });
 }
 
-/** Returns the label for a lie's `holds` text: `must hold` if the protocol tolerates the lie, else `breaks`. All protocols tolerate lying clients. */
+/** All protocols tolerate lying clients. */
 function holdsWord(protocol: ProtocolName, { group }: BehaviourInfo): "must hold" | "breaks" {
   return protocolNamed(protocol).toleratesLies || group === "clients" ? "must hold" : "breaks";
 }
@@ -47,26 +47,24 @@ export function lieLines(
     paragraph(text, width, tone, span(`  ${label.padEnd(9)}  `, "dim"));
   const [lie, it] = replicas.length === 1 ? ["now lies", "it"] : ["now lie by a shared plan", "each"];
   const mustWait = primary !== undefined && !replicas.includes(primary) && behaviourOf(protocol, name).occasion.onlyLeaders;
-  const leader = protocolNamed(protocol).words.primary;
+  const notYet = `only the ${protocolNamed(protocol).words.primary} can tell this lie, and that is replica ${primary} now`;
   return [
     [span(`${replicasNamed(replicas)} ${lie}: `), span(name, "lying")],
     ...wrappedRow(it, summary),
     ...(holds === "" ? [] : wrappedRow(holdsWord(protocol, behaviour), holds)),
-    ...(mustWait
-      ? wrappedRow("not yet", `only the ${leader} can tell this lie, and that is replica ${primary} now`, "warn")
-      : []),
+    ...(mustWait ? wrappedRow("not yet", notYet, "warn") : []),
     row("undo", undo),
   ];
 }
 
 export function honestLines(replicas: readonly number[]): readonly Line[] {
-  return [[span(`${replicasNamed(replicas)} ${replicas.length === 1 ? "is" : "are"} honest again`)]];
+  return [[span(`${replicasThat(replicas, "is", "are")} honest again`)]];
 }
 
 export function tooManyLiars(liars: readonly number[], faults: number, protocol: ProtocolName): string | null {
   const { title, toleratesLies } = protocolNamed(protocol);
   if (!toleratesLies && liars.length > 0)
-    return `${title} tolerates crashes, but not lies, and ${replicasNamed(liars)} ${liars.length === 1 ? "is" : "are"} lying: safety can break`;
+    return `${title} tolerates crashes, but not lies, and ${replicasThat(liars, "is", "are")} lying: safety can break`;
   if (liars.length <= faults) return null;
   return `${counted(liars.length, "replica")} are lying (${listed(liars)}), more than f = ${faults}: safety can break`;
 }
@@ -76,17 +74,14 @@ export function clientLiesLines(lies: ClientLies, { name, summary, holds }: Beha
   const timestamps = counted(lies.timestamps, "timestamp");
   const equal = `each with ${needed === 1 ? "a reply" : `${needed} matching replies`}`;
   const refused = refusedByService === 0 ? "" : `, but the service refused ${refusedByService} of them`;
-  const reasons = Object.entries(lies.reasons).map(([reason, count]) => `${reason} ${count}`);
+  const answers = `${answered} of ${timestamps}${answered === 0 ? "" : `, ${equal}`}${refused}`;
   return [
     [span(`client ${client} told ${counted(liesTold, "lie")}: `), span(name, "lying")],
     row("it", summary),
     row("must hold", holds),
     row("sent", `${counted(requests, "request")} with ${timestamps}, in ${counted(messages, "message")}`),
-    row(
-      "answered",
-      `${answered} of ${timestamps}${answered === 0 ? "" : `, ${equal}`}${refused} (${counted(replies, "reply", "replies")})`,
-    ),
-    row("refused", reasons.join(", ") || "nothing"),
+    row("answered", `${answers} (${counted(replies, "reply", "replies")})`),
+    row("refused", countsText(lies.reasons) || "nothing"),
     ...(contradicted === 0 ? [] : [row("broken", `${counted(contradicted, "timestamp")} with two answers, ${equal}`, "bad")]),
   ];
 }

@@ -6,7 +6,7 @@ import { allowOwnModules } from "../command-line/own-code.js";
 
 type Behaviours = readonly BehaviourInfo[];
 
-/** @param name can also be the path of a user's own module @throws CliError if there is no such behaviour */
+/** `name` can also be the path of the user's own module. */
 export function behaviourNamed(protocol: ProtocolName, name: string): BehaviourInfo {
   if (!isOwnModule(name)) {
     const hint = `clients; use: bft byzantine client ${name}`;
@@ -20,7 +20,7 @@ export function clientBehaviourNamed(name: string): BehaviourInfo {
   return find(name, CLIENT_BEHAVIOURS, "clients", behavioursOf(DEFAULT_PROTOCOL), `replicas; use: bft byzantine 0 ${name}`);
 }
 
-/** @param others behaviours that are not valid for `who` @param hint says who can use `others`, and with which command */
+/** `others` are the lies that `who` cannot tell. `hint` says who can. */
 function find(name: string, known: Behaviours, who: string, others: Behaviours, hint: string): BehaviourInfo {
   const isNamed = (behaviour: BehaviourInfo) => behaviour.name === name;
   const found = known.find(isNamed);

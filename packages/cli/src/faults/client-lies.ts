@@ -8,17 +8,15 @@ import type { Cluster } from "../cluster/cluster.js";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { lookAt } from "../status/status.js";
 
-/** Number of requests to send at the same time. */
-const TOGETHER = 10;
-/** How long to wait for enough matching replies to a request. Replicas often ignore a liar, so the replies might never come. */
+const REQUESTS_AT_ONCE = 10;
+/** Replicas often ignore a liar, so the replies might never come. */
 const ANSWER_TIMEOUT_MS = 1_000;
-/** After the last request is answered or times out, we wait this long for late messages. */
+/** The time to wait for late messages after the last request. */
 const LINGER_MS = 100;
 
-/** What a lying client did, and how the replicas reacted, as plain JSON data. */
 export type ClientLies = Awaited<ReturnType<typeof runLyingClient>>;
 
-/** Submits `count` requests through a lying client. The lie decides which messages the client really sends. */
+/** Submits `count` requests. The lie decides which messages the client really sends. */
 export async function runLyingClient(cluster: Cluster, behaviour: string, count: number) {
   const monitor = monitorClient(rulesForClients(cluster.config).answers);
   const before = await lookAt(cluster);
@@ -33,14 +31,13 @@ export async function runLyingClient(cluster: Cluster, behaviour: string, count:
       };
     },
   });
-  // In the kv service, these operations use separate keys, so they don't affect other clients. In the other built-in services,
-  // they are invalid and have no effect.
+  // These operations do not affect other clients: kv gets separate keys, and the other built-in services refuse them.
   const operation = (number: number) =>
     cluster.config.service === "kv" ? `set liar-${client.id}-${number} ${number}` : `liar ${client.id} ${number}`;
-  for (let from = 0; from < count; from += TOGETHER) {
-    const all = Array.from({ length: Math.min(TOGETHER, count - from) }, (_, index) => answered(client, operation(from + index)));
-    // The liar might send other requests instead of the honest ones. `answered` waits only for answers to the honest requests.
-    // `monitor` waits for answers to the requests that the liar really sent.
+  for (let from = 0; from < count; from += REQUESTS_AT_ONCE) {
+    const length = Math.min(REQUESTS_AT_ONCE, count - from);
+    const all = Array.from({ length }, (_, index) => answered(client, operation(from + index)));
+    // The liar might send other requests instead of these. Only `monitor` sees the answers to those.
     await Promise.race([Promise.all(all), monitor.allAnswered()]);
   }
   await setTimeout(LINGER_MS);
@@ -52,7 +49,7 @@ async function answered(client: ClusterClient, operation: string): Promise<void>
   try {
     await client.submit([operation], { timeoutMs: ANSWER_TIMEOUT_MS });
   } catch (error) {
-    // These errors are expected: replicas can ignore a liar, and after too many unanswered requests, the client stops sending new ones.
+    // Replicas can ignore a liar. After too many unanswered requests, the client stops sending.
     if (!(error instanceof ClusterError) || !["no-quorum", "window-full", "refused"].includes(error.code)) throw error;
   }
 }
@@ -69,7 +66,7 @@ function newReasons(before: ClusterModel, after: ClusterModel, peer: string): Re
   return Object.fromEntries([...reasons].sort(([, a], [, b]) => b - a));
 }
 
-/** @param needed number of matching replies that a client needs before it trusts an answer: f+1 in PBFT (§4.1) */
+/** @param needed how many matching replies make an answer: f+1 in PBFT (§4.1) */
 export function monitorClient(needed: number) {
   const signed = new Set<string>();
   /** The different answers to each request, and the replicas that gave them. */
@@ -103,7 +100,7 @@ export function monitorClient(needed: number) {
       for (const effect of actual) if (effect.kind === "send") onSent(effect);
       if (input.kind === "message" && input.signed.kind === "reply") onReply(input.signed.signer.id, input.signed.message);
     },
-    /** Waits for a reply that leaves no request unanswered. Call this before the client sends its requests. */
+    /** Call this before the client sends its requests. */
     allAnswered(): Promise<void> {
       return new Promise((resolve) => {
         onAllAnswered = resolve;
@@ -114,16 +111,14 @@ export function monitorClient(needed: number) {
       const answered = [...groupBy(believed, ({ timestamp }) => timestamp).values()];
       return {
         needed,
-        /** Number of times that the client did something that an honest client would not do. */
         liesTold,
         messages,
         requests: signed.size,
         timestamps: timestamps.size,
         replies,
-        /** Number of timestamps with enough matching replies. */
         answered: answered.length,
         refusedByService: answered.filter(([{ isRefusal }]) => isRefusal).length,
-        /** Number of timestamps for which two different answers each got enough matching replies. */
+        /** Timestamps for which two different answers each got enough matching replies. */
         contradicted: answered.filter(({ length }) => length > 1).length,
       };
     },

@@ -27,10 +27,7 @@ import { groupOf, heal, idsIn, impair, linksBetween, partition, planPartition } 
 
 const POLL_MS = 50;
 
-/**
- * Replaces words such as `primary` in `fault` by replica ids. Waits while no replica matches, because a cluster can briefly lack a primary.
- * If `isOver` returns true first, the result says why no replica matched. Keeps `liars` up to date.
- */
+/** Replaces words such as `primary` in `fault` by ids, and updates `liars`. Until `isOver`, it waits for a replica that matches. */
 export async function whenPossible(
   cluster: Cluster,
   fault: Fault<Selector>,
@@ -46,7 +43,7 @@ export async function whenPossible(
   }
 }
 
-/** @param ignoresDown true if the caller applies link faults again after a replica restarts @throws CliError or ClusterError */
+/** @param ignoresDown true if the caller applies link faults again after a replica restarts */
 export async function makeFault(cluster: Cluster, fault: Fault, ignoresDown = false): Promise<void> {
   const existing = (ids: readonly number[]) => groupOf(ids.join(), cluster.config);
   if (fault.kind === "byzantine") return behave(cluster, existing(fault.replicas), fault.behaviour);
@@ -56,8 +53,7 @@ export async function makeFault(cluster: Cluster, fault: Fault, ignoresDown = fa
     return;
   }
   const { done, notTold } = await changeLinks(cluster, fault);
-  // Each replica cuts and restores its own outgoing links. If a replica can't be reached, its links don't change.
-  const missing = notTold.filter(({ state }) => state !== "down" || !ignoresDown).map(({ replica }) => replica);
+  const missing = notTold.filter(({ state }) => state !== "down" || !ignoresDown);
   if (!done && missing.length > 0) throw new CliError("no-answer", `${replicasNamed(missing)} could not be reached`);
 }
 
@@ -76,16 +72,12 @@ function notRunning(cluster: Cluster, id: number): CliError {
   return new CliError("not-running", `replica ${id} is not running; start it with: bft ${start}${dirFlag(cluster.dir)}`);
 }
 
-/** If the replica runs on another machine, this asks the replica to kill itself. */
 export async function kill(cluster: Cluster, id: number): Promise<void> {
   if (!isHere(cluster, id)) return AdminClient.use(cluster.dir, id, (admin) => admin.kill());
   if (!(await killReplica(cluster.dir, id))) throw notRunning(cluster, id);
 }
 
-/**
- * `pause` and `resume` work only on the replica's machine. `restart` never works in a cluster on several machines, because only the terminal
- * or tool that started `bft run` can start it again. @throws CliError if the command cannot work on this machine
- */
+/** On several machines, `restart` never works, because only the terminal or tool that started `bft run` can start it again. */
 export function refuseElsewhere(cluster: Cluster, id: number, command: "restart" | "pause" | "resume"): void {
   const host = cluster.config.replicas[id]?.host;
   if (command === "restart" && isSpread(cluster.config)) {
@@ -97,7 +89,7 @@ export function refuseElsewhere(cluster: Cluster, id: number, command: "restart"
   throw new CliError("other-machine", `${what}: use it on ${host}, in the replica's folder`);
 }
 
-/** Returns the `run` function of `bft kill`, `bft pause` or `bft resume`. @param undo the command that undoes `act` */
+/** Returns the `run` function of `bft kill`, `bft pause` or `bft resume`. */
 export function actingOn(act: (cluster: Cluster, id: number) => Promise<void>, did: string, undo: string | null) {
   return async ({ args, cluster, output }: { args: { replica: string | string[] }; cluster: Cluster; output: Output }) => {
     for (const replica of idsIn(args.replica, cluster.config)) {
@@ -139,7 +131,7 @@ export async function resume(cluster: Cluster, id: number): Promise<void> {
   if (!signalReplica(cluster.dir, id, "SIGCONT")) throw notRunning(cluster, id);
 }
 
-/** Sets the behaviour of the replicas. If any of them is down, paused or out of reach, none of them changes. */
+/** If any of the replicas is down, paused or out of reach, none of them changes. */
 export async function behave(cluster: Cluster, ids: readonly number[], behaviour: string | null): Promise<void> {
   const { dir } = cluster;
   for (const id of ids.filter((each) => isHere(cluster, each))) {

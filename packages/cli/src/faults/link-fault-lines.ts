@@ -3,12 +3,12 @@ import type { LinkFault } from "@bft/net";
 import { dirFlag, type ReplicaLink } from "@bft/replica";
 import { faultWords } from "../cluster/model/links.js";
 import type { Observation } from "../cluster/model/model.js";
+import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";
-import { compact, replicasNamed } from "../terminal/text.js";
+import { compact, idsOf, replicasNamed, replicasThat, truthy } from "../terminal/text.js";
 import type { LinkChangeResult, Links, PartitionPlan } from "./link-faults.js";
 
-/** @param flag the flag that the suggested command needs to find the cluster */
 export function partitionLines({ groups, notNamed, oneWay }: PartitionPlan, flag: string): readonly Line[] {
   const [first = [], second = []] = groups;
   const what = oneWay
@@ -38,9 +38,9 @@ export function linkLines(links: Links, fault: LinkFault | null, flag: string): 
   return fault === null ? lines : [...lines, [span(`undo it with: ${undo}${flag}`)]];
 }
 
-/** Says which replicas a change has missed, and returns the exit code. @param isRepair whether the change removes faults */
+/** Says which replicas a change has missed, and returns the exit code. */
 export function concluded(output: Output, result: LinkChangeResult, dir: string, isRepair: boolean): number {
-  for (const note of unreachedNotes(result, dirFlag(dir), isRepair)) output.note(span(note, "warn"));
+  output.warn(...unreachedNotes(result, dirFlag(dir), isRepair));
   return result.done ? 0 : 1;
 }
 
@@ -51,17 +51,17 @@ export function healLines({ told, notTold }: LinkChangeResult): readonly Line[] 
 
 const UNREACHABLE = { down: "down", paused: "paused", silent: "too busy to answer", unknown: "out of reach" } as const;
 
-/** Says which replicas could not be reached, and how to complete the change. @param isRepair whether the change removes faults */
+/** @param isRepair whether the change removes faults */
 export function unreachedNotes({ notTold, done }: LinkChangeResult, flag: string, isRepair: boolean): readonly string[] {
   // A replica that is down has no link faults to remove.
   const missed = notTold.filter(({ state }) => !isRepair || state !== "down");
   const byState = missed.toSorted((a, b) => a.state.localeCompare(b.state));
   const notes = [...groupBy(byState, ({ state }) => state)].map(([state, group]) => {
-    const [is, its, keeps] = group.length === 1 ? ["is", "its", "it keeps its"] : ["are", "their", "they keep their"];
+    const [its, keeps] = group.length === 1 ? ["its", "it keeps its"] : ["their", "they keep their"];
     const might = state === "unknown" ? keeps.replace(/keeps?/, "might keep") : keeps;
     const kept = isRepair ? `so ${might} link faults` : `so ${its} link faults do not change`;
     const consequence = state === "down" ? "and will start without link faults" : kept;
-    return `${replicasNamed(group.map(({ replica }) => replica))} ${is} ${UNREACHABLE[state]}, ${consequence}`;
+    return `${replicasThat(group, "is", "are")} ${UNREACHABLE[state]}, ${consequence}`;
   });
   if (done) return notes;
   return [...notes, `${isRepair ? "" : "the change is incomplete; "}${remedy(missed, flag)}`];
@@ -70,18 +70,18 @@ export function unreachedNotes({ notTold, done }: LinkChangeResult, flag: string
 function remedy(missed: LinkChangeResult["notTold"], flag: string): string {
   const [first] = missed;
   if (first === undefined || first.state === "silent" || first.state === "unknown") return "run the command again";
-  const ids = missed.filter(({ state }) => state === first.state).map(({ replica }) => replica);
+  const ids = idsOf(missed.filter(({ state }) => state === first.state));
   const next = first.state === "paused" ? "resume" : "restart";
   return `${next} ${ids.length === 1 ? "it" : "them"} with: bft ${next} ${ids.join(",")}${flag}, then run the command again`;
 }
 
-/** Returns lines such as `replica 0 to replicas 1, 2 and 3: cut (120 messages lost)`. Links with the same faults share a line. */
+/** Returns lines such as `replica 0 to replicas 1, 2 and 3: cut (120 messages lost)`. */
 export function faultyLinkLines({ id, status, answers }: Observation): Line[] {
   const faulty = (status?.links ?? []).flatMap((link) => (link.fault === null ? [] : { ...link, words: faultWords(link.fault) }));
   return [...groupBy(faulty, ({ words }) => words)].map(([words, links]) => {
     const done = happened(links);
     return [
-      span(`replica ${id} to ${replicasNamed(links.map(({ replica }) => replica))}: `, "dim"),
+      span(`replica ${id} to ${replicasNamed(links)}: `, "dim"),
       span(words, answers ? "warn" : "dim"),
       span(done === "" ? "" : ` (${done})`, "dim"),
     ];
@@ -89,11 +89,10 @@ export function faultyLinkLines({ id, status, answers }: Observation): Line[] {
 }
 
 function happened(links: readonly ReplicaLink[]): string {
-  const sum = (...kinds: readonly (keyof ReplicaLink["faultCounts"])[]) =>
-    links.flatMap(({ faultCounts }) => kinds.map((kind) => faultCounts[kind])).reduce((total, count) => total + count, 0);
-  const lost = sum("cut", "dropped", "overflowed");
-  const others = (["delayed", "duplicated", "reordered"] as const).flatMap((kind) =>
-    sum(kind) > 0 ? [`${compact(sum(kind))} ${kind}`] : [],
+  const total = (kind: keyof ReplicaLink["faultCounts"]) => sum(links, ({ faultCounts }) => faultCounts[kind]);
+  const lost = total("cut") + total("dropped") + total("overflowed");
+  const others = (["delayed", "duplicated", "reordered"] as const).map(
+    (kind) => total(kind) > 0 && `${compact(total(kind))} ${kind}`,
   );
-  return [...(lost > 0 ? [`${compact(lost)} ${lost === 1 ? "message" : "messages"} lost`] : []), ...others].join(", ");
+  return truthy([lost > 0 && `${compact(lost)} ${lost === 1 ? "message" : "messages"} lost`, ...others]).join(", ");
 }

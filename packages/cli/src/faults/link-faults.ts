@@ -12,6 +12,8 @@ import {
 import { allGroups } from "@bft/sim/faults";
 import { type Cluster, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
 import { CliError, misuse } from "../command-line/errors.js";
+import { ascending } from "../command-line/median.js";
+import { idsOf } from "../terminal/text.js";
 
 export type Links = readonly Readonly<Record<"from" | "to", number>>[];
 
@@ -29,22 +31,21 @@ export function planPartition(texts: readonly string[], oneWay: boolean, config:
     throw misuse(
       "all replicas are in one group, so there is nothing to cut; name two groups, or remove a partition with: bft heal",
     );
-  const notNamed = config.replicas.map(({ id }) => id).filter((id) => !all.includes(id));
-  // With --one-way, only messages from the first group to the second are lost.
+  const notNamed = idsOf(config.replicas).filter((id) => !all.includes(id));
   const cuts = (oneWay ? groups.slice(0, 1) : groups).flatMap((senders) =>
     groups.filter((group) => group !== senders).flatMap((receivers) => linksBetween(senders, receivers, true)),
   );
   return { groups, notNamed, oneWay, cuts };
 }
 
-/** Parses a list such as `0,1`, and sorts it. */
+/** Reads a list such as `0,1`. */
 export function groupOf(text: string, config: ClusterConfig): number[] {
   const ids = text.split(",").map((id) => id.trim());
   if (ids.includes("")) throw misuse(`"${text}" is not a group of replicas; separate their ids with commas, such as 0,1`);
-  return ids.map((id) => parseReplicaId(id, config)).sort((a, b) => a - b);
+  return ascending(ids.map((id) => parseReplicaId(id, config)));
 }
 
-/** Reads arguments such as `0,1` or `0 1`. Returns each id once. */
+/** Reads arguments such as `0,1` or `0 1`. */
 export function idsIn(words: string | readonly string[], config: ClusterConfig): readonly number[] {
   return [...new Set(groupOf([words].flat().join(), config))];
 }
@@ -69,11 +70,10 @@ export function impairmentOf(asked: Partial<Record<keyof LinkImpairment, number 
   return { delayMs, jitterMs, drop, duplicate, reorder };
 }
 
-/** Cuts exactly the links in the plan, and restores any others that were cut. Senders discard messages for cut links. */
+/** Cuts exactly the links in the plan, and restores all others. */
 export async function partition(cluster: Cluster, { cuts }: PartitionPlan): Promise<LinkChangeResult> {
   refuseIfStopped(cluster);
-  const senders = cluster.config.replicas.map(({ id }) => id);
-  return changeLinks(cluster, cuts, (towards) => ({ kind: "cut", towards }), senders);
+  return changeLinks(cluster, cuts, (towards) => ({ kind: "cut", towards }), idsOf(cluster.config.replicas));
 }
 
 /** Replaces earlier impairments of these links. A link that was cut stays cut, unless `impairment` is null. */
@@ -83,22 +83,23 @@ export async function impair(cluster: Cluster, links: Links, impairment: LinkImp
     return changeLinks(cluster, links, (towards) => ({ kind: "impair", towards, impairment }));
   }
   const result = await changeLinks(cluster, links, (towards) => ({ kind: "clear", towards }));
-  // A replica's faults end with its process, so a replica that is down has none.
+  // A replica's faults end with its process.
   return { ...result, done: result.notTold.every(({ state }) => state === "down") };
 }
 
 export function heal(cluster: Cluster): Promise<LinkChangeResult> {
-  const ids = cluster.config.replicas.map(({ id }) => id);
+  const ids = idsOf(cluster.config.replicas);
   return impair(cluster, linksBetween(ids, ids, true), null);
 }
 
 export type LinkChangeResult = Awaited<ReturnType<typeof changeLinks>>;
 
+/** Each replica applies the faults of its own outgoing links. */
 async function changeLinks(
   cluster: Cluster,
   links: Links,
   change: (towards: number[]) => LinkChange,
-  senders: readonly number[] = [...new Set(links.map(({ from }) => from))].sort((a, b) => a - b),
+  senders: readonly number[] = ascending(new Set(links.map(({ from }) => from))),
 ) {
   const { dir, config } = cluster;
   const foreign = senders.find((id) => accessTo(dir, config, id) === "none");
@@ -109,12 +110,12 @@ async function changeLinks(
       return { replica, state: await applyChange(dir, replica, change(towards)) };
     }),
   );
-  const told = outcomes.filter(({ state }) => state === null).map(({ replica }) => replica);
+  const told = idsOf(outcomes.filter(({ state }) => state === null));
   const isBack = (link: Links[number]) => links.some(({ from, to }) => from === link.to && to === link.from);
   return {
     told,
     notTold: outcomes.flatMap(({ replica, state }) => (state === null ? [] : [{ replica, state }])),
-    /** A fault in both directions between two replicas counts as done if it takes effect in at least one direction. */
+    /** A fault in both directions counts as done if it takes effect in one. */
     done: links.every((link) => told.includes(link.from) || (isBack(link) && told.includes(link.to))),
   };
 }

@@ -4,14 +4,10 @@ import { type Address, addressOf } from "../command-line/address.js";
 import { misuse } from "../command-line/errors.js";
 import { IMAGE_FOLDER } from "./deployment/deployment.js";
 
-/** Wildcard addresses: a program can listen on them, but they do not name a machine. */
+/** A program can listen on these addresses, but they do not name a machine. */
 const ANY = ["0.0.0.0", "::"];
 
-/**
- * Reads the list after `--hosts`, and names a folder for each host.
- * @param port for hosts without one
- * @throws CliError if the replicas could not reach each other
- */
+/** Reads the list after `--hosts`, and names a folder for each host. `port` is the default. */
 export function hostsOf(list: string, port: number): readonly ReplicaHost[] {
   const texts = list.split(",").map((text) => text.trim());
   const addresses = texts.filter((text) => text !== "").map((text) => addressOf(text, port, "--hosts"));
@@ -31,9 +27,9 @@ export function hostsOf(list: string, port: number): readonly ReplicaHost[] {
   return withFolders(addresses);
 }
 
-/** A folder has the name of its host. If another folder has that name, or several replicas run there, the port is added. */
+/** A folder has the name of its host. If that name is ambiguous, the port is added. */
 function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
-  // Replace colons, which have a meaning for `scp` and Docker, and remove leading dashes, which look like flags.
+  // Colons have a meaning for `scp` and Docker, and leading dashes look like flags.
   const nameOf = ({ host }: Address) => host.replaceAll(/[^\w.-]/g, "-").replace(/^-+/, "");
   const names = addresses.map(nameOf);
   const folders = addresses.map((address, index) => {
@@ -46,13 +42,7 @@ function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
   return folders;
 }
 
-/**
- * Returns the command that copies a replica's folder to its host. @param to the name on the host; if that folder exists, `scp` copies into it
- */
-export function copyCommand({
-  host,
-  folder,
-  to = "bft",
-}: Pick<ReplicaHost, "host" | "folder"> & { readonly to?: string }): string {
+/** If the folder `to` exists on the host, `scp` copies into it. */
+export function copyCommand({ host, folder }: Pick<ReplicaHost, "host" | "folder">, to = "bft"): string {
   return `scp -r ${shellWord(folder)} ${isIPv6(host) ? `[${host}]` : host}:${to}`;
 }

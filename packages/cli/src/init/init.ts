@@ -18,28 +18,23 @@ import { MAIN_FILES, type Tool, writeDeployment } from "./deployment/write.js";
 import { copyCommand, hostsOf } from "./hosts.js";
 
 interface InitRequest extends Omit<CreateHostFoldersOptions, "hosts" | "service"> {
-  /** A list such as `a,b,c:7001`. */
   readonly hosts: string;
-  /** The port of the hosts that are listed without one. */
   readonly port: number;
-  /** By default, the one in the backup, or the key-value store. */
   readonly service?: string | undefined;
-  /** The file with the data and the settings with which the cluster begins. */
   readonly backup?: string | undefined;
-  /** The tools that will start the replicas. */
   readonly tools: readonly Tool[];
 }
 
-/** Creates the folders of a new cluster on several machines. @throws CliError or ClusterError */
 export async function runInit(request: InitRequest, output: Pick<Output, "object" | "lines">): Promise<void> {
   const { dir } = request;
   const hosts = hostsOf(request.hosts, request.port);
-  const kept = request.backup === undefined ? null : continuing(readBackup(request.backup), path.join(dir, OPERATOR_FOLDER));
+  const operator = path.join(dir, OPERATOR_FOLDER);
+  const kept = request.backup === undefined ? null : continuing(readBackup(request.backup), operator);
   const service =
     kept === null || request.service !== undefined ? await serviceToReplicate(request.service ?? "kv") : kept.service;
   // Never keep `--auth none` from a backup, because any machine could then speak for all others.
   const auth = kept?.auth === "none" ? "signatures" : kept?.auth;
-  // After a backup, give the folders new names, because the hosts probably still have the folders of the old cluster.
+  // After a backup, the hosts probably still have the folders of the old cluster.
   const suffixOf = (clusterId: string) => (kept === null ? "" : `-${clusterId.slice(0, 6)}`);
   const config = await createHostFolders({
     ...request,
@@ -52,12 +47,7 @@ export async function runInit(request: InitRequest, output: Pick<Output, "object
     },
   });
   const { clusterId, protocol, faults, service: name } = config;
-  const operator = path.join(dir, OPERATOR_FOLDER);
-  const replicas = hosts.map(({ folder, ...address }, id) => ({
-    id,
-    address: addressText(address),
-    folder: path.join(dir, folder),
-  }));
+  const replicas = hosts.map((host, id) => ({ id, address: addressText(host), folder: path.join(dir, host.folder) }));
   output.object({ clusterId, protocol, service: name, faults, replicas, operator });
   const settings = `${titleOf(protocol)}, f = ${faults}, service ${name}`;
   const files = request.tools.map((tool) => path.join(dir, MAIN_FILES[tool]));
@@ -73,14 +63,14 @@ export async function runInit(request: InitRequest, output: Pick<Output, "object
   ]);
 }
 
-/** Shows the commands for one host as an example. For Docker Compose and Kubernetes, the generated files explain the next steps. */
+/** For Docker Compose and Kubernetes, the generated files explain the next steps. */
 function nextSteps(tools: readonly Tool[], host: string, folder: string, to: string, operator: string): readonly Line[] {
   if (tools.includes("compose") || tools.includes("kubernetes")) return [];
   const command = (text: string): Line => [span("  "), span(text, "strong")];
   const local = [[span("start each replica in a terminal of its own, such as:")], command(`bft run --dir ${shellWord(folder)}`)];
   const remote = [
     [span("on each host, install bft, copy the host's folder there, and start its replica, such as:")],
-    command(copyCommand({ host, folder, to })),
+    command(copyCommand({ host, folder }, to)),
     command(`ssh -t ${host} bft run --dir ${to}`),
   ];
   return [

@@ -19,63 +19,63 @@ import {
   shellWord,
 } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
+import type { Address } from "../command-line/address.js";
 import { CliError, misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
-import { unit } from "../init/deployment/systemd.js";
+import { unit, unitName } from "../init/deployment/systemd.js";
 import { toolsIn } from "../init/deployment/write.js";
 import { copyCommand } from "../init/hosts.js";
 import { span } from "../terminal/line.js";
 
-/** A host on which a new replica runs. */
 export interface NewHost extends ReplicaHost {
   readonly id: number;
   readonly key: NonNullable<ReturnType<typeof newcomerIn>>;
 }
 
 /**
- * Writes a folder for each new replica, which somebody must copy to its host. Resolves when all new replicas run and have a copy of the data.
- * An interruption before that changes nothing, and the same command continues. @throws CliError or ClusterError
+ * Writes a folder for each new replica, which somebody must copy to its host. Resolves when all new replicas have a copy of the data.
+ * After an interruption, the same command continues.
  */
 export async function readyHosts(
-  { dir, config }: Cluster,
+  cluster: Cluster,
   change: MemberChange,
   named: readonly ReplicaHost[],
   output: Pick<Output, "note">,
 ): Promise<readonly NewHost[]> {
+  const { dir, config } = cluster;
   const first = config.replicas.length;
   const last = change.kind === "replace" ? 0 : protocolNamed(config.protocol).replicasFor(change.faults);
   const ids =
     change.kind === "replace" ? change.replicas : Array.from({ length: Math.max(0, last - first) }, (_, i) => first + i);
-  // If the same command was interrupted between two steps, members already run on some of the named hosts.
+  // After an interruption between two steps, members already run on some of the named hosts.
   const isTaken = (host: ReplicaHost) => config.replicas.some((replica) => isAt(host, replica));
   const hosts = named.length > ids.length ? named.filter((host) => !isTaken(host)) : named;
-  if (hosts.length !== ids.length)
-    throw misuse(
-      `name ${ids.length === 1 ? "a new host" : `${ids.length} new hosts`} with ${change.kind === "replace" ? "--host" : "--hosts"}${named.length > 0 ? `, not ${named.length}` : ""}`,
-    );
+  if (hosts.length !== ids.length) {
+    const needed = ids.length === 1 ? "a new host" : `${ids.length} new hosts`;
+    const flag = change.kind === "replace" ? "--host" : "--hosts";
+    throw misuse(`name ${needed} with ${flag}${named.length > 0 ? `, not ${named.length}` : ""}`);
+  }
   const ready: NewHost[] = [];
   for (const [i, host] of hosts.entries()) {
     const id = ids[i] ?? 0;
-    const { folder, key, renamed } = placeFor({ dir, config }, change, host, id);
-    if (renamed !== null) for (const text of aboutRenamed(host.host, folder, renamed)) output.note(span(text));
+    const { folder, key, renamed } = placeFor(cluster, change, host, id);
+    if (renamed !== null) for (const text of aboutRenamed(host.host, folder, renamed)) output.note(text);
     ready.push({ ...host, folder, id, key: key ?? (await createNewcomerFolder(dir, config, folder, id)) });
     const file = addUnit(config, { ...host, folder, id });
-    if (file !== null) output.note(span(`${file} is for systemd; its first lines say how to use it`));
+    if (file !== null) output.note(`${file} is for systemd; its first lines say how to use it`);
   }
   if (ready.length > 0) await waitFor(dir, ready, output);
   return ready;
 }
 
-function isAt({ host, port }: ReplicaHost, replica: Readonly<{ host: string; port: number }>): boolean {
+function isAt({ host, port }: ReplicaHost, replica: Address): boolean {
   return replica.host === host && replica.port === port;
 }
 
-/** True if the cluster already has this change, because an earlier run of the command was interrupted after the change took effect. */
-export function isDone(
-  { dir, config }: Pick<Cluster, "dir" | "config">,
-  change: MemberChange,
-  hosts: readonly ReplicaHost[],
-): boolean {
+type Folder = Pick<Cluster, "dir" | "config">;
+
+/** True if an earlier run of the command was interrupted after the change took effect. */
+export function isDone({ dir, config }: Folder, change: MemberChange, hosts: readonly ReplicaHost[]): boolean {
   if (change.kind === "resize") {
     const count = protocolNamed(config.protocol).replicasFor(change.faults);
     return config.faults === change.faults && config.replicas.length === count;
@@ -84,14 +84,13 @@ export function isDone(
   const [host] = hosts;
   const member = config.replicas[id];
   if (host === undefined || member === undefined || !isAt(host, member)) return false;
-  // The command's last step renames the new member's key (`adoptInHostFolders`). A key with its temporary name shows an interruption.
+  // The command's last step, `adoptInHostFolders`, renames the new key. So a key with its temporary name shows an interruption.
   const paths = new ClusterPaths(folderFor({ dir, config }, change, host));
   const next = paths.nextReplicaKey(id);
   return keysIn(paths, id).some(({ path: file, publicKey }) => file === next && toHex(publicKey) === member.publicKey);
 }
 
-/** Returns the path of the folder for `host`. @throws CliError if a replica that stays already runs at that address */
-function folderFor({ dir, config }: Pick<Cluster, "dir" | "config">, change: MemberChange, host: ReplicaHost): string {
+function folderFor({ dir, config }: Folder, change: MemberChange, host: ReplicaHost): string {
   const leaving = change.kind === "replace" ? change.replicas : [];
   const neighbour = config.replicas.find((each) => each.host === host.host && !leaving.includes(each.id));
   if (neighbour?.port === host.port)
@@ -101,11 +100,10 @@ function folderFor({ dir, config }: Pick<Cluster, "dir" | "config">, change: Mem
 }
 
 /**
- * Makes room for the folder of a new replica's host. An old folder in this place is renamed and never deleted, because it can contain the only
- * copy of a key. Returns the new replica's key if an interrupted command has already written the folder.
- * @throws CliError if a replica already runs at that address, or from that folder
+ * Makes room for the folder of a new replica. An old folder is only renamed, because it can contain the only copy of a key.
+ * Returns the new replica's key if an interrupted command has already written the folder.
  */
-export function placeFor({ dir, config }: Pick<Cluster, "dir" | "config">, change: MemberChange, host: ReplicaHost, id: number) {
+export function placeFor({ dir, config }: Folder, change: MemberChange, host: ReplicaHost, id: number) {
   const folder = folderFor({ dir, config }, change, host);
   const key = newcomerIn(dir, folder, id);
   if (key !== null && !hasBeenMember(dir, config, key)) return { folder, key, renamed: null };
@@ -124,12 +122,10 @@ export function placeFor({ dir, config }: Pick<Cluster, "dir" | "config">, chang
   return { folder, key: null, renamed };
 }
 
-/** Writes a unit for systemd if `bft init` has written some for the other hosts. Returns its path, or null. */
+/** Writes a unit for systemd if the other hosts have one. Returns its path. */
 export function addUnit({ replicas }: ClusterConfig, { host, port, folder, id }: Omit<NewHost, "key">): string | null {
-  const home = path.dirname(folder);
-  if (!toolsIn(home).includes("systemd")) return null;
-  const isAlone = replicas.every((other) => other.id === id || other.host !== host);
-  const name = isAlone ? "bft" : `bft-${port}`;
+  if (!toolsIn(path.dirname(folder)).includes("systemd")) return null;
+  const name = unitName(replicas, id, host, port);
   const file = path.join(folder, `${name}.service`);
   writeFileSync(file, unit(id, name), { mode: 0o600 });
   return file;
@@ -150,9 +146,7 @@ function aboutRenamed(host: string, folder: string, renamed: string): readonly s
 
 async function waitFor(dir: string, hosts: readonly NewHost[], output: Pick<Output, "note">): Promise<void> {
   output.note(
-    span(
-      "install bft on each new host; then copy its folder there, and start its replica, with these commands in terminals of their own:",
-    ),
+    "install bft on each new host; then copy its folder there, and start its replica, with these commands in terminals of their own:",
   );
   for (const { host, folder } of hosts) {
     const there = `${copyCommand({ host, folder })} && ssh -t ${host} bft run --dir bft`;
@@ -161,6 +155,6 @@ async function waitFor(dir: string, hosts: readonly NewHost[], output: Pick<Outp
   const keys = hosts.map(({ key }) => key);
   await newcomersReady(dir, keys, (ready) => {
     for (const host of hosts)
-      if (host.id === ready) output.note(span(`replica ${ready} runs on ${addressText(host)}, and has a copy of the data`));
+      if (host.id === ready) output.note(`replica ${ready} runs on ${addressText(host)}, and has a copy of the data`);
   });
 }

@@ -1,12 +1,13 @@
 import { setTimeout } from "node:timers/promises";
 import type { ClusterConfig, ReplicaStatus } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
+import { newMembers } from "../cluster/cluster.js";
 import { currentPrimary } from "../cluster/model/model.js";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { lookAt } from "../status/status.js";
 import { span } from "../terminal/line.js";
-import { replicasNamed } from "../terminal/text.js";
+import { idsOf, replicasThat } from "../terminal/text.js";
 
 const LOOK_EVERY_MS = 250;
 const LOOKS_MAX = 12;
@@ -15,44 +16,37 @@ type Ability = "canChangeMembers" | "refusesForGood";
 
 type Seen = { readonly id: number; readonly status: Pick<ReplicaStatus, Ability> | null };
 
-/**
- * @param leaving replicas to skip, because they might lie about `ability`, and need not support the change
- * @throws CliError if another replica runs a release of bft without this ability
- */
+/** Skips the `leaving` replicas, because a liar could otherwise prevent its own replacement. */
 export function refuseIfOld(replicas: readonly Seen[], ability: Ability, leaving: readonly number[]): void {
   const old = replicas.find(({ id, status }) => status !== null && status[ability] !== true && !leaving.includes(id));
   if (old === undefined) return;
-  throw new CliError(
-    "earlier-release",
-    `replica ${old.id} runs an earlier release of bft, which does not support this change; restart it with this release first, or replace it`,
-  );
+  const next = "restart it with this release first, or replace it";
+  const what = `replica ${old.id} runs an earlier release of bft, which does not support this change`;
+  throw new CliError("earlier-release", `${what}; ${next}`);
 }
 
-/** Returns the leader, or null, and all replicas that answer. @throws CliError as `refuseIfOld` */
+/** Returns the leader, and all replicas that answer. */
 export async function presentIn(
   cluster: Cluster,
-  ability: Ability = "canChangeMembers",
+  ability: Ability,
   leaving: readonly number[] = [],
 ): Promise<{ readonly leader: number | null; readonly up: readonly number[] }> {
   for (let looks = 1; ; looks++) {
     const { replicas } = await lookAt(cluster);
     refuseIfOld(replicas, ability, leaving);
-    const up = replicas.filter(({ status }) => status !== null).map(({ id }) => id);
-    // Try again, because replicas do not answer for a moment after a change of the members.
+    const up = idsOf(replicas.filter(({ status }) => status !== null));
+    // Replicas do not answer for a moment after a change of the members.
     if (up.length > cluster.config.faults || looks === LOOKS_MAX) return { leader: currentPrimary(replicas)?.id ?? null, up };
     await setTimeout(LOOK_EVERY_MS);
   }
 }
 
-/**
- * True if at most f replicas lack the data with which the cluster began, and every new replica that answers has that data.
- * @param before the cluster without the new replicas @param executed what each replica has executed, or null if it doesn't answer
- */
+/** True if at most f replicas lack the data with which the cluster began, and no new replica says that it lacks the data. */
 export function haveData(now: ClusterConfig, before: ClusterConfig, executed: readonly (number | null)[]): boolean {
-  const isNew = (id: number) => before.replicas[id]?.publicKey !== now.replicas[id]?.publicKey;
+  const added = newMembers(before, now);
   const without = now.replicas.filter(({ id }) => (executed[id] ?? -1) < (now.start?.seq ?? 0));
-  // Tolerate new replicas that do not answer, because a replica is silent for a moment after it has changed its cluster.
-  return without.length <= now.faults && !without.some(({ id }) => isNew(id) && executed[id] !== null);
+  // `executed` is null for a replica that does not answer, which is normal for a moment after a change.
+  return without.length <= now.faults && !without.some(({ id }) => added.includes(id) && executed[id] !== null);
 }
 
 /** Waits until the next change can follow. @param before the cluster before the first change */
@@ -64,8 +58,7 @@ export async function caughtUp(cluster: Cluster, before: ClusterConfig, output: 
     const executed = replicas.map(({ status }) => status?.machine.lastExecuted ?? null);
     if (haveData(cluster.config, before, executed)) return;
     const behind = executed.flatMap((seq, id) => (seq !== null && seq < start ? [id] : []));
-    const text =
-      behind.length === 0 ? "" : `waiting until ${replicasNamed(behind)} ${behind.length === 1 ? "has" : "have"} copied the data`;
+    const text = behind.length === 0 ? "" : `waiting until ${replicasThat(behind, "has", "have")} copied the data`;
     if (text !== said && text !== "") output.note(span(text, "dim"));
     said = text;
     await setTimeout(LOOK_EVERY_MS);

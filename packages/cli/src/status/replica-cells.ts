@@ -2,9 +2,10 @@ import { viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { ReplicaStatus } from "@bft/replica";
 import { type ClusterModel, type Convictions, convictionsOf, type Observation, rateOf, stateOf } from "../cluster/model/model.js";
+import { sum } from "../command-line/median.js";
 import { type Span, span, type Tone } from "../terminal/line.js";
 import { type ColumnOf, column, columnsThatFit } from "../terminal/table.js";
-import { compact, glyphs } from "../terminal/text.js";
+import { compact, glyphs, truthy } from "../terminal/text.js";
 
 const looks: Readonly<Partial<Record<ReturnType<typeof stateOf>, readonly [sign: string, tone: Tone]>>> = {
   primary: [glyphs.primary, "primary"],
@@ -14,7 +15,6 @@ const looks: Readonly<Partial<Record<ReturnType<typeof stateOf>, readonly [sign:
   down: [glyphs.down, "bad"],
 };
 
-/** Returns text such as `◆ primary`, `▲ lying primary`, `○ down` or `◌ replays 35%`. */
 export function stateSpan(replica: Observation): Span {
   const { status, replay } = replica;
   const state = stateOf(replica);
@@ -22,8 +22,7 @@ export function stateSpan(replica: Observation): Span {
   const words = wordsOf(status?.protocol ?? DEFAULT_PROTOCOL);
   const isRole = state === "primary" || state === "backup";
   if (isRole && status?.machine.viewChange) {
-    // In PBFT, a replica is neither primary nor backup during a view change (§4.4). In Raft and Multi-Paxos, a replica joins the
-    // new term or ballot before the new leader is known.
+    // In PBFT, nobody is primary or backup during a view change (§4.4).
     if (!trustsLeader(status.protocol)) return span(`${glyphs.busy} changing view`, "warn");
     if (state === "backup") return span(`${glyphs.busy} in ${words.viewChange}`, "warn");
   }
@@ -53,8 +52,8 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
   const convictions = convictionsOf(replicas);
   const areFaulty = replicas.some(({ status }) => status?.links.some(({ fault }) => fault !== null));
   const stateWidth = `${glyphs.lying} lying `.length + Math.max(words.primary.length, words.backup.length);
-  const all: readonly ReplicaColumn[] = [
-    // Leave room for the mark next to a proven liar.
+  const all = truthy<ReplicaColumn>([
+    // Leave room for the mark of a proven liar.
     column(convictions.size === 0 ? "id" : "id ", convictions.size === 0 ? 2 : 3, 100, ({ id }) => {
       if (convictions.has(id)) return span(`${id}${glyphs.convicted}`, "lying");
       return span(convictions.size === 0 ? `${id}` : `${id} `, "strong");
@@ -69,13 +68,13 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
       ? column("msg/s", 6, 94, (replica) => rateCell(replica, "messages"))
       : reported("msgs", 6, 94, ({ messagesIn, messagesOut }) => compact(messagesIn + messagesOut)),
     column("links", areFaulty ? 9 : 5, 85, linksCell),
-    ...(live ? [column("op/s", 6, 60, (replica: Observation) => rateCell(replica, "operations"))] : []),
+    live && column("op/s", 6, 60, (replica) => rateCell(replica, "operations")),
     column("refused", 7, 65, refusedCell),
-    ...(live ? [reported("clients", 7, 40, ({ clientsConnected }) => clientsConnected)] : []),
+    live && reported("clients", 7, 40, ({ clientsConnected }) => clientsConnected),
     column("behaviour", 24, 50, behaviourCell, "left"),
     reported("memory", 6, 35, ({ memory }) => compact(memory.residentBytes), "dim"),
     column("pid", 7, 30, ({ pid }) => (pid === null ? none : span(`${pid}`, "dim"))),
-  ];
+  ]);
   return columnsThatFit(all, room);
 }
 
@@ -94,7 +93,6 @@ function rateCell(replica: Observation, counter: "messages" | "operations"): Spa
   return rate === null ? none : span(compact(rate), rate > 0 ? "plain" : "dim");
 }
 
-/** Returns text such as `3/3`, `3/3 2 cut` or `3/3 1 bad`. */
 function linksCell({ status, answers }: Observation): Span {
   if (status === null) return none;
   const { links } = status;
@@ -108,7 +106,7 @@ function linksCell({ status, answers }: Observation): Span {
 
 function refusedCell({ status, answers }: Observation): Span {
   if (status === null) return none;
-  const total = Object.values(status.refused).reduce((sum, count) => sum + count, 0);
+  const total = sum(Object.values(status.refused), (count) => count);
   return span(compact(total), total > 0 && answers ? "warn" : "dim");
 }
 

@@ -7,7 +7,7 @@ import { authWarning } from "../cluster/unauthenticated.js";
 import { faultyLinkLines } from "../faults/link-fault-lines.js";
 import { type Line, span, type Tone } from "../terminal/line.js";
 import { tableLines } from "../terminal/table.js";
-import { countsText, printable } from "../terminal/text.js";
+import { countsText, prefixed, printable, truthy } from "../terminal/text.js";
 import { replicaColumns } from "./replica-cells.js";
 
 export function statusLines(model: ClusterModel, width: number): readonly Line[] {
@@ -31,13 +31,10 @@ export function statusLines(model: ClusterModel, width: number): readonly Line[]
   ];
 }
 
-/** Returns text such as `serves: 4 of 4 up, quorum 3`, or says why the cluster does not serve requests, or might not. */
 function servesText({ kind, serves, up, of, quorum, headline, why }: Verdict): string {
   if (serves) return `serves: ${up} of ${of} up, quorum ${quorum}${why === null ? "" : ` (${why})`}`;
-  // The answers could come from liars, or from replicas that believed them.
   const cannot = kind === "beyond" || kind === "diverged" ? "answers cannot be trusted" : "does not serve";
-  const is = serves === null ? "might serve" : cannot;
-  return `${is}: ${headline}${why === null ? "" : `; ${why}`}`;
+  return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed("; ", why)}`;
 }
 
 function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): readonly Line[] {
@@ -47,15 +44,14 @@ function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): re
   const megabytes = Math.round((status?.memory.heapLimitBytes ?? 0) / 2 ** 20);
   const more = `NODE_OPTIONS=--max-old-space-size=${2 * megabytes} bft ${facts.isSpread ? "run" : `restart ${id}`}`;
   const isFull = `has almost filled its ${megabytes} MB for objects, and crashes if it needs more`;
-  const notes = [
+  return truthy([
     refused !== "" && note(`refused: ${refused}`),
     status?.metrics && note(`serves metrics at ${status.metrics}`, "dim"),
     status?.machine.abstaining && note(LOST_DISK),
     status?.memory.heapAlmostFull && note(`${isFull}; give it more: ${more}`),
     replay === null ? whyDown !== null && note(`is down: ${whyDown}`) : [span(replayText(id, replay))],
     process === "elsewhere" && whyUnknown !== ONLY_OPERATOR && note(`is out of reach: ${unknownText(replica, replicas)}`),
-  ];
-  return notes.filter((line) => Array.isArray(line));
+  ]);
 }
 
 /** This format is stable: fields can be added, but existing ones never change. */

@@ -5,30 +5,32 @@ import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { type ClusterModel, factsOf } from "../cluster/model/model.js";
 import { newModel, observe, type WatchAction } from "../cluster/model/observe.js";
 
-/** Short, because an unresponsive replica must not keep the user waiting. */
 const ANSWER_TIMEOUT_MS = 800;
 
 export async function lookAt(cluster: Cluster): Promise<ClusterModel> {
-  const { config } = cluster;
-  const seen = await Promise.all(config.replicas.map(({ id }) => lookAtReplica(cluster, id)));
+  const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id)));
   return seen.flat().reduce(observe, newModel(factsOf(cluster)));
 }
 
 async function lookAtReplica({ dir, config }: Cluster, id: number): Promise<readonly WatchAction[]> {
   const access = accessTo(dir, config, id);
   if (access === "none") return [unreached(id, ONLY_OPERATOR, false)];
-  if (access === "network") return [await lookOverNetwork(dir, id)];
+  const ask = async (timeoutMs?: number): Promise<WatchAction> => {
+    const answer = await AdminClient.use(dir, id, (admin) => admin.status(), timeoutMs);
+    return { kind: "status", id, atMs: Date.now(), ...answer };
+  };
+  if (access === "network") return [await ask().catch((error) => unreached(id, whyUnreached(error), false))];
   const seen = lookAtProcess(dir, id);
   if (seen.process !== "running") return [seen];
-  const asking = AdminClient.use(dir, id, (admin) => admin.status(), ANSWER_TIMEOUT_MS).catch(() => null);
+  const asking = ask(ANSWER_TIMEOUT_MS).catch(() => null);
   const answer = await Promise.race([asking, setTimeout(ANSWER_TIMEOUT_MS, null, { ref: false })]);
-  if (answer !== null) return [seen, { kind: "status", id, atMs: Date.now(), ...answer }];
+  if (answer !== null) return [seen, answer];
   // The process has ended since we first looked, or it is busy.
   const after = lookAtProcess(dir, id);
   return after.process === "running" ? [after, { kind: "lost", id, atMs: after.atMs }] : [after];
 }
 
-export function unreached(id: number, why: string, isNews: boolean): Extract<WatchAction, { kind: "unreached" }> {
+export function unreached(id: number, why: string, isNews: boolean): WatchAction {
   return { kind: "unreached", id, atMs: Date.now(), why, isNews };
 }
 
@@ -36,16 +38,7 @@ export function whyUnreached(error: unknown): string {
   return error instanceof UnreachableError ? error.why : reasonOf(error);
 }
 
-async function lookOverNetwork(dir: string, id: number): Promise<WatchAction> {
-  try {
-    const answer = await AdminClient.use(dir, id, (admin) => admin.status());
-    return { kind: "status", id, atMs: Date.now(), ...answer };
-  } catch (error) {
-    return unreached(id, whyUnreached(error), false);
-  }
-}
-
-export function lookAtProcess(dir: string, id: number): Extract<WatchAction, { kind: "process" }> {
+export function lookAtProcess(dir: string, id: number): WatchAction<"process"> {
   const found = replicaProcess(dir, id);
   const seen = { kind: "process", id, atMs: Date.now() } as const;
   if (found === null) return { ...seen, process: "down", pid: null, replay: null, whyDown: whyStopped(dir, id) };

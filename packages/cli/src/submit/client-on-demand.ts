@@ -1,6 +1,6 @@
 import { ClusterClient } from "@bft/replica";
 
-/** Returns a client that all requests share. It connects when it is first needed. If that fails, the next request tries again. */
+/** The client connects when it is first needed. If that fails, the next request tries again. */
 export function clientOnDemand(dir: string) {
   let opened: Promise<ClusterClient> | null = null;
   return {

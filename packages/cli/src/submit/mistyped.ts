@@ -5,10 +5,9 @@ import { misuse } from "../command-line/errors.js";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
 
-/** An error message lists only this many operations. The operations that only the gateway needs come later in the usage text. */
+/** The usage text lists further operations, which only the gateway needs. */
 const NAMED_MAX = 5;
 
-/** Returns a command that works with the cluster's service, such as `bft submit "set x 1"`. */
 export function submitToTry({ dir, config }: Cluster): string {
   const example = config.service === "kv" ? "set x 1" : serviceInUse(dir, config).examples?.[0];
   return `bft submit${dirFlag(dir)} ${example === undefined ? '"<operation>"' : quoted(example)}`;
@@ -18,7 +17,6 @@ function quoted(operation: string): string {
   return /["$`\\!]/.test(operation) ? `'${operation.replaceAll("'", "'\\''")}'` : `"${operation}"`;
 }
 
-/** @throws CliError if the user must have meant other operations; the error shows the correct command */
 export function refuseMistyped({ dir, config }: Cluster, operations: readonly string[]): void {
   const { name, usage } = serviceInUse(dir, config);
   const refuse = (why: string, meant: readonly string[]) =>
@@ -30,7 +28,7 @@ export function refuseMistyped({ dir, config }: Cluster, operations: readonly st
     refuseOddSpace(operation, words.slice(0, forms.get(words[0] ?? "") ?? 1).join(""));
     refuseOddSpace(operation, operation.slice(-1));
   }
-  // Check only the operations of built-in services, because users' services can have operations that they do not describe.
+  // Users' services can have operations that they do not describe.
   const known = SERVICES.get(name)?.usage === usage ? forms : null;
   const [first = "", second] = operations;
   const isStrange = known !== null && second !== undefined && !known.has(first) && !first.includes(" ");
@@ -43,7 +41,7 @@ export function refuseMistyped({ dir, config }: Cluster, operations: readonly st
   if (known !== null) for (const operation of operations) refuseMalformed(operation, name, usage, known);
 }
 
-/** Refuses an unknown or incomplete operation early. The service would refuse it too, but only after the replicas have ordered it. */
+/** The service would refuse the operation too, but only after the replicas have ordered it. */
 function refuseMalformed(operation: string, service: string, usage: string, forms: ReadonlyMap<string, number>): void {
   const [word = "", ...rest] = operation.split(" ");
   const all = usage.split(" | ");
@@ -64,7 +62,7 @@ function asKnown(operation: string, forms: ReadonlyMap<string, number>): string 
   return [instead ?? word, ...rest].join(" ");
 }
 
-/** The minimum number of words after each operation's first word. The usage is a string such as `get <key> | set <key> <value>`. */
+/** Reads a usage such as `get <key> | set <key> <value>`. Returns how many arguments each operation needs. */
 function formsIn(usage: string): ReadonlyMap<string, number> {
   const forms = new Map<string, number>();
   for (const form of usage.split("|")) {

@@ -23,7 +23,7 @@ export async function submitAll(
     failure ??= error;
     stopping.abort();
   };
-  /** Unanswered requests, oldest first. Their outcomes are reported in this order. */
+  /** Oldest first. Outcomes are reported in this order. */
   const underWay: Promise<void>[] = [];
   const report = async (outcome: Promise<SubmitOutcome>, before: Promise<void> | undefined) => {
     // The error is handled below, after the outcomes of the earlier requests.
@@ -49,11 +49,9 @@ export async function submitAll(
   }
   await Promise.all(underWay);
   await client.close();
-  // The first `answered` requests were executed. The later ones might still be executed, in the same order.
   return { answered, unanswered: sent - answered, accepted, failure };
 }
 
-/** Returns null if enough replicas are running. @throws CliError if none is running */
 export function tooFewWarning(cluster: Cluster): string | null {
   refuseIfStopped(cluster);
   const { config } = cluster;
@@ -120,7 +118,6 @@ export function outcomeLines(outcome: SubmitOutcome, protocol: string): readonly
       ? row("slot", `${words.seq} ${seq}, ${words.view} ${viewName(view)}`)
       : row("slot", `none, because the read was not ordered; the data last changed ${changed}`),
     row("request", requestText(outcome)),
-    // If the protocol trusts its leader, only the leader answers clients.
     trustsLeader(protocol)
       ? row("from", `${replicasNamed(agreed)}, the ${words.primary}`, "good")
       : row("agreed", agreed.length === 0 ? "none" : replicasNamed(agreed), "good"),

@@ -1,7 +1,6 @@
 import chalk from "chalk";
 import { asciiOf, cut, printable, widthOf, wrapped } from "./text.js";
 
-/** What a piece of text means. */
 export type Tone = keyof typeof styles;
 
 export interface Span {
@@ -23,7 +22,7 @@ export function lineWidth(line: Line): number {
   return line.reduce((width, part) => width + widthOf(part.text), 0);
 }
 
-/** Merges adjacent spans that can have the same style, so the terminal gets fewer colour codes. */
+/** Merges adjacent spans that look alike, so the terminal gets fewer colour codes. */
 export function merged(line: Line): Line {
   const spans: Span[] = [];
   for (const { text, tone } of line) {
@@ -59,14 +58,14 @@ export function paragraph(text: string, columns: number, tone: Tone = "plain", l
   ]);
 }
 
-/** The user's settings (no-color.org, FORCE_COLOR) override the default. */
+/** See no-color.org. */
 export function wantsColour(stream: { readonly isTTY?: boolean | undefined }, env: NodeJS.ProcessEnv): boolean {
   if (env["NO_COLOR"]) return false;
   if (env["FORCE_COLOR"] !== undefined) return env["FORCE_COLOR"] !== "0" && env["FORCE_COLOR"] !== "false";
   return stream.isTTY === true && env["TERM"] !== "dumb";
 }
 
-/** Escapes control characters. `text` has no formatting, and `plain` has formatting but no colours. */
+/** `text` has no formatting, and `plain` has formatting but no colours. */
 export function painter(kind: "text" | "plain" | "colour", ascii = false) {
   return (line: Line): string => {
     const text = line.map((part) => (kind === "text" ? asIs : styles[part.tone][kind])(printable(part.text))).join("");
@@ -74,7 +73,7 @@ export function painter(kind: "text" | "plain" | "colour", ascii = false) {
   };
 }
 
-// Always enable chalk, which Ink also uses. `wantsColour` decides whether to use colours, not chalk's own detection.
+// `wantsColour` decides about colours, so override chalk's own detection.
 chalk.level = 1;
 const asIs = (text: string) => text;
 
@@ -82,7 +81,7 @@ const asIs = (text: string) => text;
 export const FOREGROUND = "#d4d4d4";
 export const BACKGROUND = "#1e1e1e";
 
-/** We use only the sixteen colours that every terminal theme defines. `svg` is for pictures of a terminal. */
+/** Uses only the sixteen colours that every terminal theme defines. */
 export const styles = {
   plain: { colour: asIs, plain: asIs, svg: { fill: FOREGROUND } },
   dim: { colour: chalk.dim, plain: chalk.dim, svg: { fill: FOREGROUND, opacity: 0.6 } },

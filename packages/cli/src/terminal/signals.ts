@@ -4,14 +4,14 @@ export type Signals = ReturnType<typeof catchSignals>;
 
 const names = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
-/** After this call, signals no longer end the process. The caller must handle them. */
+/** After this call, signals no longer end the process. */
 export function catchSignals() {
   const reasons: StopReason[] = [];
   const resolvers: ((reason: StopReason) => void)[] = [];
   const nextReason = () => new Promise<StopReason>((resolve) => resolvers.push(resolve));
   const [first, second] = [nextReason(), nextReason()];
   const onReason = (reason: StopReason) => {
-    // Closing the terminal sends SIGHUP and also closes the output. Together, the two count as one request to stop the command.
+    // A closing terminal sends SIGHUP and closes the output. Both count as one request to stop.
     if (reasons.length > 0 && (reason === "output-closed" || reasons.at(-1) === "output-closed")) return;
     resolvers[reasons.length]?.(reason);
     reasons.push(reason);

@@ -8,7 +8,7 @@ const MARGIN = 12;
 const TITLE_BAR = 28;
 const FONTS = "ui-monospace, 'DejaVu Sans Mono', 'Cascadia Mono', Menlo, Consolas, monospace";
 
-/** Draws a terminal screen as SVG. Every word begins in the correct column, whatever font the viewer uses. */
+/** Positions each word separately, so the columns line up in every font. */
 export function svgScreen(name: string, columns: number, lines: readonly Line[]): string {
   const width = round(columns * CELL.width + 2 * MARGIN);
   const height = lines.length * CELL.height + TITLE_BAR + 2 * MARGIN;
@@ -28,14 +28,10 @@ function rowParts(line: Line, y: number): string[] {
     const { background, ...style }: Attributes = styles[tone].svg;
     const [start, width] = [lineWidth(line.slice(0, place)), widthOf(text)];
     const box = tag("rect", { x: xOf(start), y, width: width * CELL.width, height: CELL.height, fill: background ?? null });
-    // Spaces are not drawn, so it does not matter how a viewer treats them.
     const words = Array.from(text.matchAll(/\S+/g), ({ 0: word, index }) => {
       const at = { x: xOf(start + widthOf(text.slice(0, index))), y: y + CELL.baseline };
-      return tag(
-        "text",
-        { ...at, textLength: widthOf(word) * CELL.width, lengthAdjust: "spacingAndGlyphs", ...style },
-        xmlText(word),
-      );
+      const stretch = { textLength: widthOf(word) * CELL.width, lengthAdjust: "spacingAndGlyphs" };
+      return tag("text", { ...at, ...stretch, ...style }, xmlText(word));
     });
     return background === undefined || width === 0 ? words : [box, ...words];
   });

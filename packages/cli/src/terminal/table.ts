@@ -7,10 +7,10 @@ export interface Column {
   readonly title: string;
   readonly align: "left" | "right";
   readonly width: number;
+  /** In a narrow terminal, the columns with the lowest priority are left out. */
   readonly priority: number;
 }
 
-/** A column, with a function that returns its cell for a row. */
 export type ColumnOf<Row> = Column & { readonly cell: (row: Row) => Span };
 
 export function column<Row>(
@@ -23,7 +23,6 @@ export function column<Row>(
   return { title, width: Math.max(title.length, width), priority, align, cell };
 }
 
-/** The first line has the titles. */
 export function tableLines<Row>(columns: readonly ColumnOf<Row>[], rows: readonly Row[]): readonly [Line, ...Line[]] {
   const cellsOf = (row: Row) => columns.map(({ cell }) => cell(row));
   return [headLine(columns), ...rows.map((row) => rowLine(columns, cellsOf(row)))];

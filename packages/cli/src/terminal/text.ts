@@ -1,20 +1,17 @@
 import { listed } from "@bft/core";
 import stringWidth from "fast-string-width";
+import { ascending } from "../command-line/median.js";
 
-/**
- * Control characters, invisible characters, direction marks, and code points that are no characters. Malicious clients and
- * replicas can send them. XML allows hardly any of them.
- */
+/** Control characters, invisible characters, direction marks and non-characters. Malicious clients and replicas can send them. */
 const unprintable =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: this must match control characters
   /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb\p{Surrogate}\p{Noncharacter_Code_Point}]/gu;
 
-/** Replaces control characters and invisible characters with visible text, such as `\n` or `\u001b`. */
 export function printable(text: string): string {
   return text.replace(unprintable, escaped);
 }
 
-/** Escapes control characters if the output is a terminal. Files and programs get every byte unchanged. */
+/** Escapes text only for a terminal. Files and programs get every byte unchanged. */
 export function rowsFor(stream: { readonly isTTY?: boolean | undefined }, text: string): string {
   return stream.isTTY === true ? text.split("\n").map(printable).join("\n") : text;
 }
@@ -64,20 +61,38 @@ export function fit(text: string, columns: number, align: "left" | "right" = "le
   return align === "left" ? short + fill : fill + short;
 }
 
-/** Returns text such as `1 replica` or `2 replicas`. */
 export function counted(count: number, thing: string, things = `${thing}s`): string {
   return `${count} ${count === 1 ? thing : things}`;
 }
 
-/** Returns text such as `replica 2`, `replicas 0, 1 and 3` or `replicas 0 to 6 and 9`. */
-export function replicasNamed(ids: readonly number[]): string {
-  const sorted = ids.toSorted((a, b) => a - b);
-  const runs = runsOf(sorted, (run, id) => run.at(-1) === id - 1);
-  const names = runs.flatMap((run) => (run.length < 4 ? run.map(String) : `${run[0]} to ${run.at(-1)}`));
-  return `${ids.length === 1 ? "replica" : "replicas"} ${listed(names)}`;
+type Replicas = readonly (number | { readonly id: number } | { readonly replica: number })[];
+
+export function idsOf(replicas: Replicas): number[] {
+  return replicas.map((each) => (typeof each === "number" ? each : "id" in each ? each.id : each.replica));
 }
 
-/** Divides `items` into runs of consecutive items. An item begins a new run unless it `continues` the latest run. */
+/** Returns text such as `replica 2`, `replicas 0, 1 and 3` or `replicas 0 to 6 and 9`. */
+export function replicasNamed(replicas: Replicas): string {
+  const runs = runsOf(ascending(idsOf(replicas)), (run, id) => run.at(-1) === id - 1);
+  const names = runs.flatMap((run) => (run.length < 4 ? run.map(String) : `${run[0]} to ${run.at(-1)}`));
+  return `${replicas.length === 1 ? "replica" : "replicas"} ${listed(names)}`;
+}
+
+/** Returns text such as `replica 3 is` or `replicas 1 and 2 are`. */
+export function replicasThat(replicas: Replicas, one: string, many: string): string {
+  return `${replicasNamed(replicas)} ${replicas.length === 1 ? one : many}`;
+}
+
+/** Returns an empty string if `text` is null. */
+export function prefixed(prefix: string, text: string | number | null): string {
+  return text === null ? "" : prefix + text;
+}
+
+export function truthy<Item>(items: readonly (Item | false | null | undefined | "")[]): Item[] {
+  return items.filter(Boolean) as Item[];
+}
+
+/** An item begins a new run unless it `continues` the latest run. */
 export function runsOf<Item>(items: readonly Item[], continues: (run: [Item, ...Item[]], item: Item) => boolean) {
   const runs: [Item, ...Item[]][] = [];
   for (const item of items) {
@@ -88,9 +103,9 @@ export function runsOf<Item>(items: readonly Item[], continues: (run: [Item, ...
   return runs;
 }
 
-/** Wraps `text` into rows of at most `columns` columns. A longer word gets its own row. */
+/** A word that is longer than `columns` gets its own row. */
 export function wrapped(text: string, columns: number): string[] {
-  const rows = runsOf(text.split(" "), (row, word) => widthOf(row.join(" ")) + 1 + widthOf(word) <= columns);
+  const rows = runsOf(text.split(" "), (row, word) => widthOf(row.join(" ")) + 1 + widthOf(word) <= Math.max(1, columns));
   return rows.map((row) => row.join(" "));
 }
 
@@ -118,7 +133,6 @@ export const glyphs = {
   rule: "─",
   convicted: "✗",
   cut: "×",
-  /** `quarter`, `half` and `most` show how many phases a slot has completed. */
   quarter: "◔",
   half: "◑",
   most: "◕",
@@ -127,15 +141,14 @@ export const glyphs = {
   axis: "│",
 } as const;
 
-/** The bars of a graph, from lowest to highest. */
 export const blocks = " ▁▂▃▄▅▆▇█";
 
-/** Our symbols. On an ASCII terminal, each symbol is replaced by the character at the same position in `inAscii`. */
+/** On an ASCII terminal, each symbol becomes the character at the same position in `inAscii`. */
 const unicode = "◆●▲‖○◌·▸─…–→↑↓←✗×◔◑◕━▴▁▂▃▄▅▆▇█│┼▶◀▷◁■□◇△";
 const inAscii = "*o!=x~.>-~->^v<X/-+%=^_.:-=+*#|+><)(#=v'";
 const symbols = new RegExp(`[${unicode}]`, "g");
 
-/** Text that needs no measuring, because each of its characters is one column wide. */
+/** Matches text in which every character is one column wide. */
 const singleWidth = new RegExp(`^[\\x20-\\x7e${unicode}]*$`);
 
 export function asciiOf(text: string): string {
@@ -155,7 +168,6 @@ export function compact(value: number): string {
   return `${scaled >= 100 ? Math.floor(scaled) : Math.floor(scaled * 10) / 10}${unit}`;
 }
 
-/** Returns text such as 12,345.6. */
 export function exact(value: number, decimals = 0): string {
   return value.toLocaleString("en-US", { minimumFractionDigits: decimals, maximumFractionDigits: decimals });
 }
@@ -176,7 +188,6 @@ export function clockTime(atMs: number): string {
   return new Date(atMs).toTimeString().slice(0, 8);
 }
 
-/** Returns text such as `signature-invalid 12, duplicate 4`, with the highest count first. */
 export function countsText(counts: Readonly<Record<string, number>>, max?: number): string {
   const reasons = Object.entries(counts).filter(([, count]) => count > 0);
   const most = reasons.sort(([, a], [, b]) => b - a).slice(0, max);

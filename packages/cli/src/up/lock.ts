@@ -5,16 +5,11 @@ import { ClusterPaths, dirFlag, holdLifeline, loadCluster, lockHolder, orNull, t
 import type { Cluster } from "../cluster/cluster.js";
 import { CliError } from "../command-line/errors.js";
 
-/** Maximum time that `bft down` waits for a `bft up` to end. */
-const END_TIMEOUT_MS = 10_000;
+const UP_ENDS_WITHIN_MS = 10_000;
 const END_POLL_MS = 20;
-/** How often `bft up` checks whether it should end. */
 const DOWN_POLL_MS = 300;
 
-/**
- * Until the lock is released, no other command can create, start or change the cluster. Such a command would mistake the keys of new
- * replicas for leftovers of an interrupted command, and delete them.
- */
+/** Only one command at a time may create, start or change a cluster. A second one would delete the keys of new replicas as leftovers. */
 export function lockCluster(dir: string): { release(): void } & Disposable {
   const paths = new ClusterPaths(dir);
   const lock = takeLock(paths.start);
@@ -24,13 +19,12 @@ export function lockCluster(dir: string): { release(): void } & Disposable {
   }
   const release = () => {
     lock.release();
-    // Remove the folder if it is empty. If it contains a cluster, `rmdirSync` fails and the folder stays.
+    // This removes the folder only if it is empty.
     orNull(() => rmdirSync(paths.dir));
   };
   return { release, [Symbol.dispose]: release };
 }
 
-/** Calls `change` while holding the cluster's lock. @throws CliError if another command holds the lock, or has just changed the members */
 export async function changeAlone<T>(cluster: Cluster, change: (present: Cluster) => Promise<T>): Promise<T> {
   const { dir } = cluster;
   using _lock = lockCluster(dir);
@@ -40,10 +34,10 @@ export async function changeAlone<T>(cluster: Cluster, change: (present: Cluster
   return await change({ ...cluster, config });
 }
 
-/** Waits until no `bft up` is using the cluster. There is a time limit, because a `bft up` process could be suspended. */
+/** Gives up after a while, because `bft up` could be suspended. */
 export async function waitUntilUpEnds(dir: string): Promise<void> {
   const paths = new ClusterPaths(dir);
-  for (let waitedMs = 0; waitedMs < END_TIMEOUT_MS; waitedMs += END_POLL_MS) {
+  for (let waitedMs = 0; waitedMs < UP_ENDS_WITHIN_MS; waitedMs += END_POLL_MS) {
     const lifeline = await holdLifeline(dir, () => undefined);
     lifeline?.close();
     if (lifeline === null && lockHolder(paths.start) === null) return;
@@ -55,7 +49,7 @@ function downMark(dir: string): string {
   return path.join(dir, "down-asked");
 }
 
-/** Tells a running `bft up` to exit. In the foreground, `bft up` would otherwise keep watching a stopped cluster. */
+/** Tells `bft up` to exit. It would otherwise keep watching a stopped cluster. */
 export function requestDown(dir: string): void {
   writeFileSync(downMark(dir), "", { mode: 0o600 });
 }

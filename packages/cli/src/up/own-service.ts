@@ -17,7 +17,6 @@ import {
 import { CliError } from "../command-line/errors.js";
 import { fromHere } from "../command-line/output.js";
 
-/** Finds a service by its name, or builds a user's own module. @throws CliError or ClusterError if that fails */
 export async function serviceToReplicate(service: string): Promise<string | BuiltService> {
   if (isOwnModule(service)) return buildUserService(service);
   if (SERVICES.has(service)) return service;
@@ -30,7 +29,7 @@ export function runsService(dir: string, config: ClusterConfig, service: string)
   return isMadeFrom(dir, config.module, service);
 }
 
-/** Says that the cluster runs other code than `service`. Returns null if either service is built in, because an upgrade is then impossible. */
+/** Returns null if either service is built in, because an upgrade is then impossible. */
 export function whyOtherCode(dir: string, { module }: ClusterConfig, service: string): string | null {
   if (module === null || !isOwnModule(service)) return null;
   const [file, at] = [shellWord(service), dirFlag(dir)];
@@ -47,7 +46,7 @@ export function sourceChanged(dir: string, { module }: ClusterConfig): string | 
   return `${fromHere(changed)} has changed, but this cluster still uses the old version; ${next}`;
 }
 
-/** A cluster runs its own copy of the user's protocol. Returns a warning if the file has changed since. */
+/** A cluster runs its own copy of the user's protocol. */
 export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "protocol">): string | null {
   if (!isOwnModule(protocol) || !existsSync(protocol) || isSame(protocol, new ClusterPaths(dir).protocol)) return null;
   const next = `to use the new one, and delete the data: bft up --protocol ${shellWord(protocol)} --fresh${dirFlag(dir)}`;
@@ -55,9 +54,9 @@ export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "
 }
 
 function isSame(name: string, copy: string): boolean {
-  // Ignore comments, because the build adds comments with paths that depend on the current folder.
+  // The build adds comments with paths that depend on the current folder.
   const plain = (code: string) => code.replace(/^\s*\/\/.*$/gm, "");
-  // Skip the build if the file is older than its copy, which is the usual case.
+  // Skip the build in the usual case.
   const isOlder = () => statSync(name).mtimeMs < statSync(copy).mtimeMs;
   return orNull(() => isOlder() || plain(builtModule(name)) === plain(readFileSync(copy, "utf8"))) ?? false;
 }

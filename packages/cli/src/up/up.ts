@@ -52,14 +52,12 @@ interface Start {
   readonly output: Output;
 }
 
-/** The flags that `bft up` and `bft restore` share. */
 export const startFlags = {
   detach: Flags.boolean({ char: "d", summary: "return when the replicas are up, and keep them running" }),
   port: wholeNumberFlag("replica i listens on port <base> + i (default: free ports)", 1024, 65_535, { helpValue: "<base>" }),
   dashboard: Flags.boolean({ summary: "show the dashboard when running in a terminal", default: true, allowNo: true }),
 };
 
-/** Runs `bft up`. Returns the exit code, which is 1 if `detach` is set and too few replicas can vote. */
 export async function runCluster(
   request: UpRequest & Record<"detach" | "dashboard", boolean>,
   context: Context,
@@ -68,22 +66,22 @@ export async function runCluster(
   const { dir, detach, dashboard } = request;
   refuseIfEnded(dir);
   using lock = lockCluster(dir);
-  const { config, created } = await prepareCluster(request, (text) => output.note(span(text)));
+  const { config, created } = await prepareCluster(request, (text) => output.note(text));
   const cluster = { dir, config, replicaCommand };
   using down = watchDown(dir);
   const start = { cluster, created, quorum: quorumOf(config), down, output };
   const macs = config.auth === "macs" ? ", with MACs" : "";
   const settings = `${titleOf(config.protocol)}, f = ${config.faults}, service ${config.service}${macs}`;
   const what = `${counted(config.replicas.length, "replica")} (${settings})`;
-  output.note(span(`starting ${created ? "a new" : "the"} cluster in ${dir}: ${what} ...`, "dim"));
+  output.hint(`starting ${created ? "a new" : "the"} cluster in ${dir}: ${what} ...`);
   noteUnauthenticated(output, config);
-  for (const changed of [sourceChanged(dir, config), protocolChanged(dir, config)])
-    if (changed !== null) output.note(span(changed, "warn"));
+  output.warn(sourceChanged(dir, config), protocolChanged(dir, config));
   if (detach) return (await leaveRunning(start)) ? 0 : 1;
   await keepRunning(start, dashboard && !output.json && hasScreen(), context.signals(), lock.release);
   return 0;
 }
 
+/** Returns whether a quorum can vote. */
 async function leaveRunning(start: Start): Promise<boolean> {
   const { cluster, quorum, down, output } = start;
   const beganMs = performance.now();
@@ -98,12 +96,10 @@ async function leaveRunning(start: Start): Promise<boolean> {
   const of = started.length + failed.length;
   const voting = started.filter(({ recovers }) => recovers === null).length;
   const after = `up after ${timeSpan(performance.now() - beganMs)}`;
-  const up =
-    first === undefined
-      ? `all replicas are ${after}`
-      : `${started.length} of ${of} replicas are ${after}, which is enough to serve`;
+  const some = `${started.length} of ${of} replicas are ${after}, which is enough to serve`;
+  const up = first === undefined ? `all replicas are ${after}` : some;
   const what = voting < quorum ? `no quorum: ${voting} of ${of} replicas can vote, and ${quorum} are needed` : up;
-  const back = first && `; restart ${replicasNamed(failed.map(({ id }) => id))} with: bft restart ${first.id}${at}`;
+  const back = first && `; restart ${replicasNamed(failed)} with: bft restart ${first.id}${at}`;
   output.note(span(`${what}${back ?? ""}; watch: bft dashboard${at}; stop: bft down${at}`, voting < quorum ? "bad" : "dim"));
   return voting >= quorum;
 }
@@ -125,7 +121,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
   try {
     const report = startReport(output, quorum, showsDashboard ? "problems" : "all");
     const starting = startReplicas(start, report, stopping.signal).finally(unlock);
-    // The dashboard also shows replicas that are still starting, so it does not wait for them.
+    // The dashboard can show replicas that are still starting.
     if (showsDashboard) await Promise.race([starting, report.quorumUp]);
     else output.object(upJson(start, await starting));
     report.end();
@@ -144,18 +140,18 @@ async function stayWith(cluster: Cluster, showsDashboard: boolean, until: Promis
     const { runDashboard } = await import("../dashboard/run-dashboard.js");
     return runDashboard(cluster, true, until);
   }
-  output.note(span(`in another terminal, try: ${submitToTry(cluster)}; Ctrl-C stops the cluster`, "dim"));
+  output.hint(`in another terminal, try: ${submitToTry(cluster)}; Ctrl-C stops the cluster`);
   return printFeed(cluster, output, until);
 }
 
-/** Shuts the replicas down cleanly, or kills them after a second signal. */
+/** A second signal kills the replicas. */
 async function stop(cluster: Cluster, signals: Signals, output: Output, byDown: boolean): Promise<void> {
   const stopping = stopAll(cluster);
   const inOrder = await Promise.race([stopping.then(() => true), signals.second.then(() => false)]);
   if (!inOrder) await killAll(cluster);
   const stopped = await stopping;
   const did = byDown ? "stopped by bft down" : `stopped ${counted(stopped.length, "replica")}`;
-  output.note(span(`${did}; bft up${dirFlag(cluster.dir)} continues with the data in ${cluster.dir}`));
+  output.note(`${did}; bft up${dirFlag(cluster.dir)} continues with the data in ${cluster.dir}`);
   output.object({ event: "down", stopped });
 }
 
@@ -164,18 +160,16 @@ function upJson({ cluster: { dir, config }, created }: Start, { started, failed 
   return { event: "up", dir, clusterId, protocol, service, faults, auth, crypto, created, replicas: started, failed };
 }
 
-/** The options of `bft up`. Those that the user did not give are undefined. */
+/** Options that the user did not give are undefined. */
 export interface UpRequest extends ClusterChanges, Pick<CreateClusterOptions, "protocol" | "auth" | "crypto"> {
   readonly dir: string;
   readonly faults?: number | undefined;
   readonly service?: string | undefined;
-  /** Whether to delete the existing cluster first. */
   readonly fresh: boolean;
-  /** The data with which a new cluster begins. */
   readonly backup?: Backup;
 }
 
-/** Returns the cluster to start: the existing one or a new one. @throws CliError or ClusterError */
+/** Returns the existing cluster or a new one. */
 export async function prepareCluster(
   request: UpRequest,
   onNote: (text: string) => void = () => undefined,
@@ -191,14 +185,14 @@ export async function prepareCluster(
   if (kept !== null) onNote(`converted this cluster from an earlier release of bft; its old files are in ${fromHere(kept)}`);
   const exists = clusterExists(dir);
   if (exists) await refuseIfSpread(dir);
-  // If cluster.json is damaged, continue, so that `refuseIfRunning` can still report running replicas.
+  // Even with a damaged cluster.json, `refuseIfRunning` can report running replicas.
   const known = exists && !fresh ? await loadCluster(dir).catch(() => null) : null;
   if (known !== null) refuseIfOther(request, known);
   if (exists) refuseIfRunning(request);
   if (exists && !fresh) {
     const there = known ?? (await loadCluster(dir));
     refuseReads(there.protocol, request.reads);
-    // If this folder is a copy, check for the running original now. After a change of the ports, it could no longer be found.
+    // This folder might be a copy. Look for the running original before the ports change.
     await refuseIfRunningElsewhere(dir, there);
     return { config: await changeCluster(dir, request), created: false };
   }
@@ -212,7 +206,7 @@ export async function prepareCluster(
   return { config, created: true };
 }
 
-/** @throws CliError if the cluster runs on several machines, even with --fresh, because the folder can have the only copy of a key */
+/** Refuses even with --fresh, because the folder can have the only copy of a key. */
 async function refuseIfSpread(dir: string): Promise<void> {
   const config = await loadCluster(dir).catch(() => null);
   if (config === null ? !isOfOneMachine(dir) : !isSpread(config)) return;
@@ -223,10 +217,10 @@ async function refuseIfSpread(dir: string): Promise<void> {
   throw new CliError("several-machines", `the cluster in ${dir} runs on several machines; ${next}`);
 }
 
-/** @throws CliError if the folder has replicas' data but no cluster.json, because a new cluster would never read that data again */
+/** A new cluster would never read the data of replicas whose cluster.json is missing. */
 function refuseIfNameless(dir: string): void {
   const { config, copyOf } = new ClusterPaths(dir);
-  // Deleting a cluster removes the folder of copies first. So without that folder, the data is left from an interrupted deletion.
+  // Deleting a cluster removes the folder of copies first. Without that folder, the data is only left from an interrupted deletion.
   if (!existsSync(dirname(copyOf(config)))) return;
   const ids = replicasIn(dir);
   if (!ids.some((id) => readdirSync(join(dir, `replica-${id}`)).some(isLogName))) return;
@@ -234,7 +228,7 @@ function refuseIfNameless(dir: string): void {
   throw new CliError("no-config", `${dir} contains the data of ${replicasNamed(ids)}, but not their cluster.json; ${next}`);
 }
 
-/** Finds the replicas by their folders, because cluster.json can be damaged. @throws CliError if a replica is running, even with --fresh */
+/** Finds the replicas by their folders, because cluster.json can be damaged. */
 function refuseIfRunning({ dir, fresh, reads, durability, trace, regions, clients, basePort, metrics }: UpRequest): void {
   const at = dirFlag(dir);
   const all = replicasIn(dir);
@@ -284,7 +278,7 @@ function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
   }
 }
 
-/** Reads `--regions`. Replicas and clients are spread evenly over the regions. @throws CliError if one is unknown */
+/** Reads `--regions`. */
 export function regionsOf(text: string | undefined): Required<Pick<ClusterChanges, "regions" | "timeouts">> {
   if (text === undefined) return { regions: undefined, timeouts: undefined };
   if (text === "off") return { regions: null, timeouts: DEFAULT_TIMEOUTS };

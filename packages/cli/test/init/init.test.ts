@@ -14,7 +14,7 @@ import { refusal } from "../support/refusal.js";
 
 describe("bft init", () => {
   it("says how to copy a folder to a host, whatever its address", () => {
-    const commands = hostsOf("node1,[fd00::1]", 7000).map(copyCommand);
+    const commands = hostsOf("node1,[fd00::1]", 7000).map((host) => copyCommand(host));
     expect(commands).to.deep.equal(["scp -r node1 node1:bft", "scp -r fd00--1 [fd00::1]:bft"]);
   });
 

@@ -8,11 +8,11 @@ import { faultWords } from "./links.js";
 import { type ExecutedRange, type Feed, type FeedEntry, LOST_DISK } from "./model.js";
 
 const ENTRIES_MAX = 200;
-/** Equal entries from different replicas are merged if they are at most this far apart. */
+/** Equal entries from different replicas are merged within this time. */
 const MERGE_WITHIN_MS = 10_000;
 /** Batches executed within this time share an entry, because a busy cluster executes hundreds per second. */
 const RANGE_WITHIN_MS = 700;
-/** The feed keeps the first operation of this many batches. The dashboard names the batches of up to 32 reported slots. */
+/** More than the 32 slots that a replica reports. */
 const FIRSTS_MAX = 48;
 
 export const emptyFeed: Feed = { entries: [], executedTo: 0, firsts: [] };
@@ -30,7 +30,7 @@ export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "p
   return append(feed, { atMs, tone, key: "note", replicas: [], text, executed: null });
 }
 
-/** For this long before and after a change of the members, the feed omits reconnections, because all replicas reconnect then. */
+/** All replicas reconnect when the members change. The feed omits reconnections for this long before and after. */
 const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
@@ -57,7 +57,7 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   if (same?.key !== key || atMs - same.atMs > MERGE_WITHIN_MS)
     return append(feed, { atMs, tone, key, replicas: [replica], text, executed: null });
   const replicas = [...new Set([...same.replicas, replica])].sort((a, b) => a - b);
-  // A replica that only joins a view change does not know its reason, so keep the text that an earlier replica reported.
+  // A replica that only joins a view change does not know the reason, so keep the earlier text.
   const joins = /: \d+ replicas ask for /.test(text);
   return replace(feed, same, { ...same, replicas, text: joins ? same.text : text });
 }
@@ -108,7 +108,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
     case "evidence": {
       const where = event.seq === null ? "" : ` for ${event.seq}`;
       const text = `proof that replica ${event.accused} lied: two conflicting ${event.message} messages${where}`;
-      // A liar usually keeps lying, so proofs within a few seconds share one entry. The entry shows the newest proof.
+      // A liar usually keeps lying, so the key omits the sequence number.
       return entry("lying", text, `evidence ${event.accused} ${event.message}`);
     }
     case "link": {
@@ -129,7 +129,6 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
     case "damaged":
       return own("bad", event.why);
     case "refused": {
-      // Do not show this as a refusal: the peer has only reconnected, after a lost connection or a restart.
       if (event.reason === "connection-replaced") return own("dim", `${event.from} has connected again`);
       if (event.reason.endsWith("handshake-cluster"))
         return own("dim", `refused ${event.from}: it has another cluster, or learns of a change of the members later`);
@@ -140,7 +139,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
 }
 
 function append(feed: Feed, entry: FeedEntry): Feed {
-  // On a new connection, a replica first reports its past events. So this entry can be older than others in the feed.
+  // On a new connection, a replica first reports its past events.
   const place = feed.entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1;
   return { ...feed, entries: feed.entries.toSpliced(place, 0, entry).slice(-ENTRIES_MAX) };
 }

@@ -1,5 +1,6 @@
 import type { SlotStatus } from "@bft/core";
-import { convictionsOf, isHonest, type Observation } from "./model.js";
+import { clamp } from "../../command-line/median.js";
+import { convictionsOf, isHonest, lastExecutedBy, type Observation } from "./model.js";
 import { primaryIn } from "./slots.js";
 
 /**
@@ -10,7 +11,7 @@ export type SlotPhase = "nothing" | "pre-prepared" | "prepared" | "committed" | 
 
 export type GridRange = Readonly<Record<"first" | "last", number>>;
 
-/** The cursor can go back this many slots. */
+/** How far the cursor can go back. */
 const BACK_MAX = 255;
 
 export function selectableRange(replicas: readonly Observation[], quorum: number, columns: number): GridRange | null {
@@ -19,8 +20,7 @@ export function selectableRange(replicas: readonly Observation[], quorum: number
     .sort((a, b) => b - a);
   const highest = latest[0] ?? 0;
   if (highest === 0) return null;
-  // Under load, one replica can seem far ahead, because replicas report at different times. Limit the number of columns that only
-  // this replica fills.
+  // Replicas report at different times, so one can seem far ahead. It can fill only a quarter of the columns alone.
   const agreed = latest[quorum - 1] || highest;
   const last = Math.min(highest, agreed + Math.max(1, Math.floor(columns / 4)));
   return { first: Math.max(1, last - BACK_MAX), last };
@@ -28,21 +28,18 @@ export function selectableRange(replicas: readonly Observation[], quorum: number
 
 export function rangeOf(reach: GridRange, columns: number, cursor: number | null): GridRange {
   const newest = Math.max(reach.first, reach.last - columns + 1);
-  const first = cursor === null ? newest : Math.max(reach.first, Math.min(newest, cursor));
+  const first = cursor === null ? newest : clamp(cursor, reach.first, newest);
   return { first, last: Math.min(reach.last, first + columns - 1) };
 }
 
 export function gridRows(replicas: readonly Observation[], { first, last }: GridRange): readonly (readonly SlotPhase[])[] {
   const bySeq = replicas.map(({ slots }) => new Map(slots.map((slot) => [slot.seq, slot])));
-  const seqs = Array.from({ length: Math.max(0, last - first + 1) }, (_, index) => first + index);
+  const seqs = Array.from({ length: last - first + 1 }, (_, index) => first + index);
   const splits = seqs.map((seq) => splitAt(replicas, (id) => bySeq[id]?.get(seq)));
-  return replicas.map(({ id, status }) =>
-    seqs.map((seq, index) => {
-      const part = splits[index]?.get(id);
-      if (part !== undefined) return part;
-      return seq <= (status?.machine.lastExecuted ?? 0) ? "executed" : phaseOf(bySeq[id]?.get(seq));
-    }),
-  );
+  return replicas.map((replica) => {
+    const ownPhase = (seq: number) => (lastExecutedBy(replica) >= seq ? "executed" : phaseOf(bySeq[replica.id]?.get(seq)));
+    return seqs.map((seq, index) => splits[index]?.get(replica.id) ?? ownPhase(seq));
+  });
 }
 
 export function phaseOf(slot: SlotStatus | undefined): SlotPhase {
@@ -52,7 +49,7 @@ export function phaseOf(slot: SlotStatus | undefined): SlotPhase {
   return slot?.prePrepared ? "pre-prepared" : "nothing";
 }
 
-/** Finds the replicas that disagree with a slot's committed or most common batch, and says for each whether it lied or was deceived. */
+/** Finds the replicas that disagree with the slot's committed or most common batch. */
 function splitAt(
   replicas: readonly Observation[],
   slotOf: (id: number) => SlotStatus | undefined,
@@ -61,11 +58,11 @@ function splitAt(
     const slot = slotOf(id);
     return slot === undefined || slot.digest === null ? [] : [{ id, status, slot }];
   });
-  const [first, ...others] = held;
-  if (first === undefined) return new Map();
   const weight = ({ slot }: (typeof held)[number]) =>
     (slot.committed ? replicas.length + 1 : 0) + held.filter((other) => other.slot.digest === slot.digest).length;
-  const { slot: counts, status } = others.reduce((a, b) => (weight(b) > weight(a) ? b : a), first);
+  const [best] = held.toSorted((a, b) => weight(b) - weight(a));
+  if (best === undefined) return new Map();
+  const { slot: counts, status } = best;
   const contrary = held.flatMap(({ id, slot }) => {
     if (slot.digest === counts.digest) return slot.contrary;
     return slot.view === counts.view && slot.prePrepared ? [id] : [];
@@ -73,7 +70,7 @@ function splitAt(
   const primary = primaryIn(counts.view, status, replicas.length);
   const convicted = convictionsOf(replicas);
   const isProven = (id: number | null) => id !== null && convicted.has(id);
-  /** Ignores whether the replica lies now, because it might have started or stopped lying since this slot. */
+  /** Ignores whether the replica lies now, because the slot can be old. */
   const liedHere = (id: number) => {
     if (id === primary) return true;
     const own = slotOf(id);
@@ -83,6 +80,6 @@ function splitAt(
     return isProven(id) || !isProven(primary);
   };
   const parts = new Map(contrary.map((id) => [id, liedHere(id) ? ("lied" as const) : ("deceived" as const)]));
-  // If a replica was deceived, the primary lied, because an honest replica votes for what the primary proposes.
+  // An honest replica votes for what the primary proposes. So if a replica was deceived, the primary lied.
   return primary !== null && [...parts.values()].includes("deceived") ? parts.set(primary, "lied") : parts;
 }

@@ -3,33 +3,32 @@ import { trustsLeader } from "@bft/core/protocols";
 import { isSpread, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
 import { median } from "../../command-line/median.js";
 import type { Tone } from "../../terminal/line.js";
+import { idsOf } from "../../terminal/text.js";
 import { type Cluster, quorumOf } from "../cluster.js";
 
 export type ClusterFacts = Readonly<ReturnType<typeof factsOf>>;
 
 export interface ObservedProcess {
-  /** `elsewhere`: the replica belongs to another machine and does not answer, so this program cannot tell whether it runs. */
+  /** `elsewhere`: the replica belongs to another machine and does not answer. */
   readonly process: "unknown" | "starting" | "running" | "paused" | "down" | "elsewhere";
   readonly pid: number | null;
   readonly replay: ReplayProgress | null;
   readonly whyDown: string | null;
 }
 
-/** A replica's process and the latest status that the replica reported. All times are from this machine's clock. */
+/** All times are from this machine's clock. */
 export interface Observation extends ObservedProcess {
   readonly id: number;
-  /** Why nothing is known about a replica `elsewhere`, in one clause. */
   readonly whyUnknown: string | null;
   readonly stateSinceMs: number | null;
   readonly status: ReplicaStatus | null;
   readonly heardAtMs: number | null;
-  /** A paused process does not answer, although its sockets stay open. */
+  /** A paused process does not answer, but keeps its last status. */
   readonly answers: boolean;
   /** True if the process is running but did not answer in time. */
   readonly busy: boolean;
-  /** True if the replica has ever told a lie, even if its process has restarted since. */
+  /** Stays true after a restart. */
   readonly hasLied: boolean;
-  /** The counters of the last two seconds. */
   readonly samples: readonly Sample[];
   readonly slots: readonly SlotStatus[];
 }
@@ -38,25 +37,25 @@ export type Sample = Readonly<Record<"atMs" | "messages" | "operations", number>
 
 export interface Past {
   readonly moments: readonly Moment[];
-  /** The durations, in milliseconds, of the client round trips that ended after the newest `Moment`. */
+  /** The milliseconds of each client round trip since the newest moment. */
   readonly roundTrips: readonly number[];
 }
 
 interface Moment {
-  /** Unix time, in seconds, at the end of this second. */
+  /** Unix time. */
   readonly second: number;
   readonly operations: number | null;
-  /** The median client round trip in this second, or null if there were none. */
+  /** The median of this second. */
   readonly roundTripMs: number | null;
 }
 
 export interface FeedEntry {
-  /** The time of the event, or of the first one if the entry combines several. */
+  /** The time of the first event, if the entry combines several. */
   readonly atMs: number;
   readonly tone: Tone;
   /** Entries with equal keys report the same event. */
   readonly key: string;
-  /** The replicas that reported the event. Empty for executions and for notes from this program. */
+  /** The replicas that reported the event. */
   readonly replicas: readonly number[];
   readonly text: string;
   readonly executed: ExecutedRange | null;
@@ -68,7 +67,7 @@ export type ExecutedRange = Readonly<Record<"from" | "to" | "view" | "operations
 export interface Feed {
   readonly entries: readonly FeedEntry[];
   readonly executedTo: number;
-  /** The first operation of each recent batch. The dashboard uses it as the batch's name. */
+  /** The first operation of each recent batch, which serves as the batch's name. */
   readonly firsts: readonly { readonly seq: number; readonly operation: string }[];
 }
 
@@ -77,11 +76,11 @@ export interface ClusterModel {
   readonly replicas: readonly Observation[];
   readonly feed: Feed;
   readonly nowMs: number;
-  /** The time of the latest progress, or the time when requests started to wait, whichever is later. Null if no requests are waiting. */
+  /** Since when requests have waited without any progress. Null if none is waiting. */
   readonly waitingSinceMs: number | null;
   readonly changingSinceMs: number | null;
   readonly past: Past;
-  /** The highest executed sequence number. While it grows, the cluster is making progress. */
+  /** The highest executed sequence number. */
   readonly executedTo: number;
 }
 
@@ -116,6 +115,10 @@ export function votes(replica: Observation): replica is Reporter {
   return isHonest(replica) && replica.status.machine.abstaining === null && !asks(replica);
 }
 
+export function lastExecutedBy({ status }: Observation): number {
+  return status?.machine.lastExecuted ?? 0;
+}
+
 export function stateOf(replica: Observation) {
   if (replica.process === "paused" || replica.process === "down" || replica.process === "starting") return replica.process;
   if (replica.process === "elsewhere") return "unknown";
@@ -133,35 +136,36 @@ export function hasNotReported({ process, status, busy }: Observation): boolean 
   return process === "unknown" || (process === "running" && status === null && !busy);
 }
 
-/** Maps each convicted replica to the honest replicas that hold proof against it. All ids are in ascending order. */
+/** Maps each proven liar to the honest replicas that hold the proof. */
 export type Convictions = ReadonlyMap<number, readonly number[]>;
 
 export function convictionsOf(replicas: readonly Observation[]): Convictions {
   const honest = replicas.filter(isHonest);
-  const proofs = replicas.map(({ id }) => {
-    const holders = honest.filter(({ status }) => status.convicted.includes(id));
-    return [id, holders.map((holder) => holder.id)] as const;
-  });
-  return new Map(proofs.filter(([, holders]) => holders.length > 0));
+  const holders = (id: number) => idsOf(honest.filter(({ status }) => status.convicted.includes(id)));
+  return new Map(replicas.map(({ id }) => [id, holders(id)] as const).filter(([, ids]) => ids.length > 0));
 }
 
-/** Returns how many messages or operations the replica handled per second, or null if it does not answer. */
 export function rateOf({ samples }: Observation, counter: "messages" | "operations"): number | null {
   const [first, last] = [samples[0], samples.at(-1)];
   if (!first || !last || last.atMs <= first.atMs) return null;
   return ((last[counter] - first[counter]) * 1000) / (last.atMs - first.atMs);
 }
 
-/** Returns operations per second, as the median of the honest replicas. One outlier has no effect. */
+/** Operations per second. The median ignores a single outlier. */
 export function throughput(replicas: readonly Observation[]): number | null {
   return median(replicas.filter(isHonest).flatMap((replica) => rateOf(replica, "operations") ?? []));
 }
 
-/** Returns the view that most honest replicas are in, or null. In PBFT, replicas in the middle of a view change do not count. */
+/** In PBFT, replicas in the middle of a view change do not count. */
 export function currentView(replicas: readonly Observation[]): number | null {
   const views = replicas
     .filter(isHonest)
     .flatMap(({ status: { protocol, machine } }) => (trustsLeader(protocol) || machine.viewChange === null ? machine.view : []));
+  return commonestView(views);
+}
+
+/** In a tie, the later view wins. */
+export function commonestView(views: readonly number[]): number | null {
   const count = (view: number) => views.filter((each) => each === view).length;
   return views.toSorted((a, b) => count(b) - count(a) || b - a)[0] ?? null;
 }

@@ -2,44 +2,35 @@ import type { MachineStatus, SlotStatus } from "@bft/core";
 import type { AdminClient } from "@bft/replica";
 import { median } from "../../command-line/median.js";
 import type { Tone } from "../../terminal/line.js";
-import { counted, replicasNamed } from "../../terminal/text.js";
+import { counted, prefixed, replicasNamed } from "../../terminal/text.js";
 import { emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
 import { type ClusterModel, type Observation, type ObservedProcess, type Past, type Sample, throughput } from "./model.js";
 import { viewChangeOf } from "./view-change.js";
 
-/** `atMs` is a time on this machine's clock. */
-export type WatchAction =
-  | ({ readonly kind: "status"; readonly id: number; readonly atMs: number } & Awaited<ReturnType<AdminClient["status"]>>)
-  | ({ readonly kind: "process"; readonly id: number; readonly atMs: number } & ObservedProcess)
-  | { readonly kind: "round-trips"; readonly atMs: number; readonly tookMs: readonly number[] }
+type Observed =
+  | ({ kind: "status"; id: number } & Awaited<ReturnType<AdminClient["status"]>>)
+  | ({ kind: "process"; id: number } & ObservedProcess)
+  | { kind: "round-trips"; tookMs: readonly number[] }
   /** The replica did not report its status, or its connection ended. */
-  | { readonly kind: "lost"; readonly id: number; readonly atMs: number }
-  /** The replica belongs to another machine and does not answer. The feed mentions this only if `isNews` is true. */
-  | { readonly kind: "unreached"; readonly id: number; readonly atMs: number; readonly why: string; readonly isNews: boolean }
-  | MembersChange
-  | { readonly kind: "note"; readonly atMs: number; readonly text: string; readonly tone: Tone }
-  | { readonly kind: "tick"; readonly atMs: number };
+  | { kind: "lost"; id: number }
+  /** The replica on another machine does not answer. The feed says so only if `isNews` is true. */
+  | { kind: "unreached"; id: number; why: string; isNews: boolean }
+  /** The members changed after sequence number `seq`. */
+  | { kind: "members"; facts: ClusterModel["facts"]; seq: number; added: readonly number[] }
+  | { kind: "note"; text: string; tone: Tone }
+  | { kind: "tick" };
 
-/** Another cluster continues with the data, after sequence number `seq`. `added` are the ids of its new replicas. */
-interface MembersChange {
-  readonly kind: "members";
-  readonly atMs: number;
-  readonly facts: ClusterModel["facts"];
-  readonly seq: number;
-  readonly added: readonly number[];
-}
+export type WatchAction<Kind = Observed["kind"]> = Readonly<Extract<Observed, { kind: Kind }> & { atMs: number }>;
 
 const SILENT_AFTER_MS = 3000;
 const RATE_OVER_MS = 2000;
-/** Of the reports that arrive within this time, only the latest is a sample. Old reports arrive together after this program was suspended. */
+/** Reports within this time count as one sample. Old reports arrive all at once after this program was suspended. */
 const TOGETHER_MS = 100;
-/** The number of slots to keep for each replica. A status contains fewer slots, but users can also look back at older ones. */
+/** A status contains fewer slots, but users can look back at older ones. */
 const REMEMBERED_MAX = 256;
-/** Three minutes, with one moment per second. */
 const MOMENTS_MAX = 180;
 const ROUND_TRIPS_MAX = 1000;
 
-/** What is known about a replica before its process reports a status. */
 const UNHEARD = { status: null, heardAtMs: null, answers: false, busy: false, samples: [], slots: [] } as const;
 
 export const nothingPast: Past = { moments: [], roundTrips: [] };
@@ -73,7 +64,7 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
   return { ...model, past: withRoundTrips(model.past, action.tookMs) };
 }
 
-function onMembers(model: ClusterModel, { atMs, facts, seq, added }: MembersChange): ClusterModel {
+function onMembers(model: ClusterModel, { atMs, facts, seq, added }: WatchAction<"members">): ClusterModel {
   const replicas = facts.addresses.map((_, id) => (added.includes(id) ? unseen(id) : (model.replicas[id] ?? unseen(id))));
   const text = `after ${seq}, the cluster continues with ${counted(replicas.length, "replica")} (f = ${facts.faults})`;
   const news = added.length === 0 ? "" : `; new: ${replicasNamed(added)}`;
@@ -88,7 +79,7 @@ function change(model: ClusterModel, id: number, to: (replica: Observation) => O
   return { ...model, replicas: model.replicas.map((replica) => (replica.id === id ? to(replica) : replica)) };
 }
 
-function onStatus(model: ClusterModel, { id, atMs, status, events }: Extract<WatchAction, { kind: "status" }>): ClusterModel {
+function onStatus(model: ClusterModel, { id, atMs, status, events }: WatchAction<"status">): ClusterModel {
   const feed = events.reduce((before, event) => withEvent(before, id, event, model.facts.protocol), model.feed);
   const sample = { atMs, messages: status.messagesIn + status.messagesOut, operations: status.operationsExecuted };
   const isBack = model.replicas[id]?.process === "elsewhere" && model.replicas[id]?.heardAtMs !== null;
@@ -109,15 +100,14 @@ function onStatus(model: ClusterModel, { id, atMs, status, events }: Extract<Wat
   return { ...next, feed: told, nowMs: Math.max(model.nowMs, atMs) };
 }
 
-/** The replica's last status stays in the model. */
-function onUnreached(model: ClusterModel, { id, atMs, why, isNews }: Extract<WatchAction, { kind: "unreached" }>): ClusterModel {
+function onUnreached(model: ClusterModel, { id, atMs, why, isNews }: WatchAction<"unreached">): ClusterModel {
   const before = model.replicas[id];
   if (before === undefined || (before.process === "elsewhere" && before.whyUnknown === why)) return model;
   const next = change(model, id, (replica) => ({ ...quiet(replica), process: "elsewhere", whyUnknown: why, stateSinceMs: atMs }));
   return isNews ? noted(next, atMs, `replica ${id} is out of reach: ${why}`, "warn") : next;
 }
 
-/** A lower counter means that the replica has restarted, so the older samples are dropped. */
+/** A lower counter means that the replica has restarted. */
 function withSample(samples: readonly Sample[], sample: Sample): readonly Sample[] {
   const last = samples.at(-1);
   if (last && (sample.messages < last.messages || sample.operations < last.operations)) return [sample];
@@ -126,12 +116,12 @@ function withSample(samples: readonly Sample[], sample: Sample): readonly Sample
 }
 
 export function remembered(before: readonly SlotStatus[], { slots, lowWaterMark }: MachineStatus): readonly SlotStatus[] {
-  // If the status contains no slots, forget all slots after the stable checkpoint. A view change might have undone them.
+  // If the status has no slots, a view change might have undone those after the stable checkpoint.
   const first = slots[0]?.seq ?? lowWaterMark + 1;
   return [...before.filter(({ seq }) => seq < first), ...slots].slice(-REMEMBERED_MAX);
 }
 
-function onProcess(model: ClusterModel, { kind: _, id, atMs, ...seen }: Extract<WatchAction, { kind: "process" }>): ClusterModel {
+function onProcess(model: ClusterModel, { kind: _, id, atMs, ...seen }: WatchAction<"process">): ClusterModel {
   const { process, pid, whyDown } = seen;
   const before = model.replicas[id];
   if (!before) return model;
@@ -142,11 +132,11 @@ function onProcess(model: ClusterModel, { kind: _, id, atMs, ...seen }: Extract<
     return { ...replica, ...(isSame ? {} : UNHEARD), ...seen, stateSinceMs: atMs };
   });
   const note = (text: string, tone: Tone) => noted(next, atMs, `replica ${id} ${text}`, tone);
-  if (process === "down") return note(whyDown === null ? "is down" : `is down: ${whyDown}`, "bad");
+  if (process === "down") return note(`is down${prefixed(": ", whyDown)}`, "bad");
   if (process === "paused") return note("is paused", "warn");
   if (process === "starting") return note("is starting", "plain");
   if (before.process === "paused") return note("continues", "plain");
-  // If the previous state is unknown, the replica might have been running for a long time. In that case, add no note.
+  // A replica whose earlier state is unknown might have been up for a long time.
   return before.process === "down" || before.process === "starting" ? note("is up", "plain") : next;
 }
 
@@ -171,7 +161,7 @@ export function withRoundTrips(past: Past, roundTripsMs: readonly number[]): Pas
   return { ...past, roundTrips: [...past.roundTrips, ...roundTripsMs].slice(-ROUND_TRIPS_MAX) };
 }
 
-/** Adds one second to the history: the one that ended at `atMs`. Leaves out seconds in which this program was suspended. */
+/** Adds at most one moment, even if this program was suspended for several seconds. */
 export function withTime(past: Past, operations: number | null, atMs: number): Past {
   const second = Math.floor(atMs / 1000);
   const last = past.moments.at(-1)?.second;

@@ -8,14 +8,13 @@ export type QuorumOutlook = ReturnType<typeof quorumOutlook>;
 
 /** How long clients wait by default. A link with a longer delay counts as cut. */
 export const PATIENCE_MS = 10_000;
-/** A link with more delay or loss than these limits can make a request take longer than clients wait. */
+/** With more delay or loss than this, a request can take longer than clients wait. */
 const SLOW_MS = 500;
 const LOSSY = 0.3;
 
 /**
- * Judges whether a quorum can decide. Three things cannot be known from outside: whether a liar votes, how a slow or lossy link
- * behaves next, and what an unreachable replica does. A quorum is `certain` only if it depends on none of these things. It is
- * `impossible` only if votes are missing even in the best case.
+ * Nobody can know whether a liar votes, what a lossy link does next, or what an unreachable replica does. A quorum is `certain` if it
+ * needs none of these. It is `impossible` if votes are missing even in the best case.
  */
 export function quorumOutlook({ replicas, facts }: Cluster) {
   const { quorum } = facts;
@@ -33,16 +32,15 @@ export function quorumOutlook({ replicas, facts }: Cluster) {
     certainty: connected.length >= quorum ? "certain" : possible.some(canCount) ? "unknown" : "impossible",
     /** The honest replicas that can certainly exchange votes with each other. */
     connected,
-    /** All replicas except those that cannot vote at present. */
+    /** The replicas that might vote. */
     possible,
-    /** Replicas on other machines to which nobody has a connection. */
     unreached,
-    /** True if the network itself, and not an injected fault, cuts a link. */
+    /** True if the real network drops all messages of a link. */
     isLost,
   } as const;
 }
 
-/** Returns a connected group of voters, or an empty list if the group is smaller than a quorum. The group's links can still be slow. */
+/** Returns a quorum of voters without cut links between them, or an empty list. */
 export function coreOf(cluster: Cluster): readonly Reporter[] {
   const group = connectedGroup(cluster, (from, to) => !isCut(from, to));
   return group.length < cluster.facts.quorum ? [] : group;
@@ -51,9 +49,8 @@ export function coreOf(cluster: Cluster): readonly Reporter[] {
 type Broken = ReadonlyMap<Reporter, readonly Reporter[]>;
 
 /**
- * Returns the largest group of voters in which every link works in both directions. PBFT promises progress only to such a quorum,
- * because the remaining replicas can then count as faulty (§2). A quorum with the primary is preferred, because it needs no view change. If
- * replicas trust their leader, they only need links to the leader.
+ * Returns the largest group of voters whose links all work in both directions. PBFT promises progress only to such a quorum (§2).
+ * Prefers a group with the primary, because that group needs no view change. Replicas that trust a leader need only links to the leader.
  */
 function connectedGroup({ replicas, facts }: Cluster, works: (from: Reporter, to: Reporter) => boolean): readonly Reporter[] {
   const voters = replicas.filter(votes);
@@ -68,11 +65,11 @@ function connectedGroup({ replicas, facts }: Cluster, works: (from: Reporter, to
   return voters.filter((voter) => group.includes(voter));
 }
 
-/** An exact search. It is fast because every step removes a replica, and only replicas with several broken links need two attempts. */
+/** An exact search. It branches only at replicas with several broken links. */
 function largestGroup(voters: readonly Reporter[], broken: Broken): readonly Reporter[] {
   const counts = voters.map((voter) => broken.get(voter)?.filter((other) => voters.includes(other)).length ?? 0);
   const single = voters[counts.indexOf(1)];
-  // If a replica has exactly one broken link, leave out the replica at the other end. No other choice gives a larger group.
+  // If a replica has exactly one broken link, leaving out the other end is always best.
   if (single !== undefined) return largestGroup(without(voters, broken.get(single)), broken);
   const most = Math.max(0, ...counts);
   const worst = voters[counts.indexOf(most)];
@@ -97,7 +94,7 @@ function mightReach(from: Observation, to: Observation): boolean {
   return !isCut(from, to) && !isSilent(from, to) && (linkOf(from, to)?.fault?.delayMs ?? 0) < PATIENCE_MS;
 }
 
-/** The errors of a link whose messages the network discards. A restart causes other errors, which soon end. */
+/** The errors of a link whose messages the network discards. A restart causes other errors. */
 const SILENCE = ["ETIMEDOUT", "peer-silent", "EHOSTUNREACH", "ENETUNREACH"];
 
 function isSilent(from: Observation, to: Observation): boolean {

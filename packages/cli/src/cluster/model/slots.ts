@@ -1,61 +1,61 @@
 import type { SlotStatus } from "@bft/core";
 import { leaderOf, trustsLeader } from "@bft/core/protocols";
-import { credible, isHonest, type Observation, type Reporter } from "./model.js";
+import { ascending, clamp } from "../../command-line/median.js";
+import { idsOf } from "../../terminal/text.js";
+import { credible, isHonest, lastExecutedBy, type Observation, type Reporter } from "./model.js";
 
 export type SlotView = NonNullable<ReturnType<typeof slotView>>;
 
 export function slotViews(replicas: readonly Observation[], max: number): readonly SlotView[] {
   const seqs = new Set(credible(replicas).flatMap(({ status }) => status.machine.slots.map(({ seq }) => seq)));
-  const newest = [...seqs].sort((a, b) => a - b).slice(-max);
-  return newest.flatMap((seq) => slotView(replicas, seq) ?? []);
+  return ascending(seqs)
+    .slice(-max)
+    .flatMap((seq) => slotView(replicas, seq) ?? []);
 }
 
 export function executorsOf(replicas: readonly Observation[], seq: number): readonly number[] {
-  const executed = replicas.filter(({ answers, status }) => answers && (status?.machine.lastExecuted ?? 0) >= seq);
-  return executed.map(({ id }) => id);
+  return idsOf(replicas.filter((replica) => replica.answers && lastExecutedBy(replica) >= seq));
 }
 
-/** Returns a slot, even if replicas no longer report it. Returns null if nothing is known about it. */
+/** Combines what the replicas have reported about a slot. */
 export function slotView(replicas: readonly Observation[], seq: number) {
-  const [first, ...others] = credible(replicas).flatMap(({ id, status, slots }) => {
+  const reports = credible(replicas).flatMap(({ id, status, slots }) => {
     const slot = slots.find((each) => each.seq === seq);
     return slot === undefined ? [] : { id, status, slot };
   });
-  if (first === undefined) return null;
-  const { slot, status } = others.reduce((a, b) => (progress(b.slot) > progress(a.slot) ? b : a), first);
-  const { machine } = status;
-  const sameView = [first, ...others].filter((each) => each.slot.view === slot.view);
-  // In Multi-Paxos and Raft, only the leader knows all votes. The other replicas know only their own vote and the leader's. If
-  // the leader does not answer, combine what the others know.
-  const areVotesMissing = slot.committed && slot.commits.length < machine.quorum;
+  const [furthest] = reports.toSorted((a, b) => progress(b.slot) - progress(a.slot));
+  if (furthest === undefined) return null;
+  const { slot, status } = furthest;
+  const sameView = reports.filter((each) => each.slot.view === slot.view);
+  // In Multi-Paxos and Raft, only the leader knows all votes. If it does not answer, combine what the followers know.
+  const areVotesMissing = slot.committed && slot.commits.length < status.machine.quorum;
   const known = sameView.flatMap((each) => (each.slot.digest === slot.digest ? each.slot.commits : []));
-  const commits = areVotesMissing ? [...new Set(known)].sort((a, b) => a - b) : slot.commits;
+  const commits = areVotesMissing ? ascending(new Set(known)) : slot.commits;
   const held = sameView.filter((each) => each.slot.prePrepared);
   const digests = [...new Set(held.flatMap((each) => each.slot.digest ?? []))];
-  const holders = (digest: string) => held.filter((each) => each.slot.digest === digest).map(({ id }) => id);
+  const holders = (digest: string) => idsOf(held.filter((each) => each.slot.digest === digest));
   return {
     seq,
-    /** As reported by the replica that has made the most progress with the slot. */
     slot: { ...slot, commits },
     primary: primaryIn(slot.view, status, replicas.length),
     executedBy: executorsOf(replicas, seq),
-    /** The batches that replicas hold for this slot. Empty unless there are several, which only a lie can cause. */
+    /** Empty unless a lie has left replicas with different batches. */
     split: digests.length < 2 ? [] : digests.map((digest) => ({ digest, replicas: holders(digest) })),
   };
 }
 
-/** In PBFT and Multi-Paxos, the view's number determines its primary. In Raft, only the current leader is known. */
+/** In Raft, a term does not determine its leader, so only the current leader is known. */
 export function primaryIn(view: number, { protocol, machine }: Reporter["status"], replicas: number): number | null {
   return leaderOf(protocol, view, replicas) ?? (machine.view === view ? machine.primary : null);
 }
 
-/** Ranks how far a slot has come. A completed phase counts more than any number of votes. */
+/** A completed phase counts more than any number of votes. */
 function progress({ prePrepared, prepared, committed, executed, view, prepares, commits }: SlotStatus): number {
   const phases = [prePrepared, prepared, committed, executed].filter(Boolean).length;
   return phases * 10_000 + view * 0.001 + prepares.length + commits.length;
 }
 
-/** Finds two honest replicas that executed different batches with the same sequence number. This must never happen. */
+/** Finds two honest replicas that executed different batches with the same sequence number. */
 export function divergence(replicas: readonly Observation[]) {
   const honest = replicas.filter(isHonest);
   const executed = honest.flatMap(({ id, status }) =>
@@ -86,7 +86,7 @@ export function votesFor(slot: SlotStatus, phase: "prepares" | "commits", quorum
   return { ids, areEnough, areKnown: phase === "prepares" || !areEnough || ids.length >= quorum };
 }
 
-/** Returns the progress towards the next checkpoint (§4.3), whose sequence number is `seq`. Returns null if checkpoints need no votes. */
+/** Returns the progress towards the next checkpoint (§4.3), or null if checkpoints need no votes. */
 export function checkpointOf({ status }: Observation) {
   if (status === null || trustsLeader(status.protocol)) return null;
   const { lowWaterMark, highWaterMark, lastExecuted, checkpointVotes } = status.machine;
@@ -94,7 +94,7 @@ export function checkpointOf({ status }: Observation) {
   const interval = Math.floor((highWaterMark - lowWaterMark) / 2);
   if (interval <= 0) return null;
   const seq = lowWaterMark + interval;
-  const executed = Math.max(lowWaterMark, Math.min(seq, lastExecuted));
+  const executed = clamp(lastExecuted, lowWaterMark, seq);
   return { seq, from: lowWaterMark, executed, votes: checkpointVotes.find((each) => each.seq === seq)?.replicas ?? [] };
 }
 
@@ -103,5 +103,5 @@ export function clusterCheckpoint(replicas: readonly Observation[]) {
   const [furthest] = progress.toSorted((a, b) => b.seq - a.seq || b.executed - a.executed);
   if (furthest === undefined) return null;
   const votes = progress.flatMap((each) => (each.seq === furthest.seq ? each.votes : []));
-  return { ...furthest, votes: [...new Set(votes)].sort((a, b) => a - b) };
+  return { ...furthest, votes: ascending(new Set(votes)) };
 }

@@ -1,7 +1,7 @@
 import { listed, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { dirFlag, type ReplayProgress } from "@bft/replica";
-import { counted, replicasNamed, timeSpan } from "../../terminal/text.js";
+import { counted, exact, idsOf, replicasNamed, timeSpan } from "../../terminal/text.js";
 import { isUnreached, ONLY_OPERATOR } from "./links.js";
 import {
   asks,
@@ -11,6 +11,7 @@ import {
   hasNotReported,
   isHonest,
   isLying,
+  lastExecutedBy,
   type Observation,
   type Reporter,
   votes,
@@ -18,33 +19,35 @@ import {
 import { PATIENCE_MS, type QuorumOutlook, quorumOutlook } from "./quorum.js";
 import { divergence } from "./slots.js";
 
-/**
- * What a client can expect from the cluster:
- * `agrees`: all replicas are up and honest.
- * `serves`: some replicas are missing, but a quorum of honest ones is up.
- * `waits`: requests must wait, for example during startup or a view change.
- * `unknown`: a quorum needs replicas or links that might not work, such as a liar's vote.
- * `stalled`: no quorum can decide, or requests have waited for `PATIENCE_MS` without any progress.
- * `beyond`: there are more liars than the protocol tolerates, so nothing is guaranteed.
- * `diverged`: honest replicas executed different batches.
- */
-type VerdictKind = "agrees" | "serves" | "waits" | "unknown" | "stalled" | "beyond" | "diverged";
-
 export type Verdict = ReturnType<typeof verdictOf>;
 
 interface Judgement {
-  readonly kind: VerdictKind;
+  readonly kind:
+    | "agrees" // all replicas are up and honest
+    | "serves" // some are missing, but an honest quorum is up
+    | "waits" // requests must wait, for example during a view change
+    | "unknown" // a quorum needs something that might not work, such as a liar's vote
+    | "stalled" // no quorum can decide, or requests have waited for `PATIENCE_MS`
+    | "beyond" // there are more liars than the protocol tolerates
+    | "diverged"; // honest replicas executed different batches
   /** Whether a request sent now gets an answer that can be trusted. Null if that cannot be known. */
   readonly serves: boolean | null;
   readonly headline: string;
   readonly why: string | null;
 }
 
+const stalled = (what: string, why: string): Judgement => ({ kind: "stalled", serves: false, headline: `STALLED${what}`, why });
+const unknown = (what: string, why: string): Judgement => ({ kind: "unknown", serves: null, headline: `UNKNOWN: ${what}`, why });
+const waits = (headline: string, why: string | null, serves: boolean | null): Judgement => ({
+  kind: "waits",
+  serves,
+  headline,
+  why,
+});
+
 const WAITING_MS = 3000;
 
-/** Judges whether a cluster serves requests. `bft status`, the dashboard and `bft bench` all use this function. */
 export function verdictOf(model: ClusterModel) {
-  /** Includes liars. */
   const up = model.replicas.filter(({ answers }) => answers).length;
   return { up, of: model.replicas.length, quorum: model.facts.quorum, ...judged(model, up) };
 }
@@ -77,23 +80,25 @@ function judged(model: ClusterModel, up: number): Judgement {
   }
   const outlook = quorumOutlook(model);
   const { certainty, connected, possible, unreached } = outlook;
-  if (certainty !== "certain" && replicas.some(asks)) {
-    const why = `replicas without records first ask ${trustsLeader(protocol) ? "all" : "the"} others whether they are new`;
-    return { kind: "waits", serves: false, headline: `STARTING: ${up} ${of} up`, why };
-  }
+  const starting = `STARTING: ${up} ${of} up`;
+  if (certainty !== "certain" && replicas.some(asks))
+    return waits(
+      starting,
+      `replicas without records first ask ${trustsLeader(protocol) ? "all" : "the"} others whether they are new`,
+      false,
+    );
   if (certainty === "impossible") {
     const reached = possible.length - unreached.length;
     const state = up > reached ? "vote" : unreached.length > 0 ? "can be reached" : "up";
     const have = reached < quorum ? `${reached} ${of} ${state}` : "links are cut or slow";
-    return { kind: "stalled", serves: false, headline: `STALLED: ${have}, quorum ${quorum}`, why: whyStalled(model, outlook) };
+    return stalled(`: ${have}, quorum ${quorum}`, whyStalled(model, outlook));
   }
   if (certainty === "unknown") {
-    if (connected.length + replicas.filter(isStarting).length >= quorum)
-      return { kind: "waits", serves: false, headline: `STARTING: ${up} ${of} up`, why: slowestReplay(replicas) };
-    return doubt(model, outlook);
+    const willHaveQuorum = connected.length + replicas.filter(isStarting).length >= quorum;
+    return willHaveQuorum ? waits(starting, slowestReplay(replicas), false) : doubt(model, outlook);
   }
-  const waits = waiting(model, connected);
-  if (waits !== null) return waits;
+  const delay = waiting(model, connected);
+  if (delay !== null) return delay;
   if (connected.length === replicas.length)
     return { kind: "agrees", serves: true, headline: `AGREES · ${up}/${replicas.length} up`, why: null };
   return { kind: "serves", serves: true, headline: `SERVES with ${connected.length} ${of}`, why: missing(replicas, connected) };
@@ -101,33 +106,30 @@ function judged(model: ClusterModel, up: number): Judgement {
 
 function whyStalled(model: ClusterModel, { possible, unreached, isLost }: QuorumOutlook): string {
   const canVote = possible.length - unreached.length >= model.facts.quorum;
-  if (!canVote && unreached.length > 0) return `nobody reaches ${replicasNamed(unreached.map(({ id }) => id))}`;
+  if (!canVote && unreached.length > 0) return `nobody reaches ${replicasNamed(unreached)}`;
   return canVote && isLost ? "check the network between the machines" : remedyFor(model, possible);
 }
 
-/** Names the doubtful replicas or links that a quorum needs. If requests have waited too long, the cluster counts as stalled. */
 function doubt(model: ClusterModel, { connected, possible: all, unreached }: QuorumOutlook): Judgement {
   const { replicas, facts } = model;
   // Count unreachable replicas only if the reachable ones are fewer than a quorum.
   const others = all.filter((replica) => !unreached.includes(replica));
   const possible = others.length >= facts.quorum ? others : all;
   const own = replicas.filter(({ whyUnknown }) => whyUnknown !== ONLY_OPERATOR);
-  if (own.length < replicas.length) {
-    const headline = `UNKNOWN: this folder shows only ${replicasNamed(own.map(({ id }) => id))}`;
-    return { kind: "unknown", serves: null, headline, why: "the operator's folder shows the whole cluster" };
-  }
+  if (own.length < replicas.length)
+    return unknown(`this folder shows only ${replicasNamed(own)}`, "the operator's folder shows the whole cluster");
   if (replicas.every(({ process }) => process === "elsewhere"))
-    return { kind: "unknown", serves: null, headline: "UNKNOWN: no replica answers here", why: "they might still serve others" };
+    return unknown("no replica answers here", "they might still serve others");
   const doubtful = possible.filter((replica) => !votes(replica));
   const lies = !doubtful.every(isLying) ? "" : doubtful.length === 1 ? ", which lies" : ", which lie";
-  const on = doubtful.length === 0 ? "faulty links" : `${replicasNamed(doubtful.map(({ id }) => id))}${lies}`;
+  const on = doubtful.length === 0 ? "faulty links" : `${replicasNamed(doubtful)}${lies}`;
   const waitedMs = waitedFor(model);
   if (waitedMs >= PATIENCE_MS) {
     const why = doubtful.length === 0 ? `repair the links with: bft heal${dirFlag(facts.dir)}` : `a quorum needs ${on}`;
-    return { kind: "stalled", serves: false, headline: `STALLED for ${timeSpan(waitedMs)}`, why };
+    return stalled(` for ${timeSpan(waitedMs)}`, why);
   }
   const sure = `${connected.length} of ${replicas.length} are sure to vote, quorum ${facts.quorum}`;
-  return { kind: "unknown", serves: null, headline: `UNKNOWN: depends on ${on}`, why: sure };
+  return unknown(`depends on ${on}`, sure);
 }
 
 function waitedFor({ waitingSinceMs, nowMs }: ClusterModel): number {
@@ -140,13 +142,12 @@ function remedyFor({ replicas, facts }: ClusterModel, possible: readonly Observa
   const down = replicas.filter(({ process }) => process === "down");
   if (down.length === replicas.length) return `start the cluster with: bft up${at}`;
   const sound = down.filter(({ whyDown }) => whyDown === null).slice(0, facts.quorum - possible.length);
-  if (sound.length > 0)
-    return `bring ${sound.length === 1 ? "one" : sound.length} back with: bft restart ${sound.map(({ id }) => id).join()}${at}`;
+  if (sound.length > 0) return `bring ${sound.length === 1 ? "one" : sound.length} back with: bft restart ${idsOf(sound)}${at}`;
   const paused = replicas.find(({ process }) => process === "paused");
   if (paused) return `resume one with: bft resume ${paused.id}${at}`;
-  // Too few replicas still have their disks, so the rest cannot rejoin. The text names none of them, because it must fit into 80 columns.
+  // A replica without its disk needs a quorum of others to let it rejoin.
   const lost = replicas.filter(({ status }) => status?.machine.abstaining);
-  const [first] = replicas.filter(isHonest).toSorted((a, b) => b.status.machine.lastExecuted - a.status.machine.lastExecuted);
+  const [first] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
   if (replicas.length - lost.length < facts.quorum && first !== undefined)
     return `disks are lost; save the data: bft backup rescued --from ${first.id}${at}`;
   const [broken] = down;
@@ -161,13 +162,12 @@ function slowestReplay(replicas: readonly Observation[]): string | null {
 }
 
 export function replayText(id: number, { replayed, records }: ReplayProgress): string {
-  return `replica ${id} is replaying its log: ${replayed.toLocaleString("en-US")} of ${records.toLocaleString("en-US")} records`;
+  return `replica ${id} is replaying its log: ${exact(replayed)} of ${exact(records)} records`;
 }
 
-/** Explains why requests must wait even though a quorum of honest replicas is up, or returns null. */
+/** Explains why requests must wait although an honest quorum is up. */
 function waiting(model: ClusterModel, core: readonly Reporter[]): Judgement | null {
   const { replicas, facts } = model;
-  const kind = "waits";
   const words = wordsOf(facts.protocol);
   const changes = core.flatMap(({ status }) => status.machine.viewChange ?? []);
   const queued = Math.max(...core.map(({ status }) => status.machine.queued));
@@ -177,35 +177,32 @@ function waiting(model: ClusterModel, core: readonly Reporter[]): Judgement | nu
     const why = trustsLeader(facts.protocol)
       ? `${asking} votes for a ${words.primary}`
       : `${asking} replicas ask for ${words.view} ${viewName(wanted)}`;
-    return { kind, serves: true, headline: `CHANGING to ${words.view} ${viewName(wanted)}`, why };
+    return waits(`CHANGING to ${words.view} ${viewName(wanted)}`, why, true);
   }
   const primary = currentPrimary(replicas);
   if (primary === null) {
     const why = `${words.view} ${viewName(currentView(replicas) ?? 0)} has no ${words.primary} yet, so requests wait`;
-    return { kind, serves: true, headline: `WAITING for a ${words.primary}`, why };
+    return waits(`WAITING for a ${words.primary}`, why, true);
   }
   const isCutOff = votes(primary) && !core.includes(primary);
-  // A primary on another machine can serve the other replicas, even if it does not answer this program.
+  // A primary on another machine can serve the others without answering this program.
   const isGone = primary.process === "elsewhere" ? isUnreached(primary, replicas) : !primary.answers;
   if (isGone || isCutOff) {
     const states: Partial<Record<Observation["process"], string>> = { running: "busy", elsewhere: "out of reach" };
     const how = isCutOff ? "cut off" : (states[primary.process] ?? primary.process);
     const next = queued > 0 ? "the backups will soon ask for a new view" : "the next request starts a view change";
     const why = trustsLeader(facts.protocol) ? `the others will soon elect another ${words.primary}` : next;
-    return { kind, serves: true, headline: `WAITING: ${words.primary} ${primary.id} is ${how}`, why };
+    return waits(`WAITING: ${words.primary} ${primary.id} is ${how}`, why, true);
   }
   const waitedMs = waitedFor(model);
   if (waitedMs < WAITING_MS) return null;
-  const why = `${counted(queued, "request")} not executed yet`;
-  // A quorum could decide, but a cause that the replicas do not report might prevent it.
-  return { kind, serves: null, headline: `WAITING for ${timeSpan(waitedMs)}`, why };
+  return waits(`WAITING for ${timeSpan(waitedMs)}`, `${counted(queued, "request")} not executed yet`, null);
 }
 
 function isStarting(replica: Observation): boolean {
   return replica.process === "starting" || hasNotReported(replica) || asks(replica);
 }
 
-/** Returns text such as `replica 3 down and replicas 1 and 2 lying`. */
 function missing(replicas: readonly Observation[], core: readonly Observation[]): string {
   const reasons: Readonly<Record<string, (replica: Observation) => boolean>> = {
     down: ({ process }) => process === "down",
@@ -217,10 +214,6 @@ function missing(replicas: readonly Observation[], core: readonly Observation[])
     abstaining: (replica) => isHonest(replica) && replica.status.machine.abstaining !== null,
     "cut off": (replica) => votes(replica) && !core.includes(replica),
   };
-  return listed(
-    Object.entries(reasons).flatMap(([reason, applies]) => {
-      const ids = replicas.filter(applies).map(({ id }) => id);
-      return ids.length === 0 ? [] : [`${replicasNamed(ids)} ${reason}`];
-    }),
-  );
+  const groups = Object.entries(reasons).filter(([, applies]) => replicas.some(applies));
+  return listed(groups.map(([reason, applies]) => `${replicasNamed(replicas.filter(applies))} ${reason}`));
 }

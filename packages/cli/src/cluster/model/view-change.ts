@@ -1,5 +1,6 @@
 import { leaderOf, trustsLeader } from "@bft/core/protocols";
-import { type ClusterModel, currentView, isHonest, type Observation, type Reporter } from "./model.js";
+import { idsOf } from "../../terminal/text.js";
+import { type ClusterModel, commonestView, currentView, isHonest, type Observation, type Reporter } from "./model.js";
 
 export type ViewChange = NonNullable<ReturnType<typeof viewChangeOf>>;
 
@@ -12,24 +13,21 @@ type Cluster = Pick<ClusterModel, "replicas" | "facts">;
 
 export function viewChangeOf({ replicas, facts }: Cluster) {
   const wanted = wantedViews({ replicas, facts });
-  const count = (view: number) => wanted.filter((each) => each.view === view).length;
-  const [most] = wanted.toSorted((a, b) => count(b.view) - count(a.view) || b.view - a.view);
-  if (most === undefined) return null;
-  const { view } = most;
+  const view = commonestView(wanted.map((each) => each.view));
+  if (view === null) return null;
   const honest = replicas.filter(isHonest).map(({ id, status }) => ({ id, ...status.machine }));
   const candidates = honest.filter(({ viewChange }) => viewChange?.view === view);
-  // In PBFT and Multi-Paxos, a view's number determines its primary. In Raft, any candidate can win.
+  // In Raft, a term does not determine its leader, so any candidate can win.
   const next = leaderOf(facts.protocol, view, replicas.length);
   const primary = next ?? (candidates.length === 1 ? (candidates[0]?.id ?? null) : null);
   const joined = candidates.find(({ id }) => id === primary);
   return {
     view,
-    /** The replicas that want this view, according to honest replicas. Sorted by id. */
-    wanting: wanted.filter((each) => each.view === view).map(({ replica }) => replica),
+    wanting: idsOf(wanted.filter((each) => each.view === view)),
     primary,
-    /** The number of view-changes that the new primary has, including its own. Null if the new primary is lying or has not joined. */
+    /** How many view-changes the new primary has. Null if it lies or has not joined. */
     heard: joined === undefined ? null : new Set([joined.id, ...(joined.viewChange?.votes ?? [])]).size,
-    entered: honest.filter((each) => each.viewChange === null && each.view >= view).map(({ id }) => id),
+    entered: idsOf(honest.filter((each) => each.viewChange === null && each.view >= view)),
     others: wanted.filter((each) => each.view !== view),
     timer: firstTimer(replicas.filter(({ status }) => status?.machine.viewChange)),
   };
@@ -42,7 +40,7 @@ function wantedViews({ replicas, facts }: Cluster): readonly WantedView[] {
     const own = isHonest(replica) ? replica.status.machine : undefined;
     const views = reports.flatMap((report) => {
       if (report.replica !== replica.id) return [];
-      // Other replicas' reports can be out of date, so the replica's own status has priority.
+      // Other replicas' reports can be out of date, so the replica's own status wins.
       const isCurrent = own === undefined ? report.view > present : own.viewChange?.view === report.view;
       return isCurrent || trustsLeader(facts.protocol) ? [report.view] : [];
     });
@@ -56,12 +54,10 @@ function reportedBy({ id, status }: Reporter): readonly WantedView[] {
   return [...[id, ...viewChange.votes].map((replica) => ({ replica, view: viewChange.view })), ...wants];
 }
 
-/** Ignores replicas that are already changing their view. */
 export function nextViewChangeTimer(replicas: readonly Observation[]) {
   return firstTimer(replicas.filter(({ status }) => status?.machine.viewChange === null));
 }
 
-/** Returns the replica whose timer fires first, and the time on this machine's clock. */
 function firstTimer(replicas: readonly Observation[]) {
   const running = replicas.filter(isHonest).flatMap(({ id, status, heardAtMs }) => {
     const timers = status.timers.filter(({ timer }) => TIMERS.includes(timer));

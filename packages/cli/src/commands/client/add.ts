@@ -1,9 +1,8 @@
 import { fchmodSync, fstatSync } from "node:fs";
 import { clientFile, dirFlag, PROGRAM_NAME } from "@bft/replica";
-import { Args } from "@oclif/core";
 import { folderCommand } from "../../command-line/command.js";
 import { misuse } from "../../command-line/errors.js";
-import { span } from "../../terminal/line.js";
+import { requiredArg } from "../../command-line/flags.js";
 
 export default folderCommand({
   summary: "give a program on another machine an identity of its own",
@@ -12,14 +11,14 @@ export default folderCommand({
     "If you add the same name again, you get the same identity, for example because the file was lost.",
   ],
   examples: ["bft client add web1 > web1.json", "bft gateway --client web1.json --http 8080 # on the other machine"],
-  args: { name: Args.string({ required: true, description: "a name for the program, such as web1" }) },
+  args: { name: requiredArg("a name for the program, such as web1") },
   async run({ args, flags, output }) {
     const { name } = args;
     if (!PROGRAM_NAME.test(name)) throw misuse(`"${name}" is not a name; use up to 64 letters, digits, dots and hyphens`);
     const { id, text } = await clientFile(flags.dir, name);
-    // The output contains a secret key, and the shell usually creates a file that all users can read. So restrict the file to its owner.
+    // The output contains a secret key, and the shell usually creates a file that all users can read.
     if (fstatSync(process.stdout.fd).isFile()) fchmodSync(process.stdout.fd, 0o600);
     process.stdout.write(flags.json ? `${JSON.stringify(JSON.parse(text))}\n` : text);
-    output.note(span(`${name} is client ${id}; list all such clients with: bft client list${dirFlag(flags.dir)}`, "dim"));
+    output.hint(`${name} is client ${id}; list all such clients with: bft client list${dirFlag(flags.dir)}`);
   },
 });

@@ -9,6 +9,6 @@ export default clusterCommand({
   async run({ cluster, output }) {
     const clients = [...programsElsewhere(cluster.dir)];
     for (const [name, client] of clients) output.answer({ name, client }, [[span(`client ${client}  `, "dim"), span(name)]]);
-    if (clients.length === 0) output.note(span("there is none; add one with: bft client add <name>", "dim"));
+    if (clients.length === 0) output.hint("there is none; add one with: bft client add <name>");
   },
 });

@@ -1,5 +1,5 @@
-import { Args } from "@oclif/core";
 import { clusterCommand } from "../../command-line/command.js";
+import { requiredArg } from "../../command-line/flags.js";
 import { revokeClient } from "../../members/change.js";
 
 export default clusterCommand({
@@ -10,12 +10,10 @@ export default clusterCommand({
     "With --json: {name, client, after}. `after` is the last sequence number at which the file could be used.",
   ],
   examples: ["bft client revoke web1", "bft client add web1 > web1.json # a new file for the program"],
-  args: { name: Args.string({ required: true, description: "the name from bft client add, such as web1" }) },
+  args: { name: requiredArg("the name from bft client add, such as web1") },
   async run({ args, cluster, output }) {
-    const { client, after } = await revokeClient(cluster, args.name);
-    output.answer(
-      { name: args.name, client, after },
-      `${args.name} (client ${client}) has no rights after sequence number ${after}`,
-    );
+    const { name } = args;
+    const { client, after } = await revokeClient(cluster, name);
+    output.answer({ name, client, after }, `${name} (client ${client}) has no rights after sequence number ${after}`);
   },
 });

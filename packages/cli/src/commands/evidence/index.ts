@@ -4,7 +4,6 @@ import { refuseUnsigned } from "../../cluster/unauthenticated.js";
 import { clusterCommand } from "../../command-line/command.js";
 import { fromHere, outputWidth } from "../../command-line/output.js";
 import { evidenceLines, gatherEvidence } from "../../evidence/evidence.js";
-import { span } from "../../terminal/line.js";
 
 export default clusterCommand({
   summary: "show which replicas lied, with proof",
@@ -17,13 +16,12 @@ export default clusterCommand({
   readsRecords: true,
   async run({ cluster, output }) {
     refuseUnsigned(cluster.config, cluster.dir);
-    const wanted = ["recording", "evidence"] as const;
-    for (const what of await collectFiles(cluster, { wanted, onStep: output.progress })) output.note(span(what, "warn"));
+    output.warn(...(await collectFiles(cluster, { wanted: ["recording", "evidence"], onStep: output.progress })));
     const report = gatherEvidence(cluster);
     output.object(report);
     const proofs = report.proofs.map((proof) => ({ ...proof, file: fromHere(proof.file) }));
     output.lines(evidenceLines({ ...report, proofs }, cluster.config.protocol, outputWidth(120)));
     const before = await beforeOf(cluster);
-    if (before !== null) output.note(span(beforeText(before, "evidence"), "dim"));
+    if (before !== null) output.hint(beforeText(before, "evidence"));
   },
 });

@@ -1,6 +1,6 @@
 import path from "node:path";
-import { Args, Flags } from "@oclif/core";
 import { folderCommand } from "../../command-line/command.js";
+import { fileFlag, requiredArg } from "../../command-line/flags.js";
 import { verdictLines, verifyEvidence } from "../../evidence/evidence.js";
 
 export default folderCommand({
@@ -14,9 +14,9 @@ export default folderCommand({
     "bft evidence verify .bft/evidence/replica-0-two-pre-prepares-0123456789ab.json",
     "bft evidence verify proof.json --cluster cluster.json",
   ],
-  args: { file: Args.string({ required: true, description: "file with the proof" }) },
+  args: { file: requiredArg("file with the proof") },
   flags: {
-    cluster: Flags.string({ summary: "configuration of the cluster (default: cluster.json in its folder)", helpValue: "<file>" }),
+    cluster: fileFlag("configuration of the cluster (default: cluster.json in its folder)"),
   },
   async run({ args, flags, output }) {
     const { verdict, protocol } = await verifyEvidence(args.file, flags.cluster ?? path.join(flags.dir, "cluster.json"));

@@ -1,7 +1,7 @@
 import { buildUserService, changeServiceCode } from "@bft/replica";
-import { Args } from "@oclif/core";
 import { refuseIfStopped } from "../../cluster/cluster.js";
 import { clusterCommand } from "../../command-line/command.js";
+import { requiredArg } from "../../command-line/flags.js";
 import { fromHere } from "../../command-line/output.js";
 import { presentIn } from "../../members/present.js";
 import { changeAlone } from "../../up/lock.js";
@@ -13,7 +13,7 @@ export default clusterCommand({
     "With --json: {version, seq}. The new code executes everything after the sequence number seq.",
   ],
   examples: ["bft service upgrade ./shop.js"],
-  args: { module: Args.string({ required: true, description: "the new module, such as ./shop.js" }) },
+  args: { module: requiredArg("the new module, such as ./shop.js") },
   async run({ args, cluster, output }) {
     refuseIfStopped(cluster);
     const built = await buildUserService(args.module);

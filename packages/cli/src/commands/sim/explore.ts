@@ -23,7 +23,7 @@ export default command({
     timeouts: wholeNumberFlag("let timers fire only in this many views (default: in all)", 0, 10),
     liars: wholeNumberFlag("number of replicas that lie", 0, 3, { default: 1 }),
     replicas: wholeNumberFlag("number of replicas, instead of as many as the protocol needs", 1, 7, { exclusive: ["f"] }),
-    // Programs written for earlier versions use this flag. Now, replicas can always restart.
+    // Scripts for earlier versions use this flag, which has no effect.
     restarts: Flags.integer({ hidden: true }),
     budget: durationFlag("stop after this time", "5m"),
     protocol: pinFlags.protocol,

@@ -1,8 +1,9 @@
 import { writeFileSync } from "node:fs";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, simulate, tracedRun, whyDifferent } from "@bft/sim";
-import { Args, Flags } from "@oclif/core";
+import { Args } from "@oclif/core";
 import { command } from "../../command-line/command.js";
+import { fileFlag } from "../../command-line/flags.js";
 import { LineWriter, writingTo } from "../../command-line/output.js";
 import { allowOwnCode, isProgram, listenToPrograms } from "../../command-line/own-code.js";
 import { programRunPage } from "../../grade/chart.js";
@@ -29,12 +30,9 @@ export default command({
   args: { transcript: Args.string({ description: "file with a transcript, instead of --seed" }) },
   flags: {
     seed: seedFlag,
-    out: Flags.string({ summary: "write the events to this file", helpValue: "<file>" }),
-    trace: Flags.string({ summary: "write the events to this file in the format of bft trace --file", helpValue: "<file>" }),
-    page: Flags.string({
-      summary: "write a page that shows the end of the run, or where it went wrong; no trace here then",
-      helpValue: "<file>",
-    }),
+    out: fileFlag("write the events to this file"),
+    trace: fileFlag("write the events to this file in the format of bft trace --file"),
+    page: fileFlag("write a page that shows the end of the run, or where it went wrong; no trace here then"),
     ...pinFlags,
   },
   async run({ args, flags, output, root }) {
@@ -67,7 +65,7 @@ export default command({
       if (isProgram(plan.protocol))
         writingTo(page, "--page", () => writeFileSync(page, programRunPage(pageFileIn(root), plan, violation)));
       else writeRunPage(page, pageFileIn(root), plan, violation, (observe) => void simulate(plan, observe));
-      output.note(span(`written to ${page}; open it in a browser`, "dim"));
+      output.hint(`written to ${page}; open it in a browser`);
     }
     const different = whyDifferent(plan);
     const missing = violation === null ? neverHappened(pins, stats) : null;
@@ -75,9 +73,7 @@ export default command({
     output.object({ kind: "verdict", ...judged, ...(different && { different }), stats });
     const verdict = [span("verdict: ", "strong"), ...verdictLine(violation, undecided, missing)];
     output.lines([verdict, ...panicLines(violation), statsLine(stats, isProgram(plan.protocol))]);
-    if (different !== null) output.note(span(different, "warn"));
-    const difference = transcript === null ? null : differenceFrom(transcript, run);
-    if (difference !== null) output.note(span(difference, "warn"));
+    output.warn(different, transcript && differenceFrom(transcript, run));
     if (violation !== null) return 1;
     return missing === null ? 0 : 2;
   },

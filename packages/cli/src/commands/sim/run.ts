@@ -1,9 +1,8 @@
 import { availableParallelism } from "node:os";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { PLAN_OPTIONS, Steering, writeTranscript } from "@bft/sim";
-import { Flags } from "@oclif/core";
 import { bundled, command } from "../../command-line/command.js";
-import { wholeNumberFlag } from "../../command-line/flags.js";
+import { numberFlag, switchFlag, wholeNumberFlag } from "../../command-line/flags.js";
 import { outputWidth } from "../../command-line/output.js";
 import { allowOwnCode } from "../../command-line/own-code.js";
 import { rangeOf, shardFlag } from "../../experiment/shard.js";
@@ -42,13 +41,13 @@ export default command({
     "bft sim run --list # list all options for --set",
   ],
   flags: {
-    seeds: wholeNumberFlag("number of seeds", 1, 1_000_000_000, { default: 1000, helpValue: "<number>" }),
+    seeds: numberFlag("number of seeds", 1, 1_000_000_000, { default: 1000 }),
     from: wholeNumberFlag("first seed", 0, 3_000_000_000, { default: 1, helpValue: "<seed>" }),
-    jobs: wholeNumberFlag("number of seeds to run in parallel (default: one per core)", 1, 256, { helpValue: "<number>" }),
+    jobs: numberFlag("number of seeds to run in parallel (default: one per core)", 1, 256),
     shard: shardFlag(),
-    "keep-going": Flags.boolean({ summary: "continue after a violation" }),
+    "keep-going": switchFlag("continue after a violation"),
     out: outFlag,
-    list: Flags.boolean({ summary: "list all options for --set" }),
+    list: switchFlag("list all options for --set"),
     ...pinFlags,
   },
   async run({ flags, output, root, signals }) {
@@ -69,7 +68,7 @@ export default command({
     const steering = new Steering(from, mode === "random" && like === undefined);
     const pool = startWorkers(bundled(root, "sim-worker.js"), Math.min(jobs, seeds), texts);
     const found: ReturnType<typeof saved>[] = [];
-    /** Saves and prints each violation as soon as it is found, because a hunt can take hours. */
+    // A hunt can take hours, so save and print each violation at once.
     const show = (violation: SeedViolation) => {
       const each = saved(violation, texts, folder);
       found.push(each);

@@ -4,7 +4,7 @@ import { type Plan, shrinkSteps, simulate, tracedRun, type Violation, writeTrans
 import { Args } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { CliError } from "../../command-line/errors.js";
-import { wholeNumberFlag } from "../../command-line/flags.js";
+import { numberFlag } from "../../command-line/flags.js";
 import { allowOwnCode, isProgram } from "../../command-line/own-code.js";
 import { outFlag, pinFlags, seedFlag } from "../../sim/flags.js";
 import { ProgressLine, sizeText, verdictLine } from "../../sim/lines.js";
@@ -14,7 +14,7 @@ import { span } from "../../terminal/line.js";
 import type { Signals } from "../../terminal/signals.js";
 import { counted } from "../../terminal/text.js";
 
-/** The transcript omits traces with more lines than this, because nobody would read them. */
+/** Nobody would read a longer trace in a transcript. */
 const TRACE_LINES_MAX = 400;
 
 export default command({
@@ -32,7 +32,7 @@ export default command({
   args: { transcript: Args.string({ description: "file with a transcript, instead of --seed" }) },
   flags: {
     seed: seedFlag,
-    runs: wholeNumberFlag("maximum number of simulations", 1, 1_000_000, { default: 2000, helpValue: "<number>" }),
+    runs: numberFlag("maximum number of simulations", 1, 1_000_000, { default: 2000 }),
     out: outFlag,
     ...pinFlags,
   },
@@ -42,7 +42,7 @@ export default command({
     const { violation } = explaining(name, () => simulate(whole));
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
-    // Whoever presses Ctrl-C after this note must get a transcript.
+    // Catch signals before the note, so that Ctrl-C after it leaves a transcript.
     const caught = signals();
     output.note(span(`${name}: `), ...verdictLine(violation));
     const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, caught).finally(caught.dispose);
@@ -56,8 +56,8 @@ export default command({
     output.lines(lines.map((line) => [span(line)]));
     const program = isProgram(plan.protocol) ? ` --protocol ${shellWord(plan.protocol)}` : "";
     const ended = interrupted ? "interrupted" : minimal ? "it cannot get smaller" : `stopped by --runs ${flags.runs}`;
-    output.note(span(`from ${sizeText(whole)} to ${sizeText(plan)} in ${counted(runs, "run")}: ${ended}`));
-    output.note(span(`saved to ${file}; replay it with: bft sim replay ${shellWord(file)}${program}`, "dim"));
+    output.note(`from ${sizeText(whole)} to ${sizeText(plan)} in ${counted(runs, "run")}: ${ended}`);
+    output.hint(`saved to ${file}; replay it with: bft sim replay ${shellWord(file)}${program}`);
     return interrupted ? 130 : 0;
   },
 });

@@ -1,8 +1,8 @@
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { span } from "../../terminal/line.js";
-import { fit, glyphs, wrapped } from "../../terminal/text.js";
+import { fit, glyphs } from "../../terminal/text.js";
 import type { Page } from "../state.js";
-import { Rows, section } from "./parts.js";
+import { Rows, remarks, section } from "./parts.js";
 
 export const Help = section<{ readonly rows: number }>(({ page, owned, cluster, size }, { rows }) => {
   const keys = {
@@ -18,15 +18,13 @@ export const Help = section<{ readonly rows: number }>(({ page, owned, cluster, 
     "q or Ctrl-C": owned ? "stop the whole cluster, and keep its data" : "leave; the cluster keeps running",
   };
   const keyLines = Object.entries(keys).map(([key, does]) => [span(`  ${fit(key, 15)}`, "strong"), span(does)]);
-  const texts = meanings[page](cluster.facts.protocol).flatMap((text) => wrapped(text, Math.max(1, size.columns - 4)));
+  const texts = remarks(meanings[page](cluster.facts.protocol), size.columns);
   const spare = rows - keyLines.length - texts.length;
   const gap = spare > 0 ? [[]] : [];
-  return <Rows of={[...(spare > 1 ? gap : []), ...keyLines, ...gap, ...texts.map((text) => [span(`  ${text}`, "dim")])]} />;
+  return <Rows of={[...(spare > 1 ? gap : []), ...keyLines, ...gap, ...texts]} />;
 });
 
-type Keys = Readonly<Record<string, string>>;
-
-const pageKeys: Readonly<Record<Page, Keys>> = {
+const pageKeys: Readonly<Record<Page, Readonly<Record<string, string>>>> = {
   overview: { "↑ ↓ j k 0-9": "select a replica", Enter: "show the page of the replica" },
   slots: {
     "← →": "select a slot; its details are below the grid",

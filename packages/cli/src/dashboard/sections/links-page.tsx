@@ -3,10 +3,10 @@ import type { ReplicaLink } from "@bft/replica";
 import { faultWords, linkOf } from "../../cluster/model/links.js";
 import { convictionsOf, type Observation } from "../../cluster/model/model.js";
 import { type Line, span, type Tone } from "../../terminal/line.js";
-import { compact, fit, glyphs } from "../../terminal/text.js";
+import { compact, fit, glyphs, idsOf, truthy } from "../../terminal/text.js";
 import { headOf, Rows, Scrolled, section } from "./parts.js";
 
-/** Width of the selection mark, the state symbol, the id and the conviction mark. */
+/** The width of the marks and the id before each row. */
 const HEAD = 9;
 const WIDE = 7;
 const NARROW = 3;
@@ -57,16 +57,14 @@ function selectedLines(from: Observation | undefined): Line[] {
   return [head, ...linkLines(from.status.links).map((line) => [span("   "), ...line])];
 }
 
-/** Healthy links share one row. Every other link has its own. */
 export function linkLines(links: readonly ReplicaLink[]): readonly Line[] {
   const sound = links.filter((link) => link.connected && link.fault === null && faultEffects(link) === "");
   const others = links.filter((link) => !sound.includes(link));
-  const up = others.length === 0 ? `all ${links.length} are up` : `up: to ${listed(sound.map(({ replica }) => replica))}`;
+  const up = others.length === 0 ? `all ${links.length} are up` : `up: to ${listed(idsOf(sound))}`;
   const each = others.map((link) => linkLine(`to ${String(link.replica).padStart(2)}  `, link));
   return sound.length === 0 ? each : [[span(up, "good")], ...each];
 }
 
-/** Returns a symbol and a word of at most four letters. */
 function linkSymbol({ connected, fault }: ReplicaLink): { readonly sign: string; readonly word: string; readonly tone: Tone } {
   if (!connected) return { sign: glyphs.down, word: "down", tone: "bad" };
   if (fault === null) return { sign: glyphs.on, word: "up", tone: "good" };
@@ -79,14 +77,13 @@ function linkSymbol({ connected, fault }: ReplicaLink): { readonly sign: string;
 function linkLine(label: string, link: ReplicaLink): Line {
   const { connected, fault } = link;
   const { sign, tone } = linkSymbol(link);
-  const states = [...(connected ? [] : ["down"]), ...(fault === null ? [] : [faultWords(fault)])];
-  return [span(label), span(`${sign} ${states.join(", ") || "up"}`, tone), span(`  ${faultEffects(link)}`, "dim")];
+  const state = truthy([!connected && "down", fault && faultWords(fault)]).join(", ") || "up";
+  return [span(label), span(`${sign} ${state}`, tone), span(`  ${faultEffects(link)}`, "dim")];
 }
 
-/** Returns text such as `120 cut off, 4 delayed, 12kB queued`, or an empty string if nothing happened. */
 function faultEffects({ faultCounts, queuedBytes }: ReplicaLink): string {
   const { cut, dropped, overflowed, delayed, duplicated, reordered } = faultCounts;
   const counts = { "cut off": cut, dropped, "lost to a full queue": overflowed, delayed, duplicated, reordered };
-  const happened = Object.entries(counts).flatMap(([what, count]) => (count > 0 ? [`${compact(count)} ${what}`] : []));
-  return [...happened, ...(queuedBytes > 0 ? [`${compact(queuedBytes)}B queued`] : [])].join(", ");
+  const happened = Object.entries(counts).map(([what, count]) => count > 0 && `${compact(count)} ${what}`);
+  return truthy([...happened, queuedBytes > 0 && `${compact(queuedBytes)}B queued`]).join(", ");
 }

@@ -11,11 +11,10 @@ import { clockTime, counted, glyphs, wrapped } from "../../terminal/text.js";
 import { firstShown, Heading, lights, Newest, Rows, section, voteTone } from "./parts.js";
 import { progressLines } from "./progress.js";
 
-/** Replicas report up to 32 slots, but users cannot follow that many. */
+/** Users cannot follow more slots than this. */
 const SLOTS_MAX = 16;
-/** The room that the operations need at least. */
 const OPERATION_MIN = 10;
-/** The room for a typical operation, such as `set x 1 and 2 more`. If there is less room, the `request` column is dropped. */
+/** If the operation gets less room than this, the `request` column is dropped. */
 const OPERATION = 18;
 
 export const Overview = section<{ readonly rows: number }>(({ cluster }, { rows }) => {
@@ -24,7 +23,7 @@ export const Overview = section<{ readonly rows: number }>(({ cluster }, { rows 
   const below = spare > 11 ? 1 : 0;
   const progress = progressLines(cluster);
   const left = Math.max(0, spare - 1 - gap - progress.length - below);
-  // Divide the rows here, because Ink would give half a row each to the slots and the events, and then cut off the newest event.
+  // Ink would give half a row each to the slots and the events, and then cut off the newest event.
   const slots = Math.min(SLOTS_MAX + 1, spare > 5 ? Math.ceil(left / 2) : left);
   return (
     <>
@@ -42,7 +41,6 @@ export const Overview = section<{ readonly rows: number }>(({ cluster }, { rows 
   );
 });
 
-/** If not all replicas fit, shows the selected one and its neighbours. */
 const ReplicaTable = section<{ readonly rows: number }>(({ cluster, selected, busy, size }, { rows }) => {
   const stateCell = (replica: Observation) =>
     replica.id in busy ? span(`${glyphs.busy} ${busy[replica.id]}`, "warn") : stateSpan(replica);
@@ -57,7 +55,6 @@ const ReplicaTable = section<{ readonly rows: number }>(({ cluster, selected, bu
   return <Rows of={rows > 1 ? lines : lines.slice(1)} />;
 });
 
-/** Returns suggestions for new users. */
 function firstSteps(service: string): readonly Line[] {
   const steps = {
     s: `submit an operation${service === "kv" ? ", such as set x 1" : ""}`,
@@ -68,7 +65,7 @@ function firstSteps(service: string): readonly Line[] {
   return Object.entries(steps).map(([key, does]) => [span(`   ${key}`, "strong"), span(`  ${does}`, "dim")]);
 }
 
-/** Shortens values such as `vvvvvvvvvv`. Benchmarks write long ones that would fill the screen. */
+/** Shortens values such as `vvvvvvvvvv`, which benchmarks write. */
 function brief(text: string): string {
   return text.replace(/([a-z])\1{8,}/gu, "$1$1$1…");
 }
@@ -78,7 +75,7 @@ const Events = section<{ readonly rows: number }>(({ cluster: { feed }, size }, 
   const newest = feed.entries.slice(-rows / 2);
   const lines = newest.flatMap((entry) => {
     const time = ` ${clockTime(entry.atMs)}  `;
-    const texts = wrapped(brief(entryText(entry)), Math.max(1, size.columns - time.length));
+    const texts = wrapped(brief(entryText(entry)), size.columns - time.length);
     return texts.map((text, index) => [span(index === 0 ? time : " ".repeat(time.length), "dim"), span(text, entry.tone)]);
   });
   return (
@@ -91,18 +88,17 @@ const Events = section<{ readonly rows: number }>(({ cluster: { feed }, size }, 
 
 type SlotColumn = ColumnOf<SlotView>;
 
-/** The columns from left to right. The operations get the rest of the row. */
+/** The operations get the rest of the row. */
 function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[] {
   const { replicas, executedTo, facts } = cluster;
   const n = replicas.length;
   const countWidth = 2 * String(n).length + 1;
-  /** One light per replica shows which replicas have voted. If three columns of lights do not fit, only the counts are shown. */
   const hasLights = 3 * (n + countWidth + 3) + 2 * OPERATION_MIN <= room;
   const left = (title: string, width: number, priority: number, cell: SlotColumn["cell"]) =>
     column(title, width, priority, cell, "left");
   const light = (isOn: boolean, title: string) =>
     span(" ".repeat((title.length - 1) / 2) + (isOn ? glyphs.on : glyphs.off), isOn ? "good" : "dim");
-  /** Such as `◆●●· 3/3`: which replicas voted, the number of votes, and the number needed. */
+  /** Such as `◆●●· 3/3`. */
   const tally = (ids: readonly number[], of: string, areEnough: boolean, primary: number | null) =>
     span(hasLights ? `${lights(ids, n, primary, "plain").text} ${of}` : of, voteTone(ids, areEnough));
   const tallyWidth = countWidth + (hasLights ? n + 1 : 0);
@@ -132,7 +128,6 @@ function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[]
   return columns.map((each) => (each.title === "operation" ? { ...each, width: each.width + spare } : each));
 }
 
-/** The latest slots, with the newest at the bottom. While there are few of them, suggestions for new users follow. */
 const SlotTable = section<{ readonly spare: number }>(({ cluster, size }, { spare }) => {
   const [head, ...lines] = tableLines(slotColumns(cluster, size.columns), slotViews(cluster.replicas, SLOTS_MAX));
   const hasRoom = spare > 13 + 2 * lines.length;

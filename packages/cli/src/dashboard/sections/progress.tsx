@@ -3,14 +3,13 @@ import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { type ClusterModel, convictionsOf, currentPrimary, currentView } from "../../cluster/model/model.js";
 import { nextViewChangeTimer, type ViewChange, viewChangeOf } from "../../cluster/model/view-change.js";
 import { type Line, span } from "../../terminal/line.js";
-import { counted, glyphs, replicasNamed, timeSpan } from "../../terminal/text.js";
+import { counted, glyphs, replicasNamed, replicasThat, timeSpan, truthy } from "../../terminal/text.js";
 import { bar, fieldLine, lights } from "./parts.js";
 
-/** The dashboard warns of a possible view change if a request waits for longer than this. */
+/** If a request waits longer, the dashboard warns of a possible view change. */
 const ANNOUNCE_AFTER_MS = 700;
 const ROWS_MAX = 4;
 
-/** What the cluster is doing besides its usual work. */
 export function progressLines(cluster: ClusterModel): readonly Line[] {
   const transfers = cluster.replicas.flatMap(({ id, status, answers }) => {
     const transfer = answers ? status?.machine.transfer : null;
@@ -35,9 +34,9 @@ export function viewChangeLines(cluster: ClusterModel): Line[] {
   const words = wordsOf(facts.protocol);
   const trusting = trustsLeader(facts.protocol);
   if (!trusting && entered.length > 0) {
-    // The replicas that are still changing to the new view have not received the new-view message.
-    const late = `${replicasNamed(wanting)} still ${wanting.length === 1 ? "asks" : "ask"}`;
-    const areIn = `: ${replicasNamed(entered)} ${entered.length === 1 ? "is" : "are"} in it, `;
+    // The replicas that still ask have not received the new-view.
+    const late = replicasThat(wanting, "still asks", "still ask");
+    const areIn = `: ${replicasThat(entered, "is", "are")} in it, `;
     return [fieldLine("view change", span(`to view ${viewName(view)}`, "strong"), span(areIn), span(late, "warn"))];
   }
   const tone = Math.min(wanting.length, heard ?? facts.quorum) >= facts.quorum ? "good" : "warn";
@@ -59,18 +58,17 @@ function nextSteps({ facts, nowMs }: ClusterModel, { timer, view, wanting, prima
   const { view: viewWord } = wordsOf(facts.protocol);
   const trusting = trustsLeader(facts.protocol);
   const missing = facts.quorum - wanting.length;
-  const awaits =
-    missing > 0
-      ? `${missing} more, then replica ${primary} sends the new-view`
-      : heard !== null && heard < facts.quorum
-        ? `replica ${primary} has only ${heard} of ${facts.quorum} view-changes for its new-view`
-        : `waiting for the new-view of replica ${primary}`;
+  const lacks =
+    heard !== null && heard < facts.quorum
+      ? `replica ${primary} has only ${heard} of ${facts.quorum} view-changes for its new-view`
+      : `waiting for the new-view of replica ${primary}`;
+  const awaits = missing > 0 ? `${missing} more, then replica ${primary} sends the new-view` : lacks;
   const later = trusting ? `a later ${viewWord}` : `${viewWord} ${viewName(view + 1)}`;
-  return [
-    ...(trusting || primary === null ? [] : [awaits]),
-    ...(timer === null ? [] : [`else ${later} ${dueIn(timer.dueAtMs - nowMs)}`]),
+  return truthy([
+    !trusting && primary !== null && awaits,
+    timer && `else ${later} ${dueIn(timer.dueAtMs - nowMs)}`,
     ...others.map((other) => `replica ${other.replica} asks for ${viewName(other.view)}`),
-  ];
+  ]);
 }
 
 function pendingChangeLines({ facts, replicas, waitingSinceMs, nowMs }: ClusterModel): Line[] {
@@ -88,12 +86,11 @@ function pendingChangeLines({ facts, replicas, waitingSinceMs, nowMs }: ClusterM
   return [fieldLine(words.viewChange, span(text, "warn"))];
 }
 
-/** Returns text such as `in 1.8 s`. For less than a second, returns `in under 1 s`, because the digits would change too fast to read. */
+/** Below a second, the digits would change too fast to read. */
 export function dueIn(ms: number): string {
   return ms < 1000 ? "in under 1 s" : `in ${timeSpan(ms)}`;
 }
 
-/** Returns text such as `to 128: ━━━━──── 12 of 40 parts`. */
 export function transferred({ seq, fetched, missing }: NonNullable<MachineStatus["transfer"]>): Line {
   const at = span(`to ${seq}: `, "strong");
   if (missing === null) return [at, span(`${counted(fetched, "part")} so far`, "warn")];

@@ -1,27 +1,25 @@
 import { Box } from "ink";
 import { type ClusterModel, throughput } from "../../cluster/model/model.js";
 import { clusterCheckpoint } from "../../cluster/model/slots.js";
-import { sum } from "../../command-line/median.js";
+import { clamp, sum } from "../../command-line/median.js";
 import { type Line, merged, span, type Tone } from "../../terminal/line.js";
 import { blocks, compact, glyphs, timeSpan } from "../../terminal/text.js";
 import { bar, Rows, section, Texts } from "./parts.js";
 
-/** The graphs show the last two minutes. */
 const SECONDS = 120;
-/** Narrower screens do not show the progress towards the next checkpoint. */
+/** Narrower screens omit the next checkpoint. */
 const CHECKPOINT_FROM = 140;
-/** The columns that the graphs leave free for texts, and for the progress towards the next checkpoint. */
+/** The columns that the graphs leave free. */
 const TEXTS = 53;
 const CHECKPOINT = 50;
 const WIDTH_MAX = 60;
-/** The top of a scale is never lower than this. So a single operation or a short delay does not look like a peak. */
+/** The lowest top of a scale, so that a single operation does not look like a peak. */
 const TOP_MIN = 10;
 
-/** The throughput and the round-trip time, each with its present value and a graph. */
 export const Pulse = section<{ readonly rows: number }>(({ cluster, size: { columns } }, { rows }) => {
   const { replicas, past, nowMs } = cluster;
   const isWide = columns >= CHECKPOINT_FROM;
-  const width = Math.max(4, Math.min(WIDTH_MAX, Math.floor((columns - TEXTS - (isWide ? CHECKPOINT : 0)) / 2)));
+  const width = clamp(Math.floor((columns - TEXTS - (isWide ? CHECKPOINT : 0)) / 2), 4, WIDTH_MAX);
   const rate = throughput(replicas);
   const recent = past.moments.filter(({ second }) => second >= nowMs / 1000 - SECONDS);
   const latest = recent.findLast(({ roundTripMs }) => roundTripMs !== null)?.roundTripMs ?? null;
@@ -45,7 +43,7 @@ function checkpoint({ replicas, facts }: ClusterModel): Line {
   return [span(`  checkpoint ${seq} `, "dim"), ...bar(executed - from, seq - from, 16), state];
 }
 
-/** Returns the mean of each period. Periods begin at fixed times, so values do not change as the graph moves. */
+/** Periods begin at fixed times, so their means do not change as the graph moves. */
 function means({ past, nowMs }: ClusterModel, width: number, measure: "operations" | "roundTripMs"): (number | null)[] {
   const seconds = Math.max(1, Math.ceil(SECONDS / width));
   const last = Math.floor((past.moments.at(-1)?.second ?? Math.floor(nowMs / 1000)) / seconds);
@@ -57,19 +55,18 @@ function means({ past, nowMs }: ClusterModel, width: number, measure: "operation
   return values.map((of) => (of.length === 0 ? null : sum(of, (value) => value) / of.length));
 }
 
-/** The room for the text at the top of a scale, such as `500 ms`. */
+/** The room for a label such as `500 ms`. */
 const SCALE = 7;
 
-/** Draws a graph with the latest value on the right, and then its scale, which begins at 0. A dot means zero or no value. */
 function graph(values: readonly (number | null)[], rows: number, tone: Tone, text: (value: number) => string) {
   const top = topOf(Math.max(0, ...values.map((value) => value ?? 0)));
   const lines = Array.from({ length: rows }, (_, row) => {
     const cells = values.map((value) => {
       const below = (rows - 1 - row) * 8;
       if (value === null || value <= 0) return span(below === 0 ? glyphs.off : " ", "dim");
-      // Subtract one eighth of a row, so that even the highest bar does not touch the row above.
+      // Subtract one eighth of a row, so that the highest bar does not touch the row above.
       const height = Math.max(1, Math.round((value / top) * (rows * 8 - 1)));
-      return span(blocks[Math.max(0, Math.min(8, height - below))] ?? "", tone);
+      return span(blocks[clamp(height - below, 0, 8)] ?? "", tone);
     });
     const label = row === 0 ? text(top) : row === rows - 1 ? "0" : "";
     return merged([...cells, span(`${glyphs.axis} ${label.padEnd(SCALE)}`, "dim")]);
@@ -77,7 +74,7 @@ function graph(values: readonly (number | null)[], rows: number, tone: Tone, tex
   return <Rows of={lines} />;
 }
 
-/** Rounds `highest` up to a number such as 10, 20, 50 or 100, so that the scale seldom changes. */
+/** Rounds up to a number such as 10, 20, 50 or 100, so that the scale seldom changes. */
 export function topOf(highest: number): number {
   const power = 10 ** Math.floor(Math.log10(Math.max(highest, TOP_MIN)));
   return [1, 2, 5].map((step) => step * power).find((top) => top >= highest) ?? 10 * power;

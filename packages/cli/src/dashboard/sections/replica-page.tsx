@@ -6,14 +6,14 @@ import { unknownText } from "../../cluster/model/links.js";
 import { type ClusterModel, convictionsOf, LOST_DISK, type Observation, rateOf } from "../../cluster/model/model.js";
 import { checkpointOf } from "../../cluster/model/slots.js";
 import { replayText } from "../../cluster/model/verdict.js";
+import { clamp } from "../../command-line/median.js";
 import { idSpans, stateSpan } from "../../status/replica-cells.js";
 import { type Line, span } from "../../terminal/line.js";
-import { compact, counted, countsText, replicasNamed, timeSpan } from "../../terminal/text.js";
+import { compact, counted, countsText, replicasNamed, replicasThat, timeSpan } from "../../terminal/text.js";
 import { linkLines } from "./links-page.js";
 import { bar, Fitting, field, fieldLine, LABEL, lights, Rows, Scrolled, section, voteTone } from "./parts.js";
 import { dueIn, transferred, viewChangeLines } from "./progress.js";
 
-/** Screens at least this wide show two columns. */
 const TWO_FROM = 130;
 const WAITING_SHOWN = 8;
 const REASONS_SHOWN = 8;
@@ -46,7 +46,7 @@ function head({ replicas, facts }: ClusterModel, replica: Observation, doing: st
   const { id, pid, status } = replica;
   const convictions = convictionsOf(replicas);
   const holders = convictions.get(id) ?? [];
-  const proof = `  convicted, ${replicasNamed(holders)} ${holders.length === 1 ? "has" : "have"} a proof`;
+  const proof = `  convicted, ${replicasThat(holders, "has", "have")} a proof`;
   const state = doing === null ? stateSpan(replica) : span(doing, "warn");
   const left = [span(" replica", "strong"), ...idSpans(id, convictions), span(" "), state];
   const right = [facts.addresses[id], pid !== null && `pid ${pid}`, status !== null && `up ${timeSpan(status.uptimeMs)}`];
@@ -67,7 +67,6 @@ function whySilent(replica: Observation, replicas: readonly Observation[]): stri
   return next[process] + (heardAtMs === null ? "" : "; below is its last report");
 }
 
-/** The left column: how the replica takes part in agreement. */
 function agreementLines(cluster: ClusterModel, replica: Observation, status: ReplicaStatus, width: number): Line[] {
   const { machine, protocol, operationsExecuted } = status;
   const { view, primary, viewChange, lastExecuted, abstaining, transfer, queued } = machine;
@@ -90,12 +89,12 @@ function agreementLines(cluster: ClusterModel, replica: Observation, status: Rep
   ];
 }
 
-/** Returns text such as `h 0 ━━━━━━──── H 256`. The bar shows the executed, active and free parts of the window. */
+/** Returns text such as `h 0 ━━━━━━──── H 256`. */
 function windowLine({ lowWaterMark: low, highWaterMark: high, lastExecuted, slots }: MachineStatus, width: number): Line {
   const inProgress = Math.max(0, (slots.at(-1)?.seq ?? 0) - lastExecuted);
   const before = `h ${low} `;
   const after = ` H ${high}  ${lastExecuted - low} executed, ${inProgress} in progress`;
-  const room = Math.max(8, Math.min(40, width - LABEL - before.length - after.length - 1));
+  const room = clamp(width - LABEL - before.length - after.length - 1, 8, 40);
   const cells = (count: number) => (count <= 0 ? 0 : Math.max(1, Math.round((count / Math.max(1, high - low)) * room)));
   const executed = Math.min(room, cells(lastExecuted - low));
   const used = Math.min(room - executed, cells(inProgress));
@@ -126,10 +125,10 @@ function checkpointLine({ replicas, facts }: ClusterModel, replica: Observation,
 function timerLines({ nowMs }: ClusterModel, { heardAtMs, answers }: Observation, status: ReplicaStatus, width: number): Line[] {
   if (status.timers.length === 0) return [fieldLine("timers", span("none is running", "dim"))];
   const since = answers && heardAtMs !== null ? Math.max(0, nowMs - heardAtMs) : 0;
-  return status.timers.flatMap(({ timer, dueInMs }, index) => {
-    const meaning = `${dueIn(dueInMs - since)} it ${timerMeaning(timer, status)}`;
-    return field(index === 0 ? "timers" : "", `${timer}: ${meaning}`, width);
-  });
+  const texts = status.timers.map(
+    ({ timer, dueInMs }) => `${timer}: ${dueIn(dueInMs - since)} it ${timerMeaning(timer, status)}`,
+  );
+  return field("timers", texts, width);
 }
 
 function timerMeaning(timer: string, { protocol, machine: { view, primary, viewChange, isPrimary } }: ReplicaStatus): string {
@@ -156,7 +155,6 @@ function timerMeaning(timer: string, { protocol, machine: { view, primary, viewC
   }
 }
 
-/** The right column: everything else, such as links and traffic. */
 function otherLines(replica: Observation, status: ReplicaStatus, width: number): Line[] {
   const { convicted, behaviour, cpuMs, uptimeMs, signatures, memory, metrics } = status;
   const received = `${compact(status.messagesIn)} messages in (${compact(status.bytesIn)}B)`;
@@ -193,6 +191,5 @@ function refusedLines({ againstPeers, refused }: ReplicaStatus, width: number): 
     const text = countsText(Object.fromEntries(own), REASONS_SHOWN);
     return text === "" ? [] : [`${peer}: ${text}`];
   });
-  const rows = peers.length === 0 ? [all] : peers;
-  return rows.flatMap((row, index) => field(index === 0 ? "refused" : "", row, width, "warn"));
+  return field("refused", peers.length === 0 ? all : peers, width, "warn");
 }

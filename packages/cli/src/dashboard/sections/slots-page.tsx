@@ -3,21 +3,22 @@ import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { firstOperation } from "../../cluster/model/feed.js";
 import { type GridRange, gridRows, phaseOf, rangeOf, type SlotPhase, selectableRange } from "../../cluster/model/grid.js";
-import { type ClusterModel, convictionsOf, type Observation } from "../../cluster/model/model.js";
+import { type ClusterModel, convictionsOf, lastExecutedBy, type Observation } from "../../cluster/model/model.js";
 import { checkpointOf, clusterCheckpoint, executorsOf, type SlotView, slotView, votesFor } from "../../cluster/model/slots.js";
+import { clamp } from "../../command-line/median.js";
 import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
-import { counted, fit, glyphs, replicasNamed } from "../../terminal/text.js";
+import { counted, fit, glyphs, prefixed, replicasNamed, truthy } from "../../terminal/text.js";
 import type { DashboardState } from "../state.js";
 import { noSlotsText } from "./overview.js";
 import { Fitting, fieldLine, firstShown, headOf, lights, Rows, section, Texts, voteTone } from "./parts.js";
 
-/** Width of the selection mark, the state symbol, the id and a gap. */
+/** The width of the marks and the id before each row. */
 const HEAD = 8;
-/** Number of rows for the title, the ruler, the marks and the legend. */
+/** The rows for the title, the ruler, the marks and the legend. */
 const AROUND = 4;
-/** If more rows than this are left after one row per replica, the page begins with a blank row. */
+/** With more spare rows than this, the page begins with a blank one. */
 const ROOMY = 24;
-/** Maximum number of requests to list. A batch can contain hundreds. */
+/** A batch can contain hundreds of requests. */
 const NAMES_MAX = 5;
 
 const looks: Readonly<Record<SlotPhase, readonly [sign: string, tone: Tone]>> = {
@@ -38,28 +39,25 @@ function slotsAcross(columns: number): number {
   return Math.max(1, Math.floor((columns - HEAD - 1) / pitch(columns)));
 }
 
-/** Returns how many columns a slot takes. */
+/** How many columns a slot takes. */
 function pitch(columns: number): 1 | 2 {
   return columns >= 110 ? 2 : 1;
 }
 
-/** Each slot's phase at each replica, with the newest slot on the right, and a description of the slot under the cursor. */
 export const SlotsPage = section<{ readonly rows: number }>((state, { rows }) => {
   const { cluster, cursor } = state;
   const [{ columns }, { length }] = [state.size, cluster.replicas];
   const reach = reachOf(state);
   if (reach === null) return <Texts of={[span(` ${noSlotsText(cluster)}`, "dim")]} />;
   const range = rangeOf(reach, slotsAcross(columns), cursor);
-  const at = Math.max(range.first, Math.min(range.last, cursor ?? range.last));
-  const shown = Math.max(1, Math.min(length, rows - AROUND));
+  const at = clamp(cursor ?? range.last, range.first, range.last);
+  const shown = clamp(rows - AROUND, 1, length);
+  const title = span(` slots ${range.first} to ${range.last}`, "strong");
   const top = rows > length + ROOMY ? 1 : 0;
   return (
     <>
       <Box flexDirection="column" flexShrink={0} paddingTop={top} paddingBottom={1}>
-        <Fitting
-          apart
-          of={[[span(` slots ${range.first} to ${range.last}`, "strong")], [span(`${windowText(cluster)} `, "dim")]]}
-        />
+        <Fitting apart of={[[title], [span(`${windowText(cluster)} `, "dim")]]} />
         <Rows of={[rulerLine(range, columns), ...replicaRows(state, range, at, shown)]} />
         <Texts of={marksLine(cluster, range, at, columns)} />
         <Fitting of={legend(cluster)} />
@@ -73,11 +71,8 @@ function windowText({ replicas, facts }: ClusterModel): string {
   const machine = furthestOf(replicas)?.status?.machine;
   const next = clusterCheckpoint(replicas);
   const votes = next === null || next.votes.length === 0 ? "" : ` (${next.votes.length} of ${facts.quorum} votes)`;
-  const parts = [
-    ...(machine === undefined ? [] : [`window: h ${machine.lowWaterMark}, H ${machine.highWaterMark}`]),
-    ...(next === null ? [] : [`next checkpoint ${next.seq}${votes}`]),
-  ];
-  return parts.join(", ");
+  const window = machine && `window: h ${machine.lowWaterMark}, H ${machine.highWaterMark}`;
+  return truthy([window, next && `next checkpoint ${next.seq}${votes}`]).join(", ");
 }
 
 function furthestOf(replicas: readonly Observation[]): Observation | undefined {
@@ -90,13 +85,12 @@ function rulerLine({ first, last }: GridRange, columns: number): Line {
   let text = `${" ".repeat(HEAD)}${first}`;
   for (let seq = Math.ceil((first + 1) / 10) * 10; seq <= last; seq += 10) {
     const column = HEAD + (seq - first) * pitch(columns);
-    // Leave out numbers that would touch the previous number or be cut off. They would look like different numbers.
+    // A number that touches the previous one, or is cut off, would look like a different number.
     if (column > text.length && column + String(seq).length <= columns) text = text.padEnd(column) + String(seq);
   }
   return [span(text, "dim")];
 }
 
-/** If a replica does not answer, its symbols are dim, except those for lies. */
 function replicaRows({ cluster, selected, size }: DashboardState, range: GridRange, at: number, shown: number): Line[] {
   const { replicas } = cluster;
   const convictions = convictionsOf(replicas);
@@ -135,7 +129,6 @@ function legend({ facts }: ClusterModel): readonly Line[] {
   return [...phases, ...others].map(([phase, name]) => [span(...looks[phase]), span(` ${name}`, "dim")]);
 }
 
-/** Describes one slot, with the most important facts first. The part about each replica is left out if it does not fit into `rows`. */
 function slotDetail(cluster: ClusterModel, seq: number, rows: number): Line[] {
   const { replicas, facts } = cluster;
   const view = slotView(replicas, seq);
@@ -145,26 +138,23 @@ function slotDetail(cluster: ClusterModel, seq: number, rows: number): Line[] {
     return [fieldLine(`slot ${seq}`, span(text), span("; its votes are not known", "dim"))];
   }
   const { slot, primary, split } = view;
-  const by = primary === null ? "" : `, proposed by replica ${primary}`;
+  const by = prefixed(", proposed by replica ", primary);
   const held = split.map(({ digest, replicas }) => `${digest.slice(0, 8)} at ${replicasNamed(replicas)}`);
   const phases = gridRows(replicas, { first: seq, last: seq }).map(([phase]) => phase);
-  const partLine = (part: "lied" | "deceived", what: string): Line[] => {
-    const ids = replicas.map(({ id }) => id).filter((id) => phases[id] === part);
+  const partLine = (part: "lied" | "deceived", what: string) => {
+    const some = replicas.filter(({ id }) => phases[id] === part);
     const [sign, tone] = looks[part];
-    return ids.length === 0 ? [] : [fieldLine(part, span(`${sign} ${replicasNamed(ids)}`, tone), span(`: ${what}`, "dim"))];
+    return some.length > 0 && fieldLine(part, span(`${sign} ${replicasNamed(some)}`, tone), span(`: ${what}`, "dim"));
   };
-  const summary = [
-    fieldLine(
-      `slot ${seq}`,
-      progressSpan(slot, facts.protocol),
-      span(` in ${wordsOf(facts.protocol).view} ${viewName(slot.view)}${by}`),
-    ),
+  const where = span(` in ${wordsOf(facts.protocol).view} ${viewName(slot.view)}${by}`);
+  const summary = truthy([
+    fieldLine(`slot ${seq}`, progressSpan(slot, facts.protocol), where),
     ...batchLines(view, cluster),
     ...voteLines(view, cluster),
-    ...(split.length === 0 ? [] : [fieldLine("split!", span(`different batches: ${held.join("; ")}`, "lying"))]),
-    ...partLine("lied", "signed different batches"),
-    ...partLine("deceived", "honest, but got another batch than most"),
-  ];
+    split.length > 0 && fieldLine("split!", span(`different batches: ${held.join("; ")}`, "lying")),
+    partLine("lied", "signed different batches"),
+    partLine("deceived", "honest, but got another batch than most"),
+  ]);
   const each = [[], ...replicas.map((replica) => replicaLine(replica, view, cluster))];
   return summary.length + each.length <= rows ? [...summary, ...each] : summary;
 }
@@ -184,15 +174,11 @@ function batchLines({ seq, slot }: SlotView, { feed, facts }: ClusterModel): Lin
   const more = slot.operations > 1 ? ` and ${slot.operations - 1} more` : "";
   const names = slot.contains.slice(0, NAMES_MAX).map(requestText);
   const rest = slot.requests > names.length ? `, and ${slot.requests - names.length} more` : "";
-  return [
-    fieldLine(
-      "batch",
-      span(`${counted(slot.requests, "request")}, ${counted(slot.operations, "operation")}`),
-      span(digest, "dim"),
-      span(operation === null ? "" : `: ${operation}${more}`),
-    ),
-    ...(names.length === 0 ? [] : [fieldLine("requests", span(names.join(", ") + rest, "dim"))]),
-  ];
+  const size = span(`${counted(slot.requests, "request")}, ${counted(slot.operations, "operation")}`);
+  return truthy([
+    fieldLine("batch", size, span(digest, "dim"), span(operation === null ? "" : `: ${operation}${more}`)),
+    names.length > 0 && fieldLine("requests", span(names.join(", ") + rest, "dim")),
+  ]);
 }
 
 function voteLines({ slot, primary, executedBy }: SlotView, { facts, replicas }: ClusterModel): Line[] {
@@ -212,9 +198,9 @@ function voteLines({ slot, primary, executedBy }: SlotView, { facts, replicas }:
 function replicaLine(replica: Observation, { seq, primary }: SlotView, { facts, replicas }: ClusterModel): Line {
   const slot = replica.slots.find((each) => each.seq === seq);
   const label = `replica ${replica.id}`;
-  const hasExecuted = (replica.status?.machine.lastExecuted ?? 0) >= seq;
+  const hasExecuted = lastExecutedBy(replica) >= seq;
   if (slot === undefined) return fieldLine(label, replica.answers && hasExecuted ? span("executed", "good") : span("–", "dim"));
-  // `slot` can come from an older report. The replica might have executed the slot since then.
+  // `slot` can come from an older report.
   const { text, tone } = progressSpan({ ...slot, executed: slot.executed || hasExecuted }, facts.protocol);
   const votes = wordsOf(facts.protocol).phases.flatMap(({ name, shows }): Line => {
     if (shows === "prePrepared") return [];

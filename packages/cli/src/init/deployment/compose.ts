@@ -3,11 +3,11 @@ import { OPERATOR_FOLDER } from "@bft/replica";
 import { misuse } from "../../command-line/errors.js";
 import { type Deployment, type DeploymentFiles, HEALTH, IMAGE_FOLDER, imageFiles, RUN, STATE } from "./deployment.js";
 
-/** Only one service builds the image. If several built it at the same time, a build would fail because another one had just made the image. */
+/** Only one service builds the image, because parallel builds of the same image fail. */
 const BUILD = `
     build: ./${IMAGE_FOLDER}`;
 
-/** All containers run on one machine, and find each other by the names of their services, which are the names of the hosts. */
+/** All containers run on one machine. Each service has the name of its host. */
 export function composeFiles({ hosts, clusterId = "" }: Deployment): DeploymentFiles {
   for (const { host } of hosts) {
     const isName = isIP(host) === 0 && host !== "localhost" && host !== OPERATOR_FOLDER;

@@ -1,28 +1,26 @@
 import type { ReplicaHost } from "@bft/replica";
 
 export interface Deployment {
-  /** The folder that contains one folder for each host. */
+  /** Contains one folder for each host. */
   readonly dir: string;
   readonly hosts: readonly ReplicaHost[];
-  /** A suffix for the folder names on the hosts, in case the hosts still have the folders of another cluster. */
+  /** Added to the folder names on the hosts, which might still have the folders of another cluster. */
   readonly suffix?: string;
   readonly clusterId?: string;
 }
 
-/** The paths are relative to `dir`. */
 export type DeploymentFiles = Readonly<Record<string, string>>;
 
-/** The image has a folder without keys, because Docker reads the whole folder when it builds the image. */
+/** A separate folder without keys, because Docker reads the whole folder to build the image. */
 export const IMAGE_FOLDER = "image";
 
-/** The folder of the replica inside its container. */
 export const STATE = "/var/lib/bft";
 
-/** The replica serves metrics and health on this port, inside the container only. */
+/** Open only inside the container. */
 const HEALTH_PORT = 9464;
 export const RUN = ["bft", "run", "--dir", STATE, "--metrics", `${HEALTH_PORT}`];
 
-/** A health check that fails if the replica does not serve. It uses Node.js, because the image has no curl. */
+/** The health check uses Node.js, because the image has no curl. */
 export const HEALTH = [
   "node",
   "-e",

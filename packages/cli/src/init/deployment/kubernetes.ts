@@ -8,23 +8,20 @@ import { type Deployment, type DeploymentFiles, HEALTH, IMAGE_FOLDER, imageFiles
 /** What Kubernetes accepts as the name of a service (RFC 1035). */
 const NAME = /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
 const SECRET = "/etc/bft";
-/** The state with which the cluster begins, if it comes from a backup: compressed, and as text. */
+/** The state from a backup, with which the cluster begins. */
 const INITIAL_STATE = "initial-state";
 const PACKED_STATE = `${INITIAL_STATE}.gz.base64`;
-/** Maximum size of the packed state. A secret holds at most 1 MiB, including the configuration and the keys. */
+/** A secret holds at most 1 MiB, including the configuration and the keys. */
 const PACKED_BYTES_MAX = 900_000;
 
-/**
- * Each replica has its own StatefulSet, because the pods of one StatefulSet share their secrets. So a stolen pod cannot speak for the other
- * replicas.
- */
+/** The pods of a StatefulSet share their secrets. Each replica has its own set, so that a stolen pod cannot speak for the others. */
 export function kubernetesFiles({ dir, hosts, clusterId = "" }: Deployment): DeploymentFiles {
   for (const { host } of hosts) {
     const isFree = host !== OPERATOR_FOLDER && hosts.filter((other) => other.host === host).length === 1;
     if (isFree && NAME.test(host)) continue;
     throw misuse(`--kubernetes: each host becomes a service, which cannot have the name ${host}; use names such as bft-0`);
   }
-  // Use a subfolder for each cluster, because the volume of an older cluster with the same names can still exist.
+  // The volume of an older cluster with the same names can still exist, so each cluster has a subfolder.
   const volume = `{ name: state, mountPath: ${STATE}, subPath: "cluster-${clusterId}" }`;
   const places = [
     ...hosts.map(({ host, folder }) => ({ folder, pod: `${host}-0` })),
@@ -56,7 +53,6 @@ ${operators?.packed === null ? `# The data is too large for this file, so the po
   return { ...imageFiles, "kubernetes.yaml": `${head}${parts.join("---\n")}` };
 }
 
-/** Returns a Secret with the files that a pod needs in its folder at the start. */
 function secret(name: string, folder: string, initial: InitialState | null): string {
   const files = [
     ...readdirSync(folder).filter((file) => /^(cluster\.json|.*\.js)$/.test(file)),
@@ -64,7 +60,7 @@ function secret(name: string, folder: string, initial: InitialState | null): str
   ];
   const entries = files.map((file) => {
     const text = readFileSync(path.join(folder, file), "utf8");
-    // Use only the file's name, because a secret has no folders. A JSON string is valid YAML.
+    // A secret has no folders. A JSON string is valid YAML.
     return `  ${path.basename(file)}: ${JSON.stringify(text)}\n`;
   });
   const state = initial?.packed ? `  ${PACKED_STATE}: ${initial.packed}\n` : "";
@@ -135,7 +131,7 @@ ${pod(host, 6, volume, initial)}
 `;
 }
 
-/** The operator's folder is on a persistent volume, because it records which clients belong to which programs. */
+/** The operator needs a persistent volume, because its folder records which clients belong to which programs. */
 function operator(volume: string, initial: InitialState | null): string {
   return `apiVersion: v1
 kind: PersistentVolumeClaim

@@ -1,19 +1,20 @@
+import type { Address } from "../../command-line/address.js";
 import type { Deployment, DeploymentFiles } from "./deployment.js";
 
-/** Returns a unit for each host. If several replicas run on one host, their units and folders have different names. */
 export function systemdFiles({ hosts, suffix = "" }: Deployment): DeploymentFiles {
   const units = hosts.map(({ host, port, folder }, id) => {
-    const isAlone = hosts.every((other, at) => at === id || other.host !== host);
-    const name = isAlone ? "bft" : `bft-${port}`;
+    const name = unitName(hosts, id, host, port);
     return [`${folder}/${name}.service`, unit(id, name, name + suffix)];
   });
   return Object.fromEntries(units);
 }
 
-/**
- * Returns the unit of one replica. A restored cluster's units have the same names as the old cluster's, so they replace them, and the old
- * replicas don't start again. @param folder the name of the replica's folder in /var/lib
- */
+/** Replicas that share a host need different names for their units and folders. */
+export function unitName(replicas: readonly Address[], id: number, host: string, port: number): string {
+  return replicas.every((other, at) => at === id || other.host !== host) ? "bft" : `bft-${port}`;
+}
+
+/** A restored cluster's units have the same names as the old cluster's. They replace those, so the old replicas don't start again. */
 export function unit(id: number, name: string, folder = name): string {
   return `# Copy this folder to /var/lib/${folder} on its host, and this file to /etc/systemd/system. Then run there:
 #   useradd --system bft

@@ -21,7 +21,6 @@ export function toolsIn(dir: string): readonly Tool[] {
   return tools.filter((tool) => (tool === "systemd" ? units.length > 0 : existsSync(path.join(dir, MAIN_FILES[tool]))));
 }
 
-/** Writes what a tool needs to start the replicas. @throws CliError if the tool can't start replicas on these hosts */
 export function writeDeployment(tool: Tool, deployment: Deployment): void {
   for (const [name, text] of Object.entries(TOOLS[tool](deployment))) {
     const file = path.join(deployment.dir, name);
