@@ -1,6 +1,6 @@
 import { CommandHelp, Help } from "@oclif/core";
 
-/** oclif would either repeat the summary above the description, or show only its last line. */
+/** Prints the description once and in full. oclif would repeat the summary, or show only the last line. */
 class BftCommandHelp extends CommandHelp {
   protected override description(): string | undefined {
     return this.command.description === undefined ? undefined : this.wrap(this.command.description);

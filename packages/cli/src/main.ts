@@ -44,7 +44,7 @@ try {
 } catch (error) {
   process.exitCode = report(error, config.commandIDs);
 }
-// oclif's `flush` would wait forever if the output has closed early.
+// Flush with an empty write. oclif's `flush` would wait forever if the output has closed early.
 await Promise.all([process.stdout, process.stderr].map((stream) => new Promise((resolve) => stream.write("", resolve))));
 // Do not wait for anything that is still open, such as a connection to an unresponsive replica.
 process.exit();

@@ -26,7 +26,7 @@ export function followedCluster({ dir, config, replicaCommand }: Cluster) {
       const now = configVersion(dir);
       if (now === null || now === version) return null;
       const before = present;
-      // The next command that needs an unreadable file reports the error.
+      // Ignore an unreadable file. The next command reports it.
       const next = await loadCluster(dir).catch(() => null);
       version = now;
       if (next === null || !next.earlier.includes(before.clusterId) || present !== before) return null;

@@ -1,6 +1,6 @@
 import { isCodeOperation, isIdempotencyOperation, isSuccession, NO_OPERATION } from "@bft/core";
 
-/** bft's internal operations are not readable. */
+/** Describes bft's internal operations, which people cannot read. */
 export function operationText(operation: string): string {
   if (isSuccession([operation])) return "change of the members";
   if (isCodeOperation(operation)) return "change of the service's code";

@@ -19,7 +19,7 @@ export class Output {
       process.stdout.write(`${lines.map((line) => this.#onStdout(line).trimEnd()).join("\n")}\n`);
   }
 
-  /** Programs get every byte unchanged. */
+  /** Escapes the values only for a terminal. */
   values(values: readonly string[]): void {
     const shown = process.stdout.isTTY ? values.map(printable) : values;
     if (!this.json) process.stdout.write(`${shown.join("\n")}\n`);
@@ -79,7 +79,7 @@ export function writingTo<T>(where: string, flag: string, act: () => T): T {
   }
 }
 
-/** A million separate writes would take too long. */
+/** Lines are written in pieces of this size, because a million separate writes are slow. */
 const PIECE_CHARACTERS = 1 << 16;
 
 /** Writes lines to a file, or to stdout if `path` is null. */

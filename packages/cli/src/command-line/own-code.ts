@@ -98,10 +98,11 @@ export function allowProgram(name: string | undefined): ProgramProtocol | null {
 /** Makes the protocol's errors say where in the user's file they happened. */
 function locating(own: OwnProtocol, name: string): OwnProtocol {
   if (typeof own?.start !== "function") return own;
-  const places = new Map([["", ""]]);
+  const places = new Map<string, string>();
 
   function placeOf(error: Error): string {
-    const [at = "", line, column] = (error.stack ?? "").split(`${name}:`)[1]?.match(/^(\d+):(\d+)/) ?? [];
+    const [at, line, column] = (error.stack ?? "").split(`${name}:`)[1]?.match(/^(\d+):(\d+)/) ?? [];
+    if (at === undefined) return "";
     const place = places.get(at) ?? placeInSource(name, Number(line), Number(column)) ?? "";
     places.set(at, place);
     return place;

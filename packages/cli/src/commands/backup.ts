@@ -20,9 +20,7 @@ export default clusterCommand({
   ],
   examples: ["bft backup monday.backup", "bft backup rescued.backup --from 0 # when the others are lost for good"],
   args: { file: requiredArg("a new file, such as monday.backup") },
-  flags: {
-    from: textFlag("save what this replica has executed, without asking the others", "<replica>"),
-  },
+  flags: { from: textFlag("save what this replica has executed, without asking the others", "<replica>") },
   async run({ args, flags, cluster, output }) {
     const { file } = args;
     const from = flags.from === undefined ? null : parseReplicaId(flags.from, cluster.config);

@@ -71,7 +71,7 @@ export default command({
     const [first] = grades;
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);
-      // After a failed step, GitHub would skip the step that reads the report.
+      // Exit with 0. After a failed step, GitHub would skip the step that reads the report.
       return 0;
     }
     return grades.every(({ results }) => results.every(({ failed }) => failed === null)) ? 0 : 1;

@@ -1,6 +1,5 @@
 import { clusterCommand } from "../command-line/command.js";
-import { concluded, healLines } from "../faults/link-fault-lines.js";
-import { heal } from "../faults/link-faults.js";
+import { concluded, heal, healLines } from "../faults/link-faults.js";
 
 export default clusterCommand({
   summary: "remove all partitions and link faults",

@@ -2,8 +2,7 @@ import { dirFlag } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";
-import { concluded, linkLines } from "../faults/link-fault-lines.js";
-import { directionsOf, impair, impairmentOf } from "../faults/link-faults.js";
+import { concluded, directionsOf, impair, impairmentOf, linkLines } from "../faults/link-faults.js";
 
 export default folderCommand({
   summary: "make the link between two replicas slow or unreliable",

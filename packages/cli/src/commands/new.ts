@@ -9,7 +9,7 @@ import { span } from "../terminal/line.js";
 
 const KINDS = Object.keys(TEMPLATES);
 
-/** Without a type in package.json, Node.js recognises modules by their text. `npm init` writes `"type": "commonjs"`. */
+/** True if the nearest package.json says `"type": "commonjs"`, as after `npm init`. */
 function isCommonJs(folder: string): boolean {
   const file = join(folder, "package.json");
   if (existsSync(file)) return /"type"\s*:\s*"commonjs"/.test(readFileSync(file, "utf8"));

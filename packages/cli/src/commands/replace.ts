@@ -11,9 +11,7 @@ export default clusterCommand({
   ],
   examples: ["bft replace 2 # a new replica 2 takes the place of the old one"],
   args: { replica: replicaArg },
-  flags: {
-    host: textFlag("where the new replica runs, if the cluster runs on several machines", "<host[:port]>"),
-  },
+  flags: { host: textFlag("where the new replica runs, if the cluster runs on several machines", "<host[:port]>") },
   async run({ args, flags, cluster, output }) {
     const replicas = [parseReplicaId(args.replica, cluster.config)];
     await changeMembers(cluster, { kind: "replace", replicas }, output, flags.host);

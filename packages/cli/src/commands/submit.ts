@@ -49,7 +49,7 @@ export default folderCommand({
     if (!fromInput) refuseMistyped(cluster, operations);
     if (!flags.quiet) noteUnauthenticated(output, cluster.config);
     const warning = tooFewWarning(cluster);
-    // Programs need only the error that might follow.
+    // Only people need this warning.
     if (process.stderr.isTTY) output.warn(warning);
     const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
     let first = true;

@@ -4,7 +4,7 @@ import { Box } from "ink";
 import { grouped } from "../faults/behaviour-lines.js";
 import { type Line, span } from "../terminal/line.js";
 import { charactersOf, fit, glyphs } from "../terminal/text.js";
-import { Fitting, firstShown, Rows, remarks, section } from "./sections/parts.js";
+import { Fitting, firstShown, type Height, Rows, remarks, section } from "./sections/parts.js";
 import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
 
 type Choosing = Extract<Mode, { kind: "behaviours" }>;
@@ -59,7 +59,7 @@ function groupStep(entries: readonly BehaviourInfo[], at: number, step: 1 | -1):
   return starts[(current + step + starts.length) % starts.length] ?? 0;
 }
 
-export const BehaviourMenu = section<{ readonly rows: number }>((state, { rows }) => {
+export const BehaviourMenu = section<Height>((state, { rows }) => {
   const { mode, size, cluster } = state;
   if (mode.kind !== "behaviours") return null;
   const all = menuEntries(state, "");

@@ -1,6 +1,6 @@
 import { type Line, lineText, span } from "../terminal/line.js";
 import { clockTime } from "../terminal/text.js";
-import { Fitting, field, Rows, Scrolled, section, Texts } from "./sections/parts.js";
+import { Fitting, field, type Height, Rows, Scrolled, section, Texts } from "./sections/parts.js";
 import type { DashboardState } from "./state.js";
 
 const REDRAW_MS = 1000;
@@ -31,7 +31,7 @@ function canGrow({ cluster, chart }: DashboardState, seq: number): boolean {
   return behind || (chart.drawn?.atMs ?? 0) - executedAtMs < GROWS_MS;
 }
 
-export const ChartPage = section<{ readonly rows: number }>((state, { rows }) => {
+export const ChartPage = section<Height>((state, { rows }) => {
   const { size, cursor, chart } = state;
   const seq = chartedSlot(state);
   if (seq === null) return <Texts of={[span(" no slot has been executed yet; press s to submit an operation", "dim")]} />;

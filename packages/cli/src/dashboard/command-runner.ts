@@ -61,7 +61,7 @@ export type ChartRequest = ChartCommand & { readonly dir: string };
 
 export type ChartAnswer = DrawnChart["result"];
 
-/** Even the largest cluster's traces need less memory. */
+/** The thread's memory limit. */
 const MEGABYTES_MAX = 1024;
 const IDLE_MS = 15_000;
 

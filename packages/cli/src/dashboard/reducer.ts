@@ -80,7 +80,7 @@ function openPage(state: DashboardState, page: Page): DashboardState {
   return { ...state, page, cameFrom: isDetail(page) ? cameFrom : "overview" };
 }
 
-/** A chart of the wrong width is drawn again, and stays on the screen until then. */
+/** Marks the chart as out of date by giving it a wrong width. It stays on the screen until the new one is ready. */
 function redrawn(state: DashboardState): DashboardState {
   const { drawn } = state.chart;
   return { ...state, chart: { ...state.chart, drawn: drawn && { ...drawn, columns: 0 } } };
@@ -128,7 +128,7 @@ function characterKey(state: DashboardState, character: string, atMs: number): T
   return next(state);
 }
 
-/** Counters such as messages per second change even in an idle cluster. They alone cause a frame only this often. */
+/** If only counters such as messages per second have changed, the screen is redrawn only this often. */
 const COUNTERS_MS = 20_000;
 
 export type DashboardStore = ReturnType<typeof dashboardStore>;
@@ -160,7 +160,7 @@ export function dashboardStore(initial: DashboardState, run: (command: Command) 
       shown = store.state;
       redraw();
     },
-    /** Drawing takes much longer than anything else that the dashboard does. */
+    /** Draws only if there is news, because drawing is the most expensive work of the dashboard. */
     flushNews(pauseMs = 0): void {
       const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
       const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));

@@ -2,7 +2,7 @@ import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { jsonOf } from "@bft/replica";
 
-/** The end of a history is enough for a median. */
+/** The newest lines of a history are enough for a median. */
 const READ_BYTES_MAX = 64 << 10;
 const HISTORY = /^client-\d+\.jsonl$/;
 const WAITING_MAX = 2000;

@@ -18,10 +18,10 @@ import { Palette } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press, type Size } from "./state.js";
 import { TICK_MS, watchCluster } from "./watcher.js";
 
-/** After a slower frame, the dashboard draws only once per second. */
+/** If a frame takes longer than this, the dashboard draws only once per second. */
 const SLOW_FRAME_MS = 20;
 
-/** Fast typing arrives as a single string. */
+/** Splits `input` into keys, because fast typing arrives as a single string. */
 export function pressesOf(input: string, key: Key): readonly Press[] {
   // The input after Ctrl+Z was meant for the shell.
   const [typed = "", ...others] = input.split("\u001a");
@@ -40,7 +40,7 @@ function useJobControl() {
   const lend = async (stop: () => void) => {
     if (isLent.current) return;
     isLent.current = true;
-    // The process might have been stopped again while Ink was redrawing.
+    // Let the previous redraw finish.
     await drawn.current;
     // In the background, this call blocks until the shell gives the terminal back.
     process.stdin.setRawMode(false);
@@ -59,7 +59,7 @@ function useJobControl() {
     process.on("SIGCONT", redraw);
     return () => void process.off("SIGCONT", redraw);
   });
-  // A shell waits for every process in the group, such as that of `npm start`.
+  // Stop the whole process group, because the shell waits for every process in it, such as `npm start`.
   return { redraw, stop: () => void lend(() => process.kill(0, "SIGTSTP")) };
 }
 
@@ -125,7 +125,7 @@ export async function runDashboard(given: Cluster, owned: boolean, until: Promis
       },
     },
   );
-  // Otherwise, the message of a crash would disappear with the alternate screen.
+  // Leave the alternate screen before a crash is printed, or the message would disappear with that screen.
   const crashed = () => ink.unmount();
   process.once("uncaughtExceptionMonitor", crashed);
   try {

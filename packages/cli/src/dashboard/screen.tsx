@@ -13,7 +13,7 @@ import { ChartPage } from "./chart-view.js";
 import { Help } from "./sections/help.js";
 import { LinksPage } from "./sections/links-page.js";
 import { Overview } from "./sections/overview.js";
-import { Fitting, Heading, Shown, section, Texts } from "./sections/parts.js";
+import { Fitting, Heading, type Height, Shown, section, Texts } from "./sections/parts.js";
 import { Pulse } from "./sections/pulse.js";
 import { ReplicaPage } from "./sections/replica-page.js";
 import { SlotsPage } from "./sections/slots-page.js";
@@ -54,7 +54,7 @@ const Parts = section((state) => {
   );
 });
 
-const Body = section<{ readonly rows: number }>(({ mode, page, selected, cursor }, { rows }) => {
+const Body = section<Height>(({ mode, page, selected, cursor }, { rows }) => {
   if (mode.kind === "help") return <Help rows={rows} />;
   if (mode.kind === "behaviours") return <BehaviourMenu rows={rows} />;
   if (page === "overview") return <Overview rows={rows} />;

@@ -46,7 +46,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
       if (seen.process === "running") running.add(id);
       else running.delete(id);
       onAction(seen);
-      // Otherwise, a late report could make the replica seem to run.
+      // Close the connection, so that a late report cannot make the replica seem to run.
       if (seen.process === "down") admins.get(id)?.close();
       if (seen.process === "running" && !admins.has(id)) void connect(id);
     }
@@ -57,8 +57,8 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     if (before === null) return;
     const { config } = cluster;
     access = accessToAll();
-    const added = newMembers(before, config);
-    for (const id of newMembers(config, before)) admins.get(id)?.close();
+    const [added, removed] = [newMembers(before, config), newMembers(config, before)];
+    for (const id of removed) admins.get(id)?.close();
     onAction({ kind: "members", atMs: Date.now(), facts: factsOf(cluster), seq: config.start?.seq ?? 0, added });
     check();
   }
@@ -98,7 +98,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
   const timer = setInterval(() => {
     const sinceMs = Date.now() - tickedAtMs;
     tickedAtMs += sinceMs;
-    // After a suspension, this program has not read the replicas' newest reports yet.
+    // Skip the first tick after this program was suspended, because the replicas' newest reports are still unread.
     if (sinceMs > 3 * TICK_MS) return;
     check(false);
     if (ticks++ % 2 === 0) void measure();

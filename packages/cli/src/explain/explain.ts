@@ -18,11 +18,10 @@ import { type Subject, sameRequest } from "./subject.js";
 import { noTrace, readTrace } from "./trace-search.js";
 import { upcoming } from "./upcoming.js";
 
-/** How long the explanation of a request that has timed out may take. */
-const SHORT_MS = 1_000;
+const UNANSWERED_MS_MAX = 1_000;
 const COLLECT_MS = 15_000;
 
-/** Also looks at the cluster's predecessors, if the members have changed. If `asked` is null, `subjectNow` chooses the subject. */
+/** Also searches the time before the members changed. If `asked` is null, `subjectNow` chooses the subject. */
 export async function explainIn(cluster: Cluster, asked: Subject | null, onStep: (doing: string) => void): Promise<Explanation> {
   if (asked === null) {
     refuseIfEnded(cluster.dir);
@@ -31,7 +30,7 @@ export async function explainIn(cluster: Cluster, asked: Subject | null, onStep:
   if (asked?.kind === "seq") return explainOne(await clusterAt(cluster, asked.seq), asked, onStep);
   const first = await explainOne(cluster, asked, onStep);
   if (asked === null && first.subject.kind === "seq") {
-    // If nothing has happened since the members changed, the newest sequence number belongs to a predecessor.
+    // If nothing has happened since the members changed, the newest sequence number is from before the change.
     const owner = await clusterAt(cluster, first.subject.seq);
     return owner.dir === cluster.dir ? first : explainOne(owner, first.subject, onStep);
   }
@@ -53,10 +52,8 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
   if (subject === null) {
     if (replicas.some(({ answers }) => answers))
       throw new CliError("nothing-to-explain", `there has been no request yet; submit one with: ${submitToTry(cluster)}`);
-    throw new CliError(
-      "no-answer",
-      `no replica answers, so the waiting requests are not known; see: bft status${dirFlag(cluster.dir)}`,
-    );
+    const next = `see: bft status${dirFlag(cluster.dir)}`;
+    throw new CliError("no-answer", `no replica answers, so the waiting requests are not known; ${next}`);
   }
   const missing = await collectFiles(cluster, { wanted: ["events"], timeoutMs: COLLECT_MS, onStep });
   onStep("reading the traces");
@@ -80,7 +77,7 @@ export function subjectNow(replicas: readonly Observation[]): Subject | null {
 /** Never throws, because the caller already has an error to report. */
 export async function explainUnanswered(cluster: Cluster, request: RequestName): Promise<Explanation | null> {
   try {
-    const seen = await Promise.race([lookAt(cluster), setTimeout(SHORT_MS, null, { ref: false })]);
+    const seen = await Promise.race([lookAt(cluster), setTimeout(UNANSWERED_MS_MAX, null, { ref: false })]);
     if (seen === null) return null;
     // The request was certainly submitted, so the client's history is not needed.
     const trace = { ...noTrace(""), gap: null, invokedAt: 0 };
@@ -93,9 +90,8 @@ export async function explainUnanswered(cluster: Cluster, request: RequestName):
 function unproven({ auth, protocol }: Situation["config"]): string | null {
   if (auth === "none")
     return "this cluster does not sign its messages (bft up --auth none), so nobody has verified the senders that are named here";
-  return auth === "macs"
-    ? `${unsignedKinds(protocol)} carry no signatures (--auth macs), so nobody can prove who sent them`
-    : null;
+  if (auth !== "macs") return null;
+  return `${unsignedKinds(protocol)} carry no signatures (--auth macs), so nobody can prove who sent them`;
 }
 
 /** `bft explain --json` prints this object. Fields can be added, but existing ones never change. */

@@ -96,7 +96,7 @@ function cutLinks(replicas: readonly Observation[]): readonly string[] {
 function brokenLinks(replicas: readonly Observation[]): readonly string[] {
   const answering = replicas.filter(({ answers }) => answers);
   return answering.flatMap((from) => {
-    const broken = answering.filter((to) => linkOf(from, to)?.connected === false).map(({ id }) => id);
+    const broken = idsOf(answering.filter((to) => linkOf(from, to)?.connected === false));
     return broken.length === 0 ? [] : `replica ${from.id} has no connection to ${listed(broken)}`;
   });
 }

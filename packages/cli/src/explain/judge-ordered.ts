@@ -33,7 +33,11 @@ function executors({ heard }: Situation, seq: number): readonly Reporter[] {
   return heard.filter(({ status }) => status.machine.lastExecuted >= seq);
 }
 
-function judgeDivergence({ faults, protocol, sections }: Situation, has: readonly Reporter[], seq: number): Judgement | null {
+function judgeDivergence(
+  { faults, toleratesLies, sections }: Situation,
+  has: readonly Reporter[],
+  seq: number,
+): Judgement | null {
   const executed = has.flatMap((replica) => {
     const slot = slotOf(replica, seq);
     return slot?.executed && slot.digest !== null ? { id: replica.id, digest: slot.digest } : [];
@@ -42,7 +46,7 @@ function judgeDivergence({ faults, protocol, sections }: Situation, has: readonl
   const other = executed.find(({ digest }) => digest !== first?.digest);
   if (first === undefined || other === undefined) return null;
   const what = [first, other].map(({ id, digest }) => `replica ${id} executed ${digest.slice(0, 8)}`).join(", ");
-  const why = protocol.toleratesLies
+  const why = toleratesLies
     ? `this can happen only with more than f = ${faults} liars`
     : "a single liar can cause this, because the replicas trust their leader";
   const section = sections.lies;
@@ -194,11 +198,8 @@ function waitsForProposal(s: Situation, { id, slot }: Holder): Judgement {
   const from = primary === null ? "" : ` of ${words.primary} ${primary.id}`;
   const isRefused = trace.refusals.some(({ replica, message }) => replica === id && message === slotWords.proposalKind);
   const text = `waits for the ${slotWords.proposal}${from}${isRefused ? `: replica ${id} refused it` : ""}${seen}`;
-  const cause = primaryProblem(s) ?? {
-    text: `replica ${id} did not receive it, or refused it`,
-    section: sections.retransmission,
-  };
-  return { kind: "waits-for-proposal", text, section: sections.order, causes: [blockerOf(s), cause] };
+  const lost = { text: `replica ${id} did not receive it, or refused it`, section: sections.retransmission };
+  return { kind: "waits-for-proposal", text, section: sections.order, causes: [blockerOf(s), primaryProblem(s) ?? lost] };
 }
 
 /** Slots are executed in order and without gaps (§4.2). */

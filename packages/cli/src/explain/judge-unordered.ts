@@ -3,7 +3,7 @@ import { isCut } from "../cluster/model/links.js";
 import type { Reporter } from "../cluster/model/model.js";
 import { counted, idsOf, replicasNamed } from "../terminal/text.js";
 import { blockerOf, primaryProblem } from "./faults.js";
-import { type Judgement, type Point, type Situation, shownSeq } from "./situation.js";
+import { type Judgement, type Point, type Refusal, type Situation, shownSeq } from "./situation.js";
 import { type Subject, sameRequest } from "./subject.js";
 
 /** Judges a sequence number that no replica reports. */
@@ -119,9 +119,13 @@ export function judgeRequest(s: Situation, request: RequestName): Judgement {
   return { kind: "lost", text, section, causes: [blockerOf(s), problem, { text: keeps, section }] };
 }
 
-/** Ignores refusals that a second attempt would not meet. */
+/** True if a replica refused the request itself, and would refuse it again. */
+function isLasting({ message, kind }: Refusal): boolean {
+  return message === "request" && (kind === "bound" || kind === "fault");
+}
+
 function refusedRequest(s: Situation): string | null {
-  const refusals = s.refusals.filter(({ message, kind }) => message === "request" && kind !== "repeat" && kind !== "timing");
+  const refusals = s.refusals.filter(isLasting);
   if (refusals.length === 0) return null;
   const by = [...new Set(idsOf(refusals))];
   return `was refused by ${replicasNamed(by)}: ${listed([...new Set(refusals.map(({ words }) => words))])}`;
@@ -147,9 +151,7 @@ function whyNotProposed(s: Situation, knownBy: readonly number[]): Point {
 }
 
 function whyUnknown({ refusals, replicas, words }: Situation, primary: number, knownBy: readonly number[]): string {
-  const refused = refusals.find(
-    ({ replica, message, kind }) => replica === primary && message === "request" && (kind === "bound" || kind === "fault"),
-  );
+  const refused = refusals.filter(isLasting).find(({ replica }) => replica === primary);
   if (refused !== undefined) return `refused it: ${refused.words}`;
   const from = replicasNamed(knownBy);
   const isCutOff = knownBy.every((id) => replicas[id] && replicas[primary] && isCut(replicas[id], replicas[primary]));

@@ -6,7 +6,7 @@ import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan, tru
 import type { Explanation, ReplicaProgress } from "./explain.js";
 import { KINDS, type Point, type Refusal, type Upcoming } from "./situation.js";
 
-/** Only the JSON output contains more causes, refusals and next steps. */
+/** The limit for causes, refusals and next steps. The JSON output has no limit. */
 const SHOWN_MAX = 5;
 const REQUESTS_SHOWN = 4;
 const INDENT = 2;

@@ -80,6 +80,7 @@ const NORMAL: Readonly<Record<ReasonKind, string>> = {
   fault: "This is never normal. The sender lies, or does not belong to this cluster.",
 };
 
+/** Returns null if there is no such reason. */
 export function reasonText(protocol: ProtocolName, reason: string): string | null {
   const { kind, words, section } = wordsOfReason(protocol, reason);
   return words === reason ? null : `refused because ${words}${section === null ? "" : ` (${section})`}. ${NORMAL[kind]}`;

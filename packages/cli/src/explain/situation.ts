@@ -14,13 +14,15 @@ export function situationOf({ dir, config }: Cluster, replicas: readonly Observa
   const protocol = protocolNamed(config.protocol);
   const { words, explanations, toleratesLies } = protocol;
   const heard = credible(replicas);
-  const quorums = protocol.quorums(replicas.length, config.faults);
+  const { faults, quorum, weakQuorum } = protocol.quorums(replicas.length, config.faults);
   const view = currentView(replicas);
   const leader = view === null ? null : protocol.leaderOf(view, replicas.length);
   return {
     dir,
     config,
-    ...quorums,
+    faults,
+    quorum,
+    weakQuorum,
     /** True if the cluster ended when the members changed. Only its traces are left. */
     isOver: hasEnded(dir),
     answers: rulesForClients(config).answers,
@@ -37,7 +39,7 @@ export function situationOf({ dir, config }: Cluster, replicas: readonly Observa
     machines: heard.map(({ status }) => status.machine),
     voters: replicas.filter(votes),
     /** A connected quorum of voters, or an empty list. */
-    core: coreOf({ replicas, facts: { protocol: config.protocol, quorum: quorums.quorum } }),
+    core: coreOf({ replicas, facts: { protocol: config.protocol, quorum } }),
     view,
     primary: currentPrimary(replicas) ?? (leader === null ? null : (replicas[leader] ?? null)),
   };
@@ -104,7 +106,7 @@ export interface Judgement extends Point {
 
 /** Something that will happen even if the user does nothing. */
 export interface Upcoming extends Point {
-  /** The replicas whose timers will cause it, earliest first. */
+  /** The replicas whose timers will fire, earliest first. */
   readonly replicas: readonly number[];
   readonly inMs: number | null;
 }

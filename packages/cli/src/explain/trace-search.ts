@@ -55,7 +55,7 @@ function readWindow({ dir, config }: Cluster, subject: Subject, seq: number | nu
     isLate = count % EVENTS_PER_CHECK === 0 && performance.now() > deadline;
     if (isLate) break;
   }
-  // If a client has stopped writing its history, answers might be missing.
+  // Ignore all histories if a client has stopped writing its own, because answers might be missing.
   if (!trace.histories.ended) for (const event of trace.histories.events) search.observeClient(event);
   const facts = search.facts(isLate ? "the traces are so long that only their beginning was read" : gapIn(trace, count));
   // If tracing is off, the traces are old.
@@ -72,7 +72,7 @@ function gapIn(trace: ClusterTrace, events: number): string | null {
   return `${why}, so this might not show everything`;
 }
 
-/** A later event can show that a refused message is about the subject. */
+/** The search keeps this many refused messages, because a later event can show that one is about the subject. */
 const DROPPED_KEPT = 50_000;
 
 export function searchFor(subject: Subject, seq: number | null) {
@@ -149,7 +149,7 @@ export function searchFor(subject: Subject, seq: number | null) {
       const refusals = dropped.flatMap(({ id, refusal }) => (ids.has(id) ? refusal : []));
       return {
         gap,
-        /** For a request, this is null until its execution, because replicas might lie about the number before then. */
+        /** Null for a request that is not executed yet, because replicas might lie about its number. */
         seq: subject.kind === "seq" || views.size > 0 ? found : null,
         requests,
         executed: [...views].map(([replica, view]) => ({ replica, view })),

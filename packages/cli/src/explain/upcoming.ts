@@ -76,21 +76,12 @@ function patience({ replicas }: Situation, { view, viewChange, transfer, waiting
 }
 
 /** Describes how a new view begins once enough replicas have asked for it. */
-function afterwards({
-  quorum,
-  weakQuorum,
-  replicas,
-  sections,
-  heard,
-  machines,
-  core,
-  toleratesLies,
-}: Situation): readonly Upcoming[] {
-  const canAsk = heard.some(({ status: { machine, timers } }) => {
-    return machine.viewChange === null && machine.transfer === null && timers.some(({ timer }) => timer === "view-change");
-  });
-  if (!toleratesLies || !canAsk) return [];
-  const view = Math.max(...machines.map((machine) => machine.view)) + 1;
+function afterwards(s: Situation): readonly Upcoming[] {
+  const { quorum, weakQuorum, replicas, sections, core } = s;
+  const canAsk = ({ status: { machine, timers } }: Reporter) =>
+    machine.viewChange === null && machine.transfer === null && timers.some(({ timer }) => timer === "view-change");
+  if (!s.toleratesLies || !s.heard.some(canAsk)) return [];
+  const view = Math.max(...s.machines.map((machine) => machine.view)) + 1;
   const text =
     core.length < quorum
       ? `view ${viewName(view)} begins only after ${quorum} connected replicas have asked for it`

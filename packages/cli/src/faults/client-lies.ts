@@ -37,7 +37,7 @@ export async function runLyingClient(cluster: Cluster, behaviour: string, count:
   for (let from = 0; from < count; from += REQUESTS_AT_ONCE) {
     const length = Math.min(REQUESTS_AT_ONCE, count - from);
     const all = Array.from({ length }, (_, index) => answered(client, operation(from + index)));
-    // The liar might send other requests instead of these. Only `monitor` sees the answers to those.
+    // The liar might replace the honest requests, so also let `monitor` wait for the requests that were really sent.
     await Promise.race([Promise.all(all), monitor.allAnswered()]);
   }
   await setTimeout(LINGER_MS);
@@ -49,7 +49,7 @@ async function answered(client: ClusterClient, operation: string): Promise<void>
   try {
     await client.submit([operation], { timeoutMs: ANSWER_TIMEOUT_MS });
   } catch (error) {
-    // Replicas can ignore a liar. After too many unanswered requests, the client stops sending.
+    // These errors are expected, because replicas can ignore a liar.
     if (!(error instanceof ClusterError) || !["no-quorum", "window-full", "refused"].includes(error.code)) throw error;
   }
 }

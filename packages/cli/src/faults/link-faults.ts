@@ -1,9 +1,11 @@
-import { LINK_DELAY_MS_MAX, type LinkImpairment } from "@bft/net";
+import { groupBy } from "@bft/core";
+import { LINK_DELAY_MS_MAX, type LinkFault, type LinkImpairment } from "@bft/net";
 import {
   AdminClient,
   accessTo,
   type ClusterConfig,
   ClusterError,
+  dirFlag,
   type LinkChange,
   NotOperatorError,
   replicaProcess,
@@ -11,13 +13,16 @@ import {
 } from "@bft/replica";
 import { allGroups } from "@bft/sim/faults";
 import { type Cluster, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
+import { faultWords } from "../cluster/model/links.js";
 import { CliError, misuse } from "../command-line/errors.js";
 import { ascending } from "../command-line/median.js";
-import { idsOf } from "../terminal/text.js";
+import type { Output } from "../command-line/output.js";
+import { type Line, span } from "../terminal/line.js";
+import { idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
 
-export type Links = readonly Readonly<Record<"from" | "to", number>>[];
+type Links = readonly Readonly<Record<"from" | "to", number>>[];
 
-export type PartitionPlan = ReturnType<typeof planPartition>;
+type PartitionPlan = ReturnType<typeof planPartition>;
 
 export function planPartition(texts: readonly string[], oneWay: boolean, config: ClusterConfig) {
   const named = texts.map((text) => groupOf(text, config));
@@ -134,4 +139,70 @@ async function applyChange(dir: string, id: number, change: LinkChange): Promise
     if (error instanceof ClusterError && error.code === "no-answer") return "silent";
     throw error;
   }
+}
+
+export function partitionLines({ groups, notNamed, oneWay }: PartitionPlan, flag: string): readonly Line[] {
+  const [first = [], second = []] = groups;
+  const what = oneWay
+    ? `cut one way: messages from ${replicasNamed(first)} do not reach ${replicasNamed(second)}`
+    : `cut: ${groups.map(replicasNamed).join(" | ")}`;
+  return [
+    [span(what, "warn")],
+    ...(notNamed.length === 0 ? [] : [[span(notNamedText(groups, notNamed), "dim")]]),
+    [span(`the links of clients do not change; undo it with: bft heal${flag}`)],
+  ];
+}
+
+function notNamedText(groups: PartitionPlan["groups"], notNamed: readonly number[]): string {
+  const isGroup = groups.flat().some((id) => id === notNamed[0]);
+  const one = isGroup ? "it is alone" : "its links do not change";
+  const several = isGroup ? "they form another group" : "their links do not change";
+  const what = notNamed.length === 1 ? `was not named, so ${one}` : `were not named, so ${several}`;
+  return `${replicasNamed(notNamed)} ${what}`;
+}
+
+export function linkLines(links: Links, fault: LinkFault | null, flag: string): readonly Line[] {
+  const [{ from, to } = { from: 0, to: 0 }] = links;
+  const which = links.length === 1 ? `from replica ${from} to replica ${to}` : `between replicas ${from} and ${to}`;
+  const what = fault === null ? "link faults removed" : faultWords(fault);
+  const undo = links.length === 1 ? `bft link ${from} ${to} --off --one-way` : `bft link ${from} ${to} --off`;
+  const lines: Line[] = [[span(`${which}: `), span(what, fault === null ? "good" : "warn")]];
+  return fault === null ? lines : [...lines, [span(`undo it with: ${undo}${flag}`)]];
+}
+
+/** Says which replicas a change has missed, and returns the exit code. */
+export function concluded(output: Output, result: LinkChangeResult, dir: string, isRepair: boolean): number {
+  output.warn(...unreachedNotes(result, dirFlag(dir), isRepair));
+  return result.done ? 0 : 1;
+}
+
+export function healLines({ told, notTold }: LinkChangeResult): readonly Line[] {
+  if (told.length > 0) return [[span(`${replicasNamed(told)}: link faults removed`, "good")]];
+  return notTold.every(({ state }) => state === "down") ? [[span("no replica is running, so there are no link faults")]] : [];
+}
+
+const UNREACHABLE = { down: "down", paused: "paused", silent: "too busy to answer", unknown: "out of reach" } as const;
+
+/** @param isRepair whether the change removes faults */
+export function unreachedNotes({ notTold, done }: LinkChangeResult, flag: string, isRepair: boolean): readonly string[] {
+  // A replica that is down has no link faults to remove.
+  const missed = notTold.filter(({ state }) => !isRepair || state !== "down");
+  const byState = missed.toSorted((a, b) => a.state.localeCompare(b.state));
+  const notes = [...groupBy(byState, ({ state }) => state)].map(([state, group]) => {
+    const [its, keeps] = group.length === 1 ? ["its", "it keeps its"] : ["their", "they keep their"];
+    const might = state === "unknown" ? keeps.replace(/keeps?/, "might keep") : keeps;
+    const kept = isRepair ? `so ${might} link faults` : `so ${its} link faults do not change`;
+    const consequence = state === "down" ? "and will start without link faults" : kept;
+    return `${replicasThat(group, "is", "are")} ${UNREACHABLE[state]}, ${consequence}`;
+  });
+  if (done) return notes;
+  return [...notes, `${isRepair ? "" : "the change is incomplete; "}${remedy(missed, flag)}`];
+}
+
+function remedy(missed: LinkChangeResult["notTold"], flag: string): string {
+  const [first] = missed;
+  if (first === undefined || first.state === "silent" || first.state === "unknown") return "run the command again";
+  const ids = idsOf(missed.filter(({ state }) => state === first.state));
+  const next = first.state === "paused" ? "resume" : "restart";
+  return `${next} ${ids.length === 1 ? "it" : "them"} with: bft ${next} ${ids.join(",")}${flag}, then run the command again`;
 }

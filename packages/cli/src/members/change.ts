@@ -27,7 +27,7 @@ import { hostsOf } from "../init/hosts.js";
 import { counted, idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
 import { changeAlone } from "../up/lock.js";
 import { isDone, type NewHost, readyHosts } from "./hosts.js";
-import { caughtUp, presentIn } from "./present.js";
+import { caughtUp, type Notes, presentIn } from "./present.js";
 
 /** Short, so that a liar cannot delay its own replacement by sending its records slowly. */
 const COLLECT_MS_MAX = 30_000;
@@ -70,7 +70,7 @@ export async function revokeClient(cluster: Cluster, name: string): Promise<{ re
 export async function withOtherMembers(
   cluster: Cluster,
   change: MemberChange,
-  output: Pick<Output, "note">,
+  output: Notes,
   hosts?: string,
 ): Promise<Cluster & { readonly tookMs: number | null }> {
   const { config } = cluster;
@@ -92,12 +92,9 @@ export async function withOtherMembers(
   });
 }
 
-async function inSteps(
-  cluster: Cluster,
-  change: MemberChange,
-  output: Pick<Output, "note">,
-  make: (present: Cluster, step: MemberChange) => Promise<ClusterConfig>,
-) {
+type MakeStep = (present: Cluster, step: MemberChange) => Promise<ClusterConfig>;
+
+async function inSteps(cluster: Cluster, change: MemberChange, output: Notes, make: MakeStep) {
   const beganMs = performance.now();
   let present = cluster;
   for (const step of stepsTo(cluster.config, change)) {
@@ -107,7 +104,7 @@ async function inSteps(
   return { ...present, tookMs: performance.now() - beganMs };
 }
 
-/** Replicas with new ids start before the change, and stop again if it fails. */
+/** Starts the new replicas on this machine. Replicas with new ids start before the change, and stop again if it fails. */
 async function changeHere(cluster: Cluster, change: MemberChange): Promise<ClusterConfig> {
   const { dir, config, replicaCommand: command } = cluster;
   const leaving = change.kind === "replace" ? change.replicas : [];

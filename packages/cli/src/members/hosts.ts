@@ -21,11 +21,11 @@ import {
 import type { Cluster } from "../cluster/cluster.js";
 import type { Address } from "../command-line/address.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import type { Output } from "../command-line/output.js";
 import { unit, unitName } from "../init/deployment/systemd.js";
 import { toolsIn } from "../init/deployment/write.js";
 import { copyCommand } from "../init/hosts.js";
 import { span } from "../terminal/line.js";
+import type { Notes } from "./present.js";
 
 export interface NewHost extends ReplicaHost {
   readonly id: number;
@@ -40,7 +40,7 @@ export async function readyHosts(
   cluster: Cluster,
   change: MemberChange,
   named: readonly ReplicaHost[],
-  output: Pick<Output, "note">,
+  output: Notes,
 ): Promise<readonly NewHost[]> {
   const { dir, config } = cluster;
   const first = config.replicas.length;
@@ -144,7 +144,7 @@ function aboutRenamed(host: string, folder: string, renamed: string): readonly s
   ];
 }
 
-async function waitFor(dir: string, hosts: readonly NewHost[], output: Pick<Output, "note">): Promise<void> {
+async function waitFor(dir: string, hosts: readonly NewHost[], output: Notes): Promise<void> {
   output.note(
     "install bft on each new host; then copy its folder there, and start its replica, with these commands in terminals of their own:",
   );

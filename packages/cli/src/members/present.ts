@@ -12,6 +12,8 @@ import { idsOf, replicasThat } from "../terminal/text.js";
 const LOOK_EVERY_MS = 250;
 const LOOKS_MAX = 12;
 
+export type Notes = Pick<Output, "note">;
+
 type Ability = "canChangeMembers" | "refusesForGood";
 
 type Seen = { readonly id: number; readonly status: Pick<ReplicaStatus, Ability> | null };
@@ -50,7 +52,7 @@ export function haveData(now: ClusterConfig, before: ClusterConfig, executed: re
 }
 
 /** Waits until the next change can follow. @param before the cluster before the first change */
-export async function caughtUp(cluster: Cluster, before: ClusterConfig, output: Pick<Output, "note">): Promise<void> {
+export async function caughtUp(cluster: Cluster, before: ClusterConfig, output: Notes): Promise<void> {
   const start = cluster.config.start?.seq ?? 0;
   let said = "";
   for (;;) {

@@ -1,13 +1,14 @@
-import { viewName } from "@bft/core";
+import { groupBy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { ONLY_OPERATOR, unknownText } from "../cluster/model/links.js";
+import type { ReplicaLink } from "@bft/replica";
+import { faultWords, ONLY_OPERATOR, unknownText } from "../cluster/model/links.js";
 import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "../cluster/model/model.js";
 import { replayText, toneOf, type Verdict, verdictOf } from "../cluster/model/verdict.js";
 import { authWarning } from "../cluster/unauthenticated.js";
-import { faultyLinkLines } from "../faults/link-fault-lines.js";
+import { sum } from "../command-line/median.js";
 import { type Line, span, type Tone } from "../terminal/line.js";
 import { tableLines } from "../terminal/table.js";
-import { countsText, prefixed, printable, truthy } from "../terminal/text.js";
+import { compact, countsText, prefixed, printable, replicasNamed, truthy } from "../terminal/text.js";
 import { replicaColumns } from "./replica-cells.js";
 
 export function statusLines(model: ClusterModel, width: number): readonly Line[] {
@@ -35,6 +36,28 @@ function servesText({ kind, serves, up, of, quorum, headline, why }: Verdict): s
   if (serves) return `serves: ${up} of ${of} up, quorum ${quorum}${why === null ? "" : ` (${why})`}`;
   const cannot = kind === "beyond" || kind === "diverged" ? "answers cannot be trusted" : "does not serve";
   return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed("; ", why)}`;
+}
+
+/** Returns lines such as `replica 0 to replicas 1, 2 and 3: cut (120 messages lost)`. */
+function faultyLinkLines({ id, status, answers }: Observation): Line[] {
+  const faulty = (status?.links ?? []).flatMap((link) => (link.fault === null ? [] : { ...link, words: faultWords(link.fault) }));
+  return [...groupBy(faulty, ({ words }) => words)].map(([words, links]) => {
+    const done = happened(links);
+    return [
+      span(`replica ${id} to ${replicasNamed(links)}: `, "dim"),
+      span(words, answers ? "warn" : "dim"),
+      span(done === "" ? "" : ` (${done})`, "dim"),
+    ];
+  });
+}
+
+function happened(links: readonly ReplicaLink[]): string {
+  const total = (kind: keyof ReplicaLink["faultCounts"]) => sum(links, ({ faultCounts }) => faultCounts[kind]);
+  const lost = total("cut") + total("dropped") + total("overflowed");
+  const others = (["delayed", "duplicated", "reordered"] as const).map(
+    (kind) => total(kind) > 0 && `${compact(total(kind))} ${kind}`,
+  );
+  return truthy([lost > 0 && `${compact(lost)} ${lost === 1 ? "message" : "messages"} lost`, ...others]).join(", ");
 }
 
 function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): readonly Line[] {

@@ -34,7 +34,7 @@ import { killAll, type StartOutcome, type StartReport, startAll, startReport, st
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import type { Context } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import { wholeNumberFlag } from "../command-line/flags.js";
+import { switchFlag, wholeNumberFlag } from "../command-line/flags.js";
 import { fromHere, type Output } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { submitToTry } from "../submit/mistyped.js";
@@ -53,15 +53,14 @@ interface Start {
 }
 
 export const startFlags = {
-  detach: Flags.boolean({ char: "d", summary: "return when the replicas are up, and keep them running" }),
+  detach: switchFlag("return when the replicas are up, and keep them running", { char: "d" }),
   port: wholeNumberFlag("replica i listens on port <base> + i (default: free ports)", 1024, 65_535, { helpValue: "<base>" }),
   dashboard: Flags.boolean({ summary: "show the dashboard when running in a terminal", default: true, allowNo: true }),
 };
 
-export async function runCluster(
-  request: UpRequest & Record<"detach" | "dashboard", boolean>,
-  context: Context,
-): Promise<number> {
+type RunRequest = UpRequest & Record<"detach" | "dashboard", boolean>;
+
+export async function runCluster(request: RunRequest, context: Context): Promise<number> {
   const { output, replicaCommand } = context;
   const { dir, detach, dashboard } = request;
   refuseIfEnded(dir);
@@ -184,10 +183,10 @@ export async function prepareCluster(
   const kept = fresh ? null : await convertFormat2(dir);
   if (kept !== null) onNote(`converted this cluster from an earlier release of bft; its old files are in ${fromHere(kept)}`);
   const exists = clusterExists(dir);
-  if (exists) await refuseIfSpread(dir);
   // Even with a damaged cluster.json, `refuseIfRunning` can report running replicas.
-  const known = exists && !fresh ? await loadCluster(dir).catch(() => null) : null;
-  if (known !== null) refuseIfOther(request, known);
+  const known = exists ? await loadCluster(dir).catch(() => null) : null;
+  if (exists) refuseIfSpread(dir, known);
+  if (known !== null && !fresh) refuseIfOther(request, known);
   if (exists) refuseIfRunning(request);
   if (exists && !fresh) {
     const there = known ?? (await loadCluster(dir));
@@ -207,8 +206,7 @@ export async function prepareCluster(
 }
 
 /** Refuses even with --fresh, because the folder can have the only copy of a key. */
-async function refuseIfSpread(dir: string): Promise<void> {
-  const config = await loadCluster(dir).catch(() => null);
+function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   if (config === null ? !isOfOneMachine(dir) : !isSpread(config)) return;
   const isOperators = existsSync(new ClusterPaths(dir).operatorKey);
   const next = isOperators

@@ -1,8 +1,9 @@
 import { happeningText, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaEvent } from "@bft/replica";
+import { ascending } from "../../command-line/median.js";
 import type { Tone } from "../../terminal/line.js";
-import { printable, replicasNamed } from "../../terminal/text.js";
+import { prefixed, printable, replicasNamed } from "../../terminal/text.js";
 import { operationText } from "../operation-text.js";
 import { faultWords } from "./links.js";
 import { type ExecutedRange, type Feed, type FeedEntry, LOST_DISK } from "./model.js";
@@ -12,7 +13,7 @@ const ENTRIES_MAX = 200;
 const MERGE_WITHIN_MS = 10_000;
 /** Batches executed within this time share an entry, because a busy cluster executes hundreds per second. */
 const RANGE_WITHIN_MS = 700;
-/** More than the 32 slots that a replica reports. */
+/** The feed keeps the first operation of this many batches. A replica reports up to 32 slots. */
 const FIRSTS_MAX = 48;
 
 export const emptyFeed: Feed = { entries: [], executedTo: 0, firsts: [] };
@@ -56,7 +57,7 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   const same = feed.entries.findLast((entry) => topicOf(entry.key) === topicOf(key));
   if (same?.key !== key || atMs - same.atMs > MERGE_WITHIN_MS)
     return append(feed, { atMs, tone, key, replicas: [replica], text, executed: null });
-  const replicas = [...new Set([...same.replicas, replica])].sort((a, b) => a - b);
+  const replicas = ascending(new Set([...same.replicas, replica]));
   // A replica that only joins a view change does not know the reason, so keep the earlier text.
   const joins = /: \d+ replicas ask for /.test(text);
   return replace(feed, same, { ...same, replicas, text: joins ? same.text : text });
@@ -106,9 +107,8 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
     case "view-entered":
       return entry("plain", `entered ${words.view} ${viewName(event.view)} with ${words.primary} ${event.primary}`);
     case "evidence": {
-      const where = event.seq === null ? "" : ` for ${event.seq}`;
-      const text = `proof that replica ${event.accused} lied: two conflicting ${event.message} messages${where}`;
-      // A liar usually keeps lying, so the key omits the sequence number.
+      const text = `proof that replica ${event.accused} lied: two conflicting ${event.message} messages${prefixed(" for ", event.seq)}`;
+      // A liar usually keeps lying. The key omits the sequence number, so that such proofs share an entry.
       return entry("lying", text, `evidence ${event.accused} ${event.message}`);
     }
     case "link": {
@@ -139,7 +139,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
 }
 
 function append(feed: Feed, entry: FeedEntry): Feed {
-  // On a new connection, a replica first reports its past events.
+  // Entries can arrive out of order, because a replica first reports its past events on a new connection.
   const place = feed.entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1;
   return { ...feed, entries: feed.entries.toSpliced(place, 0, entry).slice(-ENTRIES_MAX) };
 }

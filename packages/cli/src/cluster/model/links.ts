@@ -6,9 +6,8 @@ export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder }:
   if (cut) return "cut";
   const latest = timeSpan(delayMs + jitterMs);
   const late = jitterMs === 0 ? `${latest} late` : `${timeSpan(delayMs)} to ${latest} late`;
-  const others = Object.entries({ dropped: drop, duplicated: duplicate, reordered: reorder }).map(
-    ([what, share]) => share > 0 && `${Number((share * 100).toPrecision(3))}% ${what}`,
-  );
+  const shares = Object.entries({ dropped: drop, duplicated: duplicate, reordered: reorder });
+  const others = shares.map(([what, share]) => share > 0 && `${Number((share * 100).toPrecision(3))}% ${what}`);
   return truthy([delayMs + jitterMs > 0 && late, ...others]).join(", ") || "no faults";
 }
 

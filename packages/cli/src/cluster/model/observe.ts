@@ -116,7 +116,7 @@ function withSample(samples: readonly Sample[], sample: Sample): readonly Sample
 }
 
 export function remembered(before: readonly SlotStatus[], { slots, lowWaterMark }: MachineStatus): readonly SlotStatus[] {
-  // If the status has no slots, a view change might have undone those after the stable checkpoint.
+  // If the status has no slots, forget the slots after the stable checkpoint. A view change might have undone them.
   const first = slots[0]?.seq ?? lowWaterMark + 1;
   return [...before.filter(({ seq }) => seq < first), ...slots].slice(-REMEMBERED_MAX);
 }

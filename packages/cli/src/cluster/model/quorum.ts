@@ -14,7 +14,7 @@ const LOSSY = 0.3;
 
 /**
  * Nobody can know whether a liar votes, what a lossy link does next, or what an unreachable replica does. A quorum is `certain` if it
- * needs none of these. It is `impossible` if votes are missing even in the best case.
+ * depends on none of these. It is `impossible` if votes are missing even in the best case.
  */
 export function quorumOutlook({ replicas, facts }: Cluster) {
   const { quorum } = facts;

@@ -1,16 +1,16 @@
 import type { SlotStatus } from "@bft/core";
-import { leaderOf, trustsLeader } from "@bft/core/protocols";
+import { leaderOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { ascending, clamp } from "../../command-line/median.js";
 import { idsOf } from "../../terminal/text.js";
-import { credible, isHonest, lastExecutedBy, type Observation, type Reporter } from "./model.js";
+import type { ClusterModel } from "./model.js";
+import { convictionsOf, credible, isHonest, lastExecutedBy, type Observation, type Reporter } from "./model.js";
 
 export type SlotView = NonNullable<ReturnType<typeof slotView>>;
 
 export function slotViews(replicas: readonly Observation[], max: number): readonly SlotView[] {
   const seqs = new Set(credible(replicas).flatMap(({ status }) => status.machine.slots.map(({ seq }) => seq)));
-  return ascending(seqs)
-    .slice(-max)
-    .flatMap((seq) => slotView(replicas, seq) ?? []);
+  const newest = ascending(seqs).slice(-max);
+  return newest.flatMap((seq) => slotView(replicas, seq) ?? []);
 }
 
 export function executorsOf(replicas: readonly Observation[], seq: number): readonly number[] {
@@ -45,7 +45,7 @@ export function slotView(replicas: readonly Observation[], seq: number) {
 }
 
 /** In Raft, a term does not determine its leader, so only the current leader is known. */
-export function primaryIn(view: number, { protocol, machine }: Reporter["status"], replicas: number): number | null {
+function primaryIn(view: number, { protocol, machine }: Reporter["status"], replicas: number): number | null {
   return leaderOf(protocol, view, replicas) ?? (machine.view === view ? machine.primary : null);
 }
 
@@ -79,11 +79,23 @@ function conflictIn(entries: readonly { id: number; seq: number; digest: string 
   return null;
 }
 
-export function votesFor(slot: SlotStatus, phase: "prepares" | "commits", quorum: number) {
-  const ids = slot[phase];
-  const areEnough = phase === "prepares" ? slot.prepared : slot.committed;
+/** The steps of a slot that the dashboard shows, in the words of the protocol. */
+export function stepsOf(protocol: string) {
+  return [...wordsOf(protocol).phases, { name: "executed", shows: "executed" } as const];
+}
+
+/** Returns the replicas that have taken a step. `of` is the number to show beside their count. */
+export function tallyOf(
+  { slot, executedBy }: SlotView,
+  step: "prepares" | "commits" | "executed",
+  { facts, replicas }: ClusterModel,
+) {
+  if (step === "executed")
+    return { ids: executedBy, of: replicas.length, areEnough: executedBy.length >= facts.quorum, areKnown: true };
+  const ids = slot[step];
+  const areEnough = step === "prepares" ? slot.prepared : slot.committed;
   // Replicas that trust a leader learn that there were enough votes, but not always which replicas voted.
-  return { ids, areEnough, areKnown: phase === "prepares" || !areEnough || ids.length >= quorum };
+  return { ids, of: facts.quorum, areEnough, areKnown: step === "prepares" || !areEnough || ids.length >= facts.quorum };
 }
 
 /** Returns the progress towards the next checkpoint (§4.3), or null if checkpoints need no votes. */
@@ -104,4 +116,84 @@ export function clusterCheckpoint(replicas: readonly Observation[]) {
   if (furthest === undefined) return null;
   const votes = progress.flatMap((each) => (each.seq === furthest.seq ? each.votes : []));
   return { ...furthest, votes: ascending(new Set(votes)) };
+}
+
+/**
+ * `lied`: the replica proposed two different batches, or voted for a different batch than most replicas.
+ * `deceived`: the replica has a different batch than most replicas, because the primary lied to it.
+ */
+export type SlotPhase = "nothing" | "pre-prepared" | "prepared" | "committed" | "executed" | "lied" | "deceived";
+
+export type GridRange = Readonly<Record<"first" | "last", number>>;
+
+/** How far the cursor can go back. */
+const BACK_MAX = 255;
+
+export function selectableRange(replicas: readonly Observation[], quorum: number, columns: number): GridRange | null {
+  const latestOf = (replica: Observation) => Math.max(lastExecutedBy(replica), replica.slots.at(-1)?.seq ?? 0);
+  const latest = replicas.map(latestOf).sort((a, b) => b - a);
+  const highest = latest[0] ?? 0;
+  if (highest === 0) return null;
+  // Replicas report at different times, so one can seem far ahead. Such a replica gets at most a quarter of the columns.
+  const agreed = latest[quorum - 1] || highest;
+  const last = Math.min(highest, agreed + Math.max(1, Math.floor(columns / 4)));
+  return { first: Math.max(1, last - BACK_MAX), last };
+}
+
+export function rangeOf(reach: GridRange, columns: number, cursor: number | null): GridRange {
+  const newest = Math.max(reach.first, reach.last - columns + 1);
+  const first = cursor === null ? newest : clamp(cursor, reach.first, newest);
+  return { first, last: Math.min(reach.last, first + columns - 1) };
+}
+
+export function gridRows(replicas: readonly Observation[], { first, last }: GridRange): readonly (readonly SlotPhase[])[] {
+  const bySeq = replicas.map(({ slots }) => new Map(slots.map((slot) => [slot.seq, slot])));
+  const seqs = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+  const splits = seqs.map((seq) => splitAt(replicas, (id) => bySeq[id]?.get(seq)));
+  return replicas.map((replica) => {
+    const ownPhase = (seq: number) => (lastExecutedBy(replica) >= seq ? "executed" : phaseOf(bySeq[replica.id]?.get(seq)));
+    return seqs.map((seq, index) => splits[index]?.get(replica.id) ?? ownPhase(seq));
+  });
+}
+
+export function phaseOf(slot: SlotStatus | undefined): SlotPhase {
+  if (slot?.executed) return "executed";
+  if (slot?.committed) return "committed";
+  if (slot?.prepared && slot.prepares.length > 0) return "prepared";
+  return slot?.prePrepared ? "pre-prepared" : "nothing";
+}
+
+/** Finds the replicas that disagree with the slot's committed or most common batch. */
+function splitAt(
+  replicas: readonly Observation[],
+  slotOf: (id: number) => SlotStatus | undefined,
+): ReadonlyMap<number, "lied" | "deceived"> {
+  const held = replicas.filter(isHonest).flatMap(({ id, status }) => {
+    const slot = slotOf(id);
+    return slot === undefined || slot.digest === null ? [] : [{ id, status, slot }];
+  });
+  const weight = ({ slot }: (typeof held)[number]) =>
+    (slot.committed ? replicas.length + 1 : 0) + held.filter((other) => other.slot.digest === slot.digest).length;
+  const [best] = held.toSorted((a, b) => weight(b) - weight(a));
+  if (best === undefined) return new Map();
+  const { slot: counts, status } = best;
+  const contrary = held.flatMap(({ id, slot }) => {
+    if (slot.digest === counts.digest) return slot.contrary;
+    return slot.view === counts.view && slot.prePrepared ? [id] : [];
+  });
+  const primary = primaryIn(counts.view, status, replicas.length);
+  const convicted = convictionsOf(replicas);
+  const isProven = (id: number | null) => id !== null && convicted.has(id);
+  /** Ignores whether the replica lies now, because the slot can be old. */
+  const liedHere = (id: number) => {
+    if (id === primary) return true;
+    const own = slotOf(id);
+    // Even a liar's log contains only what the primary proposed.
+    const wasDeceived = own?.prePrepared && own.view === counts.view && own.digest !== counts.digest;
+    if (wasDeceived || !(replicas[id]?.hasLied || isProven(id))) return false;
+    return isProven(id) || !isProven(primary);
+  };
+  const parts = new Map(contrary.map((id) => [id, liedHere(id) ? "lied" : "deceived"] as const));
+  // An honest replica votes for what the primary proposes. So if a replica was deceived, the primary lied.
+  return primary !== null && [...parts.values()].includes("deceived") ? parts.set(primary, "lied") : parts;
 }

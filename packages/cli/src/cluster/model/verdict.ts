@@ -36,15 +36,6 @@ interface Judgement {
   readonly why: string | null;
 }
 
-const stalled = (what: string, why: string): Judgement => ({ kind: "stalled", serves: false, headline: `STALLED${what}`, why });
-const unknown = (what: string, why: string): Judgement => ({ kind: "unknown", serves: null, headline: `UNKNOWN: ${what}`, why });
-const waits = (headline: string, why: string | null, serves: boolean | null): Judgement => ({
-  kind: "waits",
-  serves,
-  headline,
-  why,
-});
-
 const WAITING_MS = 3000;
 
 export function verdictOf(model: ClusterModel) {
@@ -80,22 +71,23 @@ function judged(model: ClusterModel, up: number): Judgement {
   }
   const outlook = quorumOutlook(model);
   const { certainty, connected, possible, unreached } = outlook;
-  const starting = `STARTING: ${up} ${of} up`;
+  const starting = (why: string | null): Judgement => ({
+    kind: "waits",
+    serves: false,
+    headline: `STARTING: ${up} ${of} up`,
+    why,
+  });
   if (certainty !== "certain" && replicas.some(asks))
-    return waits(
-      starting,
-      `replicas without records first ask ${trustsLeader(protocol) ? "all" : "the"} others whether they are new`,
-      false,
-    );
+    return starting(`replicas without records first ask ${trustsLeader(protocol) ? "all" : "the"} others whether they are new`);
   if (certainty === "impossible") {
     const reached = possible.length - unreached.length;
     const state = up > reached ? "vote" : unreached.length > 0 ? "can be reached" : "up";
     const have = reached < quorum ? `${reached} ${of} ${state}` : "links are cut or slow";
-    return stalled(`: ${have}, quorum ${quorum}`, whyStalled(model, outlook));
+    return { kind: "stalled", serves: false, headline: `STALLED: ${have}, quorum ${quorum}`, why: whyStalled(model, outlook) };
   }
   if (certainty === "unknown") {
     const willHaveQuorum = connected.length + replicas.filter(isStarting).length >= quorum;
-    return willHaveQuorum ? waits(starting, slowestReplay(replicas), false) : doubt(model, outlook);
+    return willHaveQuorum ? starting(slowestReplay(replicas)) : doubt(model, outlook);
   }
   const delay = waiting(model, connected);
   if (delay !== null) return delay;
@@ -112,6 +104,12 @@ function whyStalled(model: ClusterModel, { possible, unreached, isLost }: Quorum
 
 function doubt(model: ClusterModel, { connected, possible: all, unreached }: QuorumOutlook): Judgement {
   const { replicas, facts } = model;
+  const unknown = (what: string, why: string): Judgement => ({
+    kind: "unknown",
+    serves: null,
+    headline: `UNKNOWN: ${what}`,
+    why,
+  });
   // Count unreachable replicas only if the reachable ones are fewer than a quorum.
   const others = all.filter((replica) => !unreached.includes(replica));
   const possible = others.length >= facts.quorum ? others : all;
@@ -126,7 +124,7 @@ function doubt(model: ClusterModel, { connected, possible: all, unreached }: Quo
   const waitedMs = waitedFor(model);
   if (waitedMs >= PATIENCE_MS) {
     const why = doubtful.length === 0 ? `repair the links with: bft heal${dirFlag(facts.dir)}` : `a quorum needs ${on}`;
-    return stalled(` for ${timeSpan(waitedMs)}`, why);
+    return { kind: "stalled", serves: false, headline: `STALLED for ${timeSpan(waitedMs)}`, why };
   }
   const sure = `${connected.length} of ${replicas.length} are sure to vote, quorum ${facts.quorum}`;
   return unknown(`depends on ${on}`, sure);
@@ -145,7 +143,7 @@ function remedyFor({ replicas, facts }: ClusterModel, possible: readonly Observa
   if (sound.length > 0) return `bring ${sound.length === 1 ? "one" : sound.length} back with: bft restart ${idsOf(sound)}${at}`;
   const paused = replicas.find(({ process }) => process === "paused");
   if (paused) return `resume one with: bft resume ${paused.id}${at}`;
-  // A replica without its disk needs a quorum of others to let it rejoin.
+  // A replica that has lost its disk can rejoin only while a quorum still has its disks.
   const lost = replicas.filter(({ status }) => status?.machine.abstaining);
   const [first] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
   if (replicas.length - lost.length < facts.quorum && first !== undefined)
@@ -177,12 +175,12 @@ function waiting(model: ClusterModel, core: readonly Reporter[]): Judgement | nu
     const why = trustsLeader(facts.protocol)
       ? `${asking} votes for a ${words.primary}`
       : `${asking} replicas ask for ${words.view} ${viewName(wanted)}`;
-    return waits(`CHANGING to ${words.view} ${viewName(wanted)}`, why, true);
+    return { kind: "waits", serves: true, headline: `CHANGING to ${words.view} ${viewName(wanted)}`, why };
   }
   const primary = currentPrimary(replicas);
   if (primary === null) {
     const why = `${words.view} ${viewName(currentView(replicas) ?? 0)} has no ${words.primary} yet, so requests wait`;
-    return waits(`WAITING for a ${words.primary}`, why, true);
+    return { kind: "waits", serves: true, headline: `WAITING for a ${words.primary}`, why };
   }
   const isCutOff = votes(primary) && !core.includes(primary);
   // A primary on another machine can serve the others without answering this program.
@@ -192,11 +190,12 @@ function waiting(model: ClusterModel, core: readonly Reporter[]): Judgement | nu
     const how = isCutOff ? "cut off" : (states[primary.process] ?? primary.process);
     const next = queued > 0 ? "the backups will soon ask for a new view" : "the next request starts a view change";
     const why = trustsLeader(facts.protocol) ? `the others will soon elect another ${words.primary}` : next;
-    return waits(`WAITING: ${words.primary} ${primary.id} is ${how}`, why, true);
+    return { kind: "waits", serves: true, headline: `WAITING: ${words.primary} ${primary.id} is ${how}`, why };
   }
   const waitedMs = waitedFor(model);
   if (waitedMs < WAITING_MS) return null;
-  return waits(`WAITING for ${timeSpan(waitedMs)}`, `${counted(queued, "request")} not executed yet`, null);
+  const why = `${counted(queued, "request")} not executed yet`;
+  return { kind: "waits", serves: null, headline: `WAITING for ${timeSpan(waitedMs)}`, why };
 }
 
 function isStarting(replica: Observation): boolean {

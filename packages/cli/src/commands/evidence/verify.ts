@@ -15,9 +15,7 @@ export default folderCommand({
     "bft evidence verify proof.json --cluster cluster.json",
   ],
   args: { file: requiredArg("file with the proof") },
-  flags: {
-    cluster: fileFlag("configuration of the cluster (default: cluster.json in its folder)"),
-  },
+  flags: { cluster: fileFlag("configuration of the cluster (default: cluster.json in its folder)") },
   async run({ args, flags, output }) {
     const { verdict, protocol } = await verifyEvidence(args.file, flags.cluster ?? path.join(flags.dir, "cluster.json"));
     output.answer(verdict, verdictLines(verdict, protocol));

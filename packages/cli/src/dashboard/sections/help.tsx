@@ -2,9 +2,9 @@ import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { span } from "../../terminal/line.js";
 import { fit, glyphs } from "../../terminal/text.js";
 import type { Page } from "../state.js";
-import { Rows, remarks, section } from "./parts.js";
+import { type Height, Rows, remarks, section } from "./parts.js";
 
-export const Help = section<{ readonly rows: number }>(({ page, owned, cluster, size }, { rows }) => {
+export const Help = section<Height>(({ page, owned, cluster, size }, { rows }) => {
   const keys = {
     ...pageKeys[page],
     ...(cluster.facts.isSpread

@@ -3,27 +3,27 @@ import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { entryText, firstOperation } from "../../cluster/model/feed.js";
 import type { ClusterModel, Observation } from "../../cluster/model/model.js";
-import { type SlotView, slotViews, votesFor } from "../../cluster/model/slots.js";
+import { type SlotView, slotViews, stepsOf, tallyOf } from "../../cluster/model/slots.js";
 import { replicaColumns, stateSpan } from "../../status/replica-cells.js";
 import { type Line, lineWidth, span } from "../../terminal/line.js";
 import { type ColumnOf, column, columnsThatFit, headLine, tableLines } from "../../terminal/table.js";
 import { clockTime, counted, glyphs, wrapped } from "../../terminal/text.js";
-import { firstShown, Heading, lights, Newest, Rows, section, voteTone } from "./parts.js";
+import { firstShown, Heading, type Height, lights, Newest, Rows, section, voteTone } from "./parts.js";
 import { progressLines } from "./progress.js";
 
-/** Users cannot follow more slots than this. */
 const SLOTS_MAX = 16;
+/** The least width of the `operation` column, which gets the rest of the row. */
 const OPERATION_MIN = 10;
-/** If the operation gets less room than this, the `request` column is dropped. */
+/** The `request` column is dropped if the `operation` column would be narrower than this. */
 const OPERATION = 18;
 
-export const Overview = section<{ readonly rows: number }>(({ cluster }, { rows }) => {
+export const Overview = section<Height>(({ cluster }, { rows }) => {
   const spare = rows - cluster.replicas.length;
   const gap = spare > 24 ? 1 : 0;
   const below = spare > 11 ? 1 : 0;
   const progress = progressLines(cluster);
   const left = Math.max(0, spare - 1 - gap - progress.length - below);
-  // Ink would give half a row each to the slots and the events, and then cut off the newest event.
+  // Divide the rows here. Ink would split an odd row between the slots and the events, and cut off the newest event.
   const slots = Math.min(SLOTS_MAX + 1, spare > 5 ? Math.ceil(left / 2) : left);
   return (
     <>
@@ -41,7 +41,7 @@ export const Overview = section<{ readonly rows: number }>(({ cluster }, { rows 
   );
 });
 
-const ReplicaTable = section<{ readonly rows: number }>(({ cluster, selected, busy, size }, { rows }) => {
+const ReplicaTable = section<Height>(({ cluster, selected, busy, size }, { rows }) => {
   const stateCell = (replica: Observation) =>
     replica.id in busy ? span(`${glyphs.busy} ${busy[replica.id]}`, "warn") : stateSpan(replica);
   const columns = replicaColumns(cluster, size.columns - 2, true).map((each) =>
@@ -70,7 +70,7 @@ function brief(text: string): string {
   return text.replace(/([a-z])\1{8,}/gu, "$1$1$1…");
 }
 
-const Events = section<{ readonly rows: number }>(({ cluster: { feed }, size }, { rows }) => {
+const Events = section<Height>(({ cluster: { feed }, size }, { rows }) => {
   const none = [span(" none yet; try bft submit or bft kill in a second terminal", "dim")];
   const newest = feed.entries.slice(-rows / 2);
   const lines = newest.flatMap((entry) => {
@@ -88,7 +88,6 @@ const Events = section<{ readonly rows: number }>(({ cluster: { feed }, size }, 
 
 type SlotColumn = ColumnOf<SlotView>;
 
-/** The operations get the rest of the row. */
 function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[] {
   const { replicas, executedTo, facts } = cluster;
   const n = replicas.length;
@@ -98,26 +97,20 @@ function slotColumns(cluster: ClusterModel, room: number): readonly SlotColumn[]
     column(title, width, priority, cell, "left");
   const light = (isOn: boolean, title: string) =>
     span(" ".repeat((title.length - 1) / 2) + (isOn ? glyphs.on : glyphs.off), isOn ? "good" : "dim");
-  /** Such as `◆●●· 3/3`. */
-  const tally = (ids: readonly number[], of: string, areEnough: boolean, primary: number | null) =>
-    span(hasLights ? `${lights(ids, n, primary, "plain").text} ${of}` : of, voteTone(ids, areEnough));
-  const tallyWidth = countWidth + (hasLights ? n + 1 : 0);
-  const phases = wordsOf(facts.protocol).phases.map(({ name, shows }) => {
+  const steps = stepsOf(facts.protocol).map(({ name, shows }) => {
     if (shows === "prePrepared")
       return left(name, 6, 60, ({ slot, split }) => (split.length > 0 ? span("split!", "lying") : light(slot.prePrepared, name)));
-    return left(name, tallyWidth, 90, ({ slot, primary }) => {
-      const { ids, areEnough, areKnown } = votesFor(slot, shows, facts.quorum);
-      return tally(ids, areKnown ? `${ids.length}/${facts.quorum}` : "yes", areEnough, primary);
+    return left(name, countWidth + (hasLights ? n + 1 : 0), 90, (view) => {
+      const { ids, of, areEnough, areKnown } = tallyOf(view, shows, cluster);
+      const count = areKnown ? `${ids.length}/${of}` : "yes";
+      return span(hasLights ? `${lights(ids, n, view.primary, "plain").text} ${count}` : count, voteTone(ids, areEnough));
     });
   });
   const all: readonly SlotColumn[] = [
     column("slot", Math.max(5, String(executedTo + 1000).length), 100, ({ seq }) => span(`${seq}`, "strong")),
     column(wordsOf(facts.protocol).view, 4, 50, ({ slot }) => span(viewName(slot.view), "dim")),
     left("request", 0, 40, ({ slot }) => light(slot.requests > 0 || slot.prePrepared, "request")),
-    ...phases,
-    left("executed", tallyWidth, 90, ({ executedBy: by, primary }) =>
-      tally(by, `${by.length}/${n}`, by.length >= facts.quorum, primary),
-    ),
+    ...steps,
     left("operation", OPERATION_MIN, 95, (view) => span(operationOf(view, cluster), view.split.length > 0 ? "lying" : "plain")),
   ];
   const spareOf = (columns: readonly SlotColumn[]) => room - lineWidth(headLine(columns));

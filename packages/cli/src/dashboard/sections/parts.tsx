@@ -10,6 +10,8 @@ import type { DashboardState } from "../state.js";
 
 export const LABEL = 14;
 
+export type Height = { readonly rows: number };
+
 export const Shown = createContext<DashboardState | null>(null);
 
 /** Makes a component that draws a part of the state. It reuses an unchanged drawing, so that React and Ink do no work. */
@@ -25,7 +27,7 @@ export function section<P extends object>(draw: (state: DashboardState, props: P
 
 export const Palette = createContext<"colour" | "plain">("colour");
 
-/** Escapes control characters, because replicas, clients and traces can supply them. */
+/** One row. Escapes control characters, because replicas, clients and traces can supply them. */
 export const Texts = memo(function Texts({ of }: { readonly of: Line }) {
   const palette = use(Palette);
   const texts = merged(of).map(({ text, tone }) => {

@@ -4,7 +4,7 @@ import { clusterCheckpoint } from "../../cluster/model/slots.js";
 import { clamp, sum } from "../../command-line/median.js";
 import { type Line, merged, span, type Tone } from "../../terminal/line.js";
 import { blocks, compact, glyphs, timeSpan } from "../../terminal/text.js";
-import { bar, Rows, section, Texts } from "./parts.js";
+import { bar, type Height, Rows, section, Texts } from "./parts.js";
 
 const SECONDS = 120;
 /** Narrower screens omit the next checkpoint. */
@@ -16,7 +16,7 @@ const WIDTH_MAX = 60;
 /** The lowest top of a scale, so that a single operation does not look like a peak. */
 const TOP_MIN = 10;
 
-export const Pulse = section<{ readonly rows: number }>(({ cluster, size: { columns } }, { rows }) => {
+export const Pulse = section<Height>(({ cluster, size: { columns } }, { rows }) => {
   const { replicas, past, nowMs } = cluster;
   const isWide = columns >= CHECKPOINT_FROM;
   const width = clamp(Math.floor((columns - TEXTS - (isWide ? CHECKPOINT : 0)) / 2), 4, WIDTH_MAX);

@@ -125,9 +125,8 @@ function checkpointLine({ replicas, facts }: ClusterModel, replica: Observation,
 function timerLines({ nowMs }: ClusterModel, { heardAtMs, answers }: Observation, status: ReplicaStatus, width: number): Line[] {
   if (status.timers.length === 0) return [fieldLine("timers", span("none is running", "dim"))];
   const since = answers && heardAtMs !== null ? Math.max(0, nowMs - heardAtMs) : 0;
-  const texts = status.timers.map(
-    ({ timer, dueInMs }) => `${timer}: ${dueIn(dueInMs - since)} it ${timerMeaning(timer, status)}`,
-  );
+  const text = (timer: string, dueInMs: number) => `${timer}: ${dueIn(dueInMs - since)} it ${timerMeaning(timer, status)}`;
+  const texts = status.timers.map(({ timer, dueInMs }) => text(timer, dueInMs));
   return field("timers", texts, width);
 }
 

@@ -2,15 +2,28 @@ import { requestText, type SlotStatus, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { firstOperation } from "../../cluster/model/feed.js";
-import { type GridRange, gridRows, phaseOf, rangeOf, type SlotPhase, selectableRange } from "../../cluster/model/grid.js";
 import { type ClusterModel, convictionsOf, lastExecutedBy, type Observation } from "../../cluster/model/model.js";
-import { checkpointOf, clusterCheckpoint, executorsOf, type SlotView, slotView, votesFor } from "../../cluster/model/slots.js";
+import {
+  checkpointOf,
+  clusterCheckpoint,
+  executorsOf,
+  type GridRange,
+  gridRows,
+  phaseOf,
+  rangeOf,
+  type SlotPhase,
+  type SlotView,
+  selectableRange,
+  slotView,
+  stepsOf,
+  tallyOf,
+} from "../../cluster/model/slots.js";
 import { clamp } from "../../command-line/median.js";
 import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
 import { counted, fit, glyphs, prefixed, replicasNamed, truthy } from "../../terminal/text.js";
 import type { DashboardState } from "../state.js";
 import { noSlotsText } from "./overview.js";
-import { Fitting, fieldLine, firstShown, headOf, lights, Rows, section, Texts, voteTone } from "./parts.js";
+import { Fitting, fieldLine, firstShown, type Height, headOf, lights, Rows, section, Texts, voteTone } from "./parts.js";
 
 /** The width of the marks and the id before each row. */
 const HEAD = 8;
@@ -18,8 +31,7 @@ const HEAD = 8;
 const AROUND = 4;
 /** With more spare rows than this, the page begins with a blank one. */
 const ROOMY = 24;
-/** A batch can contain hundreds of requests. */
-const NAMES_MAX = 5;
+const REQUESTS_SHOWN = 5;
 
 const looks: Readonly<Record<SlotPhase, readonly [sign: string, tone: Tone]>> = {
   nothing: [glyphs.off, "dim"],
@@ -44,7 +56,7 @@ function pitch(columns: number): 1 | 2 {
   return columns >= 110 ? 2 : 1;
 }
 
-export const SlotsPage = section<{ readonly rows: number }>((state, { rows }) => {
+export const SlotsPage = section<Height>((state, { rows }) => {
   const { cluster, cursor } = state;
   const [{ columns }, { length }] = [state.size, cluster.replicas];
   const reach = reachOf(state);
@@ -85,7 +97,7 @@ function rulerLine({ first, last }: GridRange, columns: number): Line {
   let text = `${" ".repeat(HEAD)}${first}`;
   for (let seq = Math.ceil((first + 1) / 10) * 10; seq <= last; seq += 10) {
     const column = HEAD + (seq - first) * pitch(columns);
-    // A number that touches the previous one, or is cut off, would look like a different number.
+    // Omit numbers that would touch the previous one or be cut off.
     if (column > text.length && column + String(seq).length <= columns) text = text.padEnd(column) + String(seq);
   }
   return [span(text, "dim")];
@@ -172,7 +184,7 @@ function batchLines({ seq, slot }: SlotView, { feed, facts }: ClusterModel): Lin
     return slot.prePrepared ? [fieldLine("batch", span(`${wordsOf(facts.protocol).noOp}${digest}`, "dim"))] : [];
   const operation = firstOperation(feed, seq);
   const more = slot.operations > 1 ? ` and ${slot.operations - 1} more` : "";
-  const names = slot.contains.slice(0, NAMES_MAX).map(requestText);
+  const names = slot.contains.slice(0, REQUESTS_SHOWN).map(requestText);
   const rest = slot.requests > names.length ? `, and ${slot.requests - names.length} more` : "";
   const size = span(`${counted(slot.requests, "request")}, ${counted(slot.operations, "operation")}`);
   return truthy([
@@ -181,18 +193,14 @@ function batchLines({ seq, slot }: SlotView, { feed, facts }: ClusterModel): Lin
   ]);
 }
 
-function voteLines({ slot, primary, executedBy }: SlotView, { facts, replicas }: ClusterModel): Line[] {
-  const row = (label: string, ids: readonly number[], areEnough: boolean, count: string) => {
-    const tone = voteTone(ids, areEnough);
-    return fieldLine(label, lights(ids, replicas.length, primary, tone), span(` ${count}`, tone));
-  };
-  const votes = wordsOf(facts.protocol).phases.flatMap(({ name, shows }) => {
+function voteLines(view: SlotView, cluster: ClusterModel): Line[] {
+  return stepsOf(cluster.facts.protocol).flatMap(({ name, shows }) => {
     if (shows === "prePrepared") return [];
-    const { ids, areEnough, areKnown } = votesFor(slot, shows, facts.quorum);
-    return [row(name, ids, areEnough, areKnown ? `${ids.length} of ${facts.quorum}` : "enough; not all are known")];
+    const { ids, of, areEnough, areKnown } = tallyOf(view, shows, cluster);
+    const tone = voteTone(ids, areEnough);
+    const count = areKnown ? `${ids.length} of ${of}` : "enough; not all are known";
+    return [fieldLine(name, lights(ids, cluster.replicas.length, view.primary, tone), span(` ${count}`, tone))];
   });
-  const executed = `${executedBy.length} of ${replicas.length}`;
-  return [...votes, row("executed", executedBy, executedBy.length >= facts.quorum, executed)];
 }
 
 function replicaLine(replica: Observation, { seq, primary }: SlotView, { facts, replicas }: ClusterModel): Line {

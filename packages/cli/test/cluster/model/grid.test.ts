@@ -1,6 +1,6 @@
 import type { SlotStatus } from "@bft/core";
 import { expect } from "chai";
-import { gridRows, rangeOf, type SlotPhase, selectableRange } from "../../../src/cluster/model/grid.js";
+import { gridRows, rangeOf, type SlotPhase, selectableRange } from "../../../src/cluster/model/slots.js";
 import { allUp, isDown, reported, type StatusOther, seen, slot, status } from "../../support/fixtures.js";
 
 const half: Partial<SlotStatus> = { executed: false, committed: false, prepared: false, prepares: [0], commits: [] };

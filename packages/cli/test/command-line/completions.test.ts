@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { completions, type Grammar } from "../../src/complete/completions.js";
+import { completions, type Grammar } from "../../src/commands/complete.js";
 
 const COMMANDS = [
   {
