@@ -14,8 +14,7 @@ import { CliError, reasonOf } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { prefixed } from "../terminal/text.js";
-import type { Cluster } from "./cluster.js";
-import { newMembers } from "./cluster.js";
+import { type Cluster, newMembers } from "./cluster.js";
 import { replayText } from "./model/verdict.js";
 
 interface StartedReplica extends StartedProcess {

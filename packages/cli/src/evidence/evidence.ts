@@ -2,14 +2,16 @@ import { readFileSync, statSync } from "node:fs";
 import { groupBy, viewName } from "@bft/core";
 import type { Rule } from "@bft/core/evidence";
 import { wordsOf } from "@bft/core/protocols";
-import type { ClusterConfig, KeptProof, ProofFileVerdict } from "@bft/replica";
 import {
+  type ClusterConfig,
   ClusterPaths,
   crossExamine,
   decodeText,
   EvidenceFolder,
   jsonProblem,
+  type KeptProof,
   PROOF_BYTES_MAX,
+  type ProofFileVerdict,
   parseClusterConfig,
   verifyProofText,
 } from "@bft/replica";

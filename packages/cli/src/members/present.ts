@@ -1,7 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import type { ClusterConfig, ReplicaStatus } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
-import { newMembers } from "../cluster/cluster.js";
+import { type Cluster, newMembers } from "../cluster/cluster.js";
 import { currentPrimary } from "../cluster/model/model.js";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";

@@ -2,8 +2,15 @@ import type { SlotStatus } from "@bft/core";
 import { leaderOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { ascending, clamp } from "../../command-line/median.js";
 import { idsOf } from "../../terminal/text.js";
-import type { ClusterModel } from "./model.js";
-import { convictionsOf, credible, isHonest, lastExecutedBy, type Observation, type Reporter } from "./model.js";
+import {
+  type ClusterModel,
+  convictionsOf,
+  credible,
+  isHonest,
+  lastExecutedBy,
+  type Observation,
+  type Reporter,
+} from "./model.js";
 
 export type SlotView = NonNullable<ReturnType<typeof slotView>>;
 
