@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { loadCluster } from "@bft/replica";
 import { expect } from "chai";
 import Replay from "../../packages/cli/src/commands/replay.js";
+import type { listInputs } from "../../packages/cli/src/replay/input.js";
 import { replayAll, replayExitCode, replayJson } from "../../packages/cli/src/replay/replay.js";
 import { refusal } from "../../packages/cli/test/support/refusal.js";
 import { CountingClients } from "../support/counting-clients.js";
@@ -148,12 +149,12 @@ describe("bft replay", function () {
     await lab.converge([0, 1, 2, 3], (await lab.submit("set x 2")).seq);
     await lab.down();
 
-    const list = JSON.parse(await lab.ok("replay", "0", "--json", "--list", "--from", "1", "--count", "10000")) as {
-      readonly recorded: { readonly first: number; readonly last: number };
-      readonly inputs: readonly { readonly number: number; readonly text: string; readonly effects: readonly string[] }[];
-    };
+    const list = JSON.parse(await lab.ok("replay", "0", "--json", "--list", "--from", "1", "--count", "10000")) as ReturnType<
+      typeof listInputs
+    >;
     expect(list.inputs[0]).to.deep.include({ number: 1, sinceStartMs: 0, kind: "start", text: "starts" });
-    expect(list.inputs).to.have.lengthOf(list.recorded.last);
+    const last = list.recorded?.last ?? 0;
+    expect(list.inputs).to.have.lengthOf(last);
     const executing = list.inputs.find(({ effects }) => effects.includes("executed"));
     if (executing === undefined) throw new Error("nothing was executed");
     const text = await lab.ok("replay", "0", "--to", String(executing.number));
@@ -162,14 +163,18 @@ describe("bft replay", function () {
     expect(text).to.match(/^ {2}executed +1; log from 0 to 256$/m);
     const before = JSON.parse(await lab.ok("replay", "0", "--json", "--to", String(executing.number - 1))) as {
       readonly status: { readonly lastExecuted: number };
+      readonly effects: readonly { readonly kind: string }[];
     };
     expect(before).to.deep.include({ replica: 0, number: executing.number - 1, divergence: null });
-    expect(before).to.include.keys("life", "sinceStartMs", "input", "effects");
+    const { kind, text: said, effects, sinceStartMs } = list.inputs[executing.number - 2] ?? expect.fail("no input before");
+    expect(sinceStartMs).to.be.above(0);
+    expect(before).to.deep.include({ life: list.life, sinceStartMs, input: { kind, text: said } });
+    expect(before.effects.map((effect) => effect.kind)).to.deep.equal(effects);
     expect(before.status.lastExecuted).to.equal(0);
 
-    const beyond = await refused("0", "--to", String(list.recorded.last + 1));
+    const beyond = await refused("0", "--to", String(last + 1));
     expect(beyond.exitCode).to.equal(2);
-    expect(beyond.message).to.contain(`only 1 to ${list.recorded.last} are recorded`);
+    expect(beyond.message).to.contain(`only 1 to ${last} are recorded`);
     expect((await refused("0", "--run", "9")).message).to.contain("no run 9 of replica 0 is recorded");
 
     const recording = join(lab.cluster, "replica-1", "recording");

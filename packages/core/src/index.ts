@@ -1,9 +1,9 @@
 export * from "./bytes.js";
+export * from "./collections.js";
 export * from "./disk/first-start.js";
 export * from "./disk/identity.js";
 export * from "./disk/log.js";
 export * from "./disk/record.js";
-export { groupBy } from "./group-by.js";
 export * from "./ids.js";
 export * from "./invariant.js";
 export * from "./machine.js";

@@ -118,13 +118,14 @@ export const callOrdered: Call = (host, store, { client, seq, steps = new StepBu
       return refuse("this idempotency key was used for other operations; use a new key for each request");
     return [succeeded("repeated"), ...results];
   }
-  const results = host.store.attempt(() => {
+  const execute = () => {
     const fresh = callService(host, store, context, rest);
     const text = JSON.stringify([fingerprint, fresh]);
     if (text.length > RESULTS_LENGTH_MAX) return null;
     remember(memory, key, text);
     return fresh;
-  });
+  };
+  const results = host.store.attempt(execute, (fresh) => fresh !== null);
   return results === null ? refuse(TOO_LONG) : [succeeded("executed"), ...results];
 };
 

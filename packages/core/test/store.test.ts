@@ -74,7 +74,7 @@ describe("the MerkleStore", () => {
                   changed.set(key, `attempt ${i}`);
                 }
               return each.isKept;
-            });
+            }, Boolean);
             if (each.isKept) model = changed;
           } else if (each.do === "snapshot") saved = [store.snapshot(), new Map(model)];
           else if (each.do === "digest") store.digest(hash);
@@ -188,16 +188,16 @@ describe("the MerkleStore", () => {
         store.delete("a");
         store.put("b", "3");
         return false;
-      });
+      }, Boolean);
       return true;
-    });
+    }, Boolean);
     expect(store.scan("", null, 9)).to.deep.equal([["a", "2"]]);
     const fail = () => {
-      store.attempt(() => true);
+      store.attempt(() => true, Boolean);
       store.delete("a");
       throw new Error("on purpose");
     };
-    expect(() => store.attempt(fail)).to.throw("on purpose");
+    expect(() => store.attempt(fail, Boolean)).to.throw("on purpose");
     expect(store.get("a")).to.equal("2");
   });
 

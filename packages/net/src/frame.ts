@@ -1,3 +1,5 @@
+import { clamp } from "@bft/core";
+
 /** The header is the length of the frame's body, unsigned and big-endian. */
 export const FRAME_HEADER_BYTES = 4;
 
@@ -28,7 +30,7 @@ export class FrameParser {
       this.#buffer.set(chunk, this.#end);
     } else {
       // Don't allocate the whole frame in advance, because a peer can announce a large frame and never send it.
-      this.#buffer = new Uint8Array(Math.max(size, Math.min(2 * size, this.#frameBytes)));
+      this.#buffer = new Uint8Array(clamp(2 * size, size, this.#frameBytes));
       this.#buffer.set(rest);
       this.#buffer.set(chunk, rest.length);
       this.#start = 0;

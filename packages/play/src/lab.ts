@@ -1,4 +1,4 @@
-import { SERVICES } from "@bft/core";
+import { range, SERVICES } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, addProtocol, DEFAULT_PROTOCOL, type OwnProtocol } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, lieOf, readLiesWith } from "@bft/sim/byzantine";
 import type { Order } from "@bft/sim/interactive";
@@ -142,7 +142,7 @@ export class Lab extends PageState {
   override submit(): void {
     const { run, t } = this.player;
     const busy = run.requests.filter(({ at, answer }) => at <= t && answer === null).map(({ client }) => client);
-    const idle = Array.from({ length: CLIENTS }, (_, id) => id).find((id) => !busy.includes(id));
+    const idle = range(CLIENTS).find((id) => !busy.includes(id));
     super.submit(idle);
   }
 

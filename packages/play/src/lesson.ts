@@ -1,3 +1,4 @@
+import { clamp } from "@bft/core";
 import type { Order } from "@bft/sim/interactive";
 import { Player } from "./player.js";
 import { orderText, type Setup } from "./run/orders.js";
@@ -89,7 +90,7 @@ export class Lesson {
 
   turnPage(by: number): void {
     const { run, t } = this.player;
-    this.#read = { run, t, page: Math.max(0, Math.min(this.page + by, this.pages.length - 1)) };
+    this.#read = { run, t, page: clamp(this.page + by, 0, this.pages.length - 1) };
   }
 
   /** `done` counts the steps taken. `isOnPath` is false if the reader has done anything else. */

@@ -1,3 +1,4 @@
+import { ascending, clamp } from "@bft/core";
 import type { Message, Run } from "./run/run.js";
 import { LINGER_MS } from "./run/simulation.js";
 import { captionAt, turningPoints } from "./text/caption.js";
@@ -59,7 +60,7 @@ export class Playback {
 
   /** Unlike `seek`, this can go beyond what the reader has seen. */
   protected moveTo(t: number): void {
-    this.t = Math.max(this.start, Math.min(t, this.end));
+    this.t = clamp(t, this.start, this.end);
     this.shown = Math.max(this.shown, this.t);
   }
 
@@ -79,7 +80,7 @@ export class Playback {
     this.#read.add(last.text);
     const textAt = (time: number) => runs.map((run) => captionAt(run, time, false).text).join(" ");
     const text = textAt(t);
-    const turns = runs.flatMap(turningPoints).sort((a, b) => a - b);
+    const turns = ascending(runs.flatMap(turningPoints));
     const to = turns.find((time) => time > t && time < end && textAt(time) !== text) ?? end;
     const shownMs = (clock.storyAt(to) - clock.storyAt(t)) / PACE;
     const neededMs = this.#read.has(text) ? 0 : READING_MS + READING_MS_PER_WORD * text.split(" ").length;
@@ -94,7 +95,7 @@ export class Playback {
 
   seek(t: number): void {
     this.isPlaying = false;
-    this.t = Math.max(this.start, Math.min(t, this.seen));
+    this.t = clamp(t, this.start, this.seen);
   }
 
   step(direction: 1 | -1): void {

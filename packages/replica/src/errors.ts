@@ -68,7 +68,8 @@ export function refusalOf(error: unknown): string | null {
   const { path } = error as NodeJS.ErrnoException;
   if (path === undefined) return refusal.join("; ");
   const [what, remedy] = refusal;
-  const isNew = what === "permission denied" && orNull(() => lstatSync(path, { throwIfNoEntry: false })) === undefined;
+  const isMissing = orNull(() => lstatSync(path, { throwIfNoEntry: false }) === undefined);
+  const isNew = what === "permission denied" && isMissing;
   return `${path}: ${what}; ${isNew ? `use another folder, or change the permissions of ${dirname(resolve(path))}` : remedy}`;
 }
 

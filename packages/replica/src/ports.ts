@@ -2,6 +2,7 @@ import { createHash, randomInt, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, createServer, isIPv4, isIPv6, type NetConnectOpts, type Server, type Socket } from "node:net";
+import { range } from "@bft/core";
 import { ClusterError, reasonOf, systemCode } from "./errors.js";
 
 export const LOOPBACK = "127.0.0.1";
@@ -57,7 +58,7 @@ export async function givenPorts(basePort: number, count: number, flag: PortFlag
 }
 
 function portsFrom(first: number, count: number): readonly number[] {
-  return Array.from({ length: count }, (_, i) => first + i);
+  return range(count, first);
 }
 
 export function portBusy(port: string, error: unknown, next: string): ClusterError {

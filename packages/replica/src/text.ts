@@ -1,6 +1,17 @@
 import { isUtf8 } from "node:buffer";
 import { randomBytes } from "node:crypto";
-import { closeSync, fsyncSync, openSync, readdirSync, readFileSync, readlinkSync, renameSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  fsyncSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { ascending } from "@bft/core";
 import * as v from "valibot";
 import { ignoring, orNull } from "./errors.js";
 
@@ -107,7 +118,7 @@ export function namesIn(folder: string): readonly string[] {
 
 export function numbersIn(names: readonly string[], pattern: RegExp): number[] {
   const found = names.flatMap((name) => pattern.exec(name)?.[1] ?? []);
-  return found.map(Number).sort((a, b) => a - b);
+  return ascending(found.map(Number));
 }
 
 export function readIfThere(path: string): Buffer | null {
@@ -130,16 +141,17 @@ export function syncFolder(path: string): void {
   fsyncSync(folder.fd);
 }
 
-/** A temporary name for `path`. A process id would not be unique, because several containers can share a folder. */
-export function unfinishedName(path: string): string {
-  return `${path}.new-${randomBytes(8).toString("hex")}`;
+/** A temporary name, whose file is deleted unless it gets renamed. The name is random, because containers can share a process id. */
+export function unfinishedFor(final: string): { readonly path: string } & Disposable {
+  const path = `${final}.new-${randomBytes(8).toString("hex")}`;
+  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
 }
 
 /** Readers see either the old file or the whole new one. Several processes can replace the same file at the same time. */
 export function replaceFile(path: string, text: string, flush = false): void {
-  const unfinished = unfinishedName(path);
-  writeFileSync(unfinished, text, { mode: 0o600, flush });
-  renameSync(unfinished, path);
+  using unfinished = unfinishedFor(path);
+  writeFileSync(unfinished.path, text, { mode: 0o600, flush });
+  renameSync(unfinished.path, path);
 }
 
 export function linkAt(path: string): string | null {

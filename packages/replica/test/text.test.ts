@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { decodeText, LineDecoder, replaceFile, TextError } from "../src/text.js";
@@ -66,5 +66,12 @@ describe("replacing a file", () => {
     replaceFile(join(folder, "file"), "ours");
     const files = readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), "utf8")]);
     expect(Object.fromEntries(files)).to.deep.equal({ file: "ours", [theirs]: "theirs" });
+  });
+
+  it("leaves no temporary file behind if it fails", () => {
+    const folder = folders.make();
+    mkdirSync(join(folder, "file"));
+    expect(() => replaceFile(join(folder, "file"), "ours")).to.throw("EISDIR");
+    expect(readdirSync(folder)).to.deep.equal(["file"]);
   });
 });

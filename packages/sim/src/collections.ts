@@ -1,13 +1,5 @@
 import type { OperationResult } from "@bft/core";
 
-export function getOrCreate<K, V>(map: { get(key: K): V | undefined; set(key: K, value: V): unknown }, key: K, make: () => V): V {
-  const known = map.get(key);
-  if (known !== undefined) return known;
-  const value = make();
-  map.set(key, value);
-  return value;
-}
-
 /** Keeps only the latest entries. `dropped` is the highest key that the map has dropped. */
 export class LatestMap<K extends number | string, V> extends Map<K, V> {
   dropped: K | null = null;
@@ -33,35 +25,6 @@ export class LatestMap<K extends number | string, V> extends Map<K, V> {
     }
     return this;
   }
-}
-
-export function range(count: number): number[] {
-  return Array.from({ length: count }, (_, index) => index);
-}
-
-export function without<T>(items: readonly T[], ...gone: readonly T[]): T[] {
-  return items.filter((item) => !gone.includes(item));
-}
-
-export function ascending<T extends number>(numbers: Iterable<T>): T[] {
-  return [...numbers].sort((a, b) => a - b);
-}
-
-export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-/** An object with a field for each of the `names`. */
-export function objectOf<T>(names: readonly string[], fieldOf: (name: string) => T): Record<string, T> {
-  return Object.fromEntries(names.map((name) => [name, fieldOf(name)]));
-}
-
-export function mapFields<T, U>(object: Readonly<Record<string, T>>, change: (value: T, name: string) => U): Record<string, U> {
-  return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
-}
-
-export function sameItems<T>(a: readonly T[], b: readonly T[]): boolean {
-  return a === b || (a.length === b.length && a.every((each, index) => each === b[index]));
 }
 
 export function sameResults(a: readonly OperationResult[], b: readonly OperationResult[]): boolean {

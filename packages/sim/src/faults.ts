@@ -1,5 +1,4 @@
-import { quoted } from "@bft/core";
-import { range, without } from "./collections.js";
+import { quoted, range, without } from "@bft/core";
 
 /** `drop`, `duplicate` and `reorder` are the fractions of messages that are lost, sent twice or overtaken. */
 export type LinkImpairment = Readonly<Record<"delayMs" | "jitterMs" | "drop" | "duplicate" | "reorder", number>>;

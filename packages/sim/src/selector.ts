@@ -1,5 +1,4 @@
-import type { MachineStatus } from "@bft/core";
-import { ascending } from "./collections.js";
+import { ascending, type MachineStatus } from "@bft/core";
 import { accept, type Fault, type Parsed, parseEach, refuse } from "./faults.js";
 import { notOneOf } from "./scenario/parse/schemas.js";
 

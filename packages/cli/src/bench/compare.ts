@@ -1,9 +1,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { median } from "@bft/core";
 import { jsonOf } from "@bft/replica";
 import { CliError, misuse } from "../command-line/errors.js";
-import { median } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { counted, exact } from "../terminal/text.js";

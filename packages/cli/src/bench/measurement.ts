@@ -1,6 +1,6 @@
+import { median, quantile, sum } from "@bft/core";
 import type { ReplicaStatus } from "@bft/replica";
 import { meanOf } from "@bft/sim/perf";
-import { median, quantile, sum } from "../command-line/median.js";
 import type { Answered } from "./load.js";
 
 const SLICES = 60;

@@ -1,3 +1,4 @@
+import { clamp } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { type Line, span } from "../terminal/line.js";
@@ -93,7 +94,7 @@ const AXIS = 7;
 export function plotLines(timeline: BenchReport["clients"]["timeline"], faults: BenchReport["faults"], columns: number): Line[] {
   const { sliceMs, operationsPerSecond } = timeline;
   const count = operationsPerSecond.length;
-  const width = Math.max(1, Math.min(columns - AXIS - 1, Math.max(count, 30)));
+  const width = clamp(columns - AXIS - 1, 1, Math.max(count, 30));
   // A column that covers several time slices shows the slowest one, so that a short outage stays visible.
   const sliceAt = (x: number) => Math.floor((x / width) * count);
   const values = Array.from({ length: width }, (_, x) =>
@@ -103,7 +104,7 @@ export function plotLines(timeline: BenchReport["clients"]["timeline"], faults: 
   const rows = Array.from({ length: ROWS }, (_, index): Line => {
     const row = ROWS - 1 - index;
     const eighths = values.map((value) => Math.ceil(((value / top) * ROWS - row) * 8));
-    const bars = eighths.map((filled) => blocks[Math.max(0, Math.min(filled, 8))]).join("");
+    const bars = eighths.map((filled) => blocks[clamp(filled, 0, 8)]).join("");
     const label = row === ROWS - 1 ? compact(top) : row === 0 ? "0" : "";
     return [span(`${fit(label, AXIS - 1, "right")} `, "dim"), span(bars.trimEnd(), "good")];
   });

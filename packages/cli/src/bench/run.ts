@@ -1,12 +1,12 @@
 import { cpus } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
+import { clamp, sum } from "@bft/core";
 import { type ClusterClient, dirFlag, type ReplicaStatus, serviceInUse } from "@bft/replica";
 import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
 import { type FollowedCluster, followedCluster } from "../cluster/followed-cluster.js";
 import { type ClusterModel, votes } from "../cluster/model/model.js";
 import { verdictOf } from "../cluster/model/verdict.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { lookAt } from "../status/status.js";
 import { span } from "../terminal/line.js";
@@ -100,7 +100,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   let outage = null as ReturnType<typeof outageIn>;
   const isOver = () => stopped() || outage !== null;
   const ended = () => now() >= to || isOver();
-  const timeoutMs = () => Math.max(1, Math.min(ANSWER_TIMEOUT_MS, to - now() + END_GRACE_MS));
+  const timeoutMs = () => clamp(to - now() + END_GRACE_MS, 1, ANSWER_TIMEOUT_MS);
   const submitters = clients.map((client) => submitTo(client, timeoutMs));
   const load: LoadOptions = { submitters, next, onAnswered: measurement.add, ended, now };
   const loading = ratePerSecond === null ? closedLoop(load).then(() => 0) : openLoop(load, ratePerSecond, sleep);

@@ -1,4 +1,4 @@
-import { groupBy, happeningText, type ProtocolWords, readTraceEvent, type TraceEvent, viewName } from "@bft/core";
+import { ascending, groupBy, happeningText, type ProtocolWords, readTraceEvent, type TraceEvent, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/play";
 import { operationsText, operationText } from "../cluster/operation-text.js";
@@ -107,7 +107,7 @@ function lanesOf({ requests, events, before, placed }: Arranged): readonly Lane[
     return { name, role, id, primary: role === "replica" && id === leader, behaviour: behaviours.get(name) ?? null };
   };
   const clients = new Set([...requests.values()].map(({ client }): number => client));
-  return [...[...clients].sort((a, b) => a - b).map((id) => lane("client", id)), ...before.map((_, id) => lane("replica", id))];
+  return [...ascending(clients).map((id) => lane("client", id)), ...before.map((_, id) => lane("replica", id))];
 }
 
 /** Clients do not record the arrival of replies, so a reply is never missing. */

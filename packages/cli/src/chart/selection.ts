@@ -1,4 +1,4 @@
-import { EMPTY_DIGEST, type ExecutedRequest, type Statement, type TraceEvent } from "@bft/core";
+import { ascending, EMPTY_DIGEST, type ExecutedRequest, type Statement, type TraceEvent } from "@bft/core";
 import type { Chart, Phase } from "@bft/play";
 
 export type Selection =
@@ -69,7 +69,7 @@ export function findScope(selection: Selection, replay: Replay) {
     }
   });
 
-  const known = { seqs: last === 0 ? null : { first, last }, views: [...views].sort((a, b) => a - b) };
+  const known = { seqs: last === 0 ? null : { first, last }, views: ascending(views) };
   const all = [...slots].sort(([a], [b]) => a - b);
   const end = all.findLastIndex(([, { isEmpty }]) => !isEmpty) + 1 || all.length;
   const shown = selection.kind === "last" ? all.slice(Math.max(0, end - selection.count), end) : all;
@@ -123,6 +123,6 @@ function digestAt(statement: Statement, seq: number): string | null {
 }
 
 function seqList(slots: readonly { readonly seq: number }[]): string {
-  const seqs = slots.map(({ seq }) => seq).sort((a, b) => a - b);
+  const seqs = ascending(slots.map(({ seq }) => seq));
   return seqs.length < 4 ? seqs.join(", ") : `${seqs[0]} to ${seqs.at(-1)}`;
 }

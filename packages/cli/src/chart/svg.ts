@@ -1,9 +1,9 @@
-import { EMPTY_DIGEST, groupBy, viewName } from "@bft/core";
+import { distinct, EMPTY_DIGEST, groupBy, runsOf, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { type Band, type Chart, type ChartMessage, contentsOf, keyOf, type Lane, type Mark } from "@bft/play";
 import { svgImage, tag, title, xmlText } from "../picture/markup.js";
 import { PAGE_MM } from "../picture/size.js";
-import { counted, runsOf, shorten, wrapped } from "../terminal/text.js";
+import { counted, shorten, wrapped } from "../terminal/text.js";
 import { fateText, isOfView, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, type Uptime, uptimeOf } from "./chart.js";
 import { ALARM, arrow, FAINT, group, INK, line, MARK_LOOKS, PAPER, type Point, symbol, textAt } from "./drawing.js";
 import { BOLD_LETTER, drawLabels, type Label } from "./labels.js";
@@ -158,7 +158,7 @@ function legendItems({ messages, marks }: Chart): readonly (readonly [sign: stri
   return [
     ...outcomesOf(messages).map((outcome) => [sample(outcome), OUTCOMES[outcome].name] as const),
     ...(messages.some(({ lying }) => lying) ? [[sample("received", true), "a lie"] as const] : []),
-    ...[...new Set(marks.map(({ kind }) => kind))].map((kind) => [symbol(kind, { x: 22, y: 0 }), MARK_LOOKS[kind].name] as const),
+    ...distinct(marks.map(({ kind }) => kind)).map((kind) => [symbol(kind, { x: 22, y: 0 }), MARK_LOOKS[kind].name] as const),
   ];
 }
 
@@ -222,7 +222,7 @@ function chartSummary({ lanes, messages, bands, title }: Chart): string {
   const lies = messages.filter(({ lying }) => lying).length;
   return [
     `${title}: ${counted(messages.length, "message")} between ${lanes.map(({ name }) => name).join(", ")}.`,
-    `Phases: ${[...new Set(bands.map(({ name }) => name))].join(", ")}.`,
+    `Phases: ${distinct(bands.map(({ name }) => name)).join(", ")}.`,
     ...(lost === 0 ? [] : [`${counted(lost, "message")} lost.`]),
     ...(lies === 0 ? [] : [`${counted(lies, "lie")}.`]),
     ...lanes.flatMap(({ name, behaviour }) => (behaviour === null ? [] : `${name} lies (${behaviour}).`)),

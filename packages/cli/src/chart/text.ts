@@ -1,8 +1,8 @@
-import { groupBy, listed } from "@bft/core";
+import { clamp, distinct, groupBy, listed, runsOf } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, Mark, Phase, Row } from "@bft/play";
 import { fitLine, type Line, lineWidth, merged, paragraph, type Span, span, type Tone } from "../terminal/line.js";
-import { counted, glyphs, printable, runsOf, shorten } from "../terminal/text.js";
+import { counted, glyphs, printable, shorten } from "../terminal/text.js";
 import { fateText, isConsequence, OUTCOMES, outcomeOf, outcomesOf, uptimeOf } from "./chart.js";
 import { MARK_LOOKS } from "./drawing.js";
 
@@ -38,7 +38,7 @@ export function chartLines(chart: Chart, columns: number): Line[] {
 function laneWidth(lanes: number, room: number): number {
   const widest = Math.max(LONG_NAME, Math.floor((room - NOTES) / lanes));
   const width = Math.min(LANE_MAX, widest, Math.floor((room - NOTES_MIN) / lanes));
-  return Math.max(width, Math.min(LANE_MIN, Math.floor(room / lanes)));
+  return clamp(Math.floor(room / lanes), width, LANE_MIN);
 }
 
 function drawnLines(chart: Chart, width: number, columns: number): Line[] {
@@ -166,7 +166,10 @@ function listedMarks({ lanes }: Chart, marks: Group<Mark>): Span {
 
 /** Returns text such as `r0 → r1, r2 (lost, its link is cut)`. */
 function listedMessages({ lanes }: Chart, messages: Group<ChartMessage>): Span {
-  const names = (ids: readonly number[]) => [...new Set(ids)].map((id) => lanes[id] && shortName(lanes[id])).join(", ");
+  const names = (ids: readonly number[]) =>
+    distinct(ids)
+      .map((id) => lanes[id] && shortName(lanes[id]))
+      .join(", ");
   const byFate = groupBy(messages, (message) => (message.fate === "taken" ? "" : ` (${fateText(message)})`));
   const to = [...byFate].map(([fate, group]) => `${names(group.map((message) => message.to))}${fate}`);
   const detail = messages[0].detail === null ? "" : `: ${messages[0].detail}`;

@@ -1,3 +1,4 @@
+import { range } from "@bft/core";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { replicasNamed } from "../terminal/text.js";
 import { type CheckLine, doubted } from "./lines.js";
@@ -12,7 +13,7 @@ function* groupsOf(ids: readonly number[], size: number): Generator<readonly num
  * without the records of any group of possible liars. Returns these groups, smallest first. `faulty` hosts count towards f.
  */
 export function suspectsIn(replicas: number, faults: number, faulty: readonly number[]) {
-  const ids = Array.from({ length: replicas }, (_, id) => id);
+  const ids = range(replicas);
   const groups = Array.from({ length: faults }, (_, i) => [...groupsOf(ids, i + 1)]).flat();
   return groups.filter((hosts) => new Set([...hosts, ...faulty]).size <= faults);
 }

@@ -1,4 +1,4 @@
-import { groupBy, noOp, type ProtocolName, type TraceEvent } from "@bft/core";
+import { distinct, groupBy, noOp, type ProtocolName, sum, type TraceEvent } from "@bft/core";
 import { isHosted, trustsLeader } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
@@ -6,7 +6,6 @@ import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/s
 import { missingTexts } from "../cluster/collect.js";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { reasonOf } from "../command-line/errors.js";
-import { sum } from "../command-line/median.js";
 import { counted, replicasNamed } from "../terminal/text.js";
 import { type CheckLine, doubted, line, orUnknown, violated } from "./lines.js";
 import { suspectsIn, unlessTheyLie } from "./suspects.js";
@@ -215,7 +214,7 @@ export function ruleLines(
 ): readonly CheckLine[] {
   const looked = new Map(Object.entries(rulesOf(tally, protocol)));
   const found = groupBy(violations, ({ checker }) => checker);
-  return [...new Set([...looked.keys(), ...found.keys()])].map((name) => {
+  return distinct([...looked.keys(), ...found.keys()]).map((name) => {
     const checked = line(name, looked.get(name) ?? "the whole trace");
     const [first, ...others] = found.get(name) ?? [];
     if (first === undefined) return checked;

@@ -18,7 +18,6 @@ type ArgInput = Interfaces.ArgInput;
 
 export interface Context {
   /** All arguments, for a command that is not `strict`. */
-  /** All arguments, for a command that is not `strict`. */
   readonly argv: readonly string[];
   readonly output: Output;
   /** The folder in which bft is installed. */

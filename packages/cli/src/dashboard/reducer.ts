@@ -1,10 +1,10 @@
+import { clamp } from "@bft/core";
 import type { Fault } from "@bft/sim/faults";
 import isEqual from "react-fast-compare";
 import { isIsolated } from "../cluster/model/links.js";
 import { throughput } from "../cluster/model/model.js";
 import { observe } from "../cluster/model/observe.js";
 import { verdictOf } from "../cluster/model/verdict.js";
-import { clamp } from "../command-line/median.js";
 import { stateSpan } from "../status/replica-cells.js";
 import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";

@@ -1,13 +1,12 @@
-import { viewName } from "@bft/core";
+import { sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { isIsolated } from "../cluster/model/links.js";
 import { type ClusterModel, currentPrimary, currentView, rateOf, throughput } from "../cluster/model/model.js";
 import { toneOf, verdictOf } from "../cluster/model/verdict.js";
 import { authBanner } from "../cluster/unauthenticated.js";
-import { sum } from "../command-line/median.js";
 import { span } from "../terminal/line.js";
-import { compact, glyphs, prefixed, truthy } from "../terminal/text.js";
+import { compact, glyphs, prefixed } from "../terminal/text.js";
 import { BehaviourMenu } from "./behaviour-menu.js";
 import { ChartPage } from "./chart-view.js";
 import { Help } from "./sections/help.js";

@@ -1,4 +1,4 @@
-import { clamp } from "../command-line/median.js";
+import { clamp } from "@bft/core";
 import { type Line, span } from "../terminal/line.js";
 import { charactersOf, printable, widthOf } from "../terminal/text.js";
 import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";

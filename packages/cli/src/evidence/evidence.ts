@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { groupBy, viewName } from "@bft/core";
+import { distinct, groupBy, truthy, viewName } from "@bft/core";
 import type { Rule } from "@bft/core/evidence";
 import { wordsOf } from "@bft/core/protocols";
 import {
@@ -19,7 +19,7 @@ import type { Cluster } from "../cluster/cluster.js";
 import { refuseUnsigned, unsignedKinds } from "../cluster/unauthenticated.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { type Line, span } from "../terminal/line.js";
-import { clockTime, counted, replicasNamed, truthy, wrapped } from "../terminal/text.js";
+import { clockTime, counted, replicasNamed, wrapped } from "../terminal/text.js";
 
 /** Compares the messages that replicas received, and saves the proofs that it finds. */
 export function gatherEvidence({ dir, config }: Cluster) {
@@ -86,7 +86,7 @@ export function evidenceLines(report: EvidenceReport, protocol: string, columns:
       ...(trace === "off" ? dim("The replicas record no messages; to change this: bft down, then bft up --trace full") : []),
       ...unproven,
     ];
-  const accused = [...new Set(proofs.map((proof) => proof.accused))];
+  const accused = distinct(proofs.map((proof) => proof.accused));
   const inOrder = proofs.toSorted((a, b) => a.accused - b.accused || a.foundAtMs - b.foundAtMs);
   return [
     [span(`convicted: ${replicasNamed(accused)}`, "lying"), span(`, with ${counted(proofs.length, "proof")} in ${looked}`)],

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { listed } from "@bft/core";
+import { listed, sum } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterClient, type CreateClusterOptions, DEFAULT_LIMITS, type ReplicaStatus } from "@bft/replica";
 import type { Experiment, Figures, Load, Part, Run, Setting } from "@bft/sim/perf";
@@ -9,7 +9,6 @@ import { workloadOf } from "../bench/workload.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import { CliError } from "../command-line/errors.js";
-import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { makeFault, whenPossible } from "../faults/faults.js";
 import { lookAt } from "../status/status.js";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { isOwnModule } from "@bft/core";
+import { distinct, isOwnModule } from "@bft/core";
 import { sha256 } from "@bft/net";
 import { builtModule, decodeText, shellWord } from "@bft/replica";
 import { accept, type Parsed, refuse } from "@bft/sim/faults";
@@ -73,5 +73,9 @@ function textOf(path: string): Parsed<string> {
 function modulesOf({ protocols, service, faults }: Experiment): Readonly<Record<string, string>> {
   const lies = faults.flatMap((plan) => plan.faults.flatMap((fault) => fault.split(/\s+/)));
   const names = [...protocols, service, ...lies].filter(isOwnModule);
-  return Object.fromEntries([...new Set(names)].sort().map((name) => [name, sha256(Buffer.from(builtModule(name)))]));
+  return Object.fromEntries(
+    distinct(names)
+      .sort()
+      .map((name) => [name, sha256(Buffer.from(builtModule(name)))]),
+  );
 }

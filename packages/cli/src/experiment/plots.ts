@@ -1,4 +1,4 @@
-import { groupBy } from "@bft/core";
+import { ascending, distinct, groupBy } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import { type Experiment, faultsOf, type PlotName } from "@bft/sim/perf";
 import type { TopLevelSpec } from "vega-lite";
@@ -83,7 +83,7 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
   const x = { field: "x", ...xAxis(along, experiment, all, notes, width) };
   const legend = { symbolType: null, symbolSize: 16 };
   const { color, strokeDash } = seriesLooks(series, along === "regions" ? { legend } : {});
-  const sizes = [...new Set(all.map((dot) => dot.size))];
+  const sizes = distinct(all.map((dot) => dot.size));
   const shape = { field: "size", type: "nominal", title: null, legend, scale: { domain: sizes, range: SHAPES } };
   const isOverloaded = "datum.isOverloaded === true";
   const layers = (x: object) => {
@@ -145,7 +145,7 @@ function xAxis(along: string, { latencies }: Experiment, dots: readonly Dot[], n
     const { type, scale, axis } = axisFor("throughput (operations/s)", values);
     return { type, scale: { ...scale, nice: false }, axis: { ...axis, title: titled(axis.title, notes, width) } };
   }
-  const sizes = [...new Set(values)].sort((a, b) => a - b);
+  const sizes = ascending(new Set(values));
   const scale = { type: "log", base: 2, domain: [0.9 * Math.min(...sizes), 1.1 * Math.max(...sizes)], nice: false };
   const title = `${along === "f" ? "faulty replicas that are tolerated (f)" : "replicas"}, log scale`;
   return { type: "quantitative", scale, axis: { values: sizes, labelExpr: NUMBER, title: titled(title, notes, width) } };

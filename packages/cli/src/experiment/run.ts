@@ -1,8 +1,7 @@
-import { groupBy } from "@bft/core";
+import { groupBy, sum } from "@bft/core";
 import { type Part, partsOf, type Run, settingOf, sumOf } from "@bft/sim/perf";
 import type { Context } from "../command-line/command.js";
 import { CliError } from "../command-line/errors.js";
-import { sum } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { ProgressLine } from "../sim/lines.js";
 import { span } from "../terminal/line.js";

@@ -1,6 +1,6 @@
+import { clamp, distinct, median, sum } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { answeredInStep, type Experiment, SLICES, SLICES_IN_STEP, settingOf, timeOf } from "@bft/sim/perf";
-import { median, sum } from "../command-line/median.js";
 import { FONT, faultsOverTime, INK, NUMBER, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { exact } from "../terminal/text.js";
 import type { Row } from "./rows.js";
@@ -20,7 +20,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   });
   const lastSecond = Math.max(1, ...panels.map(({ end }) => end));
   const top = topOf(panels.map(({ lines }) => lines.flat().map(({ throughput }) => throughput)));
-  const texts = [...new Set(shown.flatMap(({ faults }) => faults))];
+  const texts = distinct(shown.flatMap(({ faults }) => faults));
   const marked = texts.map((text) => ({ text: text.replace(/\s*@\S+$/, ""), at: timeOf(text) / 1000 }));
   const { time, placed, layersOf } = faultsOverTime(marked, lastSecond, width);
   const peaks = panels.flatMap(({ lines }) => lines.flatMap((line) => peaksIn(line, top, lastSecond)));
@@ -60,7 +60,7 @@ const PEAK = 2.5;
 
 function topOf(panels: readonly (readonly number[])[]): number {
   const usual = panels.map((all) => median(all.filter((value) => value > 0)) ?? 0);
-  return Math.max(1, Math.min(Math.max(...panels.flat()), PEAK * Math.max(...usual)));
+  return clamp(Math.max(...panels.flat()), 1, PEAK * Math.max(...usual));
 }
 
 /** Beyond this share of the time, there is no room for a label on the right. */

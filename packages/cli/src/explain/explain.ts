@@ -1,15 +1,14 @@
 import { setTimeout } from "node:timers/promises";
-import { type MachineStatus, type RequestName, requestText, type SlotStatus, viewName } from "@bft/core";
+import { ascending, type MachineStatus, type RequestName, requestText, type SlotStatus, truthy, viewName } from "@bft/core";
 import { dirFlag } from "@bft/replica";
 import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
 import { isHonest, type Observation, stateOf } from "../cluster/model/model.js";
 import { unsignedKinds } from "../cluster/unauthenticated.js";
 import { CliError } from "../command-line/errors.js";
-import { ascending } from "../command-line/median.js";
 import { lookAt } from "../status/status.js";
 import { submitToTry } from "../submit/mistyped.js";
-import { idsOf, missingText, printable, truthy } from "../terminal/text.js";
+import { idsOf, missingText, printable } from "../terminal/text.js";
 import { adviceFor, blockerOf, faultsOf, refusalsOf, voteAwaited } from "./faults.js";
 import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.js";
 import { judgeEnded, judgeNumber, judgeRequest, seqOfRequest } from "./judge-unordered.js";

@@ -1,4 +1,4 @@
-import { groupBy, listed, type Said, type SlotStatus, viewName } from "@bft/core";
+import { distinct, groupBy, listed, type Said, type SlotStatus, viewName } from "@bft/core";
 import { dirFlag } from "@bft/replica";
 import { faultWords, isCut, isUnreached, linkOf } from "../cluster/model/links.js";
 import { isLying, LOST_DISK, type Observation } from "../cluster/model/model.js";
@@ -65,7 +65,7 @@ export function absences(replicas: readonly Observation[], whyOf: (replica: Obse
 
 /** Returns the possible causes, likeliest first. */
 export function faultsOf({ replicas, heard, trace, sections, voters, core, quorum }: Situation): readonly Point[] {
-  const proven = [...new Set([...heard.flatMap(({ status }) => status.convicted), ...trace.accused])];
+  const proven = distinct([...heard.flatMap(({ status }) => status.convicted), ...trace.accused]);
   const proof = `there is proof that ${replicasNamed(proven)} lied; see it with: bft evidence`;
   const amnesiacs = heard.flatMap(({ id, status }) => (status.machine.abstaining === null ? [] : `replica ${id} ${LOST_DISK}`));
   const others = replicas.filter((replica) => !isLying(replica));
@@ -193,7 +193,7 @@ function askers({ machines, replicas }: Situation, target: number) {
     ...(machine.viewChange?.view === target ? machine.viewChange.votes : []),
     ...idsOf(machine.wants.filter(({ view }) => view >= target)),
   ]);
-  return { asking: [...new Set(asking)], leader: target % replicas.length };
+  return { asking: distinct(asking), leader: target % replicas.length };
 }
 
 function candidacy({ heard }: Situation, target: number) {

@@ -1,4 +1,4 @@
-import { groupBy, listed, type Said, type SlotStatus, viewName } from "@bft/core";
+import { distinct, groupBy, listed, range, type Said, type SlotStatus, viewName } from "@bft/core";
 import { isCut } from "../cluster/model/links.js";
 import { isLying, lastExecutedBy, type Observation, type Reporter } from "../cluster/model/model.js";
 import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } from "../terminal/text.js";
@@ -193,7 +193,7 @@ function waitsForVotes(s: Situation, seq: number, holder: Holder): Judgement {
 
 function waitsForProposal(s: Situation, { id, slot }: Holder): Judgement {
   const { sections, slotWords, words, primary, trace } = s;
-  const voters = [...new Set([...slot.prepares, ...slot.commits, ...slot.contrary])];
+  const voters = distinct([...slot.prepares, ...slot.commits, ...slot.contrary]);
   const seen = voters.length === 0 ? "" : `; ${replicasNamed(voters)} already voted`;
   const from = primary === null ? "" : ` of ${words.primary} ${primary.id}`;
   const isRefused = trace.refusals.some(({ replica, message }) => replica === id && message === slotWords.proposalKind);
@@ -210,7 +210,7 @@ function waitsForEarlier(s: Situation, seq: number, holder: Holder): Judgement {
   const first = lastExecutedBy(holder) + 1;
   const at = `is ${slotWords.decided} at replica ${holder.id}`;
   if (first >= seq) return { kind, text: `${at}, which executes it next`, section };
-  const next = Array.from({ length: Math.min(seq - first, 4) }, (_, index) => first + index);
+  const next = range(Math.min(seq - first, 4), first);
   const missing = next.filter((each) => !slotOf(holder, each)?.committed);
   const text = `${at}, but waits for ${words.seq} ${listed(missing.length === 0 ? [first] : missing)}, because execution is in order`;
   const { causes = [], ...earlier } = judgeInFlight(s, first) ?? {

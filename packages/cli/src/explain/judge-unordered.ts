@@ -1,4 +1,4 @@
-import { listed, type MachineStatus, type RequestName, SLOTS_SHOWN, type SlotStatus, viewName } from "@bft/core";
+import { distinct, listed, type MachineStatus, type RequestName, SLOTS_SHOWN, type SlotStatus, viewName } from "@bft/core";
 import { isCut } from "../cluster/model/links.js";
 import type { Reporter } from "../cluster/model/model.js";
 import { counted, idsOf, replicasNamed } from "../terminal/text.js";
@@ -79,7 +79,7 @@ function refusedProposal({ refusals, slotWords }: Situation): string | null {
   const faults = refusals.filter(({ message, kind }) => message === slotWords.proposalKind && kind === "fault");
   const [first] = faults;
   if (first === undefined) return null;
-  const by = [...new Set(idsOf(faults))];
+  const by = distinct(idsOf(faults));
   return `waits for the ${slotWords.proposal}: ${replicasNamed(by)} refused the one from ${first.from}, because ${first.words}`;
 }
 
@@ -127,8 +127,8 @@ function isLasting({ message, kind }: Refusal): boolean {
 function refusedRequest(s: Situation): string | null {
   const refusals = s.refusals.filter(isLasting);
   if (refusals.length === 0) return null;
-  const by = [...new Set(idsOf(refusals))];
-  return `was refused by ${replicasNamed(by)}: ${listed([...new Set(refusals.map(({ words }) => words))])}`;
+  const by = distinct(idsOf(refusals));
+  return `was refused by ${replicasNamed(by)}: ${listed(distinct(refusals.map(({ words }) => words)))}`;
 }
 
 /** True if a replica has more unexecuted requests than its status can list. */

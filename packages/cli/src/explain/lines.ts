@@ -1,8 +1,7 @@
-import { groupBy, listed, requestText, viewName } from "@bft/core";
+import { groupBy, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { sum } from "../command-line/median.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan, truthy, wrapped } from "../terminal/text.js";
+import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan, wrapped } from "../terminal/text.js";
 import type { Explanation, ReplicaProgress } from "./explain.js";
 import { KINDS, type Point, type Refusal, type Upcoming } from "./situation.js";
 

@@ -1,4 +1,4 @@
-import { groupBy } from "@bft/core";
+import { ascending, distinct, groupBy } from "@bft/core";
 import { LINK_DELAY_MS_MAX, type LinkFault, type LinkImpairment } from "@bft/net";
 import {
   AdminClient,
@@ -15,7 +15,6 @@ import { allGroups } from "@bft/sim/faults";
 import { type Cluster, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
 import { faultWords } from "../cluster/model/links.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import { ascending } from "../command-line/median.js";
 import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";
 import { idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
@@ -52,7 +51,7 @@ export function groupOf(text: string, config: ClusterConfig): number[] {
 
 /** Reads arguments such as `0,1` or `0 1`. */
 export function idsIn(words: string | readonly string[], config: ClusterConfig): readonly number[] {
-  return [...new Set(groupOf([words].flat().join(), config))];
+  return distinct(groupOf([words].flat().join(), config));
 }
 
 export function directionsOf(from: string, to: string, oneWay: boolean, config: ClusterConfig): Links {

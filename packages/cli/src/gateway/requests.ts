@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isIdempotencyOperation, lacksRoom, type OperationResult, utf8Length } from "@bft/core";
+import { isIdempotencyOperation, lacksRoom, type OperationResult, sum, utf8Length } from "@bft/core";
 import type { ClusterClient, ClusterConfig, FolderClient } from "@bft/replica";
 import { ClusterError, mightTakeEffect, NoQuorumError, ReplacedError } from "@bft/replica";
 import { quorumOf } from "../cluster/cluster.js";
@@ -143,7 +143,7 @@ export class Requests {
   async execute(operations: readonly string[], call: Call): Promise<Answer> {
     // An idempotency key applies to everything after it, so no other operations can join the request.
     const shares = operations.length === 1 && !operations.some(isIdempotencyOperation);
-    const bytes = operations.reduce((sum, operation) => sum + utf8Length(operation), 0);
+    const bytes = sum(operations, (operation) => utf8Length(operation));
     try {
       this.#client.check(operations);
     } catch (error) {

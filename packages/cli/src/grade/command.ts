@@ -62,9 +62,9 @@ function directPython(name: string): string {
 const FIRST_LINE_BYTES = 256;
 
 function lookAt(file: string): readonly [isExecutable: boolean, firstLine: string] {
+  if (orNull(() => statSync(file))?.isDirectory()) throw misuse(`${file} is a folder; name the program in it`);
   let firstLine: string;
   try {
-    if (statSync(file).isDirectory()) throw misuse(`${file} is a folder; name the program in it`);
     [firstLine = ""] = textIn(file, 0, FIRST_LINE_BYTES).split("\n", 1);
   } catch (error) {
     throw misuse(`${file} cannot be read: ${reasonOf(error)}`);

@@ -1,7 +1,6 @@
-import type { TraceEvent } from "@bft/core";
+import { sum, type TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/sim";
 import { knowledgeBehind, liesIn, STAGES } from "@bft/sim/program";
-import { sum } from "../command-line/median.js";
 import { fitLine, type Line, paragraph, span } from "../terminal/line.js";
 import { counted } from "../terminal/text.js";
 import type { Choice, Grader, Print, TestResult } from "./grade.js";

@@ -1,5 +1,5 @@
 import { appendFileSync, writeFileSync } from "node:fs";
-import { sum } from "../command-line/median.js";
+import { sum } from "@bft/core";
 import { writingTo } from "../command-line/output.js";
 import { csvText } from "../terminal/table.js";
 import { type TestResult, ungraded } from "./grade.js";

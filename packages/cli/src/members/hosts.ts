@@ -1,6 +1,6 @@
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { toHex } from "@bft/core";
+import { range, toHex } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import {
   addressText,
@@ -45,8 +45,7 @@ export async function readyHosts(
   const { dir, config } = cluster;
   const first = config.replicas.length;
   const last = change.kind === "replace" ? 0 : protocolNamed(config.protocol).replicasFor(change.faults);
-  const ids =
-    change.kind === "replace" ? change.replicas : Array.from({ length: Math.max(0, last - first) }, (_, i) => first + i);
+  const ids = change.kind === "replace" ? change.replicas : range(Math.max(0, last - first), first);
   // After an interruption between two steps, members already run on some of the named hosts.
   const isTaken = (host: ReplicaHost) => config.replicas.some((replica) => isAt(host, replica));
   const hosts = named.length > ids.length ? named.filter((host) => !isTaken(host)) : named;

@@ -1,5 +1,5 @@
+import { runsOf } from "@bft/core";
 import type { TopLevelSpec } from "vega-lite";
-import { runsOf } from "../terminal/text.js";
 import { pointsIn } from "./size.js";
 import { LETTER } from "./vega.js";
 

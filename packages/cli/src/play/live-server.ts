@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";
+import { ascending } from "@bft/core";
 import { type Chart, factsOf, type LiveState } from "@bft/play";
 import { bearerOf, ClusterError, NoQuorumError } from "@bft/replica";
 import { behavioursOf } from "@bft/sim/byzantine";
@@ -146,5 +147,5 @@ function groupsOf(replicas: readonly Observation[]): LiveState["groups"] {
     const reaches = (group: readonly Observation[]) => group.some((each) => !areCut(replica, each));
     groups = [...groups.filter((group) => !reaches(group)), [...groups.filter(reaches).flat(), replica]];
   }
-  return groups.length < 2 ? null : groups.map((group) => group.map(({ id }) => id).sort((a, b) => a - b));
+  return groups.length < 2 ? null : groups.map((group) => ascending(group.map(({ id }) => id)));
 }

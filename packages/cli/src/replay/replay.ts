@@ -1,12 +1,12 @@
-import { type Effect, happeningText, type Input, type MachineStatus, type MessageBase, replicaId, viewName } from "@bft/core";
+import type { Effect, Input, MachineStatus, MessageBase } from "@bft/core";
+import { happeningText, replicaId, runsOf, sum, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import type { NotDone, ReplayEvent, ReplayWish } from "@bft/replica";
 import { calendarTime, dirFlag, hasEnded, replayReplica, replicaProcess } from "@bft/replica";
 import { isHere } from "../cluster/cluster.js";
 import { CliError } from "../command-line/errors.js";
-import { sum } from "../command-line/median.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { clockTime, counted, printable, runsOf, timeSpan } from "../terminal/text.js";
+import { clockTime, counted, printable, timeSpan } from "../terminal/text.js";
 
 type EventOf<Kind extends ReplayEvent["kind"]> = Extract<ReplayEvent, { kind: Kind }>;
 

@@ -1,7 +1,6 @@
-import { groupBy, listed } from "@bft/core";
+import { groupBy, listed, median } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type Divergence, type Outcome, operationsText, resultText } from "@bft/sim/scenario";
-import { median } from "../command-line/median.js";
 import { type Line, paragraph, type Span, span } from "../terminal/line.js";
 import { headLine, rowLine } from "../terminal/table.js";
 import { counted, printable, replicasNamed, shorten, timeSpan, wrapped } from "../terminal/text.js";

@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import type { MachineStatus, TraceEvent } from "@bft/core";
+import { type MachineStatus, sum, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { ClusterClient, ClusterError, ClusterTrace, type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
@@ -123,7 +123,7 @@ export class Counters {
   }
 
   sum(counter: "messagesOut" | "liesTold"): number {
-    return [...this.#last.values()].reduce((sum, status) => sum + status[counter], 0);
+    return sum(this.#last.values(), (status) => status[counter]);
   }
 }
 

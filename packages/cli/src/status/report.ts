@@ -1,14 +1,13 @@
-import { groupBy, viewName } from "@bft/core";
+import { groupBy, sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaLink } from "@bft/replica";
 import { faultWords, ONLY_OPERATOR, unknownText } from "../cluster/model/links.js";
 import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "../cluster/model/model.js";
 import { replayText, toneOf, type Verdict, verdictOf } from "../cluster/model/verdict.js";
 import { authWarning } from "../cluster/unauthenticated.js";
-import { sum } from "../command-line/median.js";
 import { type Line, span, type Tone } from "../terminal/line.js";
 import { tableLines } from "../terminal/table.js";
-import { compact, countsText, prefixed, printable, replicasNamed, truthy } from "../terminal/text.js";
+import { compact, countsText, prefixed, printable, replicasNamed } from "../terminal/text.js";
 import { replicaColumns } from "./replica-cells.js";
 
 export function statusLines(model: ClusterModel, width: number): readonly Line[] {

@@ -1,3 +1,4 @@
+import { sum } from "@bft/core";
 import chalk from "chalk";
 import { asciiOf, cut, printable, widthOf, wrapped } from "./text.js";
 
@@ -19,7 +20,7 @@ export function lineText(line: Line): string {
 }
 
 export function lineWidth(line: Line): number {
-  return line.reduce((width, part) => width + widthOf(part.text), 0);
+  return sum(line, (part) => widthOf(part.text));
 }
 
 /** Merges adjacent spans that look alike, so the terminal gets fewer colour codes. */

@@ -1,6 +1,5 @@
-import { listed } from "@bft/core";
+import { ascending, listed, runsOf } from "@bft/core";
 import stringWidth from "fast-string-width";
-import { ascending } from "../command-line/median.js";
 
 /** Control characters, invisible characters, direction marks and non-characters. Malicious clients and replicas can send them. */
 const unprintable =
@@ -86,21 +85,6 @@ export function replicasThat(replicas: Replicas, one: string, many: string): str
 /** Returns an empty string if `text` is null. */
 export function prefixed(prefix: string, text: string | number | null): string {
   return text === null ? "" : prefix + text;
-}
-
-export function truthy<Item>(items: readonly (Item | false | null | undefined | "")[]): Item[] {
-  return items.filter(Boolean) as Item[];
-}
-
-/** An item begins a new run unless it `continues` the latest run. */
-export function runsOf<Item>(items: readonly Item[], continues: (run: [Item, ...Item[]], item: Item) => boolean) {
-  const runs: [Item, ...Item[]][] = [];
-  for (const item of items) {
-    const last = runs.at(-1);
-    if (last !== undefined && continues(last, item)) last.push(item);
-    else runs.push([item]);
-  }
-  return runs;
 }
 
 /** A word that is longer than `columns` gets its own row. */

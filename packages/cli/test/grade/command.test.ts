@@ -19,6 +19,10 @@ describe("the command that runs a student's program", () => {
     expect(commandFor(file)).to.match(/^perl .*replica\.pl'?$/);
   });
 
+  it("is missing for a folder, and the error says so once", () => {
+    expect(() => commandFor(dir)).to.throw(new RegExp(`^${dir} is a folder; name the program in it$`));
+  });
+
   it("is its interpreter if a script has the line ends of Windows, or an error says so", () => {
     const [known, unknown] = ["replica.rb", "replica"].map((name) => {
       const file = written(name, "#!/usr/bin/env ruby\r\nputs 1\r\n");

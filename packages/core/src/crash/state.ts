@@ -1,3 +1,4 @@
+import { clamp } from "../collections.js";
 import { INTEGER_MAX, type ReplicaId, type SeqNum, type View } from "../ids.js";
 import type { MessageBase, Ports } from "../machine.js";
 import { makeValue, type Value } from "../replication/batch.js";
@@ -105,7 +106,7 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
 
   /** At most a third of the timeout, so that one lost heartbeat does not start an election. */
   get heartbeatMs(): number {
-    return Math.max(1, Math.min(this.config.statusIntervalMs, Math.floor(this.config.viewChangeTimeoutMs / 3)));
+    return clamp(this.config.statusIntervalMs, 1, Math.floor(this.config.viewChangeTimeoutMs / 3));
   }
 
   /**

@@ -1,3 +1,4 @@
+import { ascending } from "../collections.js";
 import type { ProtocolStatus } from "../crash/replica.js";
 import type { SeqNum } from "../ids.js";
 import { SLOTS_SHOWN } from "../machine.js";
@@ -41,7 +42,7 @@ function promisesFor(r: PaxosState): number[] {
   const others = [...(r.candidacy?.promises ?? [])].filter(([, { next }]) => next === null).map(([id]) => id);
   const known = new Set([ownerOf(r.promised, r.system.replicas), ...others]);
   if (!r.abstaining) known.add(r.self);
-  return [...known].sort((a, b) => a - b);
+  return ascending(known);
 }
 
 export const telling = tellingOf<PaxosMessage>((message, { replicas }) => {

@@ -1,8 +1,9 @@
+import { isObject } from "../collections.js";
 import { Batch } from "../replication/batch.js";
 import { CLIENT_MESSAGES, type ClientMessage, claim } from "../replication/messages.js";
 import { bytes, codecOf, list, type Message as Shaped, shape, struct, text } from "../wire/schema.js";
 import type { Message, Proof } from "./interface.js";
-import { fieldsIn, isObject } from "./json.js";
+import { fieldsIn } from "./json.js";
 
 const own = {
   name: text(100),

@@ -1,4 +1,5 @@
 import { CRASH_TOLERANT } from "../crash/protocol.js";
+import { isNatural } from "../ids.js";
 import { byzantineQuorums, votesNeeded } from "../quorum.js";
 import { carriedBatch, readBatch } from "../replication/batch.js";
 import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../replication/explanations.js";
@@ -11,7 +12,7 @@ import { explanationsOf, plainOf, proposedIn, statementIn, wordsOf } from "./hos
 import { type HostMessage, codec as hostCodec } from "./host/messages.js";
 import { hostedReplica } from "./host/replica.js";
 import type { Protocol as OwnProtocol } from "./interface.js";
-import { fieldsIn, isDigest, isNatural } from "./json.js";
+import { fieldsIn, isDigest } from "./json.js";
 import { codec, type OwnMessage, recordCodec } from "./messages.js";
 import { OwnReplica } from "./replica.js";
 

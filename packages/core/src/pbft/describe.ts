@@ -1,3 +1,4 @@
+import { ascending } from "../collections.js";
 import { CHECKPOINTS_SHOWN, type MachineStatus, type Signed, SLOTS_SHOWN, type SlotStatus } from "../machine.js";
 import { carriedBatch, readBatch, slotOf } from "../replication/batch.js";
 import type { CarriedBatch } from "../replication/protocol.js";
@@ -21,7 +22,7 @@ export function inspect(r: ReplicaState): MachineStatus {
     checkpointVotes: [...r.checkpointVotes]
       .sort(([a], [b]) => a - b)
       .slice(-CHECKPOINTS_SHOWN)
-      .map(([seq, votes]) => ({ seq, replicas: [...votes.keys()].sort((a, b) => a - b) })),
+      .map(([seq, votes]) => ({ seq, replicas: ascending(votes.keys()) })),
     checkpoint: { seq: checkpoint[0], stateDigest: checkpoint[1].digest },
     slots: slots
       .filter((slot) => slot.prePrepare !== null || slot.committed !== null || slot.prepares.size + slot.commits.size > 0)
@@ -72,7 +73,7 @@ function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
     commits: committed?.commits.length ? idsOf(committed.commits) : signersOf(matching(slot.commits, digest)),
     committed: committed !== null,
     executed: slot.seq <= r.lastExecuted,
-    contrary: [...new Set(signersOf(contrary))].sort((a, b) => a - b),
+    contrary: ascending(new Set(signersOf(contrary))),
   });
 }
 

@@ -1,3 +1,4 @@
+import { ascending } from "../collections.js";
 import type { ProtocolStatus } from "../crash/replica.js";
 import { SLOTS_SHOWN } from "../machine.js";
 import { slotOf } from "../replication/batch.js";
@@ -34,7 +35,7 @@ export function inspect(r: RaftState): ProtocolStatus {
 /** The replicas that are known to have the entry. A follower knows only of itself and its leader. */
 function storedAt({ followers, self, leader }: RaftState, index: number): readonly number[] {
   const others = [...followers].filter(([, { matchIndex }]) => matchIndex >= index).map(([id]) => id);
-  return [...new Set([self, leader ?? self, ...others])].sort((a, b) => a - b);
+  return ascending(new Set([self, leader ?? self, ...others]));
 }
 
 export const telling = tellingOf<RaftMessage>((message, { to }) => {

@@ -1,3 +1,4 @@
+import { clamp } from "../collections.js";
 import type { SeqNum } from "../ids.js";
 import type { Checkpointing, Mark } from "./replica.js";
 
@@ -22,7 +23,7 @@ export function measureDelays(r: Checkpointing, used: SeqNum): void {
 /** Resending waits one interval longer than the fastest recent batch took. Slower batches might have lost messages. */
 export function intervalsToWait({ reports: { delays }, config }: Checkpointing): number {
   const most = Math.min(INTERVALS_MAX, Math.floor(config.viewChangeTimeoutMs / config.statusIntervalMs / 2));
-  return delays.length === 0 ? 1 : Math.max(1, Math.min(1 + Math.min(...delays), most));
+  return delays.length === 0 ? 1 : clamp(1 + Math.min(...delays), 1, most);
 }
 
 /** The progress `intervalsToWait` intervals ago. Older messages are no longer on their way. */

@@ -1,3 +1,4 @@
+import { sum } from "../collections.js";
 import type { ClientId, Digest, ReplicaId, SeqNum } from "../ids.js";
 import type { MachineStatus, MessageBase, Signed, SignedOf } from "../machine.js";
 import type { Batch } from "../replication/batch.js";
@@ -174,7 +175,7 @@ export class CheckpointingReplica<
   inspect(view: number, primary: number | null): MachineStatus {
     const status = plainStatus(this, view, primary, this.stable, this.high);
     const { transfer } = this.catchUp;
-    const checkpointVotes = [...this.checkpointVotes.values()].reduce((sum, { size }) => sum + size, 0);
+    const checkpointVotes = sum(this.checkpointVotes.values(), ({ size }) => size);
     return {
       ...status,
       transfer: transfer && { seq: transfer.target.seq, fetched: transfer.state.fetched, missing: transfer.state.wanted.size },

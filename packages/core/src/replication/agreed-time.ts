@@ -1,9 +1,11 @@
+import { ascending } from "../collections.js";
+
 /**
  * Returns the midpoint of the replicas' `times`, or null if there are fewer than 2f+1. The f lowest and the f highest can be
  * lies, so they don't count (Welch, Lynch '88). Each replica repeatedly adopts the result, so the times of correct replicas
  * converge.
  */
 export function agreedTime(times: readonly number[], faults: number): number | null {
-  const [lowest, ...higher] = [...times].sort((a, b) => a - b).slice(faults, Math.max(faults, times.length - faults));
+  const [lowest, ...higher] = ascending(times).slice(faults, Math.max(faults, times.length - faults));
   return lowest === undefined ? null : (lowest + (higher.at(-1) ?? lowest)) / 2;
 }

@@ -1,4 +1,5 @@
 import { copyBytes } from "../bytes.js";
+import { sum } from "../collections.js";
 import type { Digest } from "../ids.js";
 import type { Ports, SlotStatus } from "../machine.js";
 import { encodeWire } from "../wire/cbor.js";
@@ -122,7 +123,7 @@ export function carriedBatch(seq: number, value: Value | null): readonly Carried
 }
 
 export function operationsIn({ commands }: Pick<Value, "commands">): number {
-  return commands.reduce((sum, { operations }) => sum + operations.length, 0);
+  return sum(commands, ({ operations }) => operations.length);
 }
 
 /** The defaults are for protocols with only one round of votes. */

@@ -1,3 +1,4 @@
+import { sum } from "../collections.js";
 import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type View } from "../ids.js";
 import type { Ports, Signed, SignedOf } from "../machine.js";
 import { isWireText } from "../wire/text.js";
@@ -303,7 +304,7 @@ export class Client {
   #isAmongOldest(pending: Pending): boolean {
     const unanswered = [...this.#pending.values()].filter(({ accepted }) => accepted === null);
     const older = unanswered.slice(0, unanswered.indexOf(pending));
-    return older.reduce((bytes, { request }) => bytes + request.payload.length, 0) <= RESENT_BYTES_MAX;
+    return sum(older, ({ request }) => request.payload.length) <= RESENT_BYTES_MAX;
   }
 
   #onLinkUp(replica: ReplicaId, hint: number | null): void {

@@ -146,12 +146,12 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     this.#effects = [...before, { ...saved, isFetched }, ...after];
   }
 
+  /** Also restores `lostDisk`. Every protocol that can join again has the records `amnesia` and `trusted-again`. */
   *savedRecords({ records }: SavedState): Iterable<R> {
     let count = 0;
     for (const bytes of records) {
       const decoded = this.#records.decode(bytes);
       if (!decoded.ok) throw new RecoveryError(`record ${count} of the log cannot be read`);
-      // All protocols have these two records.
       const { kind } = decoded.message;
       if (kind === "amnesia" || kind === "trusted-again") this.lostDisk = kind === "amnesia";
       yield decoded.message;

@@ -1,4 +1,4 @@
-import { groupBy } from "../group-by.js";
+import { groupBy } from "../collections.js";
 import type { ClientId, ReplicaId } from "../ids.js";
 import { NAMES_SHOWN, type RequestName, type Signed } from "../machine.js";
 import type { ReplicaConfig } from "./config.js";
@@ -199,7 +199,7 @@ export class RequestPool {
 
   putBack(key: RequestKey): void {
     const waiting = this.#waiting.get(key);
-    if (waiting === undefined || !waiting.proposed) return;
+    if (waiting === undefined || !waiting.proposed || waiting.isPostponed) return;
     waiting.proposed = false;
     this.#unproposed += 1;
     this.#isCostly = true;

@@ -122,7 +122,7 @@ export class MerkleStore implements Store {
   }
 
   /** Undoes the changes of `work` if it throws, or if `keeps` is false for its result. Attempts can be nested. */
-  attempt<Result>(work: () => Result, keeps: (result: Result) => boolean = Boolean): Result {
+  attempt<Result>(work: () => Result, keeps: (result: Result) => boolean): Result {
     const outer = this.#before;
     const changes = outer ?? [];
     const first = changes.length;

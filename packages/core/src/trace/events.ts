@@ -1,8 +1,9 @@
+import { isObject } from "../collections.js";
 import type { ClientId, Digest, ReplicaId, SeqNum, Timestamp, View } from "../ids.js";
 import { viewName } from "../replication/epochs.js";
 import { quoted } from "../wire/text.js";
 import type { Field, Kind, Kinds, Struct, UnionOf } from "./schema.js";
-import { boolean, isObject, kind, list, Malformed, natural, orNull, struct, text, time } from "./schema.js";
+import { boolean, kind, list, Malformed, natural, orNull, struct, text, time } from "./schema.js";
 import { shortDigest, statement } from "./statements.js";
 
 const seq = natural as Field<SeqNum>;

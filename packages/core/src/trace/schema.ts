@@ -1,3 +1,4 @@
+import { isObject } from "../collections.js";
 import { isNatural } from "../ids.js";
 
 /** Describes a value in a trace. Traces are JSON lines from files that anybody can write. */
@@ -53,9 +54,6 @@ export function orNull<T>(one: Field<T>): Field<T | null> {
 export function list<T>(item: Field<T>): Field<readonly T[]> {
   return field<readonly T[]>(Array.isArray, (values) => values.slice(0, LIST_MAX).map((value) => item.read(value)));
 }
-
-export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === "object" && value !== null && !Array.isArray(value);
 
 export function struct<F extends Fields>(fields: F): Field<Struct<F>> {
   return field<Struct<F>>(isObject, (value) => readFields(fields, value));

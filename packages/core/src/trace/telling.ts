@@ -1,4 +1,5 @@
 import { toHex } from "../bytes.js";
+import { range } from "../collections.js";
 import { isSamePrincipal, principalName, type ReplicaId } from "../ids.js";
 import type { Effect, Input, MessageBase, Signed } from "../machine.js";
 import type { Reply, Request } from "../replication/messages.js";
@@ -30,7 +31,7 @@ export function tellingOf<M extends MessageBase>(statementOf: Telling<M>["statem
         case "send":
           return sent(effect.signed, replica, [effect.to], replicas);
         case "broadcast": {
-          const others = Array.from({ length: replicas }, (_, id) => id).filter((id) => id !== replica);
+          const others = range(replicas).filter((id) => id !== replica);
           return sent(effect.signed, replica, others, replicas);
         }
         case "reply": {

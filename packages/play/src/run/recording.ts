@@ -1,4 +1,4 @@
-import { EMPTY_DIGEST, groupBy } from "@bft/core";
+import { distinct, EMPTY_DIGEST, groupBy } from "@bft/core";
 import type { Chart, ReplicaState as RecordedState } from "./chart.js";
 import { contentsOf, keyOf } from "./contents.js";
 import { clientAt, type Facts, type Message, PHASES, type ReplicaState, Run } from "./run.js";
@@ -129,7 +129,7 @@ function addStates(run: Run, chart: Chart, times: Times): void {
     const heard = (messages.get(last.seq) ?? []).filter((each) => each.arrives <= at && each.to === replica);
     const digest = heard.find(({ phase }) => phase === "propose")?.says ?? executed.get(last.seq) ?? null;
     const contrary = heard.filter(({ phase, says }) => phase === "prepare" && says !== null && says !== digest);
-    return { ...last, digest, contrary: [...new Set(contrary.map(({ from }) => from))] };
+    return { ...last, digest, contrary: distinct(contrary.map(({ from }) => from)) };
   };
   for (const { row, replica, state } of chart.states) {
     const before = run.states[replica]?.at(-1);

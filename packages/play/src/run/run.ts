@@ -1,4 +1,4 @@
-import { groupBy, type SlotStatus } from "@bft/core";
+import { ascending, groupBy, range, type SlotStatus } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Chart } from "./chart.js";
 import { Contents, tookEffect } from "./contents.js";
@@ -153,7 +153,7 @@ export class Run {
     this.facts = facts;
     this.isRecorded = isRecorded;
     this.hasPhases = hasPhases;
-    this.replicas = Array.from({ length: facts.replicas }, (_, id) => id);
+    this.replicas = range(facts.replicas);
     this.states = this.replicas.map(() => []);
     this.clocks = this.replicas.map(() => []);
   }
@@ -265,7 +265,7 @@ export class Run {
     const firsts = [...groupBy(messages, ({ to }) => to).values()].map(([first]) => first);
     const honest = firsts.filter(({ to }) => this.isHonest(to, t));
     const stories = groupBy(honest, ({ says }) => says ?? "");
-    return [...stories].map(([says, heard]) => ({ says, to: heard.map(({ to }) => to).sort((a, b) => a - b) }));
+    return [...stories].map(([says, heard]) => ({ says, to: ascending(heard.map(({ to }) => to)) }));
   }
 
   /** What the liar told other replicas about the sequence number in focus. */

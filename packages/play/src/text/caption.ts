@@ -1,4 +1,4 @@
-import { groupBy } from "@bft/core";
+import { distinct, groupBy } from "@bft/core";
 import { answerAt, type Burst, BY_IMPORTANCE, clientAt, type Message, type Phase, type Run } from "../run/run.js";
 import { askingText, capital, nameOr, peopleIn, replicas } from "./names.js";
 import { harmAt, outcomeAt, whyNoAnswer } from "./outcome.js";
@@ -122,7 +122,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
 
 /** Returns text such as `Replica 0 votes` or `Replicas 0 and 1 vote`. */
 function sendersDo(messages: readonly Message[], verb: string): string {
-  const senders = [...new Set(messages.map(({ from }) => from))];
+  const senders = distinct(messages.map(({ from }) => from));
   return `${capital(replicas(senders))} ${verb}${senders.length === 1 ? "s" : ""}`;
 }
 
@@ -130,7 +130,7 @@ function votesTwice(run: Run, { phase, messages }: Burst): string | null {
   const votes = messages.filter(({ lying, says, to, sent }) => lying && says !== null && run.isHonest(to, sent));
   const stories = [...groupBy(votes, ({ says }) => says)];
   if ((phase !== "prepare" && phase !== "commit") || stories.length < 2) return null;
-  const told = stories.map(([says, some]) => `for “${nameOr(run, says)}” at ${replicas([...new Set(some.map(({ to }) => to))])}`);
+  const told = stories.map(([says, some]) => `for “${nameOr(run, says)}” at ${replicas(distinct(some.map(({ to }) => to)))}`);
   return `${sendersDo(votes, "vote")} twice: ${told.join(", and ")}.`;
 }
 

@@ -1,4 +1,4 @@
-import { groupBy, listed } from "@bft/core";
+import { distinct, groupBy, listed } from "@bft/core";
 import { answerAt, latest, type Mark, type Request, type Run } from "../run/run.js";
 import { answerText, capital, NUMBERS, nameOr, passengerOf, peopleIn, replicas } from "./names.js";
 
@@ -66,7 +66,7 @@ function resultText(requests: readonly Request[]): string {
     return last.answer === null ? "" : `The answer is “${answerText(last.operation, last.answer)}”.`;
   const owners = ownersIn(news);
   const refused = news.flatMap(({ operation, answer }) => (answer?.value === "yes" ? [] : (passengerOf(operation) ?? [])));
-  const losers = [...new Set(refused)].filter((name) => !owners.includes(name));
+  const losers = distinct(refused).filter((name) => !owners.includes(name));
   const taken =
     losers.length === 0 ? "" : `${listed(losers)} ${losers.length === 1 ? "was" : "were"} told that the seat is taken.`;
   const owned = owners.length > 1 ? bothText(owners) : owners.map((name) => `${name} has the seat`).join("");
@@ -81,7 +81,7 @@ function bothText(owners: readonly string[]): string {
 function ownersIn(requests: readonly Request[]): readonly string[] {
   const since = requests.findLastIndex(({ operation }) => passengerOf(operation) === null && !operation.startsWith("get ")) + 1;
   const booked = requests.slice(since).filter(({ answer }) => answer?.value === "yes");
-  return [...new Set(booked.flatMap(({ operation }) => passengerOf(operation) ?? []))];
+  return distinct(booked.flatMap(({ operation }) => passengerOf(operation) ?? []));
 }
 
 function despiteText(run: Run, t: number): string {

@@ -1,3 +1,4 @@
+import { clamp } from "@bft/core";
 import { useRef } from "preact/hooks";
 import type { Playback } from "../playback.js";
 import type { Run } from "../run/run.js";
@@ -20,7 +21,7 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
   const [top, left, bottom] = isNarrow ? [8, 16, 10] : [24, 78, 20];
   const height = top + lane * replicas + bottom;
 
-  const scale = Math.max(SCALE_MIN, Math.min(SCALE_MAX, (width - left - 40) / clock.storyAt(end)));
+  const scale = clamp((width - left - 40) / clock.storyAt(end), SCALE_MIN, SCALE_MAX);
   const xOf = (time: number) => clock.storyAt(time) * scale;
   const now = xOf(t);
   const known = Math.max(now, xOf(seen));

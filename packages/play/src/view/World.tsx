@@ -1,3 +1,4 @@
+import { sum } from "@bft/core";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
 import { type Colour, grey } from "../run/contents.js";
@@ -189,7 +190,7 @@ function Flying(props: FlyingProps) {
 function lineAround(group: readonly number[], { spots }: Layout): string {
   const inside = spots.filter((_, id) => group.includes(id));
   const outside = spots.filter((_, id) => !group.includes(id));
-  const middle = (some: readonly Spot[], k: "x" | "y") => some.reduce((sum, spot) => sum + spot[k], 0) / (some.length || 1);
+  const middle = (some: readonly Spot[], k: "x" | "y") => sum(some, (spot) => spot[k]) / (some.length || 1);
   const [ax, ay] = [middle(inside, "x"), middle(inside, "y")];
   const [bx, by] = [middle(outside, "x"), middle(outside, "y")];
   const length = Math.hypot(bx - ax, by - ay) || 1;

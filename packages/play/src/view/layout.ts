@@ -1,3 +1,5 @@
+import { clamp } from "@bft/core";
+
 export type Layout = ReturnType<typeof layoutFor>;
 export type Spot = Layout["spots"][number];
 
@@ -63,5 +65,5 @@ export function hasRoomForCount(note: string, cardW: number): boolean {
 
 /** `x` is the position of the first contrary vote. */
 export function contraryVotesIn(cardW: number, x: number, voteW: number): number {
-  return Math.max(1, Math.min(2, Math.floor((cardW - x) / voteW)));
+  return clamp(Math.floor((cardW - x) / voteW), 1, 2);
 }

@@ -1,6 +1,7 @@
 import { addAbortListener, EventEmitter, once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
+import { ascending } from "@bft/core";
 import { AdminClient } from "../admin/client.js";
 import type { Answer } from "../admin/protocol.js";
 import type { ExecutedBatch } from "../admin/status.js";
@@ -143,7 +144,7 @@ export class AgreedOrder extends EventEmitter {
   #reach(replica: number, seq: number): void {
     this.#reached.set(replica, seq);
     if (this.#next !== null) return;
-    const start = [...this.#begins.values()].sort((a, b) => a - b)[this.#quorum - 1];
+    const start = ascending(this.#begins.values())[this.#quorum - 1];
     if (start === undefined || [...this.#reached.values()].filter((each) => each >= start).length < this.#needed) return;
     this.#next = start + 1;
     this.emit("report");

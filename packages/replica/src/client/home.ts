@@ -1,5 +1,5 @@
 import { existsSync, writeFileSync } from "node:fs";
-import { clientId, clientPrincipal } from "@bft/core";
+import { clientId, clientPrincipal, range } from "@bft/core";
 import type { Keyring } from "@bft/net";
 import { CLIENTS_MAX, type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
@@ -41,7 +41,7 @@ type ClientLease = Lock & { readonly id: number };
 
 /** Reserves an identity, because two processes with the same identity would get each other's replies. */
 export function leaseClient(paths: ClusterPaths, clients: number, except: ReadonlySet<number> = NONE): ClientLease {
-  const ids = Array.from({ length: clients }, (_, id) => id).filter((id) => !except.has(id));
+  const ids = range(clients).filter((id) => !except.has(id));
   return leaseFirst(paths, ids, whyNoClient(paths, clients));
 }
 

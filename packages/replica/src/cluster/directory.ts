@@ -173,7 +173,8 @@ export async function removeCluster(dir: string): Promise<void> {
   const records = [paths.allEarlier, paths.history, paths.evidence];
   const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];
   const files = [...folders, paths.converted, paths.config, ...records, ...code, paths.sockets, paths.keys];
-  for (const path of [...files, ...sockets, ...replicas.map(paths.replica)]) rmSync(path, { recursive: true, force: true });
+  for (const path of [...files, ...sockets, ...replicas.map(paths.collecting), ...replicas.map(paths.replica)])
+    rmSync(path, { recursive: true, force: true });
 }
 
 /** The replicas that have a folder. Works even if the configuration is damaged. */

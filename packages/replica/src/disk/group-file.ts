@@ -1,5 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
+import { clamp } from "@bft/core";
 
 /** The first group starts with these bytes. */
 const MAGIC = 0x6266_7432;
@@ -100,7 +101,7 @@ export class GroupFile {
   from(position: number, least = 1): Buffer {
     const at = position - this.#pieceAt;
     if (at >= 0 && at + least <= this.#piece.length) return this.#piece.subarray(at);
-    const piece = Buffer.allocUnsafe(Math.max(0, Math.min(Math.max(least, PIECE_BYTES), this.bytes - position)));
+    const piece = Buffer.allocUnsafe(clamp(Math.max(least, PIECE_BYTES), 0, this.bytes - position));
     let length = 0;
     for (let read = -1; read !== 0 && length < piece.length; length += read)
       read = readSync(this.#file, piece, length, piece.length - length, position + length);

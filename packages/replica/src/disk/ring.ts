@@ -1,6 +1,7 @@
 import { closeSync, mkdirSync, openSync, rmSync, type Stats, statfsSync, statSync, write, writeSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { sum } from "@bft/core";
 import { isDiskFull, orNull } from "../errors.js";
 import { namesIn } from "../text.js";
 
@@ -33,7 +34,7 @@ const FREE_BYTES_MIN = 100_000_000;
 
 function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void {
   const segments = ringSegments(folder).map(({ path }) => ({ path, bytes: statOf(path)?.size ?? 0 }));
-  let total = segments.reduce((sum, { bytes }) => sum + bytes, 0);
+  let total = sum(segments, ({ bytes }) => bytes);
   const { bavail, bsize } = statfsSync(folder);
   let free = bavail * bsize;
   for (const [index, { path, bytes }] of segments.entries()) {
@@ -229,7 +230,7 @@ export class RingWriter {
         const end = this.#groups.findIndex((group) => group.segment !== segment || group.needs > this.recordsDurable);
         const groups = this.#groups.splice(0, end < 0 ? this.#groups.length : end);
         if (groups.length === 0) return;
-        const bytes = groups.reduce((sum, group) => sum + group.bytes, 0);
+        const bytes = sum(groups, (group) => group.bytes);
         await this.#append(this.#fileOf(segment), this.#buffer.subarray(0, bytes));
         this.#forget(bytes);
       }

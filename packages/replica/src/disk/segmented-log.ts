@@ -3,7 +3,7 @@ import { closeSync, fsyncSync, openSync, readdirSync, rmSync, writeFileSync, wri
 import { unlink } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
-import { DamageError } from "@bft/core";
+import { DamageError, sum } from "@bft/core";
 import { afterwards, type Work } from "@bft/net";
 import { numbersIn, readIfThere, syncFolder } from "../text.js";
 import { type Durability, FileLog, type LogRecords, readLog } from "./durable-log.js";
@@ -23,8 +23,8 @@ function firstRecord(before: LogPlace): Uint8Array {
 /** Leaves out the first record of each segment. */
 function joined(segments: readonly LogRecords[]): LogRecords {
   return {
-    count: segments.reduce((sum, { count }) => sum + count - 1, 0),
-    bytes: segments.reduce((sum, { bytes }) => sum + bytes, 0),
+    count: sum(segments, ({ count }) => count - 1),
+    bytes: sum(segments, ({ bytes }) => bytes),
     *[Symbol.iterator]() {
       for (const segment of segments) {
         let index = 0;

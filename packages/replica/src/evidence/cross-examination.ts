@@ -1,4 +1,4 @@
-import { type MessageBase, type ReplicaId, replicaPrincipal } from "@bft/core";
+import { ascending, type MessageBase, type ReplicaId, replicaPrincipal } from "@bft/core";
 import { bindingOf, claimsIn, EvidenceBook } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
@@ -42,5 +42,5 @@ export function crossExamine(dir: string, config: ClusterConfig) {
     for (const claim of claimsIn(decoded.message))
       if (claim.signerId < replicas) add(claim.signerId, claim.message, claim.payload, claim.signature);
   }
-  return { messages, witnesses: [...witnesses].sort((a, b) => a - b), proofs };
+  return { messages, witnesses: ascending(witnesses), proofs };
 }

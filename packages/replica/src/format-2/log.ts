@@ -1,16 +1,5 @@
-import {
-  type ClientId,
-  DamageError,
-  decodeWire,
-  type Entry,
-  MerkleStore,
-  PrefixStore,
-  type SeqNum,
-  type Service,
-  type Snapshot,
-  StepBudget,
-  treeOf,
-} from "@bft/core";
+import type { ClientId, Entry, SeqNum, Service, Snapshot } from "@bft/core";
+import { ascending, DamageError, decodeWire, MerkleStore, PrefixStore, StepBudget, treeOf } from "@bft/core";
 import * as v from "valibot";
 import type { KeptSettings } from "../cluster/config.js";
 import { entriesIn } from "../disk/state-file.js";
@@ -186,7 +175,7 @@ export class ReplayedState {
     if (timestamp <= row.floor || row.replied.includes(timestamp)) return;
     for (const operation of operations)
       if (OPERATIONS[this.#service.name]?.test(operation) !== false) this.#run(operation, client, seq);
-    row.replied = [...row.replied, timestamp].sort((a, b) => a - b);
+    row.replied = ascending([...row.replied, timestamp]);
     const isFull = row.replied.length > this.#settings.limits.clientWindow;
     row.floor = Math.max(row.floor, oldest - 1, isFull ? (row.replied[0] as number) : 0);
     row.replied = row.replied.filter((each) => each > row.floor);

@@ -1,4 +1,4 @@
-import { epochOf, viewInEpoch } from "@bft/core";
+import { ascending, epochOf, viewInEpoch } from "@bft/core";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { ReplicaStatus } from "../admin/status.js";
 
@@ -71,7 +71,7 @@ const TABLE: Readonly<Record<string, Metric>> = {
   bft_convicted: [
     "1 if the replica has proof that the accused replica lied",
     ({ convicted, id, links }) => {
-      const replicas = [id, ...links.map(({ replica }) => replica)].sort((a, b) => a - b);
+      const replicas = ascending([id, ...links.map(({ replica }) => replica)]);
       return replicas.map((accused) => [`${accused}`, convicted.includes(accused)]);
     },
     "accused",

@@ -8,7 +8,7 @@ import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { bootId } from "../disk/machine-clock.js";
 import { ignoring, orNull } from "../errors.js";
-import { linkAt, openFile, readJson, textIfThere, unfinishedName } from "../text.js";
+import { linkAt, openFile, readJson, textIfThere, unfinishedFor } from "../text.js";
 
 export const identitySchema = v.object({
   pid: v.number(),
@@ -141,13 +141,9 @@ function take(path: string, own: string): boolean {
 
 /** Returns false if the file exists. No process ever sees an incomplete file. */
 function create(path: string, text: string): boolean {
-  const unnamed = unfinishedName(path);
-  try {
-    writeFileSync(unnamed, text, { mode: 0o600 });
-    return ignoring(["EEXIST"], () => linkSync(unnamed, path)) !== null;
-  } finally {
-    rmSync(unnamed, { force: true });
-  }
+  using unfinished = unfinishedFor(path);
+  writeFileSync(unfinished.path, text, { mode: 0o600 });
+  return ignoring(["EEXIST"], () => linkSync(unfinished.path, path)) !== null;
 }
 
 function livingHolder(path: string, text: string): ProcessIdentity | null {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { Effect, Machine, MessageBase, SavedState } from "@bft/core";
+import { ascending, type Effect, type Machine, type MessageBase, type SavedState } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { HostObserver } from "@bft/net";
 import { replicaConfigOf } from "../cluster/config.js";
@@ -58,7 +58,7 @@ export function auditTrail(parts: ReplicaParts, machine: Machine<MessageBase>, s
   return {
     trace,
     observer: traced ? observer : {},
-    convicted: () => [...convicted].sort((a, b) => a - b),
+    convicted: () => ascending(convicted),
 
     note(effect: Effect<MessageBase>): void {
       trace.note(effect);

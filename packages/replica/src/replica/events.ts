@@ -1,4 +1,4 @@
-import { type Effect, type MessageBase, type Principal, principalName } from "@bft/core";
+import { type Effect, type MessageBase, type Principal, principalName, sum } from "@bft/core";
 import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
 
 /** A watcher that is further behind misses events. */
@@ -33,7 +33,7 @@ export function eventOfEffect(effect: Effect<MessageBase>): ReplicaEvent["event"
       const { kind, seq, view, requests } = effect;
       const first = requests.find(({ operations }) => operations.length > 0)?.operations[0];
       if (first === undefined) return null;
-      const operations = requests.reduce((sum, request) => sum + request.operations.length, 0);
+      const operations = sum(requests, (request) => request.operations.length);
       return { kind, seq, view, operations, first: first.slice(0, OPERATION_LENGTH_MAX) };
     }
     case "checkpoint-stable":

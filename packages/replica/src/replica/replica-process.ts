@@ -1,19 +1,8 @@
 import { rmSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
-import {
-  type Effect,
-  type Heritage,
-  heritageOf,
-  type Machine,
-  type MessageBase,
-  type NamedLog,
-  NOTHING_SAVED,
-  type ReplicaId,
-  replicaId,
-  type SavedState,
-  withLossInLog,
-} from "@bft/core";
+import type { Effect, Heritage, Machine, MessageBase, NamedLog, ReplicaId, SavedState } from "@bft/core";
+import { ascending, heritageOf, NOTHING_SAVED, replicaId, withLossInLog } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type DurableLog, Host, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
 import type { Asked } from "../admin/protocol.js";
@@ -390,5 +379,5 @@ export function whyDown(error: unknown): string {
 function accomplicesOf(self: number, others: readonly number[], replicas: number): readonly ReplicaId[] {
   const unknown = others.find((id) => id < 0 || id >= replicas);
   if (unknown !== undefined) throw new RangeError(`replica ${unknown} does not exist, so it cannot be an accomplice`);
-  return [...new Set([self, ...others])].sort((a, b) => a - b).map(replicaId);
+  return ascending(new Set([self, ...others])).map(replicaId);
 }

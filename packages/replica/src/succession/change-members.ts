@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { isOwnModule, listed, NEVER_VOTED, NO_OPERATION, toHex, whyNoSuccession } from "@bft/core";
+import { isOwnModule, listed, NEVER_VOTED, NO_OPERATION, range, toHex, whyNoSuccession } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { PrincipalKey } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
@@ -73,7 +73,7 @@ export async function planChange(
   const faults = change.kind === "resize" ? change.faults : config.faults;
   const count = change.kind === "resize" ? (change.count ?? protocol.replicasFor(faults)) : config.replicas.length;
   const isNew = (id: number) => id >= config.replicas.length || (change.kind === "replace" && change.replicas.includes(id));
-  const ids = Array.from({ length: count }, (_, id) => id);
+  const ids = range(count);
   const added = ids.filter(isNew);
   if (hosts !== undefined && hosts.length !== added.length)
     throw refuse(`${added.length} new replicas need as many hosts, not ${hosts.length}`);

@@ -9,7 +9,7 @@ import { makeFolder, writeConfig } from "../cluster/files.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/replica-keys.js";
 import { ClusterError } from "../errors.js";
-import { jsonOf, namesIn, readIfThere, readJson, syncFolder, textIfThere, unfinishedName } from "../text.js";
+import { jsonOf, namesIn, readIfThere, readJson, syncFolder, textIfThere, unfinishedFor } from "../text.js";
 import { keepRecords } from "./kept-records.js";
 import { nextCluster } from "./next-cluster.js";
 
@@ -88,8 +88,8 @@ function clusterIdIn({ config }: ClusterPaths): string | null {
 /** Commands such as `bft check` also work in `folder`, because it links to the replicas' records. */
 function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: EarlierCluster): void {
   makeFolder(dirname(folder));
-  const unfinished = unfinishedName(folder);
-  const before = new ClusterPaths(unfinished);
+  using unfinished = unfinishedFor(folder);
+  const before = new ClusterPaths(unfinished.path);
   makeFolder(before.dir);
   // A host has only its own replica's records, and `scp -r` fails on broken links.
   const isHost = isSpread(config) && !existsSync(paths.operatorKey);
@@ -112,7 +112,7 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   syncFolder(before.dir);
   // An interrupted `bft up --fresh` of an earlier release can have left the folder of a deleted cluster.
   if (![null, config.clusterId].includes(clusterIdIn(new ClusterPaths(folder)))) rmSync(folder, { recursive: true });
-  if (!renameIfThere(unfinished, folder)) rmSync(unfinished, { recursive: true, force: true });
+  renameIfThere(unfinished.path, folder);
   syncFolder(dirname(folder));
 }
 

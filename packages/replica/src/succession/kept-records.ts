@@ -2,7 +2,7 @@ import { existsSync, renameSync, symlinkSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { type ClusterConfig, isSpread } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { linkAt, unfinishedName } from "../text.js";
+import { linkAt, unfinishedFor } from "../text.js";
 
 /**
  * The operator's folder has copies of the replicas' records. Moves the copies of each leaving replica aside, because the next
@@ -40,7 +40,7 @@ function moveRecords(paths: ClusterPaths, { earlier }: ClusterConfig, id: number
 function redirect(link: string, target: string, to: string): void {
   const linkTo = (path: string) => relative(dirname(link), path);
   if (linkAt(link) !== linkTo(target)) return;
-  const unfinished = unfinishedName(link);
-  symlinkSync(linkTo(join(to, basename(target))), unfinished);
-  renameSync(unfinished, link);
+  using unfinished = unfinishedFor(link);
+  symlinkSync(linkTo(join(to, basename(target))), unfinished.path);
+  renameSync(unfinished.path, link);
 }

@@ -31,7 +31,9 @@ export class Newcomer {
     await client.submit([NO_OPERATION]).then(
       () => onAnswer(client.config),
       // Ignore the error if the replica is already a member, because the change has then revoked its client.
-      (error) => replicaKeyIn(paths, client.config, id) ?? Promise.reject(whyNotReady(error, id, client)),
+      (error) => {
+        if (replicaKeyIn(paths, client.config, id) === null) throw whyNotReady(error, id, client);
+      },
     );
     return new Newcomer(paths, id, client);
   }

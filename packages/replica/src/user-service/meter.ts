@@ -30,7 +30,7 @@ export class Meter {
   /** Charges for the steps that were used. Returns why the operation was stopped, or null. */
   end(thrown: unknown): OperationError | null {
     if (this.#hostError !== null) throw this.#hostError.error;
-    if (this.#why === null && isStackOverflow(thrown)) this.#end(new OperationError(TOO_DEEP), 0);
+    if (this.#why === null && thrown !== null && isStackOverflow(thrown)) this.#end(new OperationError(TOO_DEEP), 0);
     if (this.#why === null) this.#steps.use(this.#steps.left - this.fuel);
     return this.#why;
   }

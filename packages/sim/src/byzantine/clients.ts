@@ -1,6 +1,6 @@
 import type { ClientEffect, ClientId, ClientInput, ReplicaId, Request, Signed, Timestamp } from "@bft/core";
-import { clientCodec, clientPrincipal, WIRE_LIMITS } from "@bft/core";
-import { getOrCreate, LatestMap, sameItems } from "../collections.js";
+import { clientCodec, clientPrincipal, getOrCreate, sameItems, WIRE_LIMITS } from "@bft/core";
+import { LatestMap } from "../collections.js";
 import { signAs } from "../world/keys.js";
 import { type BehaviourInfo, hasFired, type LiarContext, type Lies, replicaIds } from "./lie.js";
 

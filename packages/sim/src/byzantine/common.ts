@@ -1,5 +1,6 @@
-import { type Effect, fromHex, type MessageBase, messageIdOf, type ReplicaId, type Signed } from "@bft/core";
-import { getOrCreate, LatestMap, mapFields, without } from "../collections.js";
+import type { Effect, MessageBase, ReplicaId, Signed } from "@bft/core";
+import { fromHex, getOrCreate, mapFields, messageIdOf, without } from "@bft/core";
+import { LatestMap } from "../collections.js";
 import { fuzz } from "./fuzz.js";
 import { type Behaviour, type Effects, inGroup, isMessage, type Liar, type Lie, type Lies, withoutMessages } from "./lie.js";
 import { SUCCESSION_LIES } from "./succession.js";

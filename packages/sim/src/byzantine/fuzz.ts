@@ -1,5 +1,5 @@
-import { type Digest, encodeNode, type MessageBase, type ReplicaId, rootDigest, treeOf } from "@bft/core";
-import { getOrCreate, LatestMap } from "../collections.js";
+import { type Digest, encodeNode, getOrCreate, type MessageBase, type ReplicaId, rootDigest, treeOf } from "@bft/core";
+import { LatestMap } from "../collections.js";
 import { type Behaviour, type Liar, replicaIds } from "./lie.js";
 
 /** The share of rounds with lies. With more lies, the protocol would not reach interesting states. */

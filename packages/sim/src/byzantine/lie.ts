@@ -1,6 +1,19 @@
-import type { Effect, Input, MessageBase, Ports, Protocol, QuorumSystem, ReplicaConfig, ReplicaId, Reply } from "@bft/core";
-import { replicaPrincipal, type Service, type Signed, type SignedOf, type Snapshot } from "@bft/core";
-import { range, without } from "../collections.js";
+import type {
+  Effect,
+  Input,
+  MessageBase,
+  Ports,
+  Protocol,
+  QuorumSystem,
+  ReplicaConfig,
+  ReplicaId,
+  Reply,
+  Service,
+  Signed,
+  SignedOf,
+  Snapshot,
+} from "@bft/core";
+import { range, replicaPrincipal, without } from "@bft/core";
 import type { Random } from "../random.js";
 import { signAs } from "../world/keys.js";
 

@@ -1,5 +1,5 @@
-import type { ExecutedRequest } from "@bft/core";
-import { getOrCreate, sameItems, sameResults } from "../collections.js";
+import { type ExecutedRequest, getOrCreate, sameItems } from "@bft/core";
+import { sameResults } from "../collections.js";
 import { type Checker, checkerOf, type EventOf, type Finding, list, named, outcomes, setOf, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 import { signersSeenBy } from "./votes.js";

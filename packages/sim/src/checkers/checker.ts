@@ -1,5 +1,5 @@
-import { listed, type OperationResult, type TraceEvent } from "@bft/core";
-import { ascending, getOrCreate, LatestMap } from "../collections.js";
+import { ascending, getOrCreate, listed, type OperationResult, type TraceEvent } from "@bft/core";
+import { LatestMap } from "../collections.js";
 
 export interface Violation {
   readonly checker: string;

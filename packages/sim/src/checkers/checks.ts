@@ -1,5 +1,4 @@
-import type { TraceEvent } from "@bft/core";
-import { getOrCreate } from "../collections.js";
+import { getOrCreate, type TraceEvent } from "@bft/core";
 import { simProtocolNamed } from "../protocols/registry.js";
 import { agreement } from "./agreement.js";
 import type { Checker, ClusterFacts, EventKind, EventOf, Violation } from "./checker.js";

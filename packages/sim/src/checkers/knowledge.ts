@@ -1,6 +1,5 @@
-import { epochOf, type TraceEvent } from "@bft/core";
+import { epochOf, range, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { range } from "../collections.js";
 import { type Checker, type ClusterFacts, checkerOf, type EventOf, type Violation } from "./checker.js";
 import { Acceptances, Votes, votesIn } from "./votes.js";
 

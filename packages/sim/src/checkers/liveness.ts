@@ -1,5 +1,5 @@
+import { ascending, getOrCreate } from "@bft/core";
 import { tellsViews } from "@bft/core/protocols";
-import { ascending, getOrCreate } from "../collections.js";
 import { type Checker, checkerOf, type EventOf, type Finding, list } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 

@@ -1,5 +1,5 @@
-import { type ExecutedRequest, isSuccession, type OperationResult } from "@bft/core";
-import { getOrCreate, sameItems, sameResults } from "../collections.js";
+import { distinct, type ExecutedRequest, getOrCreate, isSuccession, type OperationResult, sameItems } from "@bft/core";
+import { sameResults } from "../collections.js";
 import { type Checker, checkerOf, type EventOf, type Finding, finding, list, outcomes, RequestMap } from "./checker.js";
 import { deferred, type Knowledge } from "./knowledge.js";
 
@@ -65,7 +65,7 @@ export function exactlyOnce(): Checker {
     place.last = event;
     if (place.seq !== seq) {
       const did = `executed request ${client}/${timestamp} at sequence number ${seq}, but replica ${place.replica} had already executed it at ${place.seq}`;
-      return { ...finding(replica, did, seq), replicas: [...new Set([place.replica, replica])] };
+      return { ...finding(replica, did, seq), replicas: distinct([place.replica, replica]) };
     }
     if (!isTwice) return null;
     return finding(replica, `executed request ${client}/${timestamp} twice in the batch at sequence number ${seq}`, seq);
@@ -177,5 +177,5 @@ function contradiction(client: number, timestamp: number, claim: Claim, truth: C
   const who = claim.replica === null ? `client ${client} accepted` : `replica ${claim.replica} answered`;
   const what = `${who} [${outcomes(claim.results)}] at sequence number ${claim.seq} for request ${client}/${timestamp}, but replica ${truth.replica} had [${outcomes(truth.results)}] at ${truth.seq}.`;
   const replicas = [claim.replica, truth.replica].filter((id) => id !== null);
-  return { what, replicas: [...new Set(replicas)], seq: claim.seq };
+  return { what, replicas: distinct(replicas), seq: claim.seq };
 }

@@ -1,6 +1,5 @@
-import { FAILED, type Retained } from "@bft/core";
+import { distinct, FAILED, getOrCreate, type Retained } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { getOrCreate } from "../collections.js";
 import { type Checker, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
@@ -78,7 +77,7 @@ export function checkpointEquality(knowledge: Knowledge): Checker {
     if (first.stateDigest === stateDigest) return null;
     const before = first.replica === replica ? "it had reported" : `replica ${first.replica} had`;
     const did = `${verb} the state ${short(stateDigest)} at sequence number ${seq}, but ${before} ${short(first.stateDigest)} there`;
-    return { ...finding(replica, did, seq), replicas: [...new Set([first.replica, replica])] };
+    return { ...finding(replica, did, seq), replicas: distinct([first.replica, replica]) };
   }
 
   return checkerOf("checkpoint-equality", {

@@ -1,4 +1,4 @@
-import { getOrCreate, range } from "../collections.js";
+import { getOrCreate, range } from "@bft/core";
 import { type Checker, checkerOf, type Finding, finding, list, type Timing } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 

@@ -1,5 +1,5 @@
-import { epochOf, type Statement } from "@bft/core";
-import { ascending, getOrCreate, LatestMap } from "../collections.js";
+import { ascending, epochOf, getOrCreate, type Statement } from "@bft/core";
+import { LatestMap } from "../collections.js";
 import { slotMap } from "./checker.js";
 
 export type VoteKind = "pre-prepare" | "prepare" | "commit";

@@ -1,4 +1,4 @@
-import { getOrCreate, range } from "../collections.js";
+import { getOrCreate, range } from "@bft/core";
 import type { Pins } from "../plan/option-list.js";
 import type { Plan } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../collections.js";
+import { distinct, getOrCreate } from "@bft/core";
 import { type Choices, liesOf } from "./liar.js";
 import { isPublic, type Message, type Said } from "./messages.js";
 import type { Cause } from "./processes.js";
@@ -100,7 +100,7 @@ export class Graph {
     let ways: Condition["ways"] = [];
     for (const all of alternatives.filter((each) => each.every((part) => part.ways.length > 0))) {
       const simple = all.flatMap((part) => (part.ways.length === 1 ? part.ways : { bits: 0n, parts: [part] }));
-      const parts = [...new Set(simple.flatMap((way) => way.parts))].sort((a, b) => a.id - b.id);
+      const parts = distinct(simple.flatMap((way) => way.parts)).sort((a, b) => a.id - b.id);
       const way = { bits: union(simple), parts };
       if (!ways.some((other) => needsLess(other, way))) ways = [...ways.filter((other) => !needsLess(way, other)), way];
     }

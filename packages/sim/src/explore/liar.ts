@@ -1,6 +1,5 @@
-import type { Signed } from "@bft/core";
+import { getOrCreate, type Signed } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
-import { getOrCreate } from "../collections.js";
 import { type Proof, type Vote, withProofs } from "./contents.js";
 import type { Message } from "./messages.js";
 import { signedBy } from "./processes.js";

@@ -1,6 +1,5 @@
-import type { Signed } from "@bft/core";
+import { getOrCreate, type Signed } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
-import { getOrCreate } from "../collections.js";
 import { contentsOf, type Proof, proofsIn, type Vote } from "./contents.js";
 import { type Arrival, arrivalOf, type Processes, signedBy, type Topic, type Words } from "./processes.js";
 

@@ -1,5 +1,4 @@
-import { messageIdOf, type Signed, toHex } from "@bft/core";
-import { range, without } from "../collections.js";
+import { messageIdOf, range, type Signed, toHex, without } from "@bft/core";
 import { ask, at, kill, restart } from "../plan/deeds.js";
 import { drawPlan } from "../plan/draw.js";
 import type { Pins } from "../plan/option-list.js";

@@ -1,6 +1,5 @@
 import type { Effect, Happening, Input, Machine, MessageBase, ReplicaId, SessionId, Signed } from "@bft/core";
-import { NOTHING_SAVED, replicaPrincipal } from "@bft/core";
-import { getOrCreate } from "../collections.js";
+import { getOrCreate, NOTHING_SAVED, replicaPrincipal } from "@bft/core";
 import type { Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";
 import { simProtocolNamed } from "../protocols/registry.js";

@@ -1,6 +1,5 @@
-import type { Happening } from "@bft/core";
+import { distinct, getOrCreate, type Happening, range } from "@bft/core";
 import { sha256 } from "#sha256";
-import { getOrCreate, range } from "../collections.js";
 import type { Plan } from "../plan/plan.js";
 import { type Message, Messages, type Said } from "./messages.js";
 import { requestsIn } from "./plan.js";
@@ -125,7 +124,7 @@ export class Replicas extends Processes {
     // The order of the requests matters only for what a leader proposes.
     const proposes = requests === this.requests && step?.said.some(({ message }) => message.isProposal) === true;
     const others = proposes ? this.attempt(before, causes, requests.toReversed()).steps : [];
-    return { steps: step === null ? [] : [...new Set([step, ...others])], timers: null };
+    return { steps: step === null ? [] : distinct([step, ...others]), timers: null };
   }
 
   /** @throws RangeError if messages that arrive twice make a difference. The replica then remembers more than the search can see. */

@@ -1,6 +1,5 @@
-import type { Happening } from "@bft/core";
+import { getOrCreate, type Happening } from "@bft/core";
 import { Checks } from "../checkers/checks.js";
-import { getOrCreate } from "../collections.js";
 import { factsOf } from "../plan/facts.js";
 import type { Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";

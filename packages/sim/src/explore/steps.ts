@@ -1,5 +1,4 @@
-import { groupBy } from "@bft/core";
-import { getOrCreate } from "../collections.js";
+import { distinct, getOrCreate, groupBy } from "@bft/core";
 import type { Content, Message } from "./messages.js";
 import type { Cause } from "./processes.js";
 import type { Outcome, Replicas, State } from "./replicas.js";
@@ -70,8 +69,8 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
 
   /** Whether votes with different contents can count together. If there are many contents, the signers take turns. */
   function countTogether(votes: readonly Message[]): boolean {
-    const contents = [...new Set(votes.map(({ content }) => content))];
-    const signers = [...new Set(votes.map(({ signer }) => signer))];
+    const contents = distinct(votes.map(({ content }) => content));
+    const signers = distinct(votes.map(({ signer }) => signer));
     if (contents.length <= signers.length || new Set(votes.map(({ view }) => view)).size > 1) return true;
     return causeAnything(contents.map(({ bySigner }, i) => bySigner[signers[i % signers.length] as number] as Message));
   }

@@ -1,8 +1,7 @@
-import { messageIdOf, type ReplicaId, type Signed } from "@bft/core";
+import { getOrCreate, messageIdOf, type ReplicaId, type Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Behaviour } from "../byzantine/lie.js";
 import { Checks } from "../checkers/checks.js";
-import { getOrCreate } from "../collections.js";
 import { factsOf } from "../plan/facts.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";

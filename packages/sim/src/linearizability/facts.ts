@@ -1,5 +1,4 @@
-import { isIdempotencyOperation, type OperationResult, readMulti, SERVICES, type Service } from "@bft/core";
-import { getOrCreate } from "../collections.js";
+import { getOrCreate, isIdempotencyOperation, type OperationResult, readMulti, SERVICES, type Service } from "@bft/core";
 import type { History, HistoryOperation } from "./history.js";
 
 /** Facts about a service's operations. They make the search smaller, but never change its verdict. */

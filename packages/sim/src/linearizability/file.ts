@@ -1,5 +1,4 @@
-import type { OperationResult } from "@bft/core";
-import { isObject } from "../collections.js";
+import { isObject, type OperationResult } from "@bft/core";
 import { clipped, flawOf, type History, type HistoryOperation } from "./history.js";
 
 /** A history file (docs/history-format.md). */

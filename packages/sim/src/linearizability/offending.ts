@@ -1,4 +1,4 @@
-import { ascending } from "../collections.js";
+import { ascending } from "@bft/core";
 import { type Fact, factName, isEffectless, type ServiceFacts, usesIn } from "./facts.js";
 import { answered, type History, type HistoryOperation } from "./history.js";
 

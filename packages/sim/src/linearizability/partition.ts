@@ -1,4 +1,4 @@
-import { getOrCreate } from "../collections.js";
+import { distinct, getOrCreate } from "@bft/core";
 import type { ServiceFacts, Touched } from "./facts.js";
 import { clipped, type History, type HistoryOperation } from "./history.js";
 
@@ -16,7 +16,7 @@ export function partsOf(history: History, facts: ServiceFacts): readonly Part[] 
   const keys = touched.map((each) => [...each.keys, ...each.prefixes]);
   const groups = new KeyGroups(keys);
   // Sorting puts each prefix right before the keys that begin with it.
-  const sorted = [...new Set(keys.flat())].sort();
+  const sorted = distinct(keys.flat()).sort();
   let prefix: string | null = null;
   for (const key of sorted)
     if (prefix !== null && key.startsWith(prefix)) groups.join([prefix, key]);

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../collections.js";
+import { getOrCreate } from "@bft/core";
 import { type Fact, factName, type ServiceFacts } from "./facts.js";
 import type { Model, State } from "./model.js";
 import type { Timeline } from "./timeline.js";

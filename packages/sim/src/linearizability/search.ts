@@ -1,5 +1,4 @@
-import { sameEntries } from "@bft/core";
-import { getOrCreate } from "../collections.js";
+import { distinct, getOrCreate, sameEntries } from "@bft/core";
 import type { ServiceFacts } from "./facts.js";
 import type { Answered, History, HistoryOperation } from "./history.js";
 import type { Model, State } from "./model.js";
@@ -134,7 +133,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   function unobservedAfter({ state, unobserved }: Step, kind: number, after: State): Unobserved | null {
     if (sameEntries(state, after)) return null;
     const own = groupsOf(requests[kind] as HistoryOperation) ?? [];
-    const groups = [...new Set([...own, ...(unobserved?.groups ?? [])])];
+    const groups = distinct([...own, ...(unobserved?.groups ?? [])]);
     const isConcerned = (request: number) => {
       const touched = groupsOf(requests[request] as HistoryOperation);
       return touched === null || groups.every((group) => touched.includes(group));

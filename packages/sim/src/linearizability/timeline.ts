@@ -1,4 +1,4 @@
-import { getOrCreate } from "../collections.js";
+import { getOrCreate } from "@bft/core";
 import { isEffectless, type ServiceFacts } from "./facts.js";
 import { answered, type History, type HistoryOperation } from "./history.js";
 

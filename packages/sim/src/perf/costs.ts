@@ -1,5 +1,4 @@
-import type { Digest, Ports, Principal } from "@bft/core";
-import { getOrCreate } from "../collections.js";
+import { type Digest, getOrCreate, type Ports, type Principal } from "@bft/core";
 import { simPorts } from "../world/keys.js";
 import type { Computer } from "./computer.js";
 

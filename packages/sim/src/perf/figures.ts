@@ -1,4 +1,4 @@
-import { ascending, range } from "../collections.js";
+import { ascending, range } from "@bft/core";
 import type { Computer } from "./computer.js";
 import { timeOf } from "./faults.js";
 import type { Setting } from "./setting.js";

@@ -1,6 +1,6 @@
+import { ascending, distinct, isObject } from "@bft/core";
 import * as v from "valibot";
 import { behavioursOf } from "../byzantine/index.js";
-import { ascending, isObject } from "../collections.js";
 import { accept, type Parsed, refuse } from "../faults.js";
 import { expected, fields, identifier, listOf, notOneOf, oneOf, reads, text } from "../scenario/parse/schemas.js";
 import { PROTOCOL, SERVICE, YamlFile } from "../scenario/parse/yaml-file.js";
@@ -179,7 +179,7 @@ export function parseExperiment(source: string, readFile: ReadFile) {
   const experiment = {
     name: found.name,
     about: found.about ?? null,
-    protocols: [...new Set(protocols)],
+    protocols: distinct(protocols),
     service: found.service,
     sizes,
     load,
@@ -187,7 +187,7 @@ export function parseExperiment(source: string, readFile: ReadFile) {
     /** The first plan has no faults. */
     faults,
     seeds: found.seeds,
-    plots: [...new Set(found.plots)],
+    plots: distinct(found.plots),
     latencies,
     /** The name or the file of the costs. */
     costsFrom: found.costs,
@@ -240,7 +240,8 @@ function costsFrom(name: string, readFile: ReadFile): Parsed<Costs> {
   const form = `${name} does not contain costs; bft experiment calibrate writes such a file`;
   try {
     const { costs } = JSON.parse(content.value.replace(/^\ufeff/, ""));
-    const wrong = Object.keys(COST_PROFILES.native).find((cost) => !(costs[cost] >= 0 && costs[cost] <= 1e6));
+    const isCost = (value: unknown) => typeof value === "number" && value >= 0 && value <= 1e6;
+    const wrong = Object.keys(COST_PROFILES.native).find((cost) => !isCost(costs[cost]));
     return wrong === undefined ? accept(costs) : refuse(`${form} (${wrong})`);
   } catch {
     return refuse(form);

@@ -1,7 +1,17 @@
-import type { Effect, Input, Machine, MessageBase, Principal, Protocol, ReplicaConfig, Service, Signed } from "@bft/core";
-import { changesFor, changesToSave, replicaPrincipal, type SessionId } from "@bft/core";
+import type {
+  Effect,
+  Input,
+  Machine,
+  MessageBase,
+  Principal,
+  Protocol,
+  ReplicaConfig,
+  Service,
+  SessionId,
+  Signed,
+} from "@bft/core";
+import { changesFor, changesToSave, getOrCreate, range, replicaPrincipal, sameItems, sum, without } from "@bft/core";
 import type { Behaviour } from "../byzantine/lie.js";
-import { getOrCreate, range, sameItems, without } from "../collections.js";
 import { simulatedLiar } from "../protocols/registry.js";
 import { asReceived } from "../world/keys.js";
 import { type Scheduler, timersOf } from "../world/scheduler.js";
@@ -71,8 +81,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   function handOver(): () => void {
     const batches = new Map<number, MessageInput[]>();
     for (const input of unchecked.splice(0)) getOrCreate(batches, input.via.id % helpers, () => []).push(input);
-    for (const batch of batches.values())
-      computer.spend(handOverUs + batch.reduce((sum, each) => sum + costOfBytes(each.signed), 0));
+    for (const batch of batches.values()) computer.spend(handOverUs + sum(batch, (each) => costOfBytes(each.signed)));
     return whileAlive(() => {
       for (const [helper, batch] of batches) {
         const takeAll = whileAlive(() => {
@@ -96,7 +105,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   function costOf(effect: Effect<MessageBase>): number {
     if ("signed" in effect) return (effect.kind === "broadcast" ? others.length : 1) * (costs.send + costOfBytes(effect.signed));
     if (effect.kind !== "executed") return 0;
-    return costs.execute * effect.requests.reduce((sum, { operations }) => sum + operations.length, 0);
+    return costs.execute * sum(effect.requests, ({ operations }) => operations.length);
   }
 
   function carryOut(effect: Effect<MessageBase>): void {

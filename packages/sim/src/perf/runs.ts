@@ -1,4 +1,4 @@
-import { range } from "../collections.js";
+import { range } from "@bft/core";
 import { missingLies, timeOf } from "./faults.js";
 import type { Figures } from "./figures.js";
 import type { Experiment } from "./parse.js";

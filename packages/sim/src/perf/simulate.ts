@@ -1,7 +1,6 @@
-import type { ClientConfig, ClientId, ReplicaConfig, ReplicaId } from "@bft/core";
+import { type ClientConfig, type ClientId, type ReplicaConfig, type ReplicaId, range, sum } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { replicaIds } from "../byzantine/lie.js";
-import { range } from "../collections.js";
 import { serviceNamed } from "../plan/service.js";
 import { Random } from "../random.js";
 import { Scheduler } from "../world/scheduler.js";
@@ -100,7 +99,7 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   const computers = replicas.map((replica) => replica.computer);
   const figures = figuresOf(setting, next.value, computers, links.messages);
   const hasLiars = planned.some(({ fault }) => fault.kind === "byzantine" && fault.behaviour !== null);
-  return hasLiars ? { ...figures, lies: replicas.reduce((sum, { lies }) => sum + lies(), 0) } : figures;
+  return hasLiars ? { ...figures, lies: sum(replicas, ({ lies }) => lies()) } : figures;
 }
 
 /** Sizes that the experiment's file does not set are the same as in `bft up`, except that a batch can have more bytes. */

@@ -1,5 +1,5 @@
+import { range, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import { range, without } from "../collections.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import { ask, at, deedsOf, MEND } from "./deeds.js";

@@ -1,6 +1,5 @@
-import { isOwnModule } from "@bft/core";
+import { isOwnModule, range } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
-import { range } from "../collections.js";
 import { Random } from "../random.js";
 import { type OptionName, type Pins, PLAN_OPTIONS, type PlanOptions, type SceneName } from "./option-list.js";
 

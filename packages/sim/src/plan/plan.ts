@@ -1,4 +1,4 @@
-import type { ReplicaConfig } from "@bft/core";
+import { distinct, type ReplicaConfig } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { LinkImpairment } from "../faults.js";
 
@@ -138,7 +138,7 @@ export type Change = Readonly<{ kind: "replace"; replica: number } | { kind: "gr
 
 export function lyingReplicas({ liars, twins, actions }: Plan): Ids {
   const later = actions.flatMap((each) => (each.kind === "behave" && each.behaviour !== null ? [each.replica] : []));
-  return [...new Set([...liars.map(({ replica }) => replica), ...twins, ...later])];
+  return distinct([...liars.map(({ replica }) => replica), ...twins, ...later]);
 }
 
 /** A fault of the links that lasts for at most this share of the timeout must not depose a leader. */

@@ -1,6 +1,5 @@
-import { codeOperations, successionCodec } from "@bft/core";
+import { ascending, codeOperations, distinct, range, successionCodec, without } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
-import { ascending, range, without } from "../collections.js";
 import { behaviourOf, losableOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import { signatureFor } from "../world/clusters.js";
@@ -267,7 +266,7 @@ function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Ac
   const { replicas, clients, requests, "delay-ms": delayMs, "timeout-ms": timeoutMs, "retry-ms": retryMs } = options;
   const random = new Random(seed, "around blackouts");
   const cuts = faults.filter(({ kind }) => kind === "power-cut").map((each) => each.at);
-  const blackouts = [...new Set(cuts)].filter((time) => cuts.filter((each) => each === time).length === replicas);
+  const blackouts = distinct(cuts).filter((time) => cuts.filter((each) => each === time).length === replicas);
   return blackouts.flatMap((time, index): readonly Action[] => {
     const client = random.below(Math.max(1, clients - options["lying-clients"]));
     const submit = (when: number, gets: number, later = 0) => {

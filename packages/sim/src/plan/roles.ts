@@ -1,8 +1,7 @@
-import { isOwnModule, type ProtocolName } from "@bft/core";
+import { ascending, isOwnModule, type ProtocolName, range, without } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
 import { CLIENT_BEHAVIOURS } from "../byzantine/clients.js";
 import type { Lie } from "../byzantine/lie.js";
-import { ascending, range, without } from "../collections.js";
 import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import type { PlanOptions } from "./option-list.js";

@@ -1,4 +1,4 @@
-import { getOrCreate } from "../collections.js";
+import { getOrCreate } from "@bft/core";
 import { Random } from "../random.js";
 
 /** Seeds per block. A block doesn't depend on the results of the block just before, so threads rarely wait. */

@@ -1,5 +1,5 @@
+import { range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { range, without } from "../collections.js";
 import { Random } from "../random.js";
 import { ANY_MESSAGE } from "../world/network.js";
 import { at, cutClient, kill, lie, restart } from "./deeds.js";

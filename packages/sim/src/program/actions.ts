@@ -1,4 +1,4 @@
-import { range } from "../collections.js";
+import { distinct, range } from "@bft/core";
 import { isObject, type Json, type JsonObject } from "./lines.js";
 import { ProgramError, shown } from "./program.js";
 
@@ -51,7 +51,7 @@ function readAction(action: JsonObject, replicas: number): Action | string {
       const all = range(replicas);
       const ids = to === "all" ? all : Array.isArray(to) ? to : [to];
       if (!ids.every((id) => all.includes(id))) return invalid(`"to" must be "all", or ids from 0 to ${replicas - 1}`);
-      return body === undefined ? invalid('"body" is missing') : { do: "send", to: [...new Set(ids)], body };
+      return body === undefined ? invalid('"body" is missing') : { do: "send", to: distinct(ids), body };
     }
     case "execute": {
       const { request } = action;
@@ -67,7 +67,7 @@ function readAction(action: JsonObject, replicas: number): Action | string {
       const { name, ms } = action;
       if (typeof name !== "string") return invalid('"name" must be a text');
       const isValid = ms === null || (typeof ms === "number" && ms >= 1 && ms <= ONE_DAY_MS);
-      return isValid ? { do: "timer", name, ms } : invalid('"ms" must be a number from 1 on, or null');
+      return isValid ? { do: "timer", name, ms } : invalid(`"ms" must be a number from 1 to ${ONE_DAY_MS}, or null`);
     }
     case "save": {
       const { state, sync = true } = action;

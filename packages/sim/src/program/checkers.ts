@@ -1,7 +1,6 @@
-import { listed, requestText } from "@bft/core";
+import { getOrCreate, listed, range, requestText } from "@bft/core";
 import { type Checker, checkerOf, type EventOf, finding } from "../checkers/checker.js";
 import type { Knowledge } from "../checkers/knowledge.js";
-import { getOrCreate, range } from "../collections.js";
 
 /** Sets of replicas, as bits. */
 type Who = number;

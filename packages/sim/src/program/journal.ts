@@ -1,5 +1,4 @@
-import type { Protocol, Signed } from "@bft/core";
-import { getOrCreate } from "../collections.js";
+import { getOrCreate, type Protocol, type Signed } from "@bft/core";
 import { Random } from "../random.js";
 import { found } from "./lies/json.js";
 import { type Json, kindOf, type RequestLine } from "./lines.js";

@@ -1,6 +1,5 @@
-import type { TraceEvent } from "@bft/core";
+import { getOrCreate, type TraceEvent } from "@bft/core";
 import type { EventKind, EventOf, Violation } from "../checkers/checker.js";
-import { getOrCreate } from "../collections.js";
 import { ask, at, kill } from "../plan/deeds.js";
 import { drawPlan } from "../plan/draw.js";
 import { lyingReplicas, type Plan } from "../plan/plan.js";

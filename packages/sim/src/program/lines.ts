@@ -1,6 +1,5 @@
-import type { RequestName } from "@bft/core";
-import { type ClientId, clientPrincipal, messageIdOf, type Principal, type ReplicaId, replicaPrincipal } from "@bft/core";
-import { mapFields } from "../collections.js";
+import type { ClientId, Principal, ReplicaId, RequestName } from "@bft/core";
+import { clientPrincipal, mapFields, messageIdOf, replicaPrincipal } from "@bft/core";
 import { simPorts } from "../world/keys.js";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };

@@ -1,6 +1,5 @@
 import type { ClientMessage, Protocol, Signed, SignedOf } from "@bft/core";
-import { clientCodec, HAND_OVER_TIMER, messageIdOf, tellingOf } from "@bft/core";
-import { getOrCreate } from "../collections.js";
+import { clientCodec, getOrCreate, HAND_OVER_TIMER, messageIdOf, tellingOf } from "@bft/core";
 import { idOf, type Json, type MessageLine, type RequestLine, signatureOf, signedBytes, summaryOf, withMarks } from "./lines.js";
 
 /** What one program says to others. */

@@ -1,4 +1,4 @@
-import type { TraceEvent } from "@bft/core";
+import { distinct, type TraceEvent } from "@bft/core";
 import type { Violation } from "../checkers/checker.js";
 import type { Plan } from "../plan/plan.js";
 import { behaviourOf } from "../protocols/registry.js";
@@ -49,7 +49,7 @@ export function liesIn({ protocol, liars, actions }: Plan): readonly string[] {
   const sentences = [...liars, ...actions.filter((action) => action.kind === "behave")].flatMap(({ replica, behaviour }) =>
     behaviour === null ? [] : `Replica ${replica} is a liar that ${behaviourOf(protocol, behaviour).summary}.`,
   );
-  return [...new Set(sentences)];
+  return distinct(sentences);
 }
 
 /** Low, because each run starts several programs. */

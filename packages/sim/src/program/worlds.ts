@@ -1,5 +1,5 @@
+import { range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { range, without } from "../collections.js";
 import { ask, at, kill } from "../plan/deeds.js";
 import { type Action, type Plan, quietPlan } from "../plan/plan.js";
 import { Random } from "../random.js";

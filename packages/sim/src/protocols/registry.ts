@@ -1,10 +1,9 @@
-import { isOwnModule, type Machine, type MessageBase, type ProtocolName, type ReplicaId } from "@bft/core";
+import { ascending, isOwnModule, type Machine, type MessageBase, type ProtocolName, type ReplicaId } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { LIES_OF_ANY } from "../byzantine/common.js";
 import { type BehaviourInfo, Liar, type LiarContext } from "../byzantine/lie.js";
 import { ownLie } from "../byzantine/own-lie.js";
 import { failed } from "../checkers/state.js";
-import { ascending } from "../collections.js";
 import { Random } from "../random.js";
 import { crashBounds } from "./crash/index.js";
 import { hostedProtocol } from "./hosted/index.js";

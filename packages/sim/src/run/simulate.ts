@@ -1,4 +1,4 @@
-import type { ExecutedRequest, TraceEvent } from "@bft/core";
+import { type ExecutedRequest, sum, type TraceEvent } from "@bft/core";
 import type { Violation } from "../checkers/checker.js";
 import { Checks } from "../checkers/checks.js";
 import { checkHistory } from "../linearizability/check.js";
@@ -49,13 +49,13 @@ export function simulate(
     simulatedMs,
     delivered,
     executed,
-    answered: clients.reduce((sum, { answered }) => sum + answered, 0),
+    answered: sum(clients, ({ answered }) => answered),
     /** Includes the views of executions, because some protocols don't report when they enter a view. */
     view,
-    crashes: replicas.reduce((sum, { crashes }) => sum + crashes, 0),
-    transfers: replicas.reduce((sum, { transfers }) => sum + transfers, 0),
-    lies: replicas.reduce((sum, { lies }) => sum + lies, 0),
-    clientLies: clients.reduce((sum, { lies }) => sum + lies, 0),
+    crashes: sum(replicas, ({ crashes }) => crashes),
+    transfers: sum(replicas, ({ transfers }) => transfers),
+    lies: sum(replicas, ({ lies }) => lies),
+    clientLies: sum(clients, ({ lies }) => lies),
   };
   // `undecided`: the linearizability check ran out of steps.
   return { plan, violation, undecided: history.undecided, stats, situations: [...coverage.situations] };

@@ -1,6 +1,6 @@
-import { listed } from "@bft/core";
+import { ascending, listed } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { ascending, type ByKind, byKind } from "../collections.js";
+import { type ByKind, byKind } from "../collections.js";
 import { allGroups, type Fault, faultText } from "../faults.js";
 import type { Selector } from "../selector.js";
 import { type Expectations, PROPERTIES } from "./parse/conditions.js";

@@ -1,4 +1,4 @@
-import type { MachineStatus, ProtocolName, QuorumSystem, TraceEvent } from "@bft/core";
+import { type MachineStatus, type ProtocolName, type QuorumSystem, sum, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Fault } from "../faults.js";
 import { SimulatedCluster } from "../interactive/simulated-cluster.js";
@@ -65,8 +65,8 @@ export class SimStage implements Stage {
 
   async judge(): Promise<Judgement> {
     const { events, world } = this.#cluster;
-    const operations = this.#requests.reduce((sum, { answer }) => sum + (answer?.results.length ?? 0), 0);
-    const lies = world.replicas.reduce((sum, replica) => sum + replica.lies, 0);
+    const operations = sum(this.#requests, ({ answer }) => answer?.results.length ?? 0);
+    const lies = sum(world.replicas, (replica) => replica.lies);
     return { ...this.#cluster.judge(), events: [...events], cost: { messages: world.sent, operations }, lies };
   }
 

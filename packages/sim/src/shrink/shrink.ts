@@ -1,6 +1,6 @@
+import { ascending, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "../checkers/checker.js";
-import { ascending, range, without } from "../collections.js";
 import { type Action, type Heal, type Ids, lyingReplicas, NO_FAULTS, type Plan, type PlanSettings } from "../plan/plan.js";
 
 export interface ShrinkStep {

@@ -10,10 +10,10 @@ import type {
   Service,
   Signed,
   Snapshot,
+  Succession,
 } from "@bft/core";
-import { OperationError, readSuccession, type Succession, successionOperation } from "@bft/core";
+import { getOrCreate, OperationError, range, readSuccession, successionOperation, without } from "@bft/core";
 import { replicaIds } from "../byzantine/lie.js";
-import { getOrCreate, range, without } from "../collections.js";
 import type { Change, Plan } from "../plan/plan.js";
 
 /** A replica as the others see it. */

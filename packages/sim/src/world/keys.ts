@@ -1,7 +1,6 @@
 import type { Codec, Digest, MessageBase, Ports, Principal, Signed } from "@bft/core";
-import { bytesEqual, principalName } from "@bft/core";
+import { bytesEqual, getOrCreate, principalName } from "@bft/core";
 import { sha256 } from "#sha256";
-import { getOrCreate } from "../collections.js";
 
 const SIGNATURE_BYTES = 64;
 

@@ -1,5 +1,5 @@
+import { clamp, range, without } from "@bft/core";
 import { lagMsOf } from "../checkers/liveness.js";
-import { range, without } from "../collections.js";
 import { kill, powerCut, restart } from "../plan/deeds.js";
 import { lyingReplicas, type Trial } from "../plan/plan.js";
 import { freshWork } from "../plan/workload.js";
@@ -97,7 +97,7 @@ function finishOn(world: World, down: number | null, next: () => void): void {
 
   function lookLater(executed: number): void {
     // A replica can lack what was executed during the last pause. So no pause may exceed the lag that the checker allows.
-    const pauseMs = Math.max(LOOK_AFTER_MS, Math.min(LOOK_LATER * (scheduler.now - began), lagMsOf(withinMs)));
+    const pauseMs = clamp(LOOK_LATER * (scheduler.now - began), LOOK_AFTER_MS, lagMsOf(withinMs));
     scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => {
       const core = coreNow();
       for (const replica of world.replicas) {

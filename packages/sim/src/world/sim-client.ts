@@ -1,7 +1,6 @@
 import type { ClientConfig, ClientEffect, ClientId, ClientInput, Principal, SessionId, Timestamp } from "@bft/core";
-import { Client, clientPrincipal, replicaPrincipal } from "@bft/core";
+import { Client, clientPrincipal, replicaPrincipal, sameItems } from "@bft/core";
 import { type ClientBehaviour, createClientBehaviour } from "../byzantine/clients.js";
-import { sameItems } from "../collections.js";
 import type { Work } from "../plan/workload.js";
 import { Random } from "../random.js";
 import type { Cluster, Succeeded } from "./clusters.js";

@@ -13,9 +13,8 @@ import type {
   SessionId,
   Signed,
 } from "@bft/core";
-import { clientPrincipal, HAND_OVER_TIMER, Identity, replicaPrincipal, withHeard } from "@bft/core";
+import { clientPrincipal, HAND_OVER_TIMER, Identity, replicaPrincipal, sameItems, withHeard } from "@bft/core";
 import type { Behaviour } from "../byzantine/lie.js";
-import { sameItems } from "../collections.js";
 import type { Ids, Plan } from "../plan/plan.js";
 import { OPERATION_BYTES_MAX } from "../plan/workload.js";
 import { simulatedLiar } from "../protocols/registry.js";

@@ -1,7 +1,19 @@
-import type { ClientId, ClientMessage, Happening, MessageBase, Ports, Principal, ReplicaId, Signed, SignedOf } from "@bft/core";
-import { fromHex, macRule, messageIdOf, principalName, replicaPrincipal, type SavedState, type TraceEvent } from "@bft/core";
+import type {
+  ClientId,
+  ClientMessage,
+  Happening,
+  MessageBase,
+  Ports,
+  Principal,
+  ReplicaId,
+  SavedState,
+  Signed,
+  SignedOf,
+  TraceEvent,
+} from "@bft/core";
+import { fromHex, getOrCreate, macRule, messageIdOf, principalName, replicaPrincipal } from "@bft/core";
 import { falseCopy } from "../byzantine/false-copy.js";
-import { type ByKind, byKind, getOrCreate } from "../collections.js";
+import { type ByKind, byKind } from "../collections.js";
 import { faultText } from "../faults.js";
 import { type Change, type Deed, messagesMax, type Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";

@@ -1,5 +1,5 @@
+import { getOrCreate } from "@bft/core";
 import type { Plan } from "@bft/sim";
-import { getOrCreate } from "../../src/collections.js";
 import { contentsOf } from "../../src/explore/contents.js";
 import { type Graph, holds } from "../../src/explore/graph.js";
 import type { Message, Said } from "../../src/explore/messages.js";

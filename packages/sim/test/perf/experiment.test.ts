@@ -125,6 +125,8 @@ describe("An experiment", () => {
       "1:74 ./costs.json does not contain costs; bft experiment calibrate writes such a file (verify)",
     ]);
     expect(problemsIn(source)).to.have.length(2);
+    const quoted = JSON.stringify({ costs: { ...COST_PROFILES.native, step: "60" } });
+    expect(problemsIn(source, { ...files, "./costs.json": quoted }).join()).to.match(/does not contain costs; .* \(step\)$/);
   });
 
   it("charges for handing signatures to other cores, and more in Node.js than in a fast language", () => {

@@ -1,7 +1,6 @@
-import { happeningText, viewName } from "@bft/core";
+import { ascending, happeningText, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaEvent } from "@bft/replica";
-import { ascending } from "../../command-line/median.js";
 import type { Tone } from "../../terminal/line.js";
 import { prefixed, printable, replicasNamed } from "../../terminal/text.js";
 import { operationText } from "../operation-text.js";

@@ -1,5 +1,6 @@
+import { truthy } from "@bft/core";
 import type { LinkFault } from "@bft/net";
-import { replicasThat, timeSpan, truthy } from "../../terminal/text.js";
+import { replicasThat, timeSpan } from "../../terminal/text.js";
 import { isHonest, type Observation, type Reporter } from "./model.js";
 
 export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder }: LinkFault): string {

@@ -1,7 +1,6 @@
-import type { SlotStatus } from "@bft/core";
+import { median, type SlotStatus } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { isSpread, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
-import { median } from "../../command-line/median.js";
 import type { Tone } from "../../terminal/line.js";
 import { idsOf } from "../../terminal/text.js";
 import { type Cluster, quorumOf } from "../cluster.js";

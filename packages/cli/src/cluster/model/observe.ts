@@ -1,6 +1,5 @@
-import type { MachineStatus, SlotStatus } from "@bft/core";
+import { type MachineStatus, median, type SlotStatus } from "@bft/core";
 import type { AdminClient } from "@bft/replica";
-import { median } from "../../command-line/median.js";
 import type { Tone } from "../../terminal/line.js";
 import { counted, prefixed, replicasNamed } from "../../terminal/text.js";
 import { emptyFeed, withEvent, withMembers, withNote } from "./feed.js";

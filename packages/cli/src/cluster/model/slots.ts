@@ -1,6 +1,5 @@
-import type { SlotStatus } from "@bft/core";
+import { ascending, clamp, distinct, range, type SlotStatus } from "@bft/core";
 import { leaderOf, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { ascending, clamp } from "../../command-line/median.js";
 import { idsOf } from "../../terminal/text.js";
 import {
   type ClusterModel,
@@ -39,7 +38,7 @@ export function slotView(replicas: readonly Observation[], seq: number) {
   const known = sameView.flatMap((each) => (each.slot.digest === slot.digest ? each.slot.commits : []));
   const commits = areVotesMissing ? ascending(new Set(known)) : slot.commits;
   const held = sameView.filter((each) => each.slot.prePrepared);
-  const digests = [...new Set(held.flatMap((each) => each.slot.digest ?? []))];
+  const digests = distinct(held.flatMap((each) => each.slot.digest ?? []));
   const holders = (digest: string) => idsOf(held.filter((each) => each.slot.digest === digest));
   return {
     seq,
@@ -155,7 +154,7 @@ export function rangeOf(reach: GridRange, columns: number, cursor: number | null
 
 export function gridRows(replicas: readonly Observation[], { first, last }: GridRange): readonly (readonly SlotPhase[])[] {
   const bySeq = replicas.map(({ slots }) => new Map(slots.map((slot) => [slot.seq, slot])));
-  const seqs = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+  const seqs = range(last - first + 1, first);
   const splits = seqs.map((seq) => splitAt(replicas, (id) => bySeq[id]?.get(seq)));
   return replicas.map((replica) => {
     const ownPhase = (seq: number) => (lastExecutedBy(replica) >= seq ? "executed" : phaseOf(bySeq[replica.id]?.get(seq)));

@@ -1,9 +1,9 @@
-import { listed } from "@bft/core";
+import { listed, truthy } from "@bft/core";
 import type { ReplicaLink } from "@bft/replica";
 import { faultWords, linkOf } from "../../cluster/model/links.js";
 import { convictionsOf, type Observation } from "../../cluster/model/model.js";
 import { type Line, span, type Tone } from "../../terminal/line.js";
-import { compact, fit, glyphs, idsOf, truthy } from "../../terminal/text.js";
+import { compact, fit, glyphs, idsOf } from "../../terminal/text.js";
 import { headOf, Rows, Scrolled, section } from "./parts.js";
 
 /** The width of the marks and the id before each row. */

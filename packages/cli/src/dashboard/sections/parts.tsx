@@ -1,8 +1,8 @@
+import { clamp } from "@bft/core";
 import { Box, type DOMElement, Text, Transform, useBoxMetrics, useInput } from "ink";
 import { createContext, createElement, memo, type ReactNode, use, useRef, useState } from "react";
 import isEqual from "react-fast-compare";
 import type { Convictions, Observation } from "../../cluster/model/model.js";
-import { clamp } from "../../command-line/median.js";
 import { idSpans, stateGlyph } from "../../status/replica-cells.js";
 import { type Line, merged, type Span, span, styles, type Tone } from "../../terminal/line.js";
 import { fit, glyphs, printable, wrapped } from "../../terminal/text.js";

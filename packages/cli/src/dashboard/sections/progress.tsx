@@ -1,9 +1,9 @@
-import { type MachineStatus, viewName } from "@bft/core";
+import { type MachineStatus, truthy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { type ClusterModel, convictionsOf, currentPrimary, currentView } from "../../cluster/model/model.js";
 import { nextViewChangeTimer, type ViewChange, viewChangeOf } from "../../cluster/model/view-change.js";
 import { type Line, span } from "../../terminal/line.js";
-import { counted, glyphs, replicasNamed, replicasThat, timeSpan, truthy } from "../../terminal/text.js";
+import { counted, glyphs, replicasNamed, replicasThat, timeSpan } from "../../terminal/text.js";
 import { bar, fieldLine, lights } from "./parts.js";
 
 /** If a request waits longer than this, the dashboard warns of a possible view change. */

@@ -1,7 +1,7 @@
+import { clamp, sum } from "@bft/core";
 import { Box } from "ink";
 import { type ClusterModel, throughput } from "../../cluster/model/model.js";
 import { clusterCheckpoint } from "../../cluster/model/slots.js";
-import { clamp, sum } from "../../command-line/median.js";
 import { type Line, merged, span, type Tone } from "../../terminal/line.js";
 import { blocks, compact, glyphs, timeSpan } from "../../terminal/text.js";
 import { bar, type Height, Rows, section, Texts } from "./parts.js";

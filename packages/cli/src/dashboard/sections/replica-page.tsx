@@ -1,4 +1,4 @@
-import { type MachineStatus, requestText, viewName } from "@bft/core";
+import { clamp, type MachineStatus, requestText, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { ReplicaStatus } from "@bft/replica";
 import { Box } from "ink";
@@ -6,7 +6,6 @@ import { unknownText } from "../../cluster/model/links.js";
 import { type ClusterModel, convictionsOf, LOST_DISK, type Observation, rateOf } from "../../cluster/model/model.js";
 import { checkpointOf } from "../../cluster/model/slots.js";
 import { replayText } from "../../cluster/model/verdict.js";
-import { clamp } from "../../command-line/median.js";
 import { idSpans, stateSpan } from "../../status/replica-cells.js";
 import { type Line, span } from "../../terminal/line.js";
 import { compact, counted, countsText, replicasNamed, replicasThat, timeSpan } from "../../terminal/text.js";

@@ -1,4 +1,4 @@
-import { requestText, type SlotStatus, viewName } from "@bft/core";
+import { clamp, requestText, type SlotStatus, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { firstOperation } from "../../cluster/model/feed.js";
@@ -18,9 +18,8 @@ import {
   stepsOf,
   tallyOf,
 } from "../../cluster/model/slots.js";
-import { clamp } from "../../command-line/median.js";
 import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
-import { counted, fit, glyphs, prefixed, replicasNamed, truthy } from "../../terminal/text.js";
+import { counted, fit, glyphs, prefixed, replicasNamed } from "../../terminal/text.js";
 import type { DashboardState } from "../state.js";
 import { noSlotsText } from "./overview.js";
 import { Fitting, fieldLine, firstShown, type Height, headOf, lights, Rows, section, Texts, voteTone } from "./parts.js";

@@ -1,4 +1,4 @@
-import { type MultiResults, multiText, readMulti } from "@bft/core";
+import { type MultiResults, multiText, readMulti, sum } from "@bft/core";
 import type { Access } from "../access.js";
 import { writtenKey } from "../kv-operations.js";
 import type { Requests } from "../requests.js";
@@ -186,7 +186,7 @@ export class Session {
       const values = JSON.parse((await ask(multiText({ do: keys.map((key) => `get ${key}`) }))) ?? "[]") as (string | null)[];
       // The value from an earlier WATCH of the same key wins.
       const watched = new Map([...keys.map((key, i) => [key, values[i] ?? null] as const), ...this.#watched]);
-      const length = [...watched.values()].reduce((sum, value) => sum + (value?.length ?? 0), 0);
+      const length = sum(watched.values(), (value) => value?.length ?? 0);
       if (length > QUEUED_BYTES_MAX)
         throw new ReplyError("ERR the watched values are too large: all of them together can have at most 64 KiB");
       for (const [key, value] of watched) this.#watched.set(key, value);

@@ -1,3 +1,4 @@
+import { distinct } from "../../collections.js";
 import { frozen } from "./values.js";
 
 type Values = Record<string, unknown>;
@@ -55,7 +56,7 @@ export class Memory {
       Object.defineProperty(remembered, field, this.#accessorOf(cells.length));
       cells.push(others?.find((cell) => cell.name === name) ?? this.#newCell(name, initial[field as keyof T]));
     }
-    this.#cells.set(seq, others === undefined ? cells : [...new Set([...others, ...cells])]);
+    this.#cells.set(seq, others === undefined ? cells : distinct([...others, ...cells]));
     return Object.seal(remembered);
   }
 

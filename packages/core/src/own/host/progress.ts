@@ -1,7 +1,9 @@
+import { ascending, isObject } from "../../collections.js";
+import { isNatural } from "../../ids.js";
 import type { SlotStatus } from "../../machine.js";
 import { Batch, EMPTY_DIGEST, slotOf } from "../../replication/batch.js";
 import type { Protocol } from "../interface.js";
-import { type Fields, isDigest, isNatural, isObject } from "../json.js";
+import { type Fields, isDigest } from "../json.js";
 import type { Executed, HostState } from "./state.js";
 import { Certified } from "./values.js";
 
@@ -58,7 +60,7 @@ function isAbout({ topic }: Said, { seq, digest }: Pick<Topic, "seq" | "digest">
 }
 
 function idsOf(said: readonly Said[]): readonly number[] {
-  return [...new Set(said.flatMap(({ by }) => by))].sort((a, b) => a - b);
+  return ascending(new Set(said.flatMap(({ by }) => by)));
 }
 
 /** `prepared` is true if a quorum of first-round votes locks the batch. */

@@ -1,7 +1,8 @@
 import { bytesEqual } from "../../bytes.js";
+import { isObject } from "../../collections.js";
 import { Batch } from "../../replication/batch.js";
 import type { Certificate, Message, Proof } from "../interface.js";
-import { type Fields, fieldsIn, isObject } from "../json.js";
+import { type Fields, fieldsIn } from "../json.js";
 import type { Own, PackedCertificate } from "./messages.js";
 
 export interface SignedVote extends Proof {

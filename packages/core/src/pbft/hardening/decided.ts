@@ -1,3 +1,4 @@
+import { sum } from "../../collections.js";
 import type { ReplicaId, SeqNum } from "../../ids.js";
 import type { Signed } from "../../machine.js";
 import { giveUpOn, noteAnswer } from "../../recovery/asking.js";
@@ -72,7 +73,7 @@ export function onUnproven(r: ReplicaState, { signer, message, attachment }: Sig
   const { seq, last } = message;
   if (pull?.source !== from) return r.drop(signer, "committed", "not-asked-for");
   const batch = attachment === null ? null : readBatch(attachment, r.ports.hash(attachment));
-  const bytes = [...unconfirmed.values(), batch].reduce((sum, each) => sum + (each?.bytes.length ?? 0), 0);
+  const bytes = sum([...unconfirmed.values(), batch], (each) => each?.bytes.length ?? 0);
   const isTooLarge = bytes > answerBytesMax(r.config) + proposalBytesMax(r.config);
   if (batch === null || isTooLarge) {
     giveUp(r, from);

@@ -1,4 +1,4 @@
-import { groupBy } from "../../group-by.js";
+import { groupBy } from "../../collections.js";
 import type { ReplicaId } from "../../ids.js";
 import type { Signed } from "../../machine.js";
 import { batchOf } from "../log.js";

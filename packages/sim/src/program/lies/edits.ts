@@ -1,4 +1,4 @@
-import { mapFields } from "../../collections.js";
+import { mapFields } from "@bft/core";
 import { canonical, isObject, isSigned, type Json, kindOf, type RequestLine } from "../lines.js";
 import { type Deceiver, type Edit, lie } from "./deceiver.js";
 import {

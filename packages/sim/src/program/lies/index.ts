@@ -1,7 +1,6 @@
-import type { ReplicaConfig, ReplicaId } from "@bft/core";
+import { objectOf, type ReplicaConfig, type ReplicaId, range } from "@bft/core";
 import { commonLies } from "../../byzantine/common.js";
 import { type Effects, inGroup, type Lie, withoutMessages } from "../../byzantine/lie.js";
-import { objectOf, range } from "../../collections.js";
 import type { Journal } from "../journal.js";
 import { canonical, type Json } from "../lines.js";
 import type { ProgramMessage } from "../messages.js";

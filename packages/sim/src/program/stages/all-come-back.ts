@@ -1,4 +1,4 @@
-import { range, without } from "../../collections.js";
+import { range, without } from "@bft/core";
 import { ask, cutClient, kill, killAll, lag, MEND, part, restart } from "../../plan/deeds.js";
 import { BACKUPS, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, test } from "./script.js";
 import { lastWords, secretDecision, unknownRequest } from "./situations.js";

@@ -1,4 +1,4 @@
-import { range, without } from "../../collections.js";
+import { range, without } from "@bft/core";
 import { ask, cutClient, delay, kill, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
 import { lying } from "../worlds.js";
 import { BACKUPS, COPY, FOUR, rule, rules, type Script, test } from "./script.js";

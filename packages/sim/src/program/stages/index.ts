@@ -1,4 +1,4 @@
-import { range } from "../../collections.js";
+import { range } from "@bft/core";
 import { ALL_COME_BACK } from "./all-come-back.js";
 import { FOUR_AGREE, ONE_LIES, ONE_MISSING, ONE_REPLICA } from "./first-view.js";
 import { LYING_PRIMARY } from "./lying-primary.js";

@@ -1,4 +1,4 @@
-import { without } from "../../collections.js";
+import { without } from "@bft/core";
 import { ask, clog, cut, cutClient, kill, lag, lie, MEND, part, pause, restart, resume } from "../../plan/deeds.js";
 import { lying } from "../worlds.js";
 import { BACKUPS, COPY, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, test } from "./script.js";

@@ -1,4 +1,4 @@
-import { range, without } from "../../collections.js";
+import { range, without } from "@bft/core";
 import { ask, at, cut, cutClient, kill, lag, MEND, part, pause, resume } from "../../plan/deeds.js";
 import { BACKUPS, FOUR, HASTIER, IN_STEPS, rule, rules, type Script, SEVEN, STEADY, STEP_MS, test } from "./script.js";
 import { CROWD, lastWords, lonelyPrimary, rivals, secretDecision, thirdView, unknownRequest } from "./situations.js";

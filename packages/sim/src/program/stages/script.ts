@@ -1,4 +1,4 @@
-import { range, without } from "../../collections.js";
+import { range, without } from "@bft/core";
 import { at, cut, type Deeds } from "../../plan/deeds.js";
 import type { Random } from "../../random.js";
 import type { Trouble } from "../worlds.js";

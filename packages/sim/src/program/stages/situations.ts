@@ -1,4 +1,4 @@
-import { without } from "../../collections.js";
+import { without } from "@bft/core";
 import { ask, cut, cutClient, type Deeds, kill, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
 import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
 

@@ -1,6 +1,7 @@
+import { distinct, getOrCreate } from "@bft/core";
 import { type Checker, checkerOf, type Finding, finding, short, slotMap } from "../../checkers/checker.js";
 import type { Knowledge } from "../../checkers/knowledge.js";
-import { getOrCreate, LatestMap } from "../../collections.js";
+import { LatestMap } from "../../collections.js";
 
 /** Each term or ballot has at most one leader (Raft, §5.2, Election Safety). */
 export function oneLeader({ viewWord }: Knowledge): Checker {
@@ -10,7 +11,7 @@ export function oneLeader({ viewWord }: Knowledge): Checker {
       const first = getOrCreate(leaders, view, () => ({ replica, leader: primary }));
       if (first.leader === primary) return null;
       const what = `followed leader ${primary} in ${viewWord} ${view}, but replica ${first.replica} had followed leader ${first.leader}`;
-      return { ...finding(replica, what), replicas: [...new Set([first.replica, replica])] };
+      return { ...finding(replica, what), replicas: distinct([first.replica, replica]) };
     },
   });
 }

@@ -1,8 +1,8 @@
-import { epochOf, type Statement } from "@bft/core";
+import { ascending, epochOf, getOrCreate, type Statement } from "@bft/core";
 import { type Checker, checkerOf, type Finding, finding, named, setOf, short, slotMap } from "../../checkers/checker.js";
 import { deferred, type Knowledge } from "../../checkers/knowledge.js";
 import { isEarlier, votesIn } from "../../checkers/votes.js";
-import { ascending, getOrCreate, LatestMap } from "../../collections.js";
+import { LatestMap } from "../../collections.js";
 
 type Vote = Readonly<{ view: number; seq: number; digest: string }>;
 type Ballot = Vote & { readonly signers: Set<number> };

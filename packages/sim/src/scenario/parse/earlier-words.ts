@@ -1,4 +1,4 @@
-import { isObject } from "../../collections.js";
+import { isObject } from "@bft/core";
 
 /**
  * Translates the syntax of the first release: `lie: { replica: 2, behaviour: silent }`, `honest: 2`, `partition: [[0, 1], [2]]`,

@@ -1,8 +1,7 @@
-import { isOwnModule, type ProtocolName } from "@bft/core";
+import { distinct, isObject, isOwnModule, type ProtocolName } from "@bft/core";
 import { DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import * as v from "valibot";
 import { behavioursOf } from "../../byzantine/index.js";
-import { isObject } from "../../collections.js";
 import { accept, FAULT_WORDS, type Parsed, parseDuration, parseFaultWith, refuse } from "../../faults.js";
 import { CLIENTS_MAX } from "../../plan/plan.js";
 import { selectorsFor } from "../../selector.js";
@@ -46,7 +45,7 @@ export function parseScenario(source: string, guest: ProtocolName | null = null)
   const head = file.problems.length > 0 ? null : file.read([], SCENARIO);
   if (head === null) return { ok: false as const, problems: file.problems };
   const { name, about, question = null, protocols = PROTOCOL_NAMES, f: faults, service, steps } = head;
-  const plays = [...new Set(guest === null ? protocols : [...protocols, guest])].map((protocol) => {
+  const plays = distinct(guest === null ? protocols : [...protocols, guest]).map((protocol) => {
     const like = !protocols.includes(protocol) && protocolNamed(protocol).toleratesLies ? DEFAULT_PROTOCOL : protocol;
     const readStep = stepReader(file.forProtocol(protocol, like), protocol, like, faults);
     return { protocol, steps: Array.from({ length: steps }, (_, index) => readStep(index)).filter((step) => step !== null) };

@@ -1,6 +1,5 @@
-import { nearest } from "@bft/core";
+import { isObject, nearest } from "@bft/core";
 import * as v from "valibot";
-import { isObject } from "../../collections.js";
 import { accept, type Parsed, refuse } from "../../faults.js";
 
 export function reads<T>(parse: (value: unknown) => Parsed<T>): v.GenericSchema<unknown, T> {

@@ -1,4 +1,4 @@
-import { listed, type MachineStatus, type SlotStatus, type TraceEvent } from "@bft/core";
+import { distinct, listed, type MachineStatus, type SlotStatus, type TraceEvent } from "@bft/core";
 import type { Selector } from "../../selector.js";
 import { type Conditions, PHASES, type Phase, type Property } from "../parse/conditions.js";
 import type { Answer, Divergence, Judgement } from "../scenario.js";
@@ -56,7 +56,9 @@ async function observePhase(wanted: Phase, isWaiting: boolean, on: Selector, sit
   const hasSlot = newest > situation.slotBefore;
   const phases = up.map((id) => phaseOf(hasSlot ? statuses[id]?.slots.find(({ seq }) => seq === newest) : undefined));
   const at = (phase: Phase) => replicasText(up.filter((_, index) => phases[index] === phase));
-  const saw = [...new Set(phases)].map((phase) => `${phase} at ${at(phase)}`).join(", ");
+  const saw = distinct(phases)
+    .map((phase) => `${phase} at ${at(phase)}`)
+    .join(", ");
   return {
     holds: phases.every((each) => each === wanted || (isWaiting && PHASES.indexOf(each) > PHASES.indexOf(wanted))),
     saw: hasSlot ? `slot ${newest}: ${saw}` : "no replica has a slot for the request yet",

@@ -1,6 +1,6 @@
-import { type Command, makeValue, type Ports, type Reply, requestText, type Value } from "@bft/core";
+import { type Command, makeValue, type Ports, type Reply, requestText, type Value, without } from "@bft/core";
 import { type Effects, hasFired } from "../../../byzantine/lie.js";
-import { LatestMap, without } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import { executing, placeOf, REQUESTS_MAX, VALUES_MAX } from "./leader.js";
 import { type Content, type CrashLiar, type CrashLies, clientRequest } from "./messages.js";
 

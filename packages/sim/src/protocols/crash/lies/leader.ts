@@ -1,15 +1,7 @@
-import {
-  type Command,
-  makeValue,
-  type ReplicaId,
-  type Reply,
-  type Request,
-  requestText,
-  type SeqNum,
-  type View,
-} from "@bft/core";
+import type { Command, ReplicaId, Reply, Request, SeqNum, View } from "@bft/core";
+import { getOrCreate, makeValue, requestText } from "@bft/core";
 import { type Behaviour, type Effects, hasFired, type Liar, withOldRequests, withoutMessages } from "../../../byzantine/lie.js";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import { modelOf } from "../../../linearizability/model.js";
 import { type CrashInput, type CrashLiar, type CrashLies, clientRequest, replicaMessage } from "./messages.js";
 

@@ -1,7 +1,7 @@
-import type { ReplicaId } from "@bft/core";
+import { getOrCreate, objectOf, type ReplicaId, without } from "@bft/core";
 import { makeBatch } from "@bft/core/pbft";
 import { type Behaviour, inGroup, type Liar, type Lies } from "../../../byzantine/lie.js";
-import { getOrCreate, LatestMap, objectOf, without } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import { hasty } from "./hasty.js";
 import { forgetting, otherProof, proofFor, withPadding } from "./proofs.js";
 import { batchOf, Certificate, type Deceit, fieldsWith, isHash, numbersIn, type Said, say, sayTo, withFields } from "./said.js";

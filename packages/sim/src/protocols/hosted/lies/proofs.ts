@@ -1,5 +1,5 @@
+import { ascending, getOrCreate, isObject, mapFields } from "@bft/core";
 import type { Liar } from "../../../byzantine/lie.js";
-import { ascending, getOrCreate, isObject, mapFields } from "../../../collections.js";
 import { Certificate, type Fields, isHash, listsIn, type Said } from "./said.js";
 import type { Speaker } from "./speaker.js";
 

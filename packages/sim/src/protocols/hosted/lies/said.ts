@@ -1,6 +1,6 @@
 import type { Digest, Own, PackedCertificate, Ports, Protocol, ReplicaId } from "@bft/core";
+import { isObject, mapFields, objectOf } from "@bft/core";
 import { Batch, readBatch } from "@bft/core/pbft";
-import { isObject, mapFields, objectOf } from "../../../collections.js";
 
 export type Fields = Readonly<Record<string, unknown>>;
 

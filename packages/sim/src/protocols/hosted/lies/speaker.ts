@@ -1,16 +1,8 @@
-import {
-  bytesEqual,
-  encodeWire,
-  type MessageBase,
-  messageIdOf,
-  type Own,
-  type ReplicaId,
-  type Signed,
-  votesNeeded,
-} from "@bft/core";
+import type { MessageBase, Own, ReplicaId, Signed } from "@bft/core";
+import { bytesEqual, encodeWire, getOrCreate, isObject, mapFields, messageIdOf, objectOf, votesNeeded } from "@bft/core";
 import { Batch, type Claimed, claimOf, makeBatch, type Request } from "@bft/core/pbft";
 import { type Behaviour, type Effects, Liar } from "../../../byzantine/lie.js";
-import { getOrCreate, isObject, LatestMap, mapFields, objectOf } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import type { Deceit, Fields, Instead, Said } from "./said.js";
 import { BATCH, batchOf, CERTIFICATE, Certificate, fieldsWith, isHash, read, withFields, write } from "./said.js";
 

@@ -1,9 +1,9 @@
-import { epochOf } from "@bft/core";
+import { epochOf, getOrCreate } from "@bft/core";
 import { intersection } from "../../../checkers/agreement.js";
 import { type Checker, checkerOf, type EventOf, type Finding, finding, setOf, short } from "../../../checkers/checker.js";
 import { deferred, type Knowledge } from "../../../checkers/knowledge.js";
 import { isEarlier, signersSeenBy, type VoteStatement, votesIn } from "../../../checkers/votes.js";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 
 type Certificate = Readonly<{ view: number; digest: string; signers: readonly number[] }>;
 

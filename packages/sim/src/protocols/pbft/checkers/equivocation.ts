@@ -1,8 +1,8 @@
-import type { Statement } from "@bft/core";
+import { getOrCreate, type Statement } from "@bft/core";
 import { type Checker, checkerOf, type EventOf, type Finding, finding, short } from "../../../checkers/checker.js";
 import type { Knowledge } from "../../../checkers/knowledge.js";
 import { votesIn } from "../../../checkers/votes.js";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 
 /**
  * In each view, a correct replica votes at most once per slot and phase, and sends at most one view-change and one new-view.

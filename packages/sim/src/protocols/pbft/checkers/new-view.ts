@@ -1,7 +1,7 @@
-import { epochOf, type Statement, type ViewChangeClaim } from "@bft/core";
+import { epochOf, getOrCreate, range, type Statement, type ViewChangeClaim } from "@bft/core";
 import { type Checker, checkerOf, finding, short } from "../../../checkers/checker.js";
 import type { Knowledge } from "../../../checkers/knowledge.js";
-import { getOrCreate, LatestMap, range } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import { isSame } from "./equivocation.js";
 
 const VIEWS_KEPT = 1_000;

@@ -1,7 +1,6 @@
-import { requestText } from "@bft/core";
+import { range, requestText } from "@bft/core";
 import { type Checker, checkerOf, finding } from "../../../checkers/checker.js";
 import type { Knowledge } from "../../../checkers/knowledge.js";
-import { range } from "../../../collections.js";
 
 /** A backup judges its primary after this many requests. Each view change can double the number. */
 const REQUESTS_JUDGED = 16;

@@ -1,7 +1,7 @@
-import type { SeqNum } from "@bft/core";
+import { getOrCreate, type SeqNum } from "@bft/core";
 import { type Claimed, type Commit, claimOf, makeBatch, type PbftMessage, type PbftSigned, type Vote } from "@bft/core/pbft";
 import { commonLies } from "../../../byzantine/common.js";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import { SecondBatches } from "./equivocate.js";
 import { batchOf, later, otherDigest, type PbftLies, slotName } from "./tools.js";
 

@@ -1,6 +1,5 @@
-import { encodeNode, type SeqNum, treeOf, WIRE_LIMITS } from "@bft/core";
+import { encodeNode, range, type SeqNum, treeOf, WIRE_LIMITS } from "@bft/core";
 import { claimOf, type StateNodes } from "@bft/core/pbft";
-import { range } from "../../../collections.js";
 import { otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.js";
 
 type Nodes = StateNodes["nodes"];

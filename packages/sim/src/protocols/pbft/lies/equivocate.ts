@@ -1,7 +1,7 @@
-import type { Digest, ReplicaId, Reply, Signed } from "@bft/core";
+import { type Digest, type ReplicaId, type Reply, type Signed, without } from "@bft/core";
 import { type Batch, type Claimed, claimOf, type PrePrepare, type Request, type Vote } from "@bft/core/pbft";
 import { hasFired, inHalves } from "../../../byzantine/lie.js";
-import { LatestMap, without } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import { modelOf } from "../../../linearizability/model.js";
 import { batchOf, otherDigest, type PbftBehaviour, type PbftEffects, type PbftLiar, type PbftLie, slotName } from "./tools.js";
 

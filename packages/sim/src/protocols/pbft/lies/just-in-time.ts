@@ -1,7 +1,7 @@
-import { type ReplicaId, requestText, type SeqNum, type Signed, type View } from "@bft/core";
+import { getOrCreate, type ReplicaId, requestText, type SeqNum, type Signed, type View } from "@bft/core";
 import { type Checkpoint, type Claimed, claimOf, makeBatch, type PrePrepare, type Request } from "@bft/core/pbft";
 import { hasFired } from "../../../byzantine/lie.js";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import type { Random } from "../../../random.js";
 import { batchOf, type PbftBehaviour, type PbftEffects, type PbftInput, type PbftLiar, type PbftLie } from "./tools.js";
 

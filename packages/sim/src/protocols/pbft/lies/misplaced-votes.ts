@@ -1,8 +1,8 @@
-import type { MessageBase, SeqNum, Signed } from "@bft/core";
+import { getOrCreate, type MessageBase, type SeqNum, type Signed } from "@bft/core";
 import { claimsIn } from "@bft/core/evidence";
 import type { Batch, Claimed, PbftMessage, PbftSigned, PrePrepare, Prepare, Status, ViewChange, Vote } from "@bft/core/pbft";
 import { claimOf } from "@bft/core/pbft";
-import { getOrCreate, LatestMap } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import type { Random } from "../../../random.js";
 import { equivocate } from "./equivocate.js";
 import { batchOf, type PbftLie } from "./tools.js";

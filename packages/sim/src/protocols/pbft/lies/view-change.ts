@@ -1,7 +1,7 @@
-import { epochOf, type SeqNum, type View } from "@bft/core";
+import { epochOf, range, type SeqNum, type View } from "@bft/core";
 import { type Claimed, claimOf, type NewView, type PrePrepare, type ViewChange } from "@bft/core/pbft";
 import { replicaIds } from "../../../byzantine/lie.js";
-import { LatestMap, range } from "../../../collections.js";
+import { LatestMap } from "../../../collections.js";
 import { misplacedVotes } from "./misplaced-votes.js";
 import { later, otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.js";
 

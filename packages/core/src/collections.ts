@@ -1,0 +1,89 @@
+/** Like `Map.groupBy`, which Node.js 20 lacks. */
+export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, [Item, ...Item[]]> {
+  const groups = new Map<Key, [Item, ...Item[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return groups;
+}
+
+export function getOrCreate<K, V>(map: { get(key: K): V | undefined; set(key: K, value: V): unknown }, key: K, make: () => V): V {
+  const known = map.get(key);
+  if (known !== undefined) return known;
+  const value = make();
+  map.set(key, value);
+  return value;
+}
+
+/** Returns `count` successive numbers. */
+export function range(count: number, first = 0): number[] {
+  return Array.from({ length: count }, (_, index) => first + index);
+}
+
+export function without<T>(items: readonly T[], ...gone: readonly T[]): T[] {
+  return items.filter((item) => !gone.includes(item));
+}
+
+export function ascending<T extends number>(numbers: Iterable<T>): T[] {
+  return [...numbers].sort((a, b) => a - b);
+}
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** An object with a field for each of the `names`. */
+export function objectOf<T>(names: readonly string[], fieldOf: (name: string) => T): Record<string, T> {
+  return Object.fromEntries(names.map((name) => [name, fieldOf(name)]));
+}
+
+export function mapFields<T, U>(object: Readonly<Record<string, T>>, change: (value: T, name: string) => U): Record<string, U> {
+  return Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
+}
+
+export function sameItems<T>(a: readonly T[], b: readonly T[]): boolean {
+  return a === b || (a.length === b.length && a.every((each, index) => each === b[index]));
+}
+
+export function truthy<Item>(items: readonly (Item | false | null | undefined | "")[]): Item[] {
+  return items.filter(Boolean) as Item[];
+}
+
+/** An item begins a new run unless it `continues` the latest run. */
+export function runsOf<Item>(items: readonly Item[], continues: (run: [Item, ...Item[]], item: Item) => boolean) {
+  const runs: [Item, ...Item[]][] = [];
+  for (const item of items) {
+    const last = runs.at(-1);
+    if (last !== undefined && continues(last, item)) last.push(item);
+    else runs.push([item]);
+  }
+  return runs;
+}
+
+export function clamp(value: number, min: number, max: number): number {
+  return Math.max(min, Math.min(max, value));
+}
+
+export function median(values: readonly number[]): number | null {
+  const sorted = ascending(values);
+  const [low, high] = [sorted[(sorted.length - 1) >> 1], sorted[sorted.length >> 1]];
+  return low === undefined || high === undefined ? null : (low + high) / 2;
+}
+
+/** Uses the nearest-rank method. */
+export function quantile(values: readonly number[], share: number): number | null {
+  return ascending(values)[Math.max(0, Math.ceil(share * values.length) - 1)] ?? null;
+}
+
+export function distinct<T>(items: Iterable<T>): T[] {
+  return [...new Set(items)];
+}
+
+export function sum<Item>(items: Iterable<Item>, of: (item: Item) => number): number {
+  let total = 0;
+  for (const item of items) total += of(item);
+  return total;
+}
