@@ -49,6 +49,9 @@ function temporaryFolder() {
   }
 }
 
+/** The tests start about a thousand processes. From version 22 on, Node.js can reuse compiled code, which saves a quarter of each start. */
+const compileCache = { NODE_COMPILE_CACHE: inRoot("build", "compile-cache") };
+
 const isTest = /\.test\.tsx?$/;
 
 /** @returns {string[]} */
@@ -90,7 +93,7 @@ export function runMocha(args) {
     const child = spawn(
       process.execPath,
       ["--enable-source-maps", ...lateOptimization, cli, ...reporter, ...ci, ...given, ...files],
-      { cwd: root, env: { ...process.env, ...temporaryFolder() }, stdio: ["ignore", "inherit", "inherit", "ipc"] },
+      { cwd: root, env: { ...process.env, ...temporaryFolder(), ...compileCache }, stdio: ["ignore", "inherit", "inherit", "ipc"] },
     );
     /** @type {Counts | null} */
     let counts = null;

@@ -10,7 +10,7 @@ export interface CountingHistory {
 }
 
 /** Each client pauses between two requests, to leave processor time for other tests. */
-const PAUSE_MS = 10;
+const PAUSE_MS = 30;
 
 /** Clients that submit `add 1` to the counter service until they are stopped. Each client submits one request at a time. */
 export class CountingClients {
