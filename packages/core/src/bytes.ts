@@ -42,7 +42,7 @@ const PIECE_BYTES_MAX = 512;
 let slab = new Uint8Array(SLAB_BYTES);
 let used = 0;
 
-/** Returns zeros. Small arrays share a buffer, because allocating is slow. */
+/** Returns an array of zeros. Small arrays share a buffer, because allocating is slow. */
 export function newBytes(length: number): Uint8Array {
   if (length > PIECE_BYTES_MAX) return new Uint8Array(length);
   if (used + length > SLAB_BYTES) {

@@ -1,4 +1,5 @@
 import { bytesEqual } from "./bytes.js";
+import { getOrCreate } from "./collections.js";
 import { isNatural, replicaId, replicaPrincipal } from "./ids.js";
 import type { MessageBase, Ports } from "./machine.js";
 import { epochOf } from "./replication/epochs.js";
@@ -31,7 +32,7 @@ type Contradiction = Readonly<{ rule: Rule; view: number | null; seq: number | n
 
 export type Finding<Tag> = Readonly<{ accused: number; first: Tag; second: Tag }> & Contradiction;
 
-/** A correct replica signs only one value for each subject. */
+/** A subject is a question, such as "the prepare for view 2 and number 7". A correct replica signs only one value for it. */
 type Commitment = Contradiction & Readonly<{ subject: string; value: unknown }>;
 
 function commitment(rule: Rule, view: number | null, seq: number | null, value: unknown, subject = `${view} ${seq}`): Commitment {
@@ -79,7 +80,7 @@ function hiddenCertificate(a: Statement, b: Statement): Contradiction | null {
   return isHidden ? { rule: "hidden-certificate", view: newView, seq } : null;
 }
 
-/** The limit for each signer. Under full load, a subject is forgotten after a few seconds or minutes. */
+/** How many subjects are kept for each signer. Under full load, they cover a few seconds or minutes. */
 const SUBJECTS_MAX = 20_000;
 /** The oldest subjects are deleted until this fraction of the limit is left. */
 const KEPT_PART = 0.9;
@@ -89,6 +90,7 @@ class Signer<Tag> {
   /** The first message about each subject. A forged message is replaced once a genuine one contradicts it. */
   readonly messages = new Map<string, Deposition<Tag>>();
   readonly viewChanges: Deposition<Tag>[] = [];
+  /** The highest view that the signer's view-changes ask for. */
   highestWanted = 0;
   /** Subjects with a contradiction. */
   readonly found = new Set<string>();
@@ -106,8 +108,7 @@ export class EvidenceBook<Tag> {
   }
 
   add(deposition: Deposition<Tag>): Finding<Tag> | null {
-    const signer = this.#signers.get(deposition.signer) ?? new Signer();
-    this.#signers.set(deposition.signer, signer);
+    const signer = getOrCreate(this.#signers, deposition.signer, () => new Signer<Tag>());
     return this.#contradicted(signer, deposition) ?? this.#hidden(signer, deposition);
   }
 

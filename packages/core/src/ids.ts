@@ -1,7 +1,7 @@
 declare const brand: unique symbol;
 type Brand<Base, Name extends string> = Base & { readonly [brand]: Name };
 
-/** From 0 to n-1 (§4). */
+/** The n replicas have the ids 0 to n-1 (§4). */
 export type ReplicaId = Brand<number, "ReplicaId">;
 
 /** An index into the cluster's list of client keys. */

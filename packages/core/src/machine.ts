@@ -47,7 +47,7 @@ export interface Codec<M extends MessageBase> {
   decode(payload: Uint8Array): Decoded<M>;
 }
 
-/** What the core needs from its host. `sign` and `verify` add a domain tag, the protocol version and the cluster id. */
+/** What a machine needs from its host. `sign` and `verify` add a domain tag, the protocol version and the cluster id. */
 export interface Ports {
   hash(bytes: Uint8Array): Digest;
   /** The same payload always gets the same 64 bytes (Ed25519). */
@@ -68,7 +68,7 @@ export const HAND_OVER_TIMER = "hand-over";
 
 /** The host carries out the effects in order. Some only inform people, traces and checkers. */
 export type Effect<M extends MessageBase> = Readonly<
-  /** Written before any later message is sent. `sync` is false if a quorum has the data, so a power failure may erase the record. */
+  /** The host writes the record before it sends any later message. Without `sync`, a power failure may erase the record. */
   | { kind: "persist"; record: Uint8Array; sync: boolean }
   | { kind: "send"; to: ReplicaId; signed: SignedOf<M> }
   | { kind: "broadcast"; signed: SignedOf<M> }
@@ -91,7 +91,7 @@ export interface SavedCheckpoint {
   readonly stateDigest: Digest;
   readonly state: Snapshot;
   readonly records: readonly Uint8Array[];
-  /** True if the earlier records don't lead to the state. It must then be durable before any later message is sent. */
+  /** True if the state came from other replicas. It must then be durable before any later message is sent. */
   readonly isFetched?: boolean;
 }
 
@@ -102,11 +102,9 @@ export interface Encoded {
   readonly attachment: Uint8Array | null;
 }
 
-export type Unread<M extends MessageBase> = Readonly<{ message: M["kind"]; reason: string }>;
-
 /** A replica as a pure, synchronous machine: no clock, randomness or I/O. It throws only InvariantError. */
 export interface Machine<M extends MessageBase> {
-  reasonToLeaveUnread?(via: Principal, encoded: Encoded): Unread<M> | null;
+  reasonToLeaveUnread?(via: Principal, encoded: Encoded): Readonly<{ message: M["kind"]; reason: string }> | null;
   /** Called before the signature is checked. Has no side effects. */
   reasonToDrop(from: Principal, message: M): string | null;
   step(input: Input<M>): readonly Effect<M>[];
@@ -125,7 +123,7 @@ export interface MachineStatus {
   /** During a view change or election: the view to enter, and its voters. */
   readonly viewChange: { readonly view: number; readonly votes: readonly number[] } | null;
   readonly lastExecuted: number;
-  /** h and H of §4.2. */
+  /** The replica accepts sequence numbers between these two marks, which §4.2 calls h and H. */
   readonly lowWaterMark: number;
   readonly highWaterMark: number;
   readonly queued: number;
@@ -136,7 +134,7 @@ export interface MachineStatus {
   /** The votes for up to `CHECKPOINTS_SHOWN` of the latest unstable checkpoints, in ascending order. */
   readonly checkpointVotes: readonly { readonly seq: number; readonly replicas: readonly number[] }[];
   readonly checkpoint: { readonly seq: number; readonly stateDigest: string };
-  /** Not null while the replica has lost its disk and not joined again. Only earlier releases give `until` a value. */
+  /** Null unless the replica has lost its disk and not joined again. Only earlier releases give `until` a value. */
   readonly abstaining: { readonly until: number | null } | null;
   /** `missing` is null if the replica cannot know how much of the state is left. */
   readonly transfer: { readonly seq: number; readonly fetched: number; readonly missing: number | null } | null;
@@ -149,7 +147,7 @@ export interface MachineStatus {
 /** The progress of one sequence number (§4.2). If there is only one round of votes, `prepares` is empty or equal to `commits`. */
 export interface SlotStatus {
   readonly seq: number;
-  /** The view of the votes. For a committed batch, the view in which it committed. */
+  /** The view of the votes below. For a committed batch, this is the view in which it committed. */
   readonly view: number;
   readonly digest: string | null;
   readonly requests: number;

@@ -1,15 +1,17 @@
+import { range } from "./collections.js";
+
+/** Counts the letters to insert, delete, replace or swap. `rows[i][j]` is the distance of the first i and j letters. */
 function editDistance(a: string, b: string): number {
-  const costs: number[][] = [];
-  const cost = (row: number, column: number) => costs[row]?.[column] ?? Number.POSITIVE_INFINITY;
-  for (let row = 0; row <= a.length; row++) {
-    const current: number[] = [];
-    costs.push(current);
-    for (let column = 0; column <= b.length; column++) {
-      const isSame = a[row - 1] === b[column - 1];
-      const isSwapped = row > 1 && column > 1 && a[row - 1] === b[column - 2] && a[row - 2] === b[column - 1];
-      const replaced = cost(row - 1, column - 1) + (isSame ? 0 : 1);
-      const swapped = isSwapped ? cost(row - 2, column - 2) + 1 : replaced;
-      current.push(row + column === 0 ? 0 : Math.min(cost(row - 1, column) + 1, cost(row, column - 1) + 1, replaced, swapped));
+  const rows = [range(b.length + 1)];
+  const cost = (i: number, j: number) => rows[i]?.[j] as number;
+  for (let i = 1; i <= a.length; i++) {
+    const row = [i];
+    rows.push(row);
+    for (let j = 1; j <= b.length; j++) {
+      const replaced = cost(i - 1, j - 1) + (a[i - 1] === b[j - 1] ? 0 : 1);
+      const isSwapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
+      const swapped = isSwapped ? cost(i - 2, j - 2) + 1 : replaced;
+      row.push(Math.min(cost(i - 1, j) + 1, cost(i, j - 1) + 1, replaced, swapped));
     }
   }
   return cost(a.length, b.length);

@@ -12,8 +12,9 @@ import tendermint from "./tendermint/tendermint.js";
 
 export type { Protocol as OwnProtocol } from "./own/interface.js";
 
-/** The casts hide the types of the messages. */
+/** These protocols have machines of their own. The casts hide the types of the messages. */
 const BUILT_IN = [PBFT, MULTIPAXOS, RAFT] as unknown as readonly Protocol<MessageBase>[];
+/** These protocols are single files, which `own/host` runs like a user's own protocol. */
 const MODERN = [ownProtocol("hotstuff", hotstuff), ownProtocol("tendermint", tendermint)] as unknown as typeof BUILT_IN;
 
 /** The protocols that `bft compare` runs, and that a scenario runs unless it names its own. */
@@ -23,7 +24,7 @@ export const ALL_PROTOCOL_NAMES: readonly ProtocolName[] = [...BUILT_IN, ...MODE
 export const DEFAULT_PROTOCOL: ProtocolName = PBFT.name;
 
 const protocols = new Map([...BUILT_IN, ...MODERN].map((protocol) => [protocol.name, succeeding(protocol)]));
-/** The host provides this function, because the core cannot read files. */
+/** Loads a user's protocol. The host provides this function, because this package cannot read files. */
 let read: ((path: string) => OwnProtocol) | null = null;
 
 export function readProtocolsWith(reader: (path: string) => OwnProtocol): void {

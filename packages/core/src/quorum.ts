@@ -31,7 +31,7 @@ function quorumsOf(perFault: 2 | 3): (replicas: number, faults: number) => Quoru
   };
 }
 
-/** The size of a protocol's certificate, as its module declares it. */
+/** A protocol's module can declare how many votes a certificate needs: `votes` (by default, a quorum), minus `fewer`. */
 export interface CertificateSize {
   readonly votes?: (system: Pick<QuorumSystem, "replicas" | "faults">) => number;
   readonly fewer?: number;
@@ -44,7 +44,7 @@ export function votesNeeded(
   return Math.max(1, (votes?.(system) ?? system.quorum) - fewer);
 }
 
-/** p = v mod n (§4). */
+/** The primary of view v is replica v mod n (§4). */
 export function primaryOf(view: View, system: QuorumSystem): ReplicaId {
   return replicaId(view % system.replicas);
 }

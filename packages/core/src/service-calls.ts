@@ -16,7 +16,7 @@ import { changeCode, isCodeOperation, type ServiceHost, serviceNow } from "./ser
 import { PrefixStore, type Store } from "./store/store.js";
 import { arrayIn, isWireText, quotedLength } from "./wire/text.js";
 
-/** A leaf of the state tree can hold the results of sixteen requests, and the leaf must fit into a message. */
+/** Limits the results of one request. A leaf of the state tree can hold those of 16 requests, and must fit into a message. */
 const RESULTS_BYTES_MAX = 262_144;
 
 const TOO_MANY_STEPS = `the operations of this request used more than ${grouped(REQUEST_STEPS_MAX)} steps; submit fewer operations per request`;
@@ -78,7 +78,7 @@ function checked(result: OperationResult, bytesMax: number): OperationResult {
 /** Marks the first operation of a request that has an idempotency key. The state stores the results for the latest keys. */
 const MARK = "\0once ";
 
-/** This operation is ordered, but then refused for its missing key. The service never sees it. */
+/** Gets a sequence number, but changes nothing: replicas refuse it for its missing key. A backup uses it to mark a moment. */
 export const NO_OPERATION = MARK;
 
 /** After this many keys, each new key replaces the oldest one. */
@@ -89,7 +89,7 @@ const TOO_LONG = `the results are too long to be remembered; with an idempotency
 
 export const IDEMPOTENCY_KEY = /^[!-~]{1,128}$/;
 
-/** @param fingerprint identifies the operations that follow. A key cannot be reused for other operations. */
+/** `fingerprint` identifies the request's other operations. Replicas refuse a known key with another fingerprint. */
 export function idempotencyOperation(key: string, fingerprint: string): string {
   return `${MARK}${key} ${fingerprint}`;
 }

@@ -24,16 +24,16 @@ type Command =
   | readonly ["start", version: number, pieces: number, digest: string];
 
 /**
- * The key of the current version's name: `<number> <pieces> <digest> <operator's signature>`.
- * Missing while the cluster has its first code, which is version 0.
+ * This key holds the name of the current version: `<number> <pieces> <digest> <operator's signature>`.
+ * The key is missing while the cluster has its first code, which is version 0.
  */
 const NOW = "now";
 /**
- * If the operator sends this piece, a refusal uses up the version number. So nobody can replay the refused commands later, when
- * the data would allow them. Earlier releases don't know this rule.
+ * An empty piece with this index makes a refusal final: if the new code fails to start, its version number is used up. Otherwise,
+ * somebody could replay the signed commands later, and start the code after all. Earlier releases don't know this rule.
  */
 const FINAL = "final";
-/** The key of `<latest used version number> <count of refusals>`. Missing until the first final refusal. */
+/** After the first final refusal, this key holds `<latest used version number> <count of refusals>`. */
 const REFUSED = "refused";
 
 function codeStore(tree: MerkleStore): Store {
@@ -91,7 +91,7 @@ export function serviceNow({ service, store: tree }: ServiceHost): Service {
   if (builder === undefined) return service;
   const now = codeStore(tree).get(NOW);
   if (now === undefined) return service;
-  return builder.serviceOf(now, () => (isSigned(now) ? provenCode : codeNamed)(builder, tree, now));
+  return builder.serviceOf(now, () => (isSigned(now) ? provenCode(builder, tree, now) : codeNamed(builder, tree, now)));
 }
 
 /** Earlier releases omitted the signature. Replicas still run unsigned code, but refuse it in a state from a single replica. */
@@ -99,7 +99,7 @@ function isSigned(name: string): boolean {
   return name.split(" ").length > 3;
 }
 
-/** False if `serviceNow` would throw, or would do so after a restart. */
+/** Whether the code in this state is signed and can be loaded. Unlike `serviceNow`, checks even a version that is cached. */
 export function hasUsableCode(tree: MerkleStore, { builder }: Service): boolean {
   const now = codeStore(tree).get(NOW);
   if (builder === undefined || now === undefined) return true;
@@ -146,16 +146,19 @@ function orderedCode(host: ServiceHost, data: Store, steps: StepBudget, operatio
   const now = store.get(NOW) ?? "";
   const current = Number.parseInt(store.get(NOW) ?? "0", 10);
   const [latest = current, refusals = 0] = store.get(REFUSED)?.split(" ").map(Number) ?? [];
-  const inUse = isSigned(now) ? now.split(" ")[2] : "";
-  if (operation === CODE_VERSION_OPERATION) return succeeded(`${latest} ${inUse}${refusals === 0 ? "" : ` ${refusals}`}`);
+  const digestInUse = now.split(" ")[2];
+  if (operation === CODE_VERSION_OPERATION) {
+    const answer = `${latest} ${isSigned(now) ? digestInUse : ""}`;
+    return succeeded(refusals === 0 ? answer : `${answer} ${refusals}`);
+  }
   if (builder === undefined) return refused("the code of this service cannot change");
   if (!builder.isFromOperator(text, signature)) return refused(NOT_THE_OPERATOR);
   const command = jsonIn(text) as Command;
   const version = command[1];
-  if (version !== latest + 1)
-    return refused(
-      refusals === 0 ? `the service already has version ${current}; try again` : "this order is out of date; try again",
-    );
+  if (version !== latest + 1) {
+    const why = refusals === 0 ? `the service already has version ${current}` : "this order is out of date";
+    return refused(`${why}; try again`);
+  }
   if (command[0] === "piece") {
     store.put(`${version}/${command[2]}`, command[3]);
     return succeeded(null);
@@ -167,7 +170,7 @@ function orderedCode(host: ServiceHost, data: Store, steps: StepBudget, operatio
     const code = provenCode(builder, host.store, name);
     const next = builder.serviceOf(name, () => code);
     // If the operator starts the same code again, the data already has the new form.
-    if (digest !== now.split(" ")[2]) next.migrate?.(data, steps);
+    if (digest !== digestInUse) next.migrate?.(data, steps);
     store.put(NOW, name);
     return succeeded(`version ${version - refusals}`);
   });

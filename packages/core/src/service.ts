@@ -1,3 +1,4 @@
+import { sum } from "./collections.js";
 import type { ClientId, SeqNum } from "./ids.js";
 import type { OperationResult } from "./machine.js";
 import type { Store } from "./store/store.js";
@@ -7,7 +8,7 @@ import { isWireText } from "./wire/text.js";
 export type RequestContext = Readonly<{ client: ClientId; seq: SeqNum }>;
 
 export interface OperationContext extends RequestContext {
-  /** The request's remaining steps. A service must charge its long computations to them. */
+  /** The request's remaining steps. A service must spend steps for long computations. */
   readonly steps: StepBudget;
 }
 
@@ -39,7 +40,7 @@ export const REQUEST_STEPS_MAX = 1_000_000;
 /** The cost of each call to the store, and the extra cost of each entry that a scan returns. */
 export const STORE_CALL_STEPS = 100;
 export const STORE_ENTRY_STEPS = 10;
-/** For operations, and for what the built-in services read and write. */
+/** An operation's text costs steps at this rate. So do the texts that built-in services read and write. */
 export const CHARACTERS_PER_STEP = 4;
 
 /** Returns text such as `1,000,000`. `toLocaleString` would depend on the machine and slow down startup. */
@@ -106,7 +107,7 @@ function chargingStore(store: Store, steps: StepBudget): Store {
     },
     scan(from, to, limit) {
       const entries = store.scan(from, to, limit);
-      const characters = entries.reduce((sum, [key, value]) => sum + key.length + value.length, 0);
+      const characters = sum(entries, ([key, value]) => key.length + value.length);
       charge(characters, entries.length);
       return entries;
     },
@@ -120,6 +121,6 @@ export interface ServiceBuilder {
   /** Like `isFromOperator`, but an order that was signed for an earlier cluster does not count (replication/succession.ts). */
   isOrderForNow(order: string, signature: string): boolean;
   digestOf(code: string): string;
-  /** Caches the service, because reading `code` takes time. @throws Error with the same message on every replica */
+  /** Calls `code` only if `version` is not cached. @throws Error with the same message on every replica */
   serviceOf(version: string, code: () => string): Service;
 }

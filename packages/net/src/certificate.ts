@@ -4,14 +4,14 @@ import { X509CertificateGenerator } from "@peculiar/x509";
 
 const VALID_MS = 20 * 365 * 86_400_000;
 
-/** Both results are in PEM. */
+/** Returns a private key and its self-signed certificate, both in the PEM format. */
 export async function newCertificate(): Promise<{ readonly key: string; readonly cert: string }> {
   const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
   const keys = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
   const now = Date.now();
   const certificate = await X509CertificateGenerator.createSelfSigned({
     name: "CN=bft",
-    // The clocks of machines can differ.
+    // The certificate is valid in the past too, because the peer's clock can be behind.
     notBefore: new Date(now - VALID_MS),
     notAfter: new Date(now + VALID_MS),
     signingAlgorithm: algorithm,

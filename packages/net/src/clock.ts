@@ -1,4 +1,5 @@
 import { uptime } from "node:os";
+import { clamp } from "@bft/core";
 
 export interface Clock {
   /** Milliseconds since a fixed moment. Never goes backwards. */
@@ -8,10 +9,10 @@ export interface Clock {
 }
 
 const uptimeMs = () => uptime() * 1000;
-/** The time at which this computer started. Only `correctTime` changes it, not the wall clock. */
+/** The time at which this computer started. Only `correctTime` changes this value; setting the wall clock does not. */
 let startedAt = Date.now() - uptimeMs();
 
-/** Milliseconds since 1970, as far as the replicas agree on them. */
+/** Milliseconds since 1970, corrected towards the time of the other replicas. */
 export function timeMs(): number {
   return startedAt + uptimeMs();
 }
@@ -26,7 +27,7 @@ const TIMEOUT_MS_MAX = 2 ** 31 - 1;
 export const systemClock: Clock = {
   now: () => performance.now(),
   setTimer(fn, ms) {
-    const timeout = setTimeout(fn, Math.min(Math.max(ms, 0), TIMEOUT_MS_MAX));
+    const timeout = setTimeout(fn, clamp(ms, 0, TIMEOUT_MS_MAX));
     return () => clearTimeout(timeout);
   },
 };
@@ -52,10 +53,14 @@ export class NamedTimers {
   start(timer: string, delayMs: number): void {
     this.cancel(timer);
     const dueAtMs = this.#clock.now() + delayMs;
+    const fire = () => {
+      this.#running.delete(timer);
+      this.#onFired(timer);
+    };
     this.#wait(timer, delayMs, () => {
       const lateMs = this.#clock.now() - dueAtMs;
-      if (lateMs > Math.max(LATE_MS, delayMs / 2)) this.#wait(timer, GRACE_MS, () => this.#fire(timer));
-      else this.#fire(timer);
+      if (lateMs > Math.max(LATE_MS, delayMs / 2)) this.#wait(timer, GRACE_MS, fire);
+      else fire();
     });
   }
 
@@ -77,10 +82,5 @@ export class NamedTimers {
 
   #wait(timer: string, ms: number, then: () => void): void {
     this.#running.set(timer, { dueAtMs: this.#clock.now() + ms, cancel: this.#clock.setTimer(then, ms) });
-  }
-
-  #fire(timer: string): void {
-    this.#running.delete(timer);
-    this.#onFired(timer);
   }
 }

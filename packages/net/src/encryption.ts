@@ -8,7 +8,7 @@ import type { SecureContext, TLSSocket } from "node:tls";
  */
 export type Encryption = "tls" | "none";
 
-/** Loading takes 12 ms, and most clusters run on one machine without encryption. */
+/** The module is loaded only when needed, because that takes 12 ms, and most clusters use no encryption. */
 const tls = () => process.getBuiltinModule("node:tls");
 
 const BINDING_BYTES = 32;
@@ -35,7 +35,7 @@ export function dial(encryption: Encryption, host: string, port: number): Dialle
   return { socket, ready: "secureConnect", looksUp };
 }
 
-/** @param own null for connections without encryption */
+/** Wraps `socket` in TLS with the certificate `own`. Without a certificate, the connection is not encrypted. */
 export function accepted(socket: Socket, own: SecureContext | null): Socket {
   return own === null ? socket : new (tls().TLSSocket)(socket, { isServer: true, secureContext: own });
 }

@@ -40,11 +40,11 @@ export interface EndpointObserver<M extends MessageBase> {
 
 export interface EndpointStats extends Readonly<typeof NO_TRAFFIC> {
   readonly links: readonly LinkStatus[];
-  /** By reason. A refusal means that a peer misbehaved or a limit took effect. */
+  /** Counts by reason. A refusal means that a peer misbehaved or a limit took effect. */
   readonly refused: Readonly<Record<string, number>>;
-  /** By reason. A drop is often normal, for example if a vote arrives late. */
+  /** Counts by reason. A drop is often normal, for example if a vote arrives late. */
   readonly dropped: Readonly<Record<string, number>>;
-  /** Refused and dropped messages by the peer that delivered them, such as "replica 2", then by reason. */
+  /** Counts refused and dropped messages for each peer, such as "replica 2", and each reason. */
   readonly againstPeers: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
@@ -148,7 +148,7 @@ export abstract class Endpoint<M extends MessageBase> {
   }
 }
 
-/** Enough for a thousand clients with a dozen reasons each. */
+/** Limits the keys of each map of counts. It is enough for a thousand clients with a dozen reasons each. */
 const NAMES_MAX = 16_384;
 const OTHER = "other";
 

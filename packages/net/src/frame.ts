@@ -65,50 +65,48 @@ export function encodeFrame(body: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** Sent frames are removed in groups, because each removal moves all remaining frames. */
-const REMOVED_TOGETHER = 1024;
+interface Queued {
+  readonly frame: Uint8Array;
+  next: Queued | null;
+}
 
+/** A linked list, because removing the first item of a long array would move all other items. */
 export class FrameQueue {
-  #frames: Uint8Array[] = [];
-  #first = 0;
+  #first: Queued | null = null;
+  #last: Queued | null = null;
   bytes = 0;
 
   push(frame: Uint8Array): void {
-    this.#frames.push(frame);
+    const queued = { frame, next: null };
+    if (this.#last === null) this.#first = queued;
+    else this.#last.next = queued;
+    this.#last = queued;
     this.bytes += frame.length;
   }
 
   /** Returns how many frames it dropped. */
   dropOldest(bytesMax: number): number {
     let dropped = 0;
-    while (this.bytes > bytesMax && this.#shift() !== null) dropped++;
+    for (; this.#first !== null && this.bytes > bytesMax; dropped++) this.#remove(this.#first);
     return dropped;
   }
 
-  /** Joins as many of the oldest frames as fit into `bytesMax`, but at least one. `finish` must keep a frame's length. */
-  take(bytesMax: number, finish = (frame: Uint8Array) => frame): Readonly<{ bytes: Uint8Array; frames: number }> | null {
-    const first = this.#shift();
-    if (first === null) return null;
-    const run = [finish(first)];
-    let total = first.length;
-    while (total + (this.#frames[this.#first]?.length ?? Number.POSITIVE_INFINITY) <= bytesMax) {
-      const next = this.#shift() ?? EMPTY;
-      run.push(finish(next));
-      total += next.length;
+  /** Removes as many of the oldest frames as fit into `bytesMax`, but at least one if there is any. */
+  take(bytesMax: number): readonly Uint8Array[] {
+    const frames: Uint8Array[] = [];
+    let total = 0;
+    while (this.#first !== null) {
+      total += this.#first.frame.length;
+      if (total > bytesMax && frames.length > 0) break;
+      frames.push(this.#remove(this.#first));
     }
-    return { bytes: run.length === 1 ? (run[0] as Uint8Array) : Buffer.concat(run, total), frames: run.length };
+    return frames;
   }
 
-  #shift(): Uint8Array | null {
-    const frame = this.#frames[this.#first];
-    if (frame === undefined) return null;
-    // Free the frame's memory.
-    this.#frames[this.#first++] = EMPTY;
+  #remove({ frame, next }: Queued): Uint8Array {
+    this.#first = next;
+    if (next === null) this.#last = null;
     this.bytes -= frame.length;
-    if (this.#first >= REMOVED_TOGETHER && 2 * this.#first >= this.#frames.length) {
-      this.#frames.splice(0, this.#first);
-      this.#first = 0;
-    }
     return frame;
   }
 }

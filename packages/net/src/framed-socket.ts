@@ -25,7 +25,7 @@ export type CloseReason =
   | "socket-error"
   | "closed";
 
-/** False for reasons that don't count against a peer. */
+/** True if the reason shows that the peer misbehaved, or that a limit took effect. */
 export function isRefusal(reason: CloseReason): boolean {
   return !["peer-silent", "closed-by-peer", "socket-error", "closed"].includes(reason);
 }
@@ -44,14 +44,14 @@ export interface NetContext {
 }
 
 /**
- * A ping and its answer, the pong, have one byte. Since `VERSION_WITH_TIME`, a pong also has the time in milliseconds since 1970.
- * All other frames are longer.
+ * A ping and its answer, the pong, have one byte. Since `VERSION_WITH_TIME`, a pong has eight more bytes: the sender's time in
+ * milliseconds since 1970. Frames with messages are always longer.
  */
 const PING = 0xfe;
 const PONG = 0xff;
 const PONG_WITH_TIME_BYTES = 9;
 
-/** A larger frame is written alone. */
+/** Frames share a write up to this size. */
 const WRITE_BYTES_MAX = 256 << 10;
 
 /**
@@ -79,8 +79,9 @@ export class FramedSocket {
   #cancelTimeout: () => void = () => undefined;
   isClosed = false;
   #held = false;
+  /** A received frame that `admit` has delayed. */
   #waiting: Uint8Array | null = null;
-  #wakeUp: (() => void) | null = null;
+  #cancelSleep: (() => void) | null = null;
   /** Queued frames wait until the handshake ends. */
   #open = false;
   #flushing = false;
@@ -120,7 +121,7 @@ export class FramedSocket {
     return bindingOf(this.#socket);
   }
 
-  /** The MAC is added late, because a queued frame might leave over a later connection, which has other keys. */
+  /** The MAC is added only on writing, because a queued frame might leave over the next connection, which has other keys. */
   readonly #seal = (frame: Uint8Array): Uint8Array => {
     const { carriesMac } = this.#context.keyring;
     return this.macs === null || carriesMac === null ? frame : sealFrame(frame, this.macs, carriesMac);
@@ -149,14 +150,14 @@ export class FramedSocket {
     if (this.isClosed) return;
     const { clock, limits } = this.#context;
     this.#cancelTimeout = clock.setTimer(() => {
-      // Nothing answers at the address. A handshake timeout would count against the peer.
       if (!this.#socket.connecting) return this.close("handshake-timeout");
+      // Nothing answers at the address, so there is no peer to blame.
       this.systemError = "ETIMEDOUT";
       this.close("socket-error");
     }, limits.handshakeTimeoutMs);
   }
 
-  /** Before closing, tells the peer any reason that the peer can do something about. */
+  /** Closes the connection. First tells the peer the reason, if the peer can do something about it. */
   refuse(code: CloseReason): void {
     const frame = refusalFrame(code);
     if (frame !== null) this.writeNow(frame);
@@ -172,7 +173,7 @@ export class FramedSocket {
     return this.#socket.resume();
   }
 
-  /** While reading is on hold, assumes that the peer exists. */
+  /** True if the peer was heard recently, or answers a ping. Also true while reading is on hold, because we can't tell. */
   async isAlive(withinMs: number): Promise<boolean> {
     if (this.isClosed) return false;
     return this.#held || this.#context.clock.now() - this.#heardAt < withinMs || this.answers(withinMs);
@@ -254,8 +255,7 @@ export class FramedSocket {
     if (this.isClosed) return;
     this.isClosed = true;
     this.#cancelTimeout();
-    this.#wakeUp?.();
-    this.#wakeUp = null;
+    this.#cancelSleep?.();
     this.#waiting = null;
     for (const heard of this.#onHeard) heard();
     if (flushes) this.#socket.destroySoon();
@@ -267,12 +267,13 @@ export class FramedSocket {
     this.#flushing = false;
     const { traffic } = this.#context;
     while (!this.isClosed && !this.#full) {
-      const run = this.#queue.take(WRITE_BYTES_MAX, this.#seal);
-      if (run === null) return;
-      traffic.messagesOut += run.frames;
+      const frames = this.#queue.take(WRITE_BYTES_MAX).map(this.#seal);
+      if (frames[0] === undefined) return;
+      const bytes = frames.length === 1 ? frames[0] : Buffer.concat(frames);
+      traffic.messagesOut += frames.length;
       traffic.writes++;
-      traffic.bytesOut += run.bytes.length;
-      this.#full = !this.#socket.write(run.bytes);
+      traffic.bytesOut += bytes.length;
+      this.#full = !this.#socket.write(bytes);
     }
   }
 
@@ -282,10 +283,11 @@ export class FramedSocket {
     this.#heardAt = this.#context.clock.now();
     for (const heard of this.#onHeard) heard();
     this.#parser.push(chunk);
-    if (this.#wakeUp === null && !this.#held) this.#handle();
+    if (this.#cancelSleep === null && !this.#held) this.#handle();
   };
 
   #handle(): void {
+    this.#cancelSleep = null;
     const { clock, limits } = this.#context;
     const end = clock.now() + limits.turnMs;
     for (let handled = 0; handled < limits.framesPerTurn && clock.now() < end; handled++) {
@@ -299,7 +301,7 @@ export class FramedSocket {
       }
       const waitMs = this.admit(body);
       this.#waiting = waitMs > 0 ? body : null;
-      if (waitMs > 0) return this.#sleep(clock.setTimer(() => this.#wake(), waitMs));
+      if (waitMs > 0) return this.#sleep(clock.setTimer(() => this.#handle(), waitMs));
       this.#onFrame(body);
     }
     this.#handleSoon();
@@ -309,7 +311,7 @@ export class FramedSocket {
     if (body[0] === PING) {
       const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
       if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeMs()))), 1);
-      // A peer that never reads must not fill our memory with pongs. Any waiting bytes also show that we are there.
+      // A peer that never reads must not fill our memory with pongs. Once it reads, any bytes show that we are alive.
       if (!this.#socket.writableNeedDrain) this.writeNow(pong);
     } else if (body.length === PONG_WITH_TIME_BYTES) {
       this.#onTime(Number(Buffer.from(body).readBigUInt64BE(1)));
@@ -318,18 +320,14 @@ export class FramedSocket {
 
   #handleSoon(): void {
     if (this.isClosed) return;
-    const immediate = setImmediate(() => this.#wake());
+    const immediate = setImmediate(() => this.#handle());
     this.#sleep(() => clearImmediate(immediate));
   }
 
-  #sleep(wakeUp: () => void): void {
-    this.#wakeUp?.();
-    this.#wakeUp = wakeUp;
+  /** Pauses the socket until a timer calls `#handle`. `cancel` stops that timer. */
+  #sleep(cancel: () => void): void {
+    this.#cancelSleep?.();
+    this.#cancelSleep = cancel;
     this.#socket.pause();
-  }
-
-  #wake(): void {
-    this.#wakeUp = null;
-    if (!this.isClosed) this.#handle();
   }
 }

@@ -10,7 +10,7 @@ const KIND = { hello: 1, challenge: 2, proof: 3, welcome: 4, refusal: 5 } as con
 
 export const HANDSHAKE_FRAME_BYTES_MAX = 128;
 
-/** Format 2 had no range of versions, so releases with that format cannot connect to later releases. */
+/** A hello of format 2 names no range of versions, so the releases that send it are refused. */
 const HELLO_FORMAT = 3;
 
 /**
@@ -36,7 +36,7 @@ const HINT_BYTES = 8;
 const BY_DIALLER = Uint8Array.of(0);
 const BY_ACCEPTOR = Uint8Array.of(1);
 
-/** The acceptor tells the dialler these reasons, so that a person learns what to change. Only append to this list. */
+/** The acceptor tells the dialler these reasons, so that a person learns what to change. It sends the index, so only append. */
 const TOLD = [
   "handshake-version",
   "handshake-cluster",
@@ -56,9 +56,12 @@ export type HandshakeRefusalCode = ToldRefusal | "handshake-malformed" | "handsh
 export interface Self {
   /** Random, and the same for all connections of a process. */
   readonly session: Uint8Array;
-  /** Replicas with different numbers refuse each other, because they could execute operations differently. */
+  /** `EXECUTION_VERSION`. Replicas with different versions refuse each other, because their results could differ. */
   readonly execution: number;
-  /** Identifies what runs the user's code, such as `Unicode 15.1`. Replicas that name different engines refuse each other. */
+  /**
+   * Identifies what runs the user's code, such as `Unicode 15.1`. Replicas that name different engines refuse each other.
+   * The name is empty without such code, and in earlier releases.
+   */
   readonly engine: string;
   /** True if the dialling replica connects only to ask whether it is new (core/src/disk/first-start.ts). */
   readonly asks: boolean;
@@ -76,7 +79,7 @@ export interface Agreed {
   readonly version: number;
 }
 
-/** For `hint`, see `ProvenDialler.welcome`. */
+/** The dialler gets the `hint` that the acceptor has passed to `welcome`. */
 type ProvenAcceptor = Agreed & { readonly hint: number };
 
 export interface ProvenDialler extends Agreed {
@@ -127,8 +130,8 @@ export function* dialling(keyring: Keyring, self: Self, to: ReplicaId, channel: 
   if (!keyring.verify("bft handshake", acceptor, signed, welcome.subarray(1 + HINT_BYTES))) return "handshake-signature";
   const hint = new DataView(welcome.buffer, welcome.byteOffset).getBigUint64(1);
   const macs = agreement?.macs(challenge.subarray(2), said, true) ?? null;
-  const isMalformed = hint > BigInt(INTEGER_MAX) || (agreement !== null && macs === null);
-  return isMalformed ? "handshake-malformed" : { version, hint: Number(hint), macs };
+  if (hint > BigInt(INTEGER_MAX) || (agreement !== null && macs === null)) return "handshake-malformed";
+  return { version, hint: Number(hint), macs };
 }
 
 /** The caller must call `welcome` on the result, or refuse the peer. `keyrings` has each cluster that the dialler can name. */
@@ -148,8 +151,8 @@ export function* accepting(keyrings: readonly Keyring[], self: Self, channel: Ch
   if (dialler.role === "replica" && dialler.id === keyring.self.id) return "handshake-own-name";
   if (hello.readUInt32BE(ACCEPTOR_AT) !== keyring.self.id) return "handshake-wrong-acceptor";
   if (dialler.role === "replica" && hello.readUInt32BE(EXECUTION_AT) !== self.execution) return "handshake-execution";
-  const engines = [self.engine, hello.toString("latin1", ENGINE_AT)];
-  if (dialler.role === "replica" && !engines.includes("") && engines[0] !== engines[1]) return "handshake-engine";
+  const engine = hello.toString("latin1", ENGINE_AT);
+  if (dialler.role === "replica" && engine !== "" && self.engine !== "" && engine !== self.engine) return "handshake-engine";
   const agreement = keyring.carriesMac && newKeyAgreement();
   const nonce = agreement?.publicKey ?? randomBytes(NONCE_BYTES);
   const challenge = Buffer.concat([Uint8Array.of(KIND.challenge, version), nonce]);
@@ -178,7 +181,6 @@ export function* accepting(keyrings: readonly Keyring[], self: Self, channel: Ch
   };
 }
 
-/** Null unless `code` is in `TOLD`. */
 export function refusalFrame(code: string): Uint8Array | null {
   const index = TOLD.indexOf(code as ToldRefusal);
   return index < 0 ? null : Uint8Array.of(KIND.refusal, index);

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import type { Effect, Input, Machine, MessageBase, Principal, ReplicaId, SignedOf } from "@bft/core";
 import { agreedTime, clientPrincipal, HAND_OVER_TIMER, isSamePrincipal, replicaPrincipal } from "@bft/core";
-import { correctTime, timeMs } from "./clock.js";
+import { correctTime, type NamedTimers, timeMs } from "./clock.js";
 import { type Member, memberName } from "./crypto/keyring.js";
 import { Endpoint, type EndpointObserver, type EndpointOptions, type EndpointStats } from "./endpoint.js";
 import { decodeEnvelope, encodeEnvelopeFrame } from "./envelope.js";
@@ -22,7 +22,7 @@ const noFaults: OutgoingFilter = (_to, _frame, deliver) => deliver();
 /** The callbacks must be quick and must not throw. */
 export interface HostObserver<M extends MessageBase> extends EndpointObserver<M> {
   readonly onInput?: (input: Input<M>) => void;
-  /** Gets the honest machine's effects. If the machine threw an error, there are none. */
+  /** Gets the honest machine's effects. If the machine threw an error, the list is empty. */
   readonly onStep?: (input: Input<M>, honest: readonly Effect<M>[]) => void;
   /** Gets each effect that the host carries out, including lies. */
   readonly onEffect?: (effect: Effect<M>) => void;
@@ -33,7 +33,7 @@ export interface HostObserver<M extends MessageBase> extends EndpointObserver<M>
 export interface Acquaintances {
   /** Called before this host handles its first message from `replica`. */
   note(replica: ReplicaId): void;
-  /** Tells `replica` whether it can be new. `asks` is false for an ordinary connection, and for releases that don't know `ASKS_TOO`. */
+  /** Tells `replica` whether it can be new. `asks` is true if it has connected only to ask. Older releases never set `asks`. */
   answerTo(replica: ReplicaId, asks: boolean): number;
 }
 
@@ -55,7 +55,7 @@ export interface HostOptions<M extends MessageBase> extends EndpointOptions<M> {
 export interface HostStats extends EndpointStats {
   readonly clientsConnected: number;
   readonly liesTold: number;
-  readonly timers: readonly { readonly timer: string; readonly dueInMs: number }[];
+  readonly timers: ReturnType<NamedTimers["running"]>;
 }
 
 const AGREE_EVERY_MS = 500;
@@ -92,7 +92,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
     this.#server = new Server(this.context, {
       hint: (peer, asks) => this.guarded(() => hintFor(peer, asks)) ?? 0,
       onFrame: (peer, body, connection) => this.onFrame(peer, body, connection),
-      // A replica that dials us is running, so don't wait for the back-off.
+      // A replica that dials us is running, so dial it at once, without waiting for the back-off.
       onPeer: (peer) => peer.role === "replica" && this.links.get(peer.id)?.dial(),
       onOperator: options.onOperator,
       ended: options.ended ?? [],
@@ -100,7 +100,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
     this.#server.hold();
   }
 
-  /** Reads no messages before `start`. Host null means all addresses, and port 0 any free port. @throws ListenError */
+  /** Messages wait until `start`. A null `host` means all addresses, and port 0 means any free port. @throws ListenError */
   listen(host: string | null, port: number): Promise<number> {
     return this.#server.listen(host, port);
   }
@@ -130,9 +130,9 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   /** On a connection that we have dialled, the other replica may send only one message: the proof that the cluster has ended. */
   #onAnswer(from: ReplicaId, body: Uint8Array, connection: FramedSocket): void {
     const envelope = decodeEnvelope(body);
-    const { codec } = this.#options;
-    const decoded = typeof envelope === "string" || this.#told.has(connection) ? null : codec.decode(envelope.payload);
-    if (!decoded?.ok || decoded.message.kind !== "successor") return connection.close("link-unexpected-frame");
+    if (typeof envelope === "string" || this.#told.has(connection)) return connection.close("link-unexpected-frame");
+    const decoded = this.#options.codec.decode(envelope.payload);
+    if (!decoded.ok || decoded.message.kind !== "successor") return connection.close("link-unexpected-frame");
     this.#told.add(connection);
     this.onFrame(replicaPrincipal(from), body, connection);
   }
@@ -162,8 +162,11 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   }
 
   protected step(input: Input<M>): void {
-    const { machine, observer } = this.#options;
-    if (input.kind === "message" && input.via.role === "replica") this.#note(input.via.id);
+    const { machine, observer, acquaintances } = this.#options;
+    if (input.kind === "message" && input.via.role === "replica" && !this.#heard.has(input.via.id)) {
+      acquaintances?.note(input.via.id);
+      this.#heard.add(input.via.id);
+    }
     observer?.onInput?.(input);
     let honest: readonly Effect<M>[] = [];
     try {
@@ -178,12 +181,6 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
       this.#carryOut(effect, input);
     }
     this.#turnEnd ??= setImmediate(() => this.guarded(() => this.#endTurn()));
-  }
-
-  #note(replica: ReplicaId): void {
-    if (this.#heard.has(replica)) return;
-    this.#options.acquaintances?.note(replica);
-    this.#heard.add(replica);
   }
 
   #carryOut(effect: Effect<M>, input: Input<M>): void {

@@ -2,16 +2,16 @@ import { WIRE_LIMITS } from "@bft/core";
 import type { Clock } from "./clock.js";
 
 export const DEFAULT_LIMITS = {
-  /** For the bodies of frames that we send, or that a replica accepts from another. */
+  /** Limits the body of each frame that a replica sends, or accepts from another replica. */
   frameBytesMax: WIRE_LIMITS.messageBytesMax,
   /** For frames between a client and a replica. The limit is low, because a client keeps many replies in memory. */
   clientFrameBytesMax: 1 << 20,
-  /** For each connected replica. A full queue drops its oldest frames. */
+  /** Limits the frames that wait for one connected replica. A full queue drops its oldest frames. */
   queueBytesMax: 4 * WIRE_LIMITS.messageBytesMax,
   queueBytesWhileDownMax: 1 << 20,
   /** A client with a longer queue is disconnected. */
   clientQueueBytesMax: 8 << 20,
-  /** In each turn of the event loop, a connection stops at the first of these two limits. */
+  /** In each turn of the event loop, a connection handles frames until it reaches one of these two limits. */
   framesPerTurn: 32,
   turnMs: 2,
   /** A connection is pending until its peer has authenticated. */
@@ -22,7 +22,7 @@ export const DEFAULT_LIMITS = {
   /** Between machines, a link pings its replica, because TCP takes minutes to notice that a host has lost its power or address. */
   linkCheckMs: 2_000,
   linkAnswerMs: 3_000,
-  /** If a peer sends faster, we pause reading from it. */
+  /** If a peer exceeds these rates, we pause reading from it. */
   clientMessagesPerSecond: 10_000,
   clientMessagesBurst: 2_000,
   replicaBytesPerSecond: 32 << 20,

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import type { ReplicaId } from "@bft/core";
+import { getOrCreate, type ReplicaId } from "@bft/core";
 import { type Clock, systemClock } from "./clock.js";
 import type { OutgoingFilter } from "./host.js";
 
@@ -18,7 +18,7 @@ export type LinkFault = LinkImpairment & Readonly<{ cut: boolean }>;
 
 export const SOUND_LINK: LinkFault = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 
-/** How many frames each kind of fault has affected on one link. `reordered`: delivered after a frame that was sent later. */
+/** How many frames each kind of fault has affected on one link. A `reordered` frame has been overtaken by another. */
 const NO_COUNTS = { cut: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0, overflowed: 0 };
 
 export function sameFault(a: LinkFault | null, b: LinkFault | null): boolean {
@@ -30,7 +30,7 @@ const REORDER_MS_MAX = 50;
 export interface LinkFaultsOptions {
   readonly clock?: Clock;
   readonly random?: () => number;
-  /** What one link can hold back. Frames beyond these limits are lost. The default is about one second of heavy traffic. */
+  /** Limits the delayed frames of one link; further frames are lost. The default is about one second of heavy traffic. */
   readonly limits?: { readonly framesMax: number; readonly bytesMax: number };
 }
 
@@ -59,8 +59,7 @@ export class LinkFaults {
       if (!(value >= 0 && value <= max)) throw new RangeError(`${name} must be a number from 0 to ${max}, got ${value}`);
     }
     if (this.#closed) return;
-    const link = this.#links.get(to) ?? new FaultyLink(this.#options);
-    this.#links.set(to, link);
+    const link = getOrCreate(this.#links, to, () => new FaultyLink(this.#options));
     link.fault = fault ?? SOUND_LINK;
     if (cut) link.counts.cut += link.discard();
     else if (sameFault(link.fault, null)) link.release();
@@ -97,7 +96,7 @@ class FaultyLink {
   readonly #held: Held[] = [];
   #heldBytes = 0;
   #cancelTimer: () => void = () => undefined;
-  /** The due time of the latest frame that wasn't reordered. No later frame is due earlier. */
+  /** The due time of the last frame that wasn't held back. The next frames must not be due before it. */
   #lastDueAtMs = 0;
   #numbers = 0;
   #lastDelivered = 0;
@@ -119,9 +118,8 @@ class FaultyLink {
   }
 
   release(): void {
-    const held = this.#takeUntil(Number.POSITIVE_INFINITY);
     this.#lastDueAtMs = 0;
-    for (const each of held) this.#deliver(each);
+    for (const held of this.#takeUntil(Number.POSITIVE_INFINITY)) this.#deliver(held);
   }
 
   discard(): number {
@@ -137,10 +135,9 @@ class FaultyLink {
     const heldBack = this.#chance(reorder);
     if (!heldBack) this.#lastDueAtMs = inOrderAtMs;
     const dueAtMs = heldBack ? inOrderAtMs + REORDER_MS_MAX * random() : inOrderAtMs;
-    this.#numbers++;
-    const passing: Held = { number: this.#numbers, dueAtMs, delayed: lateMs > 0, bytes, deliver };
+    const passing: Held = { number: ++this.#numbers, dueAtMs, delayed: lateMs > 0, bytes, deliver };
     const place = this.#held.findLastIndex((held) => held.dueAtMs <= dueAtMs) + 1;
-    // A held frame can be due, but still wait for the timer. That frame must come first.
+    // If `place` is above 0, another frame is due but still waits for the timer. This frame must not overtake it.
     if (dueAtMs <= now && place === 0) return this.#deliver(passing);
     if (this.#held.length >= limits.framesMax || this.#heldBytes + bytes > limits.bytesMax) {
       this.counts.overflowed++;

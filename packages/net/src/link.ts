@@ -18,10 +18,10 @@ export interface LinkStatus {
 }
 
 export interface LinkEvents {
-  /** For `hint`, see `ProvenDialler.welcome`. It is null when the link goes down. */
+  /** For a client, `hint` is the replica's view. It is null when the link goes down. */
   readonly onChange: (up: boolean, hint: number | null) => void;
   readonly onFrame: (body: Uint8Array, connection: FramedSocket) => void;
-  /** Called if the connection could not be opened, or ended. */
+  /** Called if the connection could not be opened, or has ended. */
   readonly onClosed?: (reason: CloseReason) => void;
 }
 
@@ -57,9 +57,8 @@ export class Link {
   }
 
   async timeAhead(withinMs: number): Promise<TimeAhead> {
-    const connection = this.#upSince === null ? null : this.#connection;
-    if (connection === null) return null;
-    return connection.tellsTime ? connection.timeAhead(withinMs) : "earlier-release";
+    if (this.#upSince === null || this.#connection === null) return null;
+    return this.#connection.tellsTime ? this.#connection.timeAhead(withinMs) : "earlier-release";
   }
 
   send(frame: Uint8Array): void {
@@ -101,7 +100,7 @@ export class Link {
     this.#problem = this.#connection?.systemError ?? reason;
     this.#connection = null;
     this.#upSince = null;
-    // The back-off must grow even if the replica accepts us and then disconnects at once.
+    // Only a lasting connection resets the back-off, because a replica might accept us and disconnect at once.
     if (upSince !== null && clock.now() - upSince >= limits.reconnectMaxMs) this.#failures = 0;
     if (isRefusal(reason)) this.#refuse(reason);
     if (this.#closed) return;

@@ -1,6 +1,6 @@
 import type { LogEntry } from "@bft/core";
 
-/** Undefined if the work is already done, because a promise for every append would slow down a fast disk. */
+/** Work that is still running is a promise. Finished work is undefined, because promises would slow down a fast disk. */
 export type Work = Promise<void> | undefined;
 
 export function afterwards(work: Work, next: () => void): Work {
@@ -52,7 +52,8 @@ export class Outbox<Out> {
   /** Call this at the end of each turn of the event loop, so that the turn's records share one append. */
   flush(): void {
     if (this.#appending !== undefined || this.#closed) return;
-    const [ready, entries] = [this.#early, this.#entries];
+    const ready = this.#early;
+    const entries = this.#entries;
     this.#early = this.#late;
     this.#entries = [];
     this.#late = [];

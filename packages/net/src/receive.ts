@@ -4,7 +4,7 @@ import type { Keyring } from "./crypto/keyring.js";
 import type { Macs } from "./crypto/macs.js";
 import { decodeEnvelope, type EnvelopeRefusalCode } from "./envelope.js";
 
-/** A refusal always counts against the peer that sent the frame. */
+/** The peer that delivered the frame gets the blame for a refusal, whoever the signer is. */
 export type ReceiveRefusal =
   | EnvelopeRefusalCode
   | DecodeError["code"]
@@ -14,7 +14,7 @@ export type ReceiveRefusal =
   | "signature-invalid"
   | "mac-invalid";
 
-/** The signature was not checked, or is not valid. */
+/** A message whose signature was not checked, or is not valid. */
 type Unproven<M extends MessageBase> = Readonly<{ from: Principal; message: M["kind"]; signature: Uint8Array }>;
 
 export type Received<M extends MessageBase> = Readonly<

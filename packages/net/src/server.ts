@@ -9,12 +9,12 @@ import { type CloseReason, FramedSocket, isRefusal, type NetContext } from "./fr
 import { accepting, type ProvenDialler } from "./handshake.js";
 import { tokenBucket } from "./limits.js";
 
-/** A peer that still connects to a cluster that has ended gets the frame `answer`, which says how the cluster continues. */
+/** If a peer dials a cluster that has ended, it gets the frame `answer`, which names the next cluster. */
 export type EndedCluster = Readonly<{ keyring: Keyring; answer: Uint8Array }>;
 
 export interface ServerEvents {
   readonly ended: readonly EndedCluster[];
-  /** See `ProvenDialler.welcome`. */
+  /** For a client, returns our view. For a replica, returns whether it can be new (`Acquaintances`). */
   readonly hint: (peer: Member, asks: boolean) => number;
   readonly onFrame: (peer: Principal, body: Uint8Array, connection: FramedSocket) => void;
   readonly onPeer: (peer: Principal) => void;
@@ -62,9 +62,10 @@ export class Server {
 
   send(client: Principal, frame: Uint8Array): boolean {
     const connection = this.#peers.get(principalName(client))?.connection;
-    connection?.send(frame);
-    if ((connection?.queuedBytes ?? 0) > this.#context.limits.clientQueueBytesMax) connection?.close("client-not-reading");
-    return connection !== undefined;
+    if (connection === undefined) return false;
+    connection.send(frame);
+    if (connection.queuedBytes > this.#context.limits.clientQueueBytesMax) connection.close("client-not-reading");
+    return true;
   }
 
   /** Stops reading messages until `release` is called. Handshakes continue. */
@@ -81,8 +82,8 @@ export class Server {
   }
 
   close(): Promise<void> {
-    const peers = [...this.#peers.values()].map(({ connection }) => connection);
-    for (const connection of [...this.#pending, ...peers]) connection.close("closed");
+    for (const connection of this.#pending) connection.close("closed");
+    for (const { connection } of this.#peers.values()) connection.close("closed");
     for (const socket of this.#operators) socket.destroySoon();
     return new Promise((resolve) => this.#server.close(() => resolve()));
   }
@@ -107,7 +108,7 @@ export class Server {
     });
     handshake.next();
     this.#pending.add(connection);
-    // An honest handshake takes only milliseconds, so an honest connection is rarely the oldest.
+    // Close the oldest connection if too many are pending. It is rarely honest, because a handshake takes only milliseconds.
     const [oldest] = this.#pending;
     if (this.#pending.size > limits.pendingConnectionsMax) oldest?.close("pending-connections-full");
   }
@@ -117,7 +118,7 @@ export class Server {
     const { aliveWithinMs } = this.#context.limits;
     const old = this.#peers.get(principalName(peer));
     if (old === undefined || bytesEqual(old.session, session)) return false;
-    // A restarted replica must get in quickly. So its old connection must answer a ping, even if it was active a moment ago.
+    // Recent traffic proves nothing for a replica, which might just have restarted. Only an answer to a ping counts.
     return peer.role === "client" ? old.connection.isAlive(aliveWithinMs) : old.connection.answers(aliveWithinMs);
   }
 
@@ -125,7 +126,7 @@ export class Server {
   #tellSuccessor({ answer }: EndedCluster, { peer, welcome }: ProvenDialler, connection: FramedSocket): void {
     // The operator expects lines of JSON after the handshake, and would not understand the frame.
     if (peer.role === "operator") return connection.refuse("handshake-cluster");
-    // The hint 1 tells a replica that it is not new, because the cluster has executed at least the order that ended it.
+    // The hint 1 tells a replica that it is not new, because a cluster that has ended has executed something.
     welcome(peer.role === "replica" ? 1 : 0);
     connection.open(this.#context.limits.frameBytesMax, () => undefined);
     connection.send(answer);

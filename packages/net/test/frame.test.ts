@@ -111,13 +111,13 @@ describe("FrameQueue", () => {
       queue.push(frame);
       return new WeakRef(frame);
     });
-    expect(queue.take(40)?.frames).to.equal(5);
+    expect(queue.take(40).length).to.equal(5);
     expect(queue.dropOldest(8)).to.equal(4);
     await setImmediate();
     setFlagsFromString("--expose-gc");
     (runInNewContext("gc") as () => void)();
     setFlagsFromString("--no-expose-gc");
     expect(pushed.filter((frame) => frame.deref() !== undefined)).to.have.length(1);
-    expect(queue.take(8)?.frames).to.equal(1);
+    expect(queue.take(8).length).to.equal(1);
   });
 });

@@ -13,12 +13,13 @@ export const ASKS_TOO = INTEGER_MAX;
 
 /** `key` is the asker's public key. `executed` is how much the answering replica has executed since the cluster began. */
 export function answerTo(key: string, record: ReplicaRecord | null, executed: number): number {
+  // A replica that has lost its list must not answer 0, because the asker might have been on that list.
   const mightHaveHeard = record === null || record.heard === null || record.heard.includes(key);
   return Math.max(mightHaveHeard ? 1 : 0, executed);
 }
 
-/** `isNew` is null until the answers suffice. */
 export interface Verdict {
+  /** Null until there are enough answers. */
   readonly isNew: boolean | null;
   /** What this replica now answers when other replicas ask. */
   readonly answer: 0 | typeof ASKS_TOO;

@@ -17,7 +17,7 @@ export interface Disk {
   /** The public keys whose secret keys are on this disk. */
   keys(): readonly string[];
   carryOut(change: Change): void;
-  /** Replays the log of an earlier cluster, from `beginning` if the log has no saved state. @throws DamageError or RecoveryError */
+  /** Replays an earlier cluster's log. Without a saved state, starts from `beginning`. @throws DamageError or RecoveryError */
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase>;
   /** The state with which the first cluster began. */
   initialState(): SavedState["state"];
@@ -49,7 +49,7 @@ export class Identity {
     return this.#record;
   }
 
-  /** Call this at each start, and again after `note`. For `isNew`, see `decide`. */
+  /** Call this at each start, and again after `note`. `isNew` is the verdict of the other replicas, if they were asked. */
   enter(cluster: ClusterHere, isNew: boolean | null = null): Decision {
     this.#cluster = cluster;
     const disk = this.#disk;
@@ -69,7 +69,7 @@ export class Identity {
     return decision;
   }
 
-  /** @param change returns null if the record stays as it is */
+  /** Makes the changed record durable. If `change` returns null, the record stays as it is. */
   update(change: (record: ReplicaRecord) => ReplicaRecord | null): void {
     const record = this.#record && change(this.#record);
     if (record === null) return;
@@ -109,7 +109,7 @@ export class Identity {
     return errors.at(-1)?.message ?? (this.#hadRecord ? null : "its record.json is missing or damaged");
   }
 
-  /** The state with which `log` began, or an earlier state. @throws DamageError if that needs an earlier log that can't be read */
+  /** The state with which `log` began, or an earlier state. @throws DamageError if the previous log is needed, but can't be read */
   beginningOf(log: NamedLog): SavedState["state"] {
     const { id, earlier } = this.#cluster;
     if (log.cluster === [...earlier, id][0]) return this.#disk.initialState();

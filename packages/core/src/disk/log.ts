@@ -7,7 +7,7 @@ export type LogEntry = Extract<Effect<MessageBase>, { kind: "persist" | "checkpo
 
 /**
  * A replica's log consists of the state at a stable checkpoint, and of segments. Each stable checkpoint begins a new segment, which repeats
- * the records that still matter. Older segments are removed only after a newer state has been saved. So a crash at any point leaves a saved
+ * the records that recovery still needs. Older segments are removed only after a newer state has been saved. So a crash at any point leaves a saved
  * state and all records since that state.
  */
 export type LogChange = Readonly<
@@ -23,25 +23,24 @@ export type LogChange = Readonly<
 export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
   const at = entries.findLastIndex(({ kind }) => kind === "checkpoint-stable");
   const checkpoint = entries[at];
-  if (checkpoint?.kind !== "checkpoint-stable")
-    return [
-      { kind: "append", records: recordsIn(entries), sync: entries.some((entry) => entry.kind === "persist" && entry.sync) },
-    ];
+  if (checkpoint?.kind !== "checkpoint-stable") {
+    const sync = entries.some((entry) => entry.kind === "persist" && entry.sync);
+    return [{ kind: "append", records: recordsIn(entries), sync }];
+  }
   const { seq, state: root, records } = checkpoint;
-  // The records between a fetched state and the last checkpoint don't fit the old segment. The checkpoint repeats what is needed.
+  // Records that follow a fetched state must stay out of the old segment. The last checkpoint repeats those that are needed.
   const fetchedAt = entries.findIndex((entry) => entry.kind === "checkpoint-stable" && entry.isFetched === true);
   const isFetched = fetchedAt >= 0;
   const before = recordsIn(entries.slice(0, isFetched ? fetchedAt : at));
-  return [
-    // Without a sync, a crash could lose these records but keep the new segment.
-    { kind: "append", records: before, sync: true },
-    ...(isFetched ? [{ kind: "save-state", seq, root, isFetched } as const] : []),
-    { kind: "begin-segment", seq, records: [...records, ...recordsIn(entries.slice(at + 1))] },
-    ...(isFetched ? [{ kind: "use-fetched", seq } as const, { kind: "remove-segments", before: seq } as const] : []),
-  ];
+  // Without a sync, a crash could lose these records but keep the new segment.
+  const changes: LogChange[] = [{ kind: "append", records: before, sync: true }];
+  if (isFetched) changes.push({ kind: "save-state", seq, root, isFetched });
+  changes.push({ kind: "begin-segment", seq, records: [...records, ...recordsIn(entries.slice(at + 1))] });
+  if (isFetched) changes.push({ kind: "use-fetched", seq }, { kind: "remove-segments", before: seq });
+  return changes;
 }
 
-/** Saving a state takes a while, so it happens in the background. */
+/** Saves the state of a checkpoint that was not fetched. That takes a while, so the host does it in the background. */
 export function changesToSave({ seq, state: root }: Pick<SavedCheckpoint, "seq" | "state">): readonly LogChange[] {
   return [
     { kind: "save-state", seq, root, isFetched: false },

@@ -6,7 +6,7 @@
 export interface ReplicaRecord {
   /** The public key with which this replica has voted, if any. */
   readonly key: string | null;
-  /** The last log gets all new records. Until it has a saved state, the earlier logs are kept to compute its first state. */
+  /** The last log gets all new records. The earlier logs yield its first state, so they stay until it has saved a state. */
   readonly logs: readonly NamedLog[];
   /** On several machines: the public keys of the members that have ever sent this replica a message. Null if the list was lost. */
   readonly heard: readonly string[] | null;
@@ -60,7 +60,7 @@ export type Decision = Readonly<
   )
 >;
 
-/** @param isNew whether the other replicas say that this replica has never voted; null if nobody knows yet */
+/** `isNew` is true if the other replicas say that this replica has never voted. It is null until they have answered. */
 export function decide(found: Found, isNew: boolean | null = null): Decision {
   const { isSpread, cluster, keys, record, read } = found;
   const logs = record?.logs ?? logsWithoutRecord(found);
@@ -68,22 +68,12 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   if (last !== undefined && last.cluster !== cluster.id && !cluster.earlier.includes(last.cluster))
     return { role: "outdated", cluster: last.cluster, changes: [] };
   const hasLeft = last?.name === "";
-
-  const votedAs = record?.key ?? null;
-  if (cluster.key === null || !keys.includes(cluster.key)) {
-    // On one machine, the folder has the keys of all members.
-    const isOwnKey = cluster.key !== null && (!isSpread || keys.length === 0 || votedAs === cluster.key);
-    if (isOwnKey) return { role: "needs-key", changes: [] };
-    // After a replica has left, a new replica with another key can use the same folder.
-    const isAnother = hasLeft && !keys.every((key) => key === votedAs);
-    if (votedAs !== null && !isAnother) return { role: "leaves", changes: [] };
-    return { role: "waits", changes: record === null && isNew === true ? writing(NEVER_VOTED) : [] };
-  }
+  if (cluster.key === null || !keys.includes(cluster.key)) return decideWithoutKey(found, hasLeft, isNew);
 
   // After a crash, the record can be visible, but not durable yet. So sync before removing the logs that the record doesn't name.
   const begin: readonly Change[] = record === null ? [] : [{ kind: "sync" }, ...removing(found.logs, record)];
   const isOwn = last?.cluster === cluster.id && !hasLeft;
-  if (record !== null && isOwn && votedAs === cluster.key && read(last) !== "damaged")
+  if (record !== null && isOwn && record.key === cluster.key && read(last) !== "damaged")
     return { role: "member", record, changes: begin };
 
   const knowsVotes = record === null ? knowsWithoutRecord(isSpread, last, isNew) : knowsVotesFrom(last, cluster.id, read);
@@ -103,6 +93,18 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   changes.push({ kind: "create-log", name: log.name }, { kind: "sync" }, ...writing(next));
   if (record !== null) changes.push(...aside);
   return { role: "member", record: next, changes };
+}
+
+/** The cluster has no member with this replica's id, or the member's secret key is not on this disk. */
+function decideWithoutKey({ isSpread, cluster, keys, record }: Found, hasLeft: boolean, isNew: boolean | null): Decision {
+  const votedAs = record?.key ?? null;
+  // On one machine, the folder should have the keys of all members, so a missing key was lost.
+  const isOwnKey = cluster.key !== null && (!isSpread || keys.length === 0 || votedAs === cluster.key);
+  if (isOwnKey) return { role: "needs-key", changes: [] };
+  // After a replica has left, a new replica with another key can use the same folder.
+  const isAnother = hasLeft && !keys.every((key) => key === votedAs);
+  if (votedAs !== null && !isAnother) return { role: "leaves", changes: [] };
+  return { role: "waits", changes: record === null && isNew === true ? writing(NEVER_VOTED) : [] };
 }
 
 /** A replica that lost its disk in an earlier cluster might already have voted in `cluster` before the loss. */
@@ -140,7 +142,7 @@ function newName(cluster: string, last: NamedLog | undefined): string {
   return `log-${partOf(cluster)}-${before + 1}`;
 }
 
-/** If only the record is lost, nobody knows whether the newest log of each cluster contains all votes. */
+/** Finds the newest log of each cluster. Without a record, nobody knows whether a log has all votes, so each counts as `lost`. */
 function logsWithoutRecord({ cluster, logs }: Found): readonly NamedLog[] {
   return [...cluster.earlier, cluster.id].flatMap((id) => {
     const numbered = logs.flatMap((name) => {

@@ -6,6 +6,7 @@ import { ascending } from "../collections.js";
  * converge.
  */
 export function agreedTime(times: readonly number[], faults: number): number | null {
-  const [lowest, ...higher] = ascending(times).slice(faults, Math.max(faults, times.length - faults));
-  return lowest === undefined ? null : (lowest + (higher.at(-1) ?? lowest)) / 2;
+  if (times.length <= 2 * faults) return null;
+  const sorted = ascending(times);
+  return ((sorted[faults] as number) + (sorted.at(-1 - faults) as number)) / 2;
 }

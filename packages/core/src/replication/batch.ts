@@ -83,7 +83,7 @@ const requestList = list(
 const commandList = list(struct(command, checkCommand), REQUESTS_MAX);
 
 function readList<T>(field: Field<readonly T[]>, bytes: Uint8Array): readonly T[] | null {
-  // A command with one operation has nine items, counting its two lists.
+  // In CBOR, a command with one operation has nine items.
   const decoded = decodeBytes(bytes, { depthMax: 4, itemsMax: 10 * REQUESTS_MAX }, (value) => field.read(value, "requests"));
   return decoded.ok ? decoded.message : null;
 }
@@ -126,7 +126,7 @@ export function operationsIn({ commands }: Pick<Value, "commands">): number {
   return sum(commands, ({ operations }) => operations.length);
 }
 
-/** The defaults are for protocols with only one round of votes. */
+/** Describes a slot for `Machine.inspect`. A protocol with two rounds of votes must also put its prepares into `progress`. */
 export function slotOf(
   seq: number,
   view: number,

@@ -1,3 +1,4 @@
+import { ascending, clamp, without } from "../collections.js";
 import type { ReplicaId } from "../ids.js";
 import type { Signed } from "../machine.js";
 import type { Reply, Request } from "./messages.js";
@@ -11,7 +12,7 @@ export interface Pending {
   retryMs: number;
 }
 
-/** Ignores the views, because they can differ during a view change. */
+/** Ignores the views, because correct replicas can be in different views during a view change. */
 export function equalReplies(a: Reply, b: Reply): boolean {
   if (a === b) return true;
   return (
@@ -30,14 +31,14 @@ export function timerOf(pending: Pending): string {
   return `retry ${pending.request.message.timestamp}`;
 }
 
-/** The length of a measurement, in requests. All replicas reply, so that the client learns which are fast. */
+/** A measurement lasts this many requests. All replicas answer them, so the client learns which replicas are fast. */
 const LEARNING = { min: 4, max: 1024 } as const;
-/** The number of requests between two measurements. Only the fast replicas reply. */
+/** The number of requests between two measurements. Only the fast replicas answer these. */
 const PREFERRING = 128;
 
 /**
- * Chooses the `count` fastest replicas to reply. If they fail, the next measurement lasts twice as long. So a liar that is fast
- * only during measurements causes less and less delay.
+ * Chooses the `count` fastest replicas to reply. If they fail, the next measurement lasts twice as long. A liar can be fast during
+ * measurements and silent afterwards, but it then gets fewer and fewer chances to delay the client.
  */
 export class PreferredRepliers {
   /** How often each replica was among the first to agree in this measurement. */
@@ -45,14 +46,13 @@ export class PreferredRepliers {
   #learning: number = LEARNING.min;
   #left: number = LEARNING.min;
   #preferring = false;
-  #chosen: { readonly primary: ReplicaId | null; readonly replicas: readonly ReplicaId[] } | null = null;
   readonly #count: number;
 
   constructor(count: number) {
     this.#count = count;
   }
 
-  /** Returns the repliers in order of id, or null for all. They include the primary, because it gets the request anyway. */
+  /** Returns the replicas that should reply, or null for all. The primary is one of them, because it gets the request anyway. */
   next(primary: ReplicaId | null): readonly ReplicaId[] | null {
     if (this.#left === 0 && this.#preferring) this.#learn(this.#learning / 2);
     else if (this.#left === 0) {
@@ -61,14 +61,9 @@ export class PreferredRepliers {
     }
     if (!this.#preferring) return null;
     this.#left -= 1;
-    if (this.#chosen?.primary !== primary) this.#chosen = { primary, replicas: this.#choose(primary) };
-    return this.#chosen.replicas;
-  }
-
-  #choose(primary: ReplicaId | null): readonly ReplicaId[] {
-    const others = [...this.#fast].filter(([replica]) => replica !== primary).sort(([, a], [, b]) => b - a);
-    const asked = [...(primary === null ? [] : [primary]), ...others.map(([replica]) => replica)].slice(0, this.#count);
-    return asked.sort((a, b) => a - b);
+    const fastestFirst = [...this.#fast].sort(([, a], [, b]) => b - a).map(([replica]) => replica);
+    const ranked = primary === null ? fastestFirst : [primary, ...without(fastestFirst, primary)];
+    return ascending(ranked.slice(0, this.#count));
   }
 
   noteFast(agreed: readonly ReplicaId[]): void {
@@ -82,10 +77,9 @@ export class PreferredRepliers {
   }
 
   #learn(requests: number): void {
-    this.#learning = Math.min(Math.max(requests, LEARNING.min), LEARNING.max);
+    this.#learning = clamp(requests, LEARNING.min, LEARNING.max);
     this.#preferring = false;
     this.#left = this.#learning;
     this.#fast.clear();
-    this.#chosen = null;
   }
 }

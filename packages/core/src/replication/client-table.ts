@@ -13,6 +13,7 @@ interface ClientRow {
   floor: number;
   /** At most `window` replies, in order of timestamp. */
   readonly replies: { readonly timestamp: number; readonly text: string }[];
+  /** The timestamps of the replies that are in the store. */
   saved: ReadonlySet<number>;
 }
 
@@ -125,6 +126,7 @@ export class ClientTable {
   }
 }
 
+/** Whether `ClientTable` can read this entry of its store. */
 export function isReadable(key: string, text: string): boolean {
   const isResult = (value: unknown) =>
     Array.isArray(value) && typeof value[0] === "boolean" && (value[1] === null || typeof value[1] === "string");
@@ -155,7 +157,7 @@ function replyKey(client: ClientId, timestamp: number): string {
 
 export type Session = Readonly<{ id: SessionId; after: Timestamp | null }>;
 
-/** A session skips up to this many timestamps, which an earlier program might have used for requests that never executed. */
+/** A new session skips up to this many timestamps. An earlier program might have used them for requests that never executed. */
 const GAP_MAX = 2 ** 20;
 
 export function firstIn({ id, after }: Session): number {
@@ -163,8 +165,8 @@ export function firstIn({ id, after }: Session): number {
 }
 
 /**
- * Counts the replicas that report a later session. `couldFollow` counts those whose session might have begun after the first
- * request of session `id`. The sessions in `earlier` are known to be older than session `id`.
+ * `later` counts the replicas that report another session with a timestamp above `after`. `couldFollow` counts only those of them
+ * whose session might have begun after session `id` executed a request. The sessions in `earlier` cannot have done so.
  */
 export function laterSessions(
   { id, after }: Session & { readonly after: Timestamp },

@@ -1,7 +1,7 @@
 import type { ClientId, ReplicaId, SeqNum, SessionId, Timestamp, View } from "../ids.js";
 import type { OperationResult, Ports, Signed, SignedOf } from "../machine.js";
 import type { ClientMessage } from "./messages.js";
-import type { Beginning, Successor } from "./succession-messages.js";
+import type { Beginning, Successor } from "./succession.js";
 
 export interface ClientRules {
   /** How many matching replies confirm a result: a quorum if reads are fast, else `liars` + 1. */
@@ -10,7 +10,7 @@ export interface ClientRules {
   readonly liars: number;
   /** At least this many replicas eventually answer. */
   readonly quorum: number;
-  /** Who gets a request first. With `who-answered`, only the leader replies. */
+  /** Who gets a request first. `who-answered` is the sender of the latest reply, in protocols where only the leader replies. */
   readonly asks: "primary-of-view" | "who-answered" | "all";
 }
 
@@ -19,7 +19,7 @@ export interface ClientConfig extends ClientRules {
   readonly replicas: number;
   /** Must equal the replicas' `clientWindow`. */
   readonly window: number;
-  /** The wait for the primary, before the request goes to all replicas (§4.1). It doubles with each attempt. */
+  /** How long the client waits before it sends a request to all replicas (§4.1). The wait doubles with each attempt. */
   readonly retryMs: number;
   readonly session: SessionId;
   /** The client's last executed timestamp: 0 in a new cluster, null if the client must ask the replicas. */
@@ -33,7 +33,7 @@ export interface ClientConfig extends ClientRules {
 }
 
 export type ClientInput = Readonly<
-  /** With `enough`, not all replicas have to reply. */
+  /** With `enough`, not all replicas have to reply. Requests with `inOrder` execute in the order of their submission. */
   | { kind: "submit"; operations: readonly string[]; readOnly?: boolean; replies?: "all" | "enough"; inOrder?: boolean }
   | { kind: "message"; signed: SignedOf<ClientMessage | Successor> }
   | { kind: "timer-fired"; timer: string }
@@ -50,7 +50,7 @@ export type ClientEffect = Readonly<
   | { kind: "submitted"; timestamp: Timestamp }
   /** Enough replicas gave matching replies (§4.1). This happens once per request. */
   | { kind: "accepted"; outcome: Outcome }
-  /** The request was submitted again, because a read got no quorum, or another program with this key began its session first. */
+  /** The request has a new timestamp. Either it was a read that got no quorum, or another program's session came first. */
   | { kind: "fell-back"; from: Timestamp; to: Timestamp }
   /** A new cluster continues the client's cluster. The host must answer with `succeed`. */
   | ({ kind: "succeeded"; proof: Signed } & Beginning)

@@ -1,4 +1,4 @@
-import { sum } from "../collections.js";
+import { ascending, range, sum } from "../collections.js";
 import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type View } from "../ids.js";
 import type { Ports, Signed, SignedOf } from "../machine.js";
 import { isWireText } from "../wire/text.js";
@@ -6,13 +6,14 @@ import { equalReplies, isPreferring, type Pending, PreferredRepliers, timerOf } 
 import { firstIn, laterSessions, type Session } from "./client-table.js";
 import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
 import { type ClientMessage, clientCodec, type FetchSession, type LastSession, type Reply, type Request } from "./messages.js";
-import { provenBeginning, type Successor } from "./succession-messages.js";
+import { provenBeginning, type Successor } from "./succession.js";
 
 const SESSION_TIMER = "session";
 
-/** After this many tries, a client that can't reach a quorum believes the replicas that have reported its last session. */
+/** A client asks a quorum for its last session. If it can't reach a quorum, fewer answers suffice after this many tries. */
 const SESSION_TRIES = 4;
 
+/** Only the oldest requests are resent, up to this size. Resending all would add to the load that delays them. */
 const RESENT_BYTES_MAX = 1 << 20;
 
 type Submission = Omit<Extract<ClientInput, { readonly kind: "submit" }>, "kind">;
@@ -27,26 +28,25 @@ export class Client {
   #all: readonly ReplicaId[];
   readonly #linksUp = new Set<ReplicaId>();
   readonly #views = new Map<ReplicaId, number>();
-  /** The highest view that at least f+1 replicas report, because f of them can lie. */
   #view = 0 as View;
   #preferred: PreferredRepliers;
   #session: Session;
   /** True once a request of this session has been executed. */
   #hasBegun = false;
   readonly #lastSessions = new Map<ReplicaId, LastSession>();
-  /** Counts since a link last changed. */
+  /** How often the client has asked for its last session since a link went up or down. */
   #sessionTries = 0;
   /** The sessions of other programs that are known to be older than the current session. */
   #earlier: ReadonlySet<SessionId> = new Set();
   #answered: { readonly replica: ReplicaId; readonly view: number } | null = null;
   #nextTimestamp: number;
   #lastInOrder: Timestamp | null = null;
-  #effects: ClientEffect[] = [];
+  readonly #effects: ClientEffect[] = [];
 
   constructor(config: ClientConfig, ports: Ports) {
     this.#config = config;
     this.#ports = ports;
-    this.#all = idsOf(config);
+    this.#all = range(config.replicas) as ReplicaId[];
     this.#preferred = new PreferredRepliers(config.answers);
     this.#session = { id: config.session, after: config.after };
     this.#nextTimestamp = firstIn(this.#session);
@@ -56,7 +56,7 @@ export class Client {
     return this.#session.after !== null;
   }
 
-  /** False if the oldest outstanding request is a whole window behind, because replicas could then treat it as executed. */
+  /** False if the next request would be a whole window ahead of the oldest one. Replicas could then treat the oldest as executed. */
   get canSubmit(): boolean {
     if (this.#session.after === null) return false;
     return this.#oldest === null || this.#nextTimestamp < this.#oldest + this.#config.window;
@@ -74,9 +74,7 @@ export class Client {
     else if (input.kind === "succeed") this.#succeed(input);
     else if (input.up) this.#onLinkUp(input.replica, input.hint);
     else this.#onLinkDown(input.replica);
-    const effects = this.#effects;
-    this.#effects = [];
-    return effects;
+    return this.#effects.splice(0);
   }
 
   /** True if the reply only repeats an accepted result, so its signature needs no check. */
@@ -126,17 +124,20 @@ export class Client {
     this.#effects.push({ kind: "submitted", timestamp });
     if (!isFastRead && primary !== null && this.#linksUp.has(primary)) this.#send(primary, pending);
     else this.#sendToAll(pending);
-    // Even if the first attempt goes to all replicas, only `repliers` answer it.
+    // Such a protocol always sends to all, but only `repliers` answer. `sentToAll` would mean that everybody must answer.
     if (this.#config.asks === "all") pending.sentToAll = request.message.repliers === null;
     this.#startTimer(pending);
     return timestamp;
   }
 
-  /** Signs the unanswered requests again for the next cluster. They keep their timestamps, so none can execute twice. */
+  /**
+   * Signs the unanswered requests again, because the next cluster refuses signatures that were made for the old one.
+   * The requests keep their timestamps, so none can execute twice.
+   */
   #succeed({ rules, replicas, ports }: Extract<ClientInput, { kind: "succeed" }>): void {
     this.#config = { ...this.#config, ...rules, replicas };
     this.#ports = ports;
-    this.#all = idsOf(this.#config);
+    this.#all = range(replicas) as ReplicaId[];
     this.#preferred = new PreferredRepliers(this.#config.answers);
     this.#answered = null;
     this.#view = 0 as View;
@@ -225,17 +226,24 @@ export class Client {
       return;
     }
     const { later, couldFollow } = laterSessions({ id: this.#session.id, after }, this.#lastSessions.values(), this.#earlier);
-    const neverBegan = !this.#hasBegun && later - couldFollow > this.#config.liars;
-    if (neverBegan || (this.#hasBegun ? later : couldFollow) > this.#config.liars) this.#beginSession(neverBegan);
+    const { liars } = this.#config;
+    const neverBegan = !this.#hasBegun && later - couldFollow > liars;
+    const isReplaced = (this.#hasBegun ? later : couldFollow) > liars;
+    if (neverBegan || isReplaced) this.#beginSession(neverBegan);
   }
 
-  /** The (f+1)th highest timestamp that replicas report for other sessions. The f reports above it could all be lies. */
+  /** The last executed timestamp, according to the reports about sessions other than `id`. */
   #lastBefore(id: SessionId): Timestamp {
     const others = [...this.#lastSessions.values()].filter(({ session }) => session !== id);
-    return (others.map(({ timestamp }) => timestamp).sort((a, b) => b - a)[this.#config.liars] ?? 0) as Timestamp;
+    return this.#believable(others.map(({ timestamp }) => timestamp)) as Timestamp;
   }
 
-  /** Begins the first session, or replaces one that cannot continue. `neverBegan`: no request of the old session has executed. */
+  /** The highest number that f+1 replicas report or exceed. The f highest reports could all be lies. */
+  #believable(reported: Iterable<number>): number {
+    return ascending(reported).at(-1 - this.#config.liars) ?? 0;
+  }
+
+  /** Begins the first session, or replaces one that cannot continue. With `neverBegan`, repeats the unanswered requests. */
   #beginSession(neverBegan = true): void {
     const { id: before, after } = this.#session;
     const id = after === null ? before : (((before + 1) % 2 ** 48) as SessionId);
@@ -260,7 +268,7 @@ export class Client {
     this.#effects.push({ kind: "start-timer", timer: SESSION_TIMER, delayMs: this.#config.retryMs });
   }
 
-  /** Waits for a quorum of reports if possible. Fewer replicas might all be behind, and the session would then never begin. */
+  /** Waits for a quorum of reports if possible. With fewer, all reports might be out of date, and the session would never begin. */
   #onSessionTimer(): void {
     if (this.#session.after !== null) return;
     this.#sessionTries += 1;
@@ -293,14 +301,13 @@ export class Client {
     if (pending.request.message.readOnly) return this.#fallBack(pending);
     if (this.#isAmongOldest(pending)) {
       this.#askAll(pending);
-      // If only the leader keeps requests, no backup can relay a lost request again. So the client resends more often.
+      // If only the leader keeps requests, only the client can repeat a lost request. So it must do that more often.
       const longest = (this.#onlyLeaderReplies ? 2 : 8) * this.#config.retryMs;
       pending.retryMs = Math.min(2 * pending.retryMs, longest);
     }
     this.#startTimer(pending);
   }
 
-  /** Only the oldest requests are resent, because resending all would add to the load that delays them. */
   #isAmongOldest(pending: Pending): boolean {
     const unanswered = [...this.#pending.values()].filter(({ accepted }) => accepted === null);
     const older = unanswered.slice(0, unanswered.indexOf(pending));
@@ -311,11 +318,12 @@ export class Client {
     this.#sessionTries = 0;
     this.#linksUp.add(replica);
     if (hint !== null) this.#noteView(replica, hint);
-    if (this.#session.after === null) this.#askForSession([replica]);
-    if (this.#session.after === null && this.#linksUp.size === 1) this.#startSessionTimer();
+    if (!this.hasSession) this.#askForSession([replica]);
+    if (!this.hasSession && this.#linksUp.size === 1) this.#startSessionTimer();
+    const primary = this.#primary();
     for (const pending of this.#pending.values()) {
       const isWaiting = pending.accepted === null && !pending.replies.has(replica);
-      if (isWaiting && (pending.sentToAll || [null, replica].includes(this.#primary()))) this.#send(replica, pending);
+      if (isWaiting && (pending.sentToAll || primary === null || primary === replica)) this.#send(replica, pending);
     }
   }
 
@@ -332,8 +340,7 @@ export class Client {
   #noteView(replica: ReplicaId, view: number): void {
     if (this.#views.get(replica) === view) return;
     this.#views.set(replica, view);
-    const views = [...this.#views.values()].sort((a, b) => b - a);
-    this.#view = (views[this.#config.liars] ?? 0) as View;
+    this.#view = this.#believable(this.#views.values()) as View;
   }
 
   get #onlyLeaderReplies(): boolean {
@@ -382,8 +389,4 @@ export class Client {
       if (accepted !== null) this.#pending.delete(timestamp);
     }
   }
-}
-
-function idsOf({ replicas }: Pick<ClientConfig, "replicas">): readonly ReplicaId[] {
-  return Array.from({ length: replicas }, (_, id) => id as ReplicaId);
 }

@@ -8,7 +8,7 @@ export interface ReplicaConfig {
   readonly replicas: number;
   readonly faults: number;
   readonly clients: number;
-  /** K: the number of batches between two checkpoints or snapshots. The window, which is k in §4.3, is 2K. */
+  /** The number of batches between two checkpoints or snapshots. The log's window, which is k in §4.3, is twice as long. */
   readonly checkpointInterval: number;
   /** How long a replica waits for a leader before it asks for another (§4.4). It doubles with each failed attempt. */
   readonly viewChangeTimeoutMs: number;
@@ -31,11 +31,11 @@ export interface ReplicaConfig {
   readonly answerBytesMax?: number;
   /** Executed batches are kept this many checkpoint intervals, for replicas that are behind. The default is 16. */
   readonly intervalsKept?: number;
-  /** PBFT only: above this size, most replicas get a short new-view, and view-changes are resent less often. The default is 64 KiB. */
+  /** In PBFT, a larger new-view is sent in a short form, and a larger view-change is resent less often. The default is 64 KiB. */
   readonly wholeNewViewBytes?: number;
 }
 
-/** Returns the window, 2K. @throws RangeError if a setting is not an integer in its allowed range */
+/** Returns the log's window. @throws RangeError if a setting is not an integer in its allowed range */
 export function windowOf(config: ReplicaConfig): number {
   const between = (setting: keyof ReplicaConfig, min: number, max: number, value = config[setting]) => {
     if (!isNatural(value) || value < min || value > max)
@@ -63,7 +63,7 @@ export function startOf({ start }: Pick<ReplicaConfig, "start">): SeqNum {
   return start?.seq ?? (0 as SeqNum);
 }
 
-/** The limit leaves room for the encoding, so no correct leader exceeds it. */
+/** The largest proposal that a replica accepts. There is room for the encoding, so no correct leader exceeds it. */
 export function proposalBytesMax({ batchBytesMax, batchOperationsMax }: ReplicaConfig): number {
   return 2 * batchBytesMax + 16 * batchOperationsMax + 1024;
 }

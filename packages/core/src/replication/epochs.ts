@@ -36,16 +36,19 @@ export function viewNamed(name: string): View | null {
   return rest === "" || view > INTEGER_MAX || viewName(view) !== name ? null : (view as View);
 }
 
-/** Whether the step from `view` to `next` leads from an earlier epoch into the epoch of `state`. */
+/** Whether `next` is in the current epoch of `state`, and `view` is in an earlier epoch. */
 export function beginsEpoch({ state }: { readonly state: { readonly epoch: Epoch } }, view: View, next: View): boolean {
   return epochOf(view) < state.epoch.number && epochOf(next) === state.epoch.number;
 }
 
 /** The replicas take turns as the first leader of an epoch. So a liar that joins again and again cannot choose the leader. */
 export function firstViewOf(epoch: number, replicas: number): View {
-  const first = epoch * VIEWS_PER_EPOCH;
-  const turn = epoch % replicas;
-  return (first + ((turn - (first % replicas) + replicas) % replicas)) as View;
+  return nextWithRemainder(epoch * VIEWS_PER_EPOCH, epoch, replicas) as View;
+}
+
+/** The first number from `from` on that equals `wanted` modulo `n`. */
+export function nextWithRemainder(from: number, wanted: number, n: number): number {
+  return from + ((((wanted - from) % n) + n) % n);
 }
 
 /** Converts a view that is counted from the start of `epoch` to an absolute view with the same leader. */

@@ -26,7 +26,7 @@ export const PLAIN_WORDS = {
 
 export type Said = Readonly<{ one: string; many: string }>;
 
-/** The section of the paper that covers each topic; empty if there is none. */
+/** For each topic, a protocol names the section of its paper. The name is empty if no section covers the topic. */
 const NO_SECTIONS = {
   model: "", // the faults that the protocol tolerates, and the size of a quorum
   lies: "",

@@ -8,7 +8,7 @@ type Joiner = Pick<ReplicaBase<Request>, "self" | "session" | "state">;
 
 /**
  * A replica that lost its disk joins again with this request (epochs.ts). Each process has a random session, so an old request
- * cannot pass for a new one. `after` comes from the state, so other replicas ignore the request until the replica has caught up.
+ * cannot pass for a new one. If the replica is behind, its `after` can be out of date. The others then ignore the request.
  */
 export function joinRequest({ self, session, state }: Joiner): Request {
   const client = joinerId(self);
@@ -31,8 +31,8 @@ export class JoinLimits {
   readonly #joined = new Map<ReplicaId, { readonly last: Timestamp; readonly intervals: number }>();
 
   /**
-   * Whether the next batch can execute this request to join. The state allows only one request. Otherwise, a liar could send
-   * different requests to the leader and the backups, and the backups would wait in vain and replace the leader.
+   * Whether the next batch can execute this request to join. Only one timestamp is allowed. Otherwise, a liar could send different
+   * requests to the leader and the backups. The backups would wait in vain for theirs, and replace the leader.
    */
   allow({ clients }: ReplicatedState, joiner: ReplicaId, { client, after, timestamp }: Request): boolean {
     const last = clients.last(client).timestamp;

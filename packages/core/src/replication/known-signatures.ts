@@ -2,7 +2,7 @@ import { bytesEqual } from "../bytes.js";
 import { isSamePrincipal, type Principal } from "../ids.js";
 import type { Ports } from "../machine.js";
 
-/** A liar must not fill the memory with long messages. Votes are much shorter. */
+/** Longer messages are not remembered, so a liar cannot fill the memory. Votes are far below this limit. */
 const PAYLOAD_BYTES_MAX = 1024;
 
 type Known = Readonly<{ signer: Principal; payload: Uint8Array; signature: Uint8Array }>;
@@ -25,6 +25,7 @@ export class KnownSignatures {
     this.#known.set(keyOf(signature), { signer, payload, signature });
   }
 
+  /** Returns a function that calls `verify` only for signatures that are not known yet. */
   before(verify: Ports["verify"]): Ports["verify"] {
     return (signer, payload, signature) => {
       const known = this.#known.get(keyOf(signature));

@@ -28,12 +28,12 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly title: string;
   readonly words: ProtocolWords;
   readonly toleratesLies: boolean;
-  /** Unordered reads (TOCS '02 §5.1.3). */
+  /** True if replicas can answer reads without ordering them (TOCS '02 §5.1.3). */
   readonly hasFastReads: boolean;
   readonly codec: MessageCodec<M>;
   /** The messages that are never shown to a third replica. Like replies, they can carry MACs instead of signatures. */
   readonly macs?: readonly M["kind"][];
-  /** 3f+1 or 2f+1. */
+  /** Returns 3f+1 or 2f+1. */
   replicasFor(faults: number): number;
   /** Null if the view does not determine the leader. */
   leaderOf(view: number, replicas: number): number | null;
@@ -52,7 +52,7 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly isHosted?: boolean;
   /** True for users' programs, which don't report their views. */
   readonly hasSecretViews?: boolean;
-  /** Gives users' own lies the messages in the form that the protocol's module uses. `write` returns what replaces `truth`. */
+  /** For users' own lies. `read` converts a message to the form that the protocol's module uses, and `write` converts it back. */
   readonly plain?: {
     read(message: M): MessageBase;
     write(lie: MessageBase, truth: M): M;

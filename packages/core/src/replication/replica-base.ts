@@ -15,7 +15,7 @@ export class RecoveryError extends Error {
   override readonly name = "RecoveryError";
 }
 
-/** Throw this message as a RangeError. After a RecoveryError, the host would start with an empty log. */
+/** Throw this message as a RangeError. A RecoveryError would make the host give up the log, although it is intact. */
 export const INTERVAL_TOO_SMALL = "checkpointInterval is too small for the log of this replica; choose a larger value";
 
 export interface SavedState {
@@ -37,14 +37,14 @@ export type StateAt = Readonly<{ seq: SeqNum; stateDigest: Digest; root: Snapsho
 
 /** The length has no limit, because a replica trusts its own records. */
 export const recordBytes = bytes(Number.MAX_SAFE_INTEGER);
-/** Some leaves of a fetched state. An `installed` record follows once all leaves are written. */
+/** A record with this field holds a part of a fetched state. An `installed` record follows the last part. */
 export const leaves = list(recordBytes, 4096);
 
 /** What all protocols' replicas have in common. `M` are the messages, and `R` the records on disk. */
 export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageBase, Reason extends string = string> {
   readonly config: ReplicaConfig;
   readonly system: QuorumSystem;
-  /** 2K: how far the log reaches beyond the last stable checkpoint or snapshot. */
+  /** How far the log reaches beyond the last stable checkpoint or snapshot. */
   readonly window: number;
   readonly self: ReplicaId;
   readonly ports: Ports;
@@ -83,7 +83,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   /**
    * Returns the saved state, or null if it is not proven. A new member copies its first state from one old member, which can lie.
    * So that state must have the digest with which the previous cluster ended.
-   * @param digestOf the digest that a quorum has signed for a later state. By default, later states are trusted.
+   * Any later state must have the digest that `digestOf` returns. By default, later states are trusted.
    */
   provenState(
     { state }: SavedState,
@@ -94,7 +94,8 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     const saved = { ...state, stateDigest: rootDigest(state.root, this.ports.hash) };
     // The first state of a cluster without a predecessor comes from the operator, and is trusted.
     const first = start?.stateDigest ?? saved.stateDigest;
-    return (state.seq === startOf(this.config) ? first : digestOf(saved)) === saved.stateDigest ? saved : null;
+    const expected = state.seq === startOf(this.config) ? first : digestOf(saved);
+    return expected === saved.stateDigest ? saved : null;
   }
 
   get nextToExecute(): SeqNum {
@@ -140,13 +141,13 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     const encoded = records.map(this.#records.encode);
     const saved = { kind: "checkpoint-stable", seq, stateDigest, state: root, records: encoded } as const;
     if (!isFetched) return this.emit(saved);
-    // The state goes before all messages. Otherwise, a crash could lose a state on which a message depends.
-    const isRecord = ({ kind }: Effect<M>) => kind === "persist";
-    const [before, after] = [this.#effects.filter(isRecord), this.#effects.filter((effect) => !isRecord(effect))];
+    // Save the state before this step sends any message. Otherwise, a crash could lose a state on which a message depends.
+    const before = this.#effects.filter(({ kind }) => kind === "persist");
+    const after = this.#effects.filter(({ kind }) => kind !== "persist");
     this.#effects = [...before, { ...saved, isFetched }, ...after];
   }
 
-  /** Also restores `lostDisk`. Every protocol that can join again has the records `amnesia` and `trusted-again`. */
+  /** Decodes the records. Also restores `lostDisk`, which the record `amnesia` sets and the record `trusted-again` clears. */
   *savedRecords({ records }: SavedState): Iterable<R> {
     let count = 0;
     for (const bytes of records) {

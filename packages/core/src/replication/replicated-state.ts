@@ -7,10 +7,10 @@ import { MerkleStore, PrefixStore } from "../store/store.js";
 import { type Snapshot, trieGet, trieScan } from "../store/trie.js";
 import { arrayIn } from "../wire/text.js";
 import { ClientTable, isReadable } from "./client-table.js";
-import { EPOCHS_MAX, type Epoch, FIRST_EPOCH } from "./epochs.js";
+import { EPOCHS_MAX, type Epoch, FIRST_EPOCH, nextWithRemainder } from "./epochs.js";
 import { readSuccession } from "./succession.js";
 
-/** Missing in the first epoch, so that the states of earlier releases keep their digests. */
+/** This key is missing in the first epoch, so that the states of earlier releases keep their digests. */
 const EPOCH = "e/epoch";
 /** The operator's order that ended the cluster (succession.ts), and its sequence number. */
 const END = "e/end";
@@ -25,7 +25,6 @@ export class ReplicatedState {
   readonly clients: ClientTable;
   #epoch = FIRST_EPOCH;
   #end: LastOrder | null = null;
-  #earlier: number | null = null;
 
   constructor(window: number) {
     this.clients = new ClientTable(new PrefixStore(this.tree, "c/", Number.POSITIVE_INFINITY), window);
@@ -35,7 +34,7 @@ export class ReplicatedState {
     return this.#epoch;
   }
 
-  /** Ends the epoch after the batch at `seq`, however many replicas join in that batch. */
+  /** Begins a new epoch after the batch at `seq`. If several replicas join in one batch, only one epoch begins. */
   beginEpoch(seq: SeqNum): void {
     if (this.#epoch.start === seq) return;
     this.#epoch = { number: this.#epoch.number + 1, start: seq };
@@ -53,10 +52,9 @@ export class ReplicatedState {
     this.tree.put(END, JSON.stringify([seq, order]));
   }
 
-  /** A service never sees a sequence number twice, even if its data moves to a new cluster. */
+  /** Adds the batches of unrelated earlier clusters, so that a service never sees a sequence number twice. */
   seqForService(seq: SeqNum): SeqNum {
-    this.#earlier ??= Number(this.tree.get(EARLIER) ?? 0);
-    return (this.#earlier + seq) as SeqNum;
+    return (Number(this.tree.get(EARLIER) ?? 0) + seq) as SeqNum;
   }
 
   digest(hash: Hash): Digest {
@@ -74,7 +72,6 @@ export class ReplicatedState {
     this.clients.forget();
     this.#epoch = epochIn(this.tree.get(EPOCH)) ?? FIRST_EPOCH;
     this.#end = endIn(this.tree.get(END));
-    this.#earlier = null;
   }
 }
 
@@ -91,7 +88,7 @@ export function successorState(ended: Snapshot): Snapshot {
   const { leader = 0, replicas = 1 } = readSuccession(endOf(ended)?.order ?? "") ?? {};
   tree.delete(END);
   // Choose the epoch whose first leader is `leader` (`firstViewOf`).
-  const next = number + 1 + ((((leader - number - 1) % replicas) + replicas) % replicas);
+  const next = nextWithRemainder(number + 1, leader, replicas);
   tree.put(EPOCH, JSON.stringify([next, start]));
   return tree.snapshot();
 }
@@ -119,7 +116,7 @@ export function continuedAfter(seq: number, state: Snapshot): Snapshot {
   return tree.snapshot();
 }
 
-/** False for a state that would crash the replica. A lying leader can send any state, and a backup can be damaged. */
+/** False for a state that would crash the replica. A lying leader can send any state, and a backup file can be damaged. */
 export function isUsable(state: Snapshot): boolean {
   const entries = (from: string, to: string) => trieScan(state, from, to, Number.POSITIVE_INFINITY);
   const epoch = trieGet(state, EPOCH);
@@ -144,10 +141,10 @@ function endIn(text: string | undefined): LastOrder | null {
   return Number.isSafeInteger(seq) && typeof order === "string" ? { seq: seq as SeqNum, order } : null;
 }
 
-/** A change to a key counts for every key in its hash bucket. All replicas hash alike, so their replies match. */
+/** To save memory, keys with the same hash share one time of change. The hash is the same on all replicas, so replies still match. */
 const BUCKETS = 4096;
 
-/** The service's data. Records when entries last changed, because equal values can come from different writes: 0, then 1, then 0. */
+/** The service's data. Records when entries last changed, so that fast reads can tell apart two writes of the same value. */
 class ServiceStore extends PrefixStore {
   readonly #changes = new Float64Array(BUCKETS);
   #latest = 0;

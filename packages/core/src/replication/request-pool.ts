@@ -1,4 +1,4 @@
-import { groupBy } from "../collections.js";
+import { getOrCreate, groupBy, range } from "../collections.js";
 import type { ClientId, ReplicaId } from "../ids.js";
 import { NAMES_SHOWN, type RequestName, type Signed } from "../machine.js";
 import type { ReplicaConfig } from "./config.js";
@@ -13,11 +13,13 @@ interface Waiting {
   proposed: boolean;
   /** True if a batch contained the request while its `previous` request was still waiting. */
   isPostponed: boolean;
-  /** The interval in which the request could first be executed in the current view. */
+  /** The postponed requests that wait for this request. */
+  postponed: readonly Waiting[];
+  /** The status interval since which the request has been ready to execute in the current view. */
   since: number;
 }
 
-/** A request is late after two idle intervals, not one, because it might have arrived at the end of the first interval. */
+/** A request is late after this many idle intervals (see `age`). One is too few: the request might have come at its very end. */
 const LATE_INTERVALS = 2;
 
 export type RequestKey = string;
@@ -34,8 +36,6 @@ export function namesOf(requests: readonly RequestName[]): readonly RequestName[
 export class RequestPool {
   readonly #waiting = new Map<RequestKey, Waiting>();
   readonly #quotas: Quotas;
-  /** The postponed requests, by the key of the request that must execute before them. */
-  readonly #postponed = new Map<RequestKey, Waiting[]>();
   readonly #config: ReplicaConfig;
   #unproposed = 0;
   #lastTaken = 0;
@@ -68,7 +68,8 @@ export class RequestPool {
 
   add(request: Signed<Request>, relayedBy: ReplicaId | null, isChosen = true): void {
     const fromClient = relayedBy === null && isChosen;
-    const waiting = { request, relayedBy, fromClient, proposed: false, isPostponed: false, since: this.#intervals };
+    const since = this.#intervals;
+    const waiting = { request, relayedBy, fromClient, proposed: false, isPostponed: false, postponed: [], since };
     this.#waiting.set(requestKey(request.message), waiting);
     this.#quotas.count(request, relayedBy, 1);
     this.#unproposed += 1;
@@ -83,7 +84,12 @@ export class RequestPool {
     if (!waiting.proposed) this.#unproposed -= 1;
     this.#quotas.count(waiting.request, waiting.relayedBy, -1);
     waiting.isPostponed = false;
-    this.#release(key, waiting.since);
+    for (const later of waiting.postponed) {
+      if (!later.isPostponed) continue;
+      later.isPostponed = false;
+      later.since = Math.max(later.since, waiting.since);
+      this.#mark(later, false);
+    }
   }
 
   /**
@@ -94,25 +100,18 @@ export class RequestPool {
     const waiting = this.#waiting.get(key);
     if (waiting === undefined) return false;
     const { client, previous } = waiting.request.message;
-    const earlier = previous === null ? null : requestKey({ client, timestamp: previous });
-    if (earlier === null || !this.#waiting.has(earlier)) return false;
+    const earlier = previous === null ? undefined : this.#waiting.get(requestKey({ client, timestamp: previous }));
+    if (earlier === undefined) return false;
     if (waiting.isPostponed) return true;
-    this.markProposed(key);
+    this.#mark(waiting, true);
     waiting.isPostponed = true;
-    this.#postponed.set(earlier, [...(this.#postponed.get(earlier) ?? []), waiting]);
+    earlier.postponed = [...earlier.postponed, waiting];
     return true;
   }
 
-  #release(earlier: RequestKey, since: number): void {
-    const later = this.#postponed.get(earlier) ?? [];
-    this.#postponed.delete(earlier);
-    for (const waiting of later) {
-      if (!waiting.isPostponed) continue;
-      waiting.isPostponed = false;
-      waiting.proposed = false;
-      waiting.since = Math.max(waiting.since, since);
-      this.#unproposed += 1;
-    }
+  #mark(waiting: Waiting, proposed: boolean): void {
+    if (waiting.proposed !== proposed) this.#unproposed += proposed ? -1 : 1;
+    waiting.proposed = proposed;
   }
 
   oldest(): RequestKey | null {
@@ -136,7 +135,7 @@ export class RequestPool {
     return waiting !== undefined && !waiting.isPostponed && waiting.since <= this.#lateSince;
   }
 
-  /** `intervals` counts only whole intervals. */
+  /** Returns the request that has been ready the longest, and for how many whole status intervals. */
   longestWaiting(): { readonly key: RequestKey; readonly intervals: number } | null {
     let longest: { readonly key: RequestKey; readonly since: number } | null = null;
     for (const [key, { isPostponed, since }] of this.#waiting)
@@ -162,8 +161,7 @@ export class RequestPool {
     const allFit = taken.length === this.#unproposed;
     if (!allFit || this.#isCostly) taken = fillBatch(this.#inTurns(), this.#config);
     if (allFit) this.#isCostly = false;
-    for (const waiting of taken) waiting.proposed = true;
-    this.#unproposed -= taken.length;
+    for (const waiting of taken) this.#mark(waiting, true);
     this.#lastTaken = taken.length;
     return taken.map(({ request }) => request);
   }
@@ -178,30 +176,23 @@ export class RequestPool {
     const servedAt = (client: ClientId) => this.#lastRemoved.get(client) ?? 0;
     const queues = [...byClient].sort(([a], [b]) => servedAt(a) - servedAt(b)).map(([, queue]) => queue);
     const longest = Math.max(0, ...queues.map(({ length }) => length));
-    return Array.from({ length: longest }, (_, round) => queues.flatMap((queue) => queue[round] ?? [])).flat();
+    return range(longest).flatMap((round) => queues.flatMap((queue) => queue[round] ?? []));
   }
 
   markProposed(key: RequestKey): void {
     const waiting = this.#waiting.get(key);
-    if (waiting === undefined || waiting.proposed) return;
-    waiting.proposed = true;
-    this.#unproposed -= 1;
+    if (waiting !== undefined) this.#mark(waiting, true);
   }
 
   /** Afterwards, only the requests in `keys` and the postponed requests count as proposed. */
   setProposed(keys: ReadonlySet<RequestKey>): void {
-    this.#unproposed = 0;
-    for (const [key, waiting] of this.#waiting) {
-      waiting.proposed = waiting.isPostponed || keys.has(key);
-      if (!waiting.proposed) this.#unproposed += 1;
-    }
+    for (const [key, waiting] of this.#waiting) this.#mark(waiting, waiting.isPostponed || keys.has(key));
   }
 
   putBack(key: RequestKey): void {
     const waiting = this.#waiting.get(key);
     if (waiting === undefined || !waiting.proposed || waiting.isPostponed) return;
-    waiting.proposed = false;
-    this.#unproposed += 1;
+    this.#mark(waiting, false);
     this.#isCostly = true;
   }
 
@@ -209,20 +200,20 @@ export class RequestPool {
   clear(): void {
     this.#waiting.clear();
     this.#quotas.clear();
-    this.#postponed.clear();
     this.#unproposed = 0;
   }
 
   clearProposed(): void {
     for (const waiting of this.#waiting.values()) {
-      waiting.proposed = false;
+      this.#mark(waiting, false);
       waiting.isPostponed = false;
+      waiting.postponed = [];
       waiting.since = this.#intervals;
     }
-    this.#postponed.clear();
-    this.#unproposed = this.#waiting.size;
   }
 }
+
+const SIGNATURE_AND_ID_BYTES = 80;
 
 /** Takes at least one request, even if it is too large. */
 function fillBatch(waiting: Iterable<Waiting>, { batchOperationsMax, batchBytesMax }: ReplicaConfig): readonly Waiting[] {
@@ -232,14 +223,14 @@ function fillBatch(waiting: Iterable<Waiting>, { batchOperationsMax, batchBytesM
   for (const each of waiting) {
     const { message, payload } = each.request;
     operations += message.operations.length;
-    bytes += payload.length + 80;
+    bytes += payload.length + SIGNATURE_AND_ID_BYTES;
     if (taken.length > 0 && (operations > batchOperationsMax || bytes > batchBytesMax)) break;
     taken.push(each);
   }
   return taken;
 }
 
-/** About this much memory holds all waiting requests, unless batches are very large. */
+/** The memory for all waiting requests. With very large batches, `Quotas` allows more. */
 const BYTES_MAX = 64 << 20;
 
 /** The waiting requests that came directly, or through one replica. */
@@ -277,14 +268,12 @@ class Quotas {
 
   count(request: Signed<Request>, relayedBy: ReplicaId | null, change: 1 | -1): void {
     const { client } = request.message;
-    const share: Share = this.#shares.get(relayedBy) ?? { bytes: 0, clients: new Map() };
-    const use = share.clients.get(client) ?? { requests: 0, bytes: 0 };
+    const share = getOrCreate(this.#shares, relayedBy, (): Share => ({ bytes: 0, clients: new Map() }));
+    const use = getOrCreate(share.clients, client, () => ({ requests: 0, bytes: 0 }));
     share.bytes += change * sizeOf(request);
     use.bytes += change * sizeOf(request);
     use.requests += change;
-    this.#shares.set(relayedBy, share);
     if (use.requests === 0) share.clients.delete(client);
-    else share.clients.set(client, use);
   }
 
   clear(): void {

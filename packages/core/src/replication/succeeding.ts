@@ -6,18 +6,17 @@ import { tellingOf } from "../trace/telling.js";
 import type { MessageCodec } from "../wire/schema.js";
 import { type ReplicaConfig, startOf } from "./config.js";
 import { fault, repeat } from "./explanations.js";
-import { type ClientMessage, clientCodec } from "./messages.js";
+import { type ClientMessage, claimOf, clientCodec } from "./messages.js";
 import type { Protocol } from "./protocol.js";
 import { endOf, successorState } from "./replicated-state.js";
-import { readSuccession } from "./succession.js";
-import type { Beginning, End, SuccessionMessage, Successor } from "./succession-messages.js";
-import { digestOfOrder, isEnough, isSameEnd, provenBeginning, successionCodec, successorOf } from "./succession-messages.js";
+import type { Beginning, End, SuccessionMessage, Successor } from "./succession.js";
+import { digestOfOrder, isEnough, isSameEnd, provenBeginning, readSuccession, successionCodec } from "./succession.js";
 
 const TIMER = "succession";
 const LATE_TIMER = "find-successor";
-/** After the end is proven, a replica that stays in the next cluster helps others for this many status intervals. */
+/** Once the end is proven, a replica that stays in the next cluster repeats the proof for this many status intervals. */
 const HELPING_INTERVALS = 2;
-/** A replica that leaves helps this long. A replica that is behind tries this long, and then fetches the next cluster's state. */
+/** A replica that leaves repeats the proof this long. A replica that is behind has this long to catch up in the old cluster. */
 const TRYING_INTERVALS = 8;
 
 const REASONS = {
@@ -65,17 +64,16 @@ class EndingReplica implements Machine<MessageBase> {
   readonly #ports: Ports;
   /** The first END of each replica. A correct replica never signs a second. */
   readonly #ends = new Map<ReplicaId, Signed<End>>();
-  /** The replicas that are known to have ended (`#done`), and to have the proof of the end (`#proven`). */
-  readonly #done = new Set<ReplicaId>();
+  /** The replicas that have sent us the proof of the end. */
   readonly #proven = new Set<ReplicaId>();
   /** The operator's order, once this replica has executed it. */
   #order: string | null = null;
   #proof: Signed<Successor> | null = null;
-  #beginning: Beginning | null = null;
+  /** The effect that moves this replica to the next cluster. Null before the proof exists, and after the move. */
+  #move: Effect<MessageBase> | null = null;
   #intervals = 0;
-  #hasLeft = false;
   readonly #liars = new Set<ReplicaId>();
-  #effects: Effect<MessageBase>[] = [];
+  readonly #effects: Effect<MessageBase>[] = [];
 
   constructor(inner: Machine<MessageBase>, config: ReplicaConfig, system: QuorumSystem, ports: Ports) {
     this.#inner = inner;
@@ -108,12 +106,9 @@ class EndingReplica implements Machine<MessageBase> {
       if (input.kind === "start") this.#findSuccessor();
       // The client might not have been connected when the cluster ended.
       if (input.kind === "message" && input.via.role === "client") this.#tellClient(input.via.id);
-      if (this.#effects.length === 0) return effects;
-      this.#effects = [...effects, ...this.#effects];
+      return this.#effects.length === 0 ? effects : [...effects, ...this.#effects.splice(0)];
     }
-    const effects = this.#effects;
-    this.#effects = [];
-    return effects;
+    return this.#effects.splice(0);
   }
 
   inspect() {
@@ -138,7 +133,6 @@ class EndingReplica implements Machine<MessageBase> {
     const signed = this.#sign<End>({ kind: "end", seq: end.seq, stateDigest, order: digestOfOrder(end.order, this.#ports) });
     this.#order = end.order;
     this.#ends.set(this.#config.self, signed);
-    this.#done.add(this.#config.self);
     this.#effects.push({ kind: "ended", seq: end.seq }, { kind: "broadcast", signed });
     this.#startTimer();
     this.#prove();
@@ -165,13 +159,8 @@ class EndingReplica implements Machine<MessageBase> {
       }
       this.#adopt(successor, beginning);
     }
-    this.#done.add(from);
     if (message.kind === "successor") this.#proven.add(from);
     this.#prove();
-  }
-
-  get #isStaying(): boolean {
-    return this.#order !== null && readSuccession(this.#order)?.stay.includes(this.#config.self) === true;
   }
 
   #prove(): void {
@@ -182,15 +171,16 @@ class EndingReplica implements Machine<MessageBase> {
     const ends = [...this.#ends.values()].filter(({ message }) => isSameEnd(message, own));
     const signers = ends.map(({ signer }) => signer.id);
     if (this.#proof === null && isEnough(signers, this.#system, succession))
-      this.#adopt(successorOf(order, ends), { seq: own.seq, stateDigest: own.stateDigest, order });
-    // A replica that stays can hand out the proof later. One that leaves must wait until all that stay have the proof.
-    const ready = this.#isStaying ? this.#done : this.#proven;
-    if (succession.stay.every((id) => ready.has(id as ReplicaId))) this.#leave();
+      this.#adopt({ kind: "successor", order, ends: ends.map(claimOf) }, { seq: own.seq, stateDigest: own.stateDigest, order });
+    // A replica that leaves waits until all that stay have the proof. One that stays can hand it out later, so their ENDs suffice.
+    const isStaying = succession.stay.includes(this.#config.self);
+    const isReady = (id: ReplicaId) => this.#proven.has(id) || (isStaying && this.#ends.has(id));
+    if (succession.stay.every((id) => isReady(id as ReplicaId))) this.#leave();
   }
 
   #adopt(successor: Successor, beginning: Beginning): void {
     this.#proof = this.#sign(successor);
-    this.#beginning = beginning;
+    this.#move = { kind: "succeeded", ...beginning, proof: this.#proof };
     this.#intervals = 0;
     if (this.#order !== null) this.#effects.push({ kind: "broadcast", signed: this.#proof });
     for (let id = 0; id < this.#config.clients; id++) this.#tellClient(id as ClientId);
@@ -204,16 +194,16 @@ class EndingReplica implements Machine<MessageBase> {
     if (own !== undefined) this.#effects.push({ kind: "broadcast", signed: own });
     if (own !== undefined && this.#proof !== null) this.#effects.push({ kind: "broadcast", signed: this.#proof });
     this.#startTimer();
-    if (this.#intervals >= (this.#isStaying ? HELPING_INTERVALS : TRYING_INTERVALS)) this.#leave();
+    const isStaying = readSuccession(this.#order ?? "")?.stay.includes(this.#config.self);
+    if (this.#intervals >= (isStaying ? HELPING_INTERVALS : TRYING_INTERVALS)) this.#leave();
   }
 
   #leave(): void {
-    if (this.#hasLeft || this.#proof === null || this.#beginning === null) return;
-    this.#hasLeft = true;
-    this.#effects.push({ kind: "succeeded", ...this.#beginning, proof: this.#proof });
+    if (this.#move !== null) this.#effects.push(this.#move);
+    this.#move = null;
   }
 
-  /** In some protocols, a replica without its cluster's first state only listens. It would wait forever in a cluster that has ended. */
+  /** A replica that lacks its cluster's first state asks whether the cluster has ended. Otherwise, it might wait forever. */
   #findSuccessor(): void {
     const { start, statusIntervalMs } = this.#config;
     if (start === undefined || this.#proof !== null || this.#inner.inspect().lastExecuted >= start.seq) return;
@@ -236,7 +226,7 @@ class EndingReplica implements Machine<MessageBase> {
   }
 }
 
-/** A cluster ends together with an epoch (epochs.ts), and a fetched state can be the last state. */
+/** Whether the cluster might have ended with this effect. The last request begins an epoch, and a fetched state can include it. */
 function canEnd({ kind }: Effect<MessageBase>): boolean {
   return kind === "epoch-began" || kind === "state-installed";
 }

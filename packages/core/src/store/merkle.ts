@@ -1,5 +1,6 @@
 import { toHex, writeHex } from "../bytes.js";
 import type { Digest } from "../ids.js";
+import { invariant } from "../invariant.js";
 import type { Decoded } from "../machine.js";
 import { encodeWire, encodeWireBriefly } from "../wire/cbor.js";
 import { BadShape, bytes, decodeBytes, integer, list, struct, text } from "../wire/schema.js";
@@ -8,7 +9,8 @@ import { LEAF_ENTRIES_MAX, leaf, SLOTS, trieAppend, triePut } from "./trie.js";
 
 /**
  * An entry's digest covers its CBOR, which begins with 0x82. A leaf's digest covers 0x00 and the digests of its entries. A
- * branch's digest covers 0x01, its depth, taken slots, prefix, and the digests of its children. So no entry, leaf or branch can pass for another kind.
+ * branch's digest covers 0x01, its depth, which slots have children, its prefix, and the digests of its children. The first bytes
+ * differ, so no entry, leaf or branch can pass for another kind.
  */
 export type Hash = (bytes: Uint8Array) => Digest;
 
@@ -23,7 +25,7 @@ export function rootDigest(node: Snapshot, hash: Hash): Digest {
   return node === null ? hash(Uint8Array.of(LEAF_MARK)) : nodeDigest(node, hash);
 }
 
-/** Returns true if the budget was enough for all missing digests. */
+/** Computes missing digests until the budget is used up. Returns true once no digest is missing. */
 export function digestSome(node: Snapshot, hash: Hash, budget: { left: number }): boolean {
   if (node === null || node.digest !== null) return true;
   if (budget.left <= 0) return false;
@@ -39,7 +41,8 @@ function nodeDigest(node: TrieNode, hash: Hash): Digest {
   return node.digest;
 }
 
-const scratch = new Uint8Array(6 + 2 * 256 + DIGEST_BYTES * SLOTS);
+const PREFIX_AT = 6;
+const scratch = new Uint8Array(PREFIX_AT + 2 * KEY_LENGTH_MAX + DIGEST_BYTES * SLOTS);
 
 function leafDigest({ keys, values, entryDigests }: Leaf, hash: Hash): Digest {
   for (let i = 0; i < keys.length; i++) entryDigests[i] ??= hash(encodeWireBriefly([keys[i] as string, values[i] as string]));
@@ -53,8 +56,8 @@ function childDigests(node: Branch, hash: Hash): Children {
 
 function branchDigest({ depth, sample }: Pick<Branch, "depth" | "sample">, children: Children, hash: Hash): Digest {
   const prefix = prefixBytes(sample, depth);
-  scratch.set(prefix, 6);
-  const { taken, end } = writeDigests(scratch, 6 + prefix.length, children);
+  scratch.set(prefix, PREFIX_AT);
+  const { taken, end } = writeDigests(scratch, PREFIX_AT + prefix.length, children);
   // A Uint8Array keeps the lowest 8 bits of each number.
   scratch.set([BRANCH_MARK, depth >> 8, depth, taken >> 16, taken >> 8, taken]);
   return hash(scratch.subarray(0, end));
@@ -74,7 +77,7 @@ function writeDigests(target: Uint8Array, from: number, digests: readonly (Diges
   return { taken, end };
 }
 
-/** A node sent by another replica. Trust it only if `contentDigest` matches the digest in its parent. */
+/** A node sent by another replica. Trust it only if its `contentDigest` equals the digest that its parent lists for it. */
 export type NodeContent = Leaf | (Pick<Branch, "kind" | "depth" | "sample"> & { readonly children: Children });
 
 type Children = readonly (Digest | null)[];
@@ -91,7 +94,7 @@ export function encodeNode(node: Snapshot, hash: Hash): Uint8Array {
   return encodeWire([BRANCH_MARK, node.depth, prefixBytes(node.sample, node.depth), taken, digests.subarray(0, end)]);
 }
 
-/** Don't keep the result in memory (see `encodeWireBriefly`). */
+/** Don't hold the result for long, because it keeps a much larger buffer in memory. */
 export function encodeLeaf(leaf: Leaf): Uint8Array {
   if (leaf.encoded) return leaf.encoded;
   const entries: string[] = [];
@@ -191,9 +194,49 @@ export function withLeaves(root: Snapshot, leaves: Iterable<Uint8Array>): { read
     const { keys, values } = node.message;
     if (keys.some((key) => key.length > KEY_LENGTH_MAX)) return null;
     const longer = keys.length === 0 ? result : trieAppend(result, keys, values);
-    // After a crash, a log can contain the first leaves twice. Their keys can't be appended.
+    // After a crash, a log can contain the first leaves twice. Their keys are then out of order, and need the slower `triePut`.
     if (longer === null) for (const [i, key] of keys.entries()) result = triePut(result, key, values[i] as string);
     else result = longer;
   }
   return { root: result };
+}
+
+/** A leaf from a file, decoded on first use. So a large state loads much sooner, and unused entries stay outside of the heap. */
+export class StoredLeaf implements Leaf {
+  readonly kind = "leaf";
+  readonly owner = null;
+  readonly size: number;
+  readonly sample: string;
+  digest: Digest | null;
+  encoded: Uint8Array | null;
+  #decoded: Leaf | null = null;
+
+  /** `encoded` comes from `encodeLeaf`. The caller must have checked that the file is intact. */
+  constructor(encoded: Uint8Array, { size, sample, digest }: Pick<Leaf, "size" | "sample" | "digest">) {
+    this.size = size;
+    this.sample = sample;
+    this.digest = digest;
+    this.encoded = encoded;
+  }
+
+  get keys(): readonly string[] {
+    return this.#entries().keys;
+  }
+
+  get values(): readonly string[] {
+    return this.#entries().values;
+  }
+
+  get entryDigests(): (Digest | null)[] {
+    return this.#entries().entryDigests;
+  }
+
+  #entries(): Leaf {
+    if (this.#decoded !== null) return this.#decoded;
+    const node = this.encoded === null ? null : decodeNode(this.encoded);
+    invariant(node?.ok === true && node.message.kind === "leaf", "the file contains what this replica wrote");
+    this.encoded = null;
+    this.#decoded = node.message;
+    return node.message;
+  }
 }

@@ -13,19 +13,19 @@ type Nodes = Map<Digest, TrieNode | NodeContent>;
 export class StateFetch {
   /** The missing nodes, by path. `local` is this replica's own node at that path, which often has some of the same children. */
   readonly wanted = new Map<string, { readonly digest: Digest; readonly local: TrieNode | null }>();
-  /** How many nodes other replicas have sent, including the nodes for earlier targets. */
+  /** How many nodes other replicas have sent, including those of abandoned fetches. */
   fetched: number;
   /** The nodes that other replicas have sent, and those that this replica's state already had. */
   readonly #nodes: Nodes = new Map();
   /** The nodes of an abandoned fetch, which can mostly be reused. */
-  readonly #earlier: Nodes;
+  readonly #earlier: Nodes = new Map();
   readonly #digest: Digest;
   readonly #hash: Hash;
 
   constructor(digest: Digest, local: Snapshot, hash: Hash, last: StateFetch | null) {
     this.#digest = digest;
     this.#hash = hash;
-    this.#earlier = last === null ? new Map() : last.#nodes.size > 0 ? last.#nodes : last.#earlier;
+    if (last !== null) this.#earlier = last.#nodes.size > 0 ? last.#nodes : last.#earlier;
     this.fetched = last?.fetched ?? 0;
     this.#want("", digest, local);
   }

@@ -89,7 +89,7 @@ export class PrefixStore implements Store {
 /** A store with one digest for all of its contents. Only changed parts are hashed again. */
 export class MerkleStore implements Store {
   #root: Snapshot;
-  /** Marks the nodes that no snapshot contains, which can be changed in place (trie.ts). */
+  /** Nodes with this owner are changed in place (trie.ts). Each snapshot replaces the owner, which freezes the existing nodes. */
   #owner = {};
   /** The old values that `attempt` might restore. Null outside of `attempt`. */
   #before: { readonly key: string; readonly value: string | undefined }[] | null = null;

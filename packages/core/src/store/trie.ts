@@ -1,3 +1,4 @@
+import { sameItems, sum } from "../collections.js";
 import type { Digest } from "../ids.js";
 
 /**
@@ -20,14 +21,14 @@ export interface Leaf {
   /** The first key; empty if there is none. */
   readonly sample: string;
   readonly keys: readonly string[];
-  /** A separate list, because an object for each entry would give the garbage collector too much work. */
+  /** Keys and values have separate lists, because an object for each entry would burden the garbage collector. */
   readonly values: readonly string[];
   /** Null if not computed yet. */
   readonly entryDigests: (Digest | null)[];
   /** Null if not computed yet, or after a change in place. */
   digest: Digest | null;
   readonly owner: Owner;
-  /** The encoded entries, if nobody has needed them yet (stored-leaf.ts). */
+  /** The encoded entries, if nobody has needed them yet (`StoredLeaf`). */
   readonly encoded?: Uint8Array | null;
 }
 
@@ -55,7 +56,7 @@ export function sizeOf(node: Snapshot): number {
   return node?.size ?? 0;
 }
 
-/** @param keys in ascending order, without duplicates */
+/** `keys` must be in ascending order, without duplicates. */
 export function leaf(
   keys: readonly string[],
   values: readonly string[],
@@ -73,7 +74,7 @@ export function branch(
   depth: number,
   sample: string,
   slots: readonly Snapshot[],
-  size = slots.reduce((sum, child) => sum + sizeOf(child), 0),
+  size = sum(slots, sizeOf),
   owner: Owner = null,
 ): Branch {
   return { kind: "branch", depth, sample, slots, size, digest: null, owner };
@@ -87,7 +88,7 @@ export function trieGet(node: Snapshot, key: string): string | undefined {
   return at.keys[index] === key ? at.values[index] : undefined;
 }
 
-/** @param known number of leading nibbles that `key` is known to share with all keys below `node` */
+/** `key` shares at least its first `known` nibbles with all keys below `node`, so these nibbles need no comparison. */
 export function triePut(node: Snapshot, key: string, value: string, owner: Owner = null, known = 0): TrieNode {
   if (node === null) return leaf([key], [value], [null], owner);
   if (node.kind === "leaf") return withEntry(node, key, value, owner);
@@ -179,10 +180,7 @@ export function treeOf(entries: readonly Entry[]): Snapshot {
   return fromSorted(keys, values);
 }
 
-/**
- * Much faster than `triePut` for each of the keys. Returns null unless the keys ascend, and are greater than those in the tree.
- * @param keys at least one key
- */
+/** Adds one or more keys, much faster than `triePut`. Returns null unless they ascend, and are greater than all keys in `root`. */
 export function trieAppend(root: Snapshot, keys: readonly string[], values: readonly string[]): TrieNode | null {
   let last = lastKey(root);
   for (const key of keys) {
@@ -215,12 +213,12 @@ function joined(a: Snapshot, b: TrieNode): TrieNode {
   return branch(depth, a.sample, slots, size);
 }
 
-/** Does not check that `leaves` are all the leaves of one tree, from left to right. */
+/** Rebuilds a tree. `leaves` must be all its leaves, from left to right; this is not checked. */
 export function treeOfLeaves(leaves: readonly Leaf[]): Snapshot {
   const first = leaves[0];
   if (first === undefined || leaves.length === 1) return first ?? null;
   const last = leaves.at(-1) as Leaf;
-  // Any key of a leaf can stand for it, because all keys of two different leaves first differ in the same nibble.
+  // One key of each leaf is enough: two leaves part at one branch, so all their keys first differ in the same nibble.
   const depth = commonNibbles(first.sample, last.sample);
   const samples = leaves.map(({ sample }) => sample);
   const slots = slotsFor(samples, depth, (start, end) => treeOfLeaves(leaves.slice(start, end)));
@@ -234,7 +232,7 @@ function slotsAt(node: TrieNode, depth: number): readonly Snapshot[] {
   return new Array<Snapshot>(SLOTS).fill(null).with(slotOf(node.sample, depth), node);
 }
 
-/** @param keys at least one key, in ascending order, without duplicates */
+/** `keys` must have at least one key, in ascending order, without duplicates. */
 function fromSorted(
   keys: readonly string[],
   values: readonly string[],
@@ -308,11 +306,10 @@ function commonNibbles(a: string, b: string, max = 4 * a.length, known = 0): num
   return Math.min(max, 4 * units);
 }
 
-/** Equal contents have the same shape. */
+/** Can compare node by node, because trees with equal entries have the same shape. */
 export function sameEntries(a: Snapshot, b: Snapshot): boolean {
   if (a === b) return true;
-  if (a?.kind === "leaf" && b?.kind === "leaf")
-    return a.keys.length === b.keys.length && a.keys.every((key, i) => key === b.keys[i] && a.values[i] === b.values[i]);
+  if (a?.kind === "leaf" && b?.kind === "leaf") return sameItems(a.keys, b.keys) && sameItems(a.values, b.values);
   if (a?.kind !== "branch" || b?.kind !== "branch") return false;
   return a.depth === b.depth && a.slots.every((child, slot) => sameEntries(child, b.slots[slot] ?? null));
 }

@@ -68,7 +68,7 @@ const REPLICA_EVENTS = {
     ({ view, lastExecuted, lowWaterMark, abstaining }) =>
       `starts: view ${viewName(view)}, executed ${lastExecuted}, stable ${lowWaterMark}${abstaining ? ", abstains" : ""}`,
   ),
-  /** A new cluster continues the old one (replication/succession.ts). `isNew`: the old cluster had no member with this key. */
+  /** A new cluster continues the old one (replication/succession.ts). `isNew` is true if the replica was no member before. */
   "cluster-entered": kind(
     { seq: natural, stateDigest: text, replicas: natural, faults: natural, isNew: boolean },
     ({ seq, stateDigest, replicas, faults, isNew }) =>
@@ -183,7 +183,7 @@ const CLIENT_EVENTS = {
 /** Only simulated runs have these events. */
 const WORLD_EVENTS = {
   fault: kind({ what: text }, ({ what }) => what),
-  /** The replicas in `core` are now connected and correct, so every request must finish within `withinMs`. */
+  /** `core` lists the replicas that are connected and correct from now on. Every request must finish within `withinMs`. */
   healed: kind(
     { core: list(natural), withinMs: time },
     ({ core, withinMs }) => `the network heals; ${idsText(core)} must finish within ${Math.round(withinMs * 1000) / 1000} ms`,
@@ -195,7 +195,7 @@ const WORLD_EVENTS = {
   ),
 };
 
-/** Traces are plain JSON, so their numbers and texts have no brands. */
+/** Traces are plain JSON, so branded types such as `View` become `number` or `string`. */
 type Plain<T> = T extends number ? number : T extends string ? string : T;
 type PlainUnion<K extends Kinds> =
   UnionOf<K> extends infer One
@@ -219,8 +219,9 @@ export type TraceEvent = { readonly at: number } & Happening;
 const EVENTS: Kinds = { ...REPLICA_EVENTS, ...CLIENT_EVENTS, ...WORLD_EVENTS };
 const FIELDS = new Map(
   Object.entries(EVENTS).map(([name, { fields }]) => {
-    const author = name in REPLICA_EVENTS ? { replica: natural } : name in CLIENT_EVENTS ? { client: natural } : {};
-    return [name, Object.entries({ ...author, ...fields })] as const;
+    const ofReplica = name in REPLICA_EVENTS && { replica: natural };
+    const ofClient = name in CLIENT_EVENTS && { client: natural };
+    return [name, Object.entries({ ...ofReplica, ...ofClient, ...fields })] as const;
   }),
 );
 
@@ -228,7 +229,7 @@ export function isReport(happening: { readonly kind: string }): happening is Rep
   return Object.hasOwn(REPORTS, happening.kind);
 }
 
-/** Does not look into lists and statements. */
+/** A quick check, which does not look into lists and statements. */
 export function isTraceEvent(value: unknown): value is TraceEvent {
   if (!isObject(value)) return false;
   const fields = FIELDS.get(value["kind"] as string);
@@ -249,11 +250,10 @@ export function readTraceEvent(event: TraceEvent): TraceEvent | null {
   }
 }
 
-// `quoted` has already escaped these characters in the quoted parts of a line, so nothing is escaped twice.
 // biome-ignore lint/suspicious/noControlCharactersInRegex: this has to find control characters
 const unsafe = /[\u0000-\u001f\u007f-\u009f\u2028-\u202e]/g;
 
-/** One line without control characters. The line leaves out its subject, which is the event's author. */
+/** One line without control characters. The line does not say which replica or client acts. */
 export function happeningText(happening: Happening | Report): string {
   const text = (EVENTS[happening.kind] as Kind).say(happening as never);
   return text.replace(unsafe, (sign) => quoted(sign).slice(1, -1)).trimEnd();
@@ -266,9 +266,11 @@ function requestsText(requests: readonly ExecutedRequest[]): string {
 }
 
 function resultsText(results: readonly OperationResult[]): string {
-  return results
-    .map(({ ok, value }) => (ok ? (value === null ? "no value" : quoted(value)) : `refused (${quoted(value ?? "")})`))
-    .join(", ");
+  const texts = results.map(({ ok, value }) => {
+    if (!ok) return `refused (${quoted(value ?? "")})`;
+    return value === null ? "no value" : quoted(value);
+  });
+  return texts.join(", ");
 }
 
 function idsText(ids: readonly number[]): string {

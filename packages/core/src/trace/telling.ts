@@ -1,5 +1,5 @@
 import { toHex } from "../bytes.js";
-import { range } from "../collections.js";
+import { range, without } from "../collections.js";
 import { isSamePrincipal, principalName, type ReplicaId } from "../ids.js";
 import type { Effect, Input, MessageBase, Signed } from "../machine.js";
 import type { Reply, Request } from "../replication/messages.js";
@@ -11,7 +11,7 @@ export interface Telling<M extends MessageBase> {
   /** `input` caused the effect, and provides the id of a dropped message. */
   ofEffect(effect: Effect<M>, self: ReplicaId, replicas: number, input?: Input<M> | null): ReplicaHappening | null;
   ofInput(input: Input<M>, self: ReplicaId, replicas: number): ReplicaHappening | null;
-  /** `to` is one of the receivers. It identifies the candidate of a Raft vote. */
+  /** `to` is one of the receivers. A Raft vote doesn't name its candidate, who is the receiver. */
   statementOf(message: M, context: { readonly to: number; readonly replicas: number }): Statement;
 }
 
@@ -30,10 +30,8 @@ export function tellingOf<M extends MessageBase>(statementOf: Telling<M>["statem
       switch (effect.kind) {
         case "send":
           return sent(effect.signed, replica, [effect.to], replicas);
-        case "broadcast": {
-          const others = range(replicas).filter((id) => id !== replica);
-          return sent(effect.signed, replica, others, replicas);
-        }
+        case "broadcast":
+          return sent(effect.signed, replica, without(range(replicas), replica), replicas);
         case "reply": {
           // Replies have the same form in every protocol. Traces omit other messages to clients, such as `last-session`.
           if (effect.signed.kind !== "reply") return null;
@@ -50,7 +48,8 @@ export function tellingOf<M extends MessageBase>(statementOf: Telling<M>["statem
           return { kind: "dropped", replica, id: isIt ? messageIdOf(signed) : null, from, message, reason };
         }
         case "evidence": {
-          const [first, second] = [saidIn(effect.first, replica, replicas), saidIn(effect.second, replica, replicas)];
+          const first = saidIn(effect.first, replica, replicas);
+          const second = saidIn(effect.second, replica, replicas);
           return { kind: "evidence", replica, accused: effect.accused, first, second };
         }
         default:
@@ -69,12 +68,17 @@ export function tellingOf<M extends MessageBase>(statementOf: Telling<M>["statem
         via: principalName(via),
         signer: principalName(signed.signer),
         message: statement.kind === "other" ? statement.message : statement.kind,
-        view: "view" in statement ? statement.view : statement.kind === "view-change" ? statement.newView : null,
+        view: viewOf(statement),
         seq: seqOf(statement),
         timestamp: signed.kind === "request" ? (signed.message as unknown as Request).timestamp : null,
       };
     },
   };
+}
+
+function viewOf(statement: Statement): number | null {
+  if ("view" in statement) return statement.view;
+  return statement.kind === "view-change" ? statement.newView : null;
 }
 
 function seqOf(statement: Statement): number | null {

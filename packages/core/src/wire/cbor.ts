@@ -17,7 +17,7 @@ export function encodeWireBriefly(value: WireValue): Uint8Array {
   return cbor.encode(value);
 }
 
-/** cbor-x would write a `number` of more than 32 bits as a float. */
+/** Converts a number of more than 32 bits to a bigint, because cbor-x would write it as a float. */
 export function wireInteger(value: number): number | bigint {
   return value > 0xffff_ffff ? BigInt(value) : value;
 }
@@ -30,11 +30,19 @@ export function decodeWire(bytes: Uint8Array, limits: ScanLimits): Decoded<unkno
 
 export type ScanLimits = Readonly<{ depthMax: number; itemsMax: number }>;
 
+/** The major types of RFC 8949 §3.1. */
+const UNSIGNED = 0;
+const NEGATIVE = 1;
+const TEXT = 3;
+const ARRAY = 4;
+const SIMPLE = 7;
+
 /**
  * Checks untrusted CBOR (RFC 8949) in linear time. Allows unsigned integers up to 2^53-1, byte strings, UTF-8 text, arrays,
  * booleans and null, in their shortest form. Other input could harm cbor-x (docs/adr/0020).
  */
 export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null {
+  // For each open array, the number of items that are still to come.
   const open: number[] = [1];
   let position = 0;
   let items = 0;
@@ -51,11 +59,13 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
     position += 1;
     const major = head >> 5;
     const info = head & 31;
-    if (major === 7) {
+    if (major === SIMPLE) {
+      // 20, 21 and 22 stand for false, true and null.
       if (info < 20 || info > 22) return refuse("payload-forbidden-type", `simple value or float at byte ${position - 1}`);
       continue;
     }
-    if (major === 1 || major > 4) return refuse("payload-forbidden-type", `major type ${major} at byte ${position - 1}`);
+    if (major === NEGATIVE || major > ARRAY)
+      return refuse("payload-forbidden-type", `major type ${major} at byte ${position - 1}`);
     if (info > 27) return refuse("payload-forbidden-type", `indefinite or reserved length at byte ${position - 1}`);
     const width = info < 24 ? 0 : 1 << (info - 24);
     if (position + width > bytes.length) return refuse("payload-truncated", `expected a number at byte ${position}`);
@@ -64,8 +74,8 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
     if (width > 0 && value < (width === 1 ? 24 : 256 ** (width / 2)))
       return refuse("payload-not-canonical", `number longer than needed at byte ${position}`);
     position += width;
-    if (major === 0) continue;
-    if (major === 4) {
+    if (major === UNSIGNED) continue;
+    if (major === ARRAY) {
       if (open.length > limits.depthMax) return refuse("payload-too-deep", `arrays nest deeper than ${limits.depthMax}`);
       // Each item takes at least one byte.
       if (value > bytes.length - position) return refuse("payload-truncated", `${value} items announced at byte ${position}`);
@@ -73,9 +83,10 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
       continue;
     }
     if (value > bytes.length - position) return refuse("payload-truncated", `${value} bytes announced at byte ${position}`);
-    if (major === 3 && !isUtf8(bytes, position, position + value)) return refuse("payload-bad-utf8", `text at byte ${position}`);
+    if (major === TEXT && !isUtf8(bytes, position, position + value))
+      return refuse("payload-bad-utf8", `text at byte ${position}`);
     // cbor-x strips a byte order mark only if its native add-on is missing, so replicas could decode different texts.
-    if (major === 3 && value >= 3 && readNumber(bytes, position, 3) === 0xefbbbf)
+    if (major === TEXT && value >= 3 && readNumber(bytes, position, 3) === 0xefbbbf)
       return refuse("payload-bad-utf8", `byte order mark at byte ${position}`);
     position += value;
   }

@@ -12,18 +12,18 @@ export function memberName(member: Member): string {
   return member.role === "operator" ? "the operator" : principalName(member);
 }
 
-/** The version of envelopes and signed bytes, as one byte. Evidence and logs contain signatures, so it must never change. */
+/** Every signature covers this byte. Never change it, or the signatures in existing logs and evidence become invalid. */
 export const PROTOCOL_VERSION = 2;
 
 export const CLUSTER_ID_BYTES = 16;
 
-/** A tag before all signed bytes makes a signature valid for only one purpose. No tag is a prefix of another. */
+/** All signed bytes begin with one of these tags, so a signature serves only one purpose. No tag is a prefix of another. */
 type SigningDomain = "bft message" | "bft handshake" | "bft operator";
 
 /** Shared by all keyrings, so that each key is checked only once. */
-const vet = cachedByKey((key) => vetPublicKey(key));
+const vet = cachedByKey(vetPublicKey);
 
-/** Shared by all keyrings, because a program can have a thousand clients. */
+/** The buffer of `toSign`. All keyrings share it, because a program can have a thousand clients. */
 const scratch = Buffer.alloc(1 << 16);
 
 export interface PublicKeysOptions {
@@ -115,7 +115,7 @@ export class Keyring extends PublicKeys {
       throw new TypeError(`the secret key of ${memberName(self)} does not match its public key in the cluster's list`);
   }
 
-  /** For a message that carries a MAC, returns a placeholder, which each connection completes (macs.ts). */
+  /** If the message carries a MAC, returns a placeholder. Each connection later writes its own MAC into it (macs.ts). */
   signMessage(payload: Uint8Array): Uint8Array {
     if (this.carriesMac?.(payload) !== true) return this.sign("bft message", payload);
     return nameFor(this.publicKey(this.self) as Uint8Array, payload);

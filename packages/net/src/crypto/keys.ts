@@ -6,7 +6,7 @@ import { SEED_BYTES, type SignatureScheme } from "./scheme.js";
 
 export type PrincipalKey = Readonly<{ principal: Member; seed: Uint8Array; publicKey: Uint8Array }>;
 
-/** A key file cannot be written, is missing or damaged, or other users can access it. */
+/** A key file is missing, damaged, not writable, or open to other users. */
 export class KeyFileError extends Error {
   override readonly name = "KeyFileError";
 }
@@ -27,10 +27,6 @@ export function writeKeyFile(path: string, key: PrincipalKey): void {
 }
 
 export function readKeyFile(path: string): PrincipalKey {
-  return parseKeyFile(path, readOwnersFile(path));
-}
-
-function readOwnersFile(path: string): string {
   let file: number;
   try {
     file = openSync(path, "r");
@@ -44,7 +40,7 @@ function readOwnersFile(path: string): string {
       throw new KeyFileError(
         `other users can access key file ${path} (mode ${mode.toString(8).padStart(4, "0")}); run: chmod 600 ${path}`,
       );
-    return readFileSync(file, "utf8");
+    return parseKeyFile(path, readFileSync(file, "utf8"));
   } finally {
     closeSync(file);
   }

@@ -12,14 +12,15 @@ export function newKeyAgreement() {
   const own = generateKeyPairSync("x25519");
   return {
     publicKey: Buffer.from(own.publicKey.export({ format: "jwk" }).x ?? "", "base64url"),
-    /** Null if `other` is unusable. Both sides sign the transcript, so a man in the middle can't replace the public keys in it. */
+    /** Null if the public key `other` is unusable. Both sides sign `transcript`, which contains both keys, so nobody can swap a key. */
     macs(other: Uint8Array, transcript: Uint8Array, isDialler: boolean): Macs | null {
       try {
         const x = Buffer.from(other).toString("base64url");
         const publicKey = createPublicKey({ format: "jwk", key: { kty: "OKP", crv: "X25519", x } });
         const secret = diffieHellman({ privateKey: own.privateKey, publicKey });
         const keys = Buffer.from(hkdfSync("sha256", secret, transcript, "bft macs", 64));
-        const [dialler, acceptor] = [keys.subarray(0, 32), keys.subarray(32)];
+        const dialler = keys.subarray(0, 32);
+        const acceptor = keys.subarray(32);
         return isDialler ? macsWith(dialler, acceptor) : macsWith(acceptor, dialler);
       } catch {
         // OpenSSL refuses points of small order.
@@ -33,7 +34,7 @@ export type Macs = ReturnType<typeof macsWith>;
 
 function macsWith(own: Uint8Array, other: Uint8Array) {
   return {
-    /** Writes this connection's MAC into `placeholder`, unless a lying replica has already written a wrong MAC there. */
+    /** Writes this connection's MAC into `placeholder`, unless one is there already. So a lie can carry a wrong MAC. */
     seal(placeholder: Uint8Array, payload: Uint8Array): void {
       if (placeholder.subarray(MAC_AT).every((byte) => byte === 0)) placeholder.set(macOf(own, payload), MAC_AT);
     },

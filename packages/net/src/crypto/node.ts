@@ -6,8 +6,8 @@ import { cachedByKey, type SignatureScheme, withLengthChecks } from "./scheme.js
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
 /**
- * node:crypto (OpenSSL), plus the checks that it lacks. OpenSSL is cofactorless and refuses S >= L, but it accepts a
- * small-order A or R, and a non-canonical A. A non-canonical R never matches, because OpenSSL compares R's bytes.
+ * node:crypto (OpenSSL), plus the checks that it lacks. OpenSSL accepts a small-order A or R, and a non-canonical A
+ * (see `SignatureScheme`). A non-canonical R needs no check, because OpenSSL compares R with bytes that it has encoded itself.
  */
 export function nodeScheme(): SignatureScheme {
   const secretKey = cachedByKey((seed) => {

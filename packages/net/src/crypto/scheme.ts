@@ -3,15 +3,15 @@ import { hash } from "node:crypto";
 /** An Ed25519 seed is what RFC 8032 §5.1.5 calls the private key. */
 export const SEED_BYTES = 32;
 export const PUBLIC_KEY_BYTES = 32;
-/** R, then S (RFC 8032 §5.1.6). */
+/** A signature consists of the point R and the number S (RFC 8032 §5.1.6). */
 export const SIGNATURE_BYTES = 64;
 
 /** Three implementations of Ed25519, and `none`, which authenticates nothing (select.ts). */
 export type SchemeName = "sodium" | "node" | "noble" | "none";
 
 /**
- * Ed25519 with the verification rule that the whole cluster shares (docs/adr/0010): cofactorless, with canonical encodings of A,
- * R and S, and neither A nor R of small order. Every implementation except `none` gives the same verdict on every input.
+ * Ed25519. Every implementation except `none` gives the same verdict on every input (docs/adr/0010). It verifies without the
+ * cofactor. The public key A, R and S must have canonical encodings, and neither A nor R may have small order.
  */
 export interface SignatureScheme {
   readonly name: SchemeName;
@@ -23,7 +23,7 @@ export interface SignatureScheme {
   verify(publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean;
 }
 
-/** Stands in for the signature of an unsigned message, because traces identify messages by their signatures. */
+/** Returns a hash that replaces the signature of an unsigned message, because traces identify messages by their signatures. */
 export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
   const name = new Uint8Array(SIGNATURE_BYTES);
   name.set(hash("sha256", bytes, "buffer"));

@@ -11,7 +11,8 @@ import { loadSodium, sodiumScheme } from "./sodium.js";
  */
 export function selectScheme(name: "auto" | SchemeName): SignatureScheme {
   if (name === "none") return noneScheme(selectScheme("auto"));
-  if (name === "node" || name === "noble") return passing(name === "node" ? nodeScheme() : nobleScheme());
+  if (name === "node") return passing(nodeScheme());
+  if (name === "noble") return passing(nobleScheme());
   if (name !== "auto" && name !== "sodium")
     throw new TypeError(`unknown signature scheme "${name}"; available schemes: auto, sodium, node, noble, none`);
   const sodium = loadSodium();

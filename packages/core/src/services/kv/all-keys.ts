@@ -5,7 +5,7 @@ import { setDeadline, visibleFrom } from "./deadlines.js";
 import { type Operation, wrongUse } from "./operation.js";
 
 const PAGE = 16;
-/** `keys` and `clear` stop if fewer steps are left, so that the request's other operations can still run. */
+/** `keys` and `clear` stop once only this many steps are left, so that the request's other operations can still run. */
 const STEPS_LEFT = 500_000;
 /** Approximate limits: the total length of the names that `keys` returns, and the number of keys that `clear` deletes. */
 const NAMES_LENGTH_MAX = 30_000;
@@ -23,14 +23,15 @@ export const KEYS: readonly Operation[] = [
       if (!/^[1-9]\d{0,8}$/.test(limit)) return wrongUse("keys <limit> <after>", rest);
       const names: string[] = [];
       let length = 0;
-      for (let from = behind(after); names.length < most && length < NAMES_LENGTH_MAX; from = behind(names.at(-1))) {
+      const nextPage = (count: number) => visibleFrom(store, behind(names.at(-1) ?? after), count);
+      while (names.length < most && length < NAMES_LENGTH_MAX) {
         if (names.length > 0 && steps.left < STEPS_LEFT) break;
-        const page = visibleFrom(store, from, Math.min(PAGE, most - names.length));
+        const page = nextPage(Math.min(PAGE, most - names.length));
         if (page.length === 0) break;
         for (const [key] of page) length += key.length;
         names.push(...page.map(([key]) => key));
       }
-      const next = visibleFrom(store, behind(names.at(-1) ?? after), 1).length === 0 ? null : names.at(-1);
+      const next = nextPage(1).length === 0 ? null : names.at(-1);
       return succeeded(JSON.stringify({ keys: names, next }));
     },
   },

@@ -11,7 +11,7 @@ const encoder = new TextEncoder();
 
 /** A key is one word of an operation, so it has no spaces and isn't empty. */
 const isPlainKey = (text: string) => text !== "" && !text.includes(" ");
-/** JSON writes most control characters as six characters, and the store refuses a leading byte order mark. */
+/** Excludes the control characters that take six characters in JSON, and a leading byte order mark, which the store refuses. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: finding control characters is what it is for
 const isPlainValue = (text: string) => !/^\ufeff|[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/.test(text);
 
@@ -31,7 +31,7 @@ function bytesOf(text: string, isPlain: IsPlain): Uint8Array {
   return encodedBytes(text, isPlain) ?? encoder.encode(text);
 }
 
-/** Null for plain text. `text` counts as encoded only if `textOf` turns its bytes into `text` again. */
+/** Decodes the base64 form. Returns null unless `text` is exactly what `textOf` would write for the decoded bytes. */
 function encodedBytes(text: string, isPlain: IsPlain): Uint8Array | null {
   if (!text.startsWith(MARK)) return null;
   const bytes = fromBase64(text.slice(MARK.length));

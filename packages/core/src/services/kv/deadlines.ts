@@ -16,7 +16,7 @@ const DIGITS = 11;
 /** `KEY_LENGTH_MAX`, minus the 13 characters that `listed` puts before the key. */
 export const EXPIRING_KEY_LENGTH_MAX = 237;
 const PURGED_MAX = 500;
-/** `sweep` continues only while more steps are left. Removing `PURGED_MAX` keys costs less than half of this. */
+/** `sweep` stops once only this many steps are left. One call of `purge` costs less than half as many. */
 const SWEEP_STEPS_LEFT = 500_000;
 
 /**
@@ -51,9 +51,10 @@ export const DEADLINES: readonly Operation[] = [
     expireAt(store, key, until);
     return succeeded("ok");
   }),
-  operation("deadline <key>", (store, [key = ""]) =>
-    succeeded(store.get(key) === undefined ? null : String(deadlineOf(store, key) ?? "never")),
-  ),
+  operation("deadline <key>", (store, [key = ""]) => {
+    if (store.get(key) === undefined) return succeeded(null);
+    return succeeded(String(deadlineOf(store, key) ?? "never"));
+  }),
   operation("prolong <key> <milliseconds>", (store, [key = "", by = ""]) => {
     if (!/^-?\d{1,15}$/.test(by)) return wrongUse("a whole number of milliseconds", by);
     const before = deadlineOf(store, key);
@@ -77,8 +78,11 @@ export const DEADLINES: readonly Operation[] = [
     run(store, now, { steps }) {
       if (!isDeadline(now) || now === "never") return wrongUse("sweep <milliseconds since 1970>", now);
       let removed = 0;
-      for (let last = PURGED_MAX; last === PURGED_MAX && steps.left > SWEEP_STEPS_LEFT; removed += last)
-        last = purge(store, Number(now));
+      while (steps.left > SWEEP_STEPS_LEFT) {
+        const purged = purge(store, Number(now));
+        removed += purged;
+        if (purged < PURGED_MAX) break;
+      }
       const next = nextDeadline(store);
       if (next !== null && next <= Number(now)) steps.use(steps.left);
       return succeeded(`${removed} ${next ?? "never"}`);
@@ -136,7 +140,7 @@ function listed(deadline: number, key: string): string {
   return LIST + deadline.toString(36).padStart(DIGITS, "0") + key;
 }
 
-/** Skips the entries that hold deadlines. */
+/** Scans the store, but skips the entries that hold deadlines. */
 export function visibleFrom(store: Store, from: string, limit: number): readonly Entry[] {
   if (from > MARK) return store.scan(from, null, limit);
   const before = store.scan(from, MARK, limit);

@@ -7,7 +7,7 @@ import { DEADLINES, setDeadline, visibleFrom } from "./deadlines.js";
 import { type Operation, operation, wrongUse } from "./operation.js";
 import { STRINGS } from "./strings.js";
 
-/** All other operations exist only for `bft gateway`. */
+/** The operations for people. All others exist only for `bft gateway`. */
 const BASIC: readonly Operation[] = [
   operation("get <key>", (store, [key = ""]) => succeeded(store.get(key) ?? null)),
   operation("set <key> <value>", (store, [key = "", value = ""]) => {
@@ -41,7 +41,7 @@ const usageOf = (operations: readonly Operation[]) => operations.map(({ usage })
 /** A key-value store. A value is the rest of the line, so it can contain spaces. Keys and the arguments of `cas` can't. */
 export const kv: Service = { name: "kv", usage: usageOf(ALL), execute };
 
-/** The errors must keep their wording, or the linearizability checker would reject older histories. */
+/** Never reword an error: the linearizability checker compares the results in older histories with today's results. */
 function execute(store: Store, text: string, context: OperationContext): OperationResult {
   const [name, rest = ""] = splitOnce(text);
   const found = BY_NAME.get(name);

@@ -23,7 +23,8 @@ export function operation(usage: string, run: (store: Store, args: readonly stri
 /** With `endsWithValue`, the last word can be any text. */
 function words(text: string, count: number, endsWithValue: boolean): readonly string[] | null {
   const parts = text.split(" ", count + 1);
-  if (!endsWithValue || parts.length < count) return parts.length === count && !parts.includes("") ? parts : null;
+  if (parts.length < count) return null;
+  if (!endsWithValue) return parts.length > count || parts.includes("") ? null : parts;
   const before = parts.slice(0, count - 1);
   return before.includes("") ? null : [...before, text.slice(before.join(" ").length + 1)];
 }

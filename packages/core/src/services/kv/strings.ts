@@ -5,7 +5,8 @@ import { valueBytes, valueText } from "./bytes.js";
 import { type Operation, operation } from "./operation.js";
 
 const INTEGER = /^(?:0|-?[1-9]\d{0,18})$/;
-const [INTEGER_MIN, INTEGER_MAX] = [-(2n ** 63n), 2n ** 63n - 1n];
+const INTEGER_MIN = -(2n ** 63n);
+const INTEGER_MAX = 2n ** 63n - 1n;
 const DECIMAL = /^([+-]?)(\d*)\.?(\d*)(?:[eE]([+-]?\d{1,2}))?$/;
 const DECIMAL_LENGTH_MAX = 60;
 const DECIMALS = 17;
