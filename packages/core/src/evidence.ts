@@ -145,7 +145,7 @@ export class EvidenceBook<Tag> {
     if (kind === "commit" && statement.view >= signer.highestWanted) return null;
     if (kind === "view-change") signer.highestWanted = Math.max(signer.highestWanted, statement.newView);
     for (const before of kind === "commit" ? viewChanges : messages.values()) {
-      const contradicts = hiddenCertificate(before.statement, deposition.statement);
+      const contradicts = hiddenCertificate(before.statement, statement);
       if (contradicts === null) continue;
       const subject = `${contradicts.rule} ${contradicts.view}`;
       if (found.has(subject) || !this.#genuine(before) || !this.#genuine(deposition)) continue;

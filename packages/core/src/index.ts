@@ -24,15 +24,15 @@ export { isOwnModule, macRule, type Protocol, type ProtocolName } from "./replic
 export { NOTHING_SAVED, RecoveryError, type SavedState } from "./replication/replica-base.js";
 export { continuedAfter, endOf, heritageOf, isUsable, successorState } from "./replication/replicated-state.js";
 export { clientCodecWithSuccession } from "./replication/succeeding.js";
-export * from "./replication/succession.js";
+export { isSuccession, readSuccession, type Succession, successionOperation, whyNoSuccession } from "./replication/succession.js";
+export * from "./replication/succession-messages.js";
 export * from "./service.js";
 export * from "./service-calls.js";
 export { CODE_VERSION_OPERATION, codeIn, codeOperations, isCodeOperation } from "./service-code.js";
 export { EXECUTION_VERSION, SERVICES } from "./services/index.js";
-export type { KeysPage } from "./services/kv/all-keys.js";
 export { keyBytes, keyText, valueBytes, valueText } from "./services/kv/bytes.js";
 export { EXPIRING_KEY_LENGTH_MAX } from "./services/kv/deadlines.js";
-export { type Multi, type MultiResults, multiText, readMulti } from "./services/kv/kv.js";
+export { type KeysPage, type Multi, type MultiResults, multiText, readMulti } from "./services/kv/kv.js";
 export { contentDigest, decodeNode, encodeLeaf, encodeNode, leavesOf, rootDigest, StoredLeaf } from "./store/merkle.js";
 export * from "./store/store.js";
 export { type Entry, type Leaf, type Snapshot, sameEntries, sizeOf, treeOf, treeOfLeaves, trieAppend } from "./store/trie.js";

@@ -68,7 +68,7 @@ export const HAND_OVER_TIMER = "hand-over";
 
 /** The host carries out the effects in order. Some only inform people, traces and checkers. */
 export type Effect<M extends MessageBase> = Readonly<
-  /** The host writes the record before it sends any later message. Without `sync`, a power failure may erase the record. */
+  /** The host writes the record before it sends any later message. If a quorum has the data, the record needs no `sync`. */
   | { kind: "persist"; record: Uint8Array; sync: boolean }
   | { kind: "send"; to: ReplicaId; signed: SignedOf<M> }
   | { kind: "broadcast"; signed: SignedOf<M> }
@@ -91,16 +91,12 @@ export interface SavedCheckpoint {
   readonly stateDigest: Digest;
   readonly state: Snapshot;
   readonly records: readonly Uint8Array[];
-  /** True if the state came from other replicas. It must then be durable before any later message is sent. */
+  /** True if the state came from other replicas. No record leads to it, so it must be durable before any later message is sent. */
   readonly isFetched?: boolean;
 }
 
 /** A message that has been neither decoded nor verified. */
-export interface Encoded {
-  readonly signer: Principal;
-  readonly payload: Uint8Array;
-  readonly attachment: Uint8Array | null;
-}
+export type Encoded = Pick<Signed, "signer" | "payload" | "attachment">;
 
 /** A replica as a pure, synchronous machine: no clock, randomness or I/O. It throws only InvariantError. */
 export interface Machine<M extends MessageBase> {

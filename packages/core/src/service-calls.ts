@@ -55,7 +55,7 @@ export const callService: Call = (host, store, { client, seq, steps = new StepBu
 
   return operations.map((operation) => {
     const execute = () => checked(resultOf(operation), bytesLeft);
-    const result = steps.left > 0 ? host.store.attempt(execute, isOk) : refused(TOO_MANY_STEPS);
+    const result = steps.left > 0 ? host.store.attempt(execute, ({ ok }) => ok) : refused(TOO_MANY_STEPS);
     const { value } = result;
     if (value !== null) bytesLeft = Math.max(0, bytesLeft - quotedLength(value));
     // Each character of a result costs a whole step, because every replica encodes, signs, keeps and sends it.
@@ -63,8 +63,6 @@ export const callService: Call = (host, store, { client, seq, steps = new StepBu
     return result;
   });
 };
-
-const isOk = ({ ok }: OperationResult) => ok;
 
 function checked(result: OperationResult, bytesMax: number): OperationResult {
   const { value } = result;

@@ -18,14 +18,11 @@ export interface ClientHostOptions extends EndpointOptions<ClientHostMessage> {
 }
 
 /** Runs one client's machine. Dials every replica, and gets the replies on the same connections. */
-export class ClientHost extends Endpoint<ClientHostMessage> {
-  readonly #options: ClientHostOptions;
-
+export class ClientHost extends Endpoint<ClientHostMessage, ClientHostOptions> {
   constructor(options: ClientHostOptions) {
     const { codec, replicas, reasonToDrop = () => null } = options;
     // A client accepts a message only from the replica that signed it, not from one that relays it.
     super({ ...options, codec: withDecodeCache(codec) }, { mayCarry: isSamePrincipal, machine: { reasonToDrop } });
-    this.#options = options;
     for (const peer of replicas) {
       const link = new Link(this.context, peer, {
         onChange: (up, hint) => this.input({ kind: "link", replica: peer.id, up, hint }),
@@ -45,7 +42,7 @@ export class ClientHost extends Endpoint<ClientHostMessage> {
   }
 
   protected step(input: ClientInput): void {
-    for (const effect of this.#options.machine.step(input)) this.#carryOut(effect);
+    for (const effect of this.options.machine.step(input)) this.#carryOut(effect);
   }
 
   #carryOut(effect: ClientEffect): void {
@@ -57,7 +54,7 @@ export class ClientHost extends Endpoint<ClientHostMessage> {
       case "cancel-timer":
         return this.timers.cancel(effect.timer);
       default:
-        this.#options.onResult(effect);
+        this.options.onResult(effect);
     }
   }
 }

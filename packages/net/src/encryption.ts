@@ -1,4 +1,4 @@
-import { connect, isIP, type Socket } from "node:net";
+import { connect, type Socket } from "node:net";
 import type { SecureContext, TLSSocket } from "node:tls";
 
 /**
@@ -15,24 +15,12 @@ const BINDING_BYTES = 32;
 const BINDING_LABEL = "EXPORTER-bft-handshake";
 const TLS = { minVersion: "TLSv1.3" } as const;
 
-export interface Dialled {
-  readonly socket: Socket;
-  /** The event after which the socket can be used. */
-  readonly ready: string;
-  /** True if the host is a name. The socket then emits `lookup` once the search for its address ends. */
-  readonly looksUp: boolean;
-}
-
-export function dial(encryption: Encryption, host: string, port: number): Dialled {
-  const looksUp = isIP(host) === 0;
-  // By default, the GNU C library waits 5 s for a dead name server in every lookup, before it asks the next one.
-  if (looksUp) process.env["RES_OPTIONS"] ??= "timeout:1 attempts:5";
+export function dial(encryption: Encryption, host: string, port: number, onReady: () => void): Socket {
   const options = { host, port, noDelay: true, keepAlive: true };
-  if (encryption === "none") return { socket: connect(options), ready: "connect", looksUp };
-  const socket = tls().connect({ ...options, ...TLS, rejectUnauthorized: false });
+  if (encryption === "none") return connect(options, onReady);
+  const socket = tls().connect({ ...options, ...TLS, rejectUnauthorized: false }, onReady);
   // For TLS, Node.js 20 and 22 ignore `noDelay` (nodejs/node#62003), so a small message could wait for 40 ms.
-  socket.once("connect", () => socket.setNoDelay(true));
-  return { socket, ready: "secureConnect", looksUp };
+  return socket.once("connect", () => socket.setNoDelay(true));
 }
 
 /** Wraps `socket` in TLS with the certificate `own`. Without a certificate, the connection is not encrypted. */

@@ -1,28 +1,10 @@
-import { randomBytes } from "node:crypto";
 import type { Codec, Input, MessageBase, Principal, ReplicaId } from "@bft/core";
 import { principalName, replicaPrincipal } from "@bft/core";
-import { NamedTimers, systemClock } from "./clock.js";
-import type { Keyring } from "./crypto/keyring.js";
-import type { Encryption } from "./encryption.js";
-import { type FramedSocket, type NetContext, NO_TRAFFIC } from "./framed-socket.js";
-import { SESSION_BYTES, type Self } from "./handshake.js";
-import { DEFAULT_LIMITS, type NetLimits } from "./limits.js";
+import { NamedTimers } from "./clock.js";
+import { type ConnectionOptions, contextOf, type NetContext } from "./context.js";
+import type { FramedSocket } from "./framed-socket.js";
 import type { Link, LinkStatus, TimeAhead } from "./link.js";
 import { type ReceiveRules, receive } from "./receive.js";
-
-export interface ConnectionOptions extends Partial<Pick<NetContext, "clock" | "random"> & Omit<Self, "session">> {
-  readonly keyring: Keyring;
-  readonly encryption?: Encryption;
-  readonly limits?: Partial<NetLimits>;
-}
-
-export function contextOf(options: ConnectionOptions, refused: NetContext["refused"]): NetContext {
-  const { keyring, clock = systemClock, random = Math.random, encryption = "none" } = options;
-  const { execution = 0, engine = "", asks = false } = options;
-  const self = { session: randomBytes(SESSION_BYTES), execution, engine, asks };
-  const limits = { ...DEFAULT_LIMITS, ...options.limits };
-  return { keyring, self, encryption, limits, clock, random, traffic: { ...NO_TRAFFIC }, refused };
-}
 
 export interface EndpointOptions<M extends MessageBase> extends ConnectionOptions {
   readonly codec: Codec<M>;
@@ -38,7 +20,7 @@ export interface EndpointObserver<M extends MessageBase> {
   readonly onRefused?: (peer: Principal | null, reason: string, count: number) => void;
 }
 
-export interface EndpointStats extends Readonly<typeof NO_TRAFFIC> {
+export interface EndpointStats extends Readonly<NetContext["traffic"]> {
   readonly links: readonly LinkStatus[];
   /** Counts by reason. A refusal means that a peer misbehaved or a limit took effect. */
   readonly refused: Readonly<Record<string, number>>;
@@ -48,7 +30,8 @@ export interface EndpointStats extends Readonly<typeof NO_TRAFFIC> {
   readonly againstPeers: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-export abstract class Endpoint<M extends MessageBase> {
+export abstract class Endpoint<M extends MessageBase, Options extends EndpointOptions<M>> {
+  protected readonly options: Options;
   protected readonly context: NetContext;
   protected readonly links = new Map<ReplicaId, Link>();
   protected readonly timers: NamedTimers;
@@ -57,15 +40,14 @@ export abstract class Endpoint<M extends MessageBase> {
   /** Each key consists of the peer's name, a tab and the reason. */
   readonly #againstPeers = new Map<string, number>();
   readonly #rules: ReceiveRules<M>;
-  readonly #options: EndpointOptions<M>;
   #closing: Promise<void> | null = null;
 
-  constructor(options: EndpointOptions<M>, rules: Omit<ReceiveRules<M>, "codec" | "keyring">) {
+  constructor(options: Options, rules: Omit<ReceiveRules<M>, "codec" | "keyring">) {
     const { codec, keyring } = options;
     this.context = contextOf(options, (peer, reason) => this.refuse(peer, reason));
     this.timers = new NamedTimers(this.context.clock, (timer) => this.guarded(() => this.step({ kind: "timer-fired", timer })));
     this.#rules = { ...rules, codec, keyring };
-    this.#options = options;
+    this.options = options;
   }
 
   protected abstract step(input: Exclude<Input<M>, { kind: "start" }>): void;
@@ -113,7 +95,7 @@ export abstract class Endpoint<M extends MessageBase> {
   protected fail(error: unknown): void {
     if (this.isClosed) return;
     void this.close();
-    this.#options.onFatal(error);
+    this.options.onFatal(error);
   }
 
   protected onFrame(via: Principal, body: Uint8Array, connection: FramedSocket): void {
@@ -123,7 +105,7 @@ export abstract class Endpoint<M extends MessageBase> {
       const { kind, reason, unproven } = received;
       if (kind === "dropped") this.drop(via, reason);
       else this.refuse(via, reason);
-      if (unproven) this.#options.observer?.onDropped?.(unproven.from, unproven.message, reason, unproven.signature);
+      if (unproven) this.options.observer?.onDropped?.(unproven.from, unproven.message, reason, unproven.signature);
       if (kind === "dropped") return;
       connection.badMessages++;
       if (connection.badMessages >= this.context.limits.badMessagesMax) connection.close("too-many-bad-messages");
@@ -139,7 +121,7 @@ export abstract class Endpoint<M extends MessageBase> {
   protected refuse(peer: Principal | null, reason: string): void {
     addOne(this.#refused, reason);
     const count = addOne(this.#againstPeers, `${peer === null ? "unauthenticated" : principalName(peer)}\t${reason}`);
-    this.#options.observer?.onRefused?.(peer, reason, count);
+    this.options.observer?.onRefused?.(peer, reason, count);
   }
 
   protected drop(peer: Principal, reason: string): void {

@@ -87,7 +87,10 @@ export class FrameQueue {
   /** Returns how many frames it dropped. */
   dropOldest(bytesMax: number): number {
     let dropped = 0;
-    for (; this.#first !== null && this.bytes > bytesMax; dropped++) this.#remove(this.#first);
+    while (this.#first !== null && this.bytes > bytesMax) {
+      this.#remove(this.#first);
+      dropped++;
+    }
     return dropped;
   }
 

@@ -1,14 +1,12 @@
 import type { Socket } from "node:net";
-import type { Principal } from "@bft/core";
-import { type Clock, timeMs } from "./clock.js";
-import type { Keyring } from "./crypto/keyring.js";
+import { timeMs } from "./clock.js";
+import type { NetContext } from "./context.js";
 import type { Macs } from "./crypto/macs.js";
-import { bindingOf, type Encryption } from "./encryption.js";
+import { bindingOf } from "./encryption.js";
 import { sealFrame } from "./envelope.js";
 import { encodeFrame, FrameParser, type FrameQueue } from "./frame.js";
-import type { Agreed, Handshake, HandshakeRefusalCode, Self, ToldByPeer } from "./handshake.js";
+import type { Agreed, Handshake, HandshakeRefusalCode, ToldByPeer } from "./handshake.js";
 import { HANDSHAKE_FRAME_BYTES_MAX, refusalFrame, VERSION_WITH_TIME } from "./handshake.js";
-import type { NetLimits } from "./limits.js";
 
 export type CloseReason =
   | HandshakeRefusalCode
@@ -28,19 +26,6 @@ export type CloseReason =
 /** True if the reason shows that the peer misbehaved, or that a limit took effect. */
 export function isRefusal(reason: CloseReason): boolean {
   return !["peer-silent", "closed-by-peer", "socket-error", "closed"].includes(reason);
-}
-
-export const NO_TRAFFIC = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
-
-export interface NetContext {
-  readonly keyring: Keyring;
-  readonly self: Self;
-  readonly encryption: Encryption;
-  readonly limits: NetLimits;
-  readonly clock: Clock;
-  readonly random: () => number;
-  readonly traffic: typeof NO_TRAFFIC;
-  readonly refused: (peer: Principal | null, reason: string) => void;
 }
 
 /**
@@ -128,8 +113,8 @@ export class FramedSocket {
   };
 
   /**
-   * `onProven` must call `open`, `detach` or `refuse`. With `looksUp`, the timeout starts only once the host's address is found,
-   * because slow name servers aren't the peer's fault.
+   * `onProven` must call `open`, `detach` or `refuse`. With `looksUp`, the socket must first look up a host name. The timeout
+   * then starts after the lookup, because slow name servers aren't the peer's fault.
    */
   authenticate<Proven extends Agreed>(handshake: Handshake<Proven>, onProven: (proven: Proven) => void, looksUp = false): void {
     if (looksUp) this.#socket.once("lookup", () => this.#startTimeout());
@@ -213,10 +198,7 @@ export class FramedSocket {
 
   open(frameBytesMax: number, onFrame: (body: Uint8Array) => void): void {
     this.#parser.frameBytesMax = frameBytesMax;
-    this.#onFrame = (body) => {
-      this.#context.traffic.messagesIn++;
-      onFrame(body);
-    };
+    this.#onFrame = onFrame;
     this.#open = true;
     this.flushSoon();
   }
@@ -288,7 +270,7 @@ export class FramedSocket {
 
   #handle(): void {
     this.#cancelSleep = null;
-    const { clock, limits } = this.#context;
+    const { clock, limits, traffic } = this.#context;
     const end = clock.now() + limits.turnMs;
     for (let handled = 0; handled < limits.framesPerTurn && clock.now() < end; handled++) {
       if (this.isClosed || this.#held) return;
@@ -302,6 +284,7 @@ export class FramedSocket {
       const waitMs = this.admit(body);
       this.#waiting = waitMs > 0 ? body : null;
       if (waitMs > 0) return this.#sleep(clock.setTimer(() => this.#handle(), waitMs));
+      if (this.#open) traffic.messagesIn++;
       this.#onFrame(body);
     }
     this.#handleSoon();

@@ -79,9 +79,6 @@ export interface Agreed {
   readonly version: number;
 }
 
-/** The dialler gets the `hint` that the acceptor has passed to `welcome`. */
-type ProvenAcceptor = Agreed & { readonly hint: number };
-
 export interface ProvenDialler extends Agreed {
   readonly peer: Member;
   /** The keys of the cluster that the dialler named. */
@@ -98,9 +95,10 @@ interface Channel {
   binding(): Uint8Array;
 }
 
-export function* dialling(keyring: Keyring, self: Self, to: ReplicaId, channel: Channel): Handshake<ProvenAcceptor> {
+export function* dialling(keyring: Keyring, self: Self, to: ReplicaId, channel: Channel): Handshake<Agreed & { hint: number }> {
   const acceptor = replicaPrincipal(to);
   const { asks, engine } = self;
+  // A hello ends with `asks` and `engine`, unless both have their defaults.
   const more = asks || engine !== "" ? [Uint8Array.of(asks ? 1 : 0), Buffer.from(engine, "latin1")] : [];
   const hello = Buffer.concat([Buffer.alloc(HELLO_BYTES), ...more]);
   hello.set([KIND.hello, HELLO_FORMAT, WIRE_VERSIONS.lowest, WIRE_VERSIONS.highest]);

@@ -63,9 +63,8 @@ const AGREE_EVERY_MS = 500;
 type Out<M extends MessageBase> = Readonly<{ to: Principal | "other-replicas"; signed: SignedOf<M> }>;
 
 /** Drives one replica's machine over TCP. Call `listen`, then `start`, then `close`. */
-export class Host<M extends MessageBase> extends Endpoint<M> {
+export class Host<M extends MessageBase> extends Endpoint<M, HostOptions<M>> {
   readonly #self: Principal;
-  readonly #options: HostOptions<M>;
   readonly #server: Server;
   readonly #outbox: Outbox<Out<M>>;
   readonly #heard = new Set<ReplicaId>();
@@ -84,7 +83,6 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
     const mayCarry = (peer: Principal, sender: Principal) => peer.role === "replica" || isSamePrincipal(peer, sender);
     super(options, { mayCarry, machine });
     this.#self = self;
-    this.#options = options;
     const release = (outs: readonly Out<M>[]) => this.guarded(() => this.#release(outs));
     this.#outbox = new Outbox(log, release, (error) => this.fail(error));
     const hintFor = (peer: Member, asks: boolean) =>
@@ -108,7 +106,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   start(peers: readonly PeerAddress[]): void {
     const others = peers.filter(({ id }) => id !== this.#self.id).sort((a, b) => a.id - b.id);
     for (const peer of others) {
-      const onChange = (up: boolean) => this.#options.observer?.onLink?.(peer.id, up);
+      const onChange = (up: boolean) => this.options.observer?.onLink?.(peer.id, up);
       const onFrame = (body: Uint8Array, connection: FramedSocket) => this.#onAnswer(peer.id, body, connection);
       this.links.set(peer.id, new Link(this.context, peer, { onChange, onFrame }));
     }
@@ -116,7 +114,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
     if (this.isClosed) return;
     for (const link of this.links.values()) link.dial();
     this.#server.release();
-    const { faults } = this.#options;
+    const { faults } = this.options;
     if (faults !== undefined) this.#agreeing = setInterval(() => void this.#agreeOnTime(faults), AGREE_EVERY_MS).unref();
   }
 
@@ -131,7 +129,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   #onAnswer(from: ReplicaId, body: Uint8Array, connection: FramedSocket): void {
     const envelope = decodeEnvelope(body);
     if (typeof envelope === "string" || this.#told.has(connection)) return connection.close("link-unexpected-frame");
-    const decoded = this.#options.codec.decode(envelope.payload);
+    const decoded = this.options.codec.decode(envelope.payload);
     if (!decoded.ok || decoded.message.kind !== "successor") return connection.close("link-unexpected-frame");
     this.#told.add(connection);
     this.onFrame(replicaPrincipal(from), body, connection);
@@ -162,7 +160,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   }
 
   protected step(input: Input<M>): void {
-    const { machine, observer, acquaintances } = this.#options;
+    const { machine, observer, acquaintances } = this.options;
     if (input.kind === "message" && input.via.role === "replica" && !this.#heard.has(input.via.id)) {
       acquaintances?.note(input.via.id);
       this.#heard.add(input.via.id);
@@ -222,7 +220,7 @@ export class Host<M extends MessageBase> extends Endpoint<M> {
   }
 
   #send(to: Principal, frame: Uint8Array): void {
-    const { filter = noFaults } = this.#options;
+    const { filter = noFaults } = this.options;
     filter(to, frame, () => {
       if (this.isClosed) return;
       if (to.role === "replica") this.sendTo(to.id, frame);

@@ -5,18 +5,11 @@ import type { OutgoingFilter } from "./host.js";
 
 export const LINK_DELAY_MS_MAX = 60_000;
 
-/** `drop`, `duplicate` and `reorder` are fractions of the frames, from 0 to 1. */
-export interface LinkImpairment {
-  readonly delayMs: number;
-  readonly jitterMs: number;
-  readonly drop: number;
-  readonly duplicate: number;
-  readonly reorder: number;
-}
+/** A link without faults. `drop`, `duplicate` and `reorder` are fractions of the frames, from 0 to 1. */
+export const SOUND_LINK = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 
-export type LinkFault = LinkImpairment & Readonly<{ cut: boolean }>;
-
-export const SOUND_LINK: LinkFault = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
+export type LinkFault = Readonly<typeof SOUND_LINK>;
+export type LinkImpairment = Omit<LinkFault, "cut">;
 
 /** How many frames each kind of fault has affected on one link. A `reordered` frame has been overtaken by another. */
 const NO_COUNTS = { cut: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0, overflowed: 0 };
@@ -89,7 +82,7 @@ interface Held {
 }
 
 class FaultyLink {
-  fault = SOUND_LINK;
+  fault: LinkFault = SOUND_LINK;
   readonly counts = { ...NO_COUNTS };
   readonly #options: Required<LinkFaultsOptions>;
   /** Sorted by due time, then by order of arrival. */

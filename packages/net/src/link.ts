@@ -1,7 +1,9 @@
+import { isIP, type Socket } from "node:net";
 import { type ReplicaId, replicaPrincipal } from "@bft/core";
+import { type ConnectionOptions, contextOf, type NetContext } from "./context.js";
 import { dial } from "./encryption.js";
 import { FrameQueue } from "./frame.js";
-import { type CloseReason, FramedSocket, isRefusal, type NetContext } from "./framed-socket.js";
+import { type CloseReason, FramedSocket, isRefusal } from "./framed-socket.js";
 import { dialling } from "./handshake.js";
 
 export type PeerAddress = Readonly<{ id: ReplicaId; host: string; port: number }>;
@@ -9,19 +11,21 @@ export type PeerAddress = Readonly<{ id: ReplicaId; host: string; port: number }
 /** How many milliseconds a replica's time is ahead of our `Clock`. Null if the replica doesn't answer. */
 export type TimeAhead = number | "earlier-release" | null;
 
+/** A `CloseReason`, or the code of a system error, such as ETIMEDOUT if nothing answers at the address. */
+type Problem = string;
+
 export interface LinkStatus {
   readonly replica: number;
   readonly connected: boolean;
   readonly queuedBytes: number;
-  /** Why the last connection ended or failed: a `CloseReason`, or a code of the system such as ECONNREFUSED. */
-  readonly problem: string | null;
+  /** Why the last connection ended or failed. */
+  readonly problem: Problem | null;
 }
 
 export interface LinkEvents {
   /** For a client, `hint` is the replica's view. It is null when the link goes down. */
   readonly onChange: (up: boolean, hint: number | null) => void;
   readonly onFrame: (body: Uint8Array, connection: FramedSocket) => void;
-  /** Called if the connection could not be opened, or has ended. */
   readonly onClosed?: (reason: CloseReason) => void;
 }
 
@@ -34,7 +38,7 @@ export class Link {
   #connection: FramedSocket | null = null;
   #upSince: number | null = null;
   #failures = 0;
-  #problem: string | null = null;
+  #problem: Problem | null = null;
   #cancelRedial: () => void = () => undefined;
   #cancelCheck: () => void = () => undefined;
   #closed = false;
@@ -131,17 +135,47 @@ export class Link {
 }
 
 /** Dials a replica, and shakes hands. `onUp` must call `open`, `detach` or `close`. */
-export function connect(
+function connect(
   context: NetContext,
   { id, host, port }: PeerAddress,
   queue: FrameQueue,
   onUp: (connection: FramedSocket, hint: number) => void,
   onClosed: (reason: CloseReason) => void,
 ): FramedSocket {
-  const { socket, ready, looksUp } = dial(context.encryption, host, port);
+  const looksUp = isIP(host) === 0;
+  // By default, the GNU C library waits 5 s for a dead name server in every lookup, before it asks the next one.
+  if (looksUp) process.env["RES_OPTIONS"] ??= "timeout:1 attempts:5";
+  const socket = dial(context.encryption, host, port, () => handshake.next());
   const connection = new FramedSocket(context, socket, queue, onClosed);
   const handshake = dialling(context.keyring, context.self, id, connection);
   connection.authenticate(handshake, ({ hint }) => onUp(connection, hint), looksUp);
-  socket.once(ready, () => handshake.next());
   return connection;
+}
+
+interface DialOptions extends ConnectionOptions {
+  readonly replica: PeerAddress;
+  readonly timeoutMs: number;
+}
+
+/** The caller owns the returned socket. */
+export async function dialAsOperator(options: DialOptions): Promise<Socket | Problem> {
+  const answer = await shakeHands(options);
+  return typeof answer === "string" ? answer : answer.connection.detach();
+}
+
+/** Asks `options.replica` whether the calling replica is new (core/src/disk/first-start.ts). */
+export async function askWhetherNew(options: DialOptions): Promise<number | Problem> {
+  const answer = await shakeHands({ ...options, asks: true });
+  if (typeof answer === "string") return answer;
+  answer.connection.close("closed");
+  return answer.hint;
+}
+
+function shakeHands(options: DialOptions): Promise<{ connection: FramedSocket; hint: number } | Problem> {
+  const { replica, timeoutMs } = options;
+  const context = contextOf({ ...options, limits: { handshakeTimeoutMs: timeoutMs } }, () => undefined);
+  return new Promise((resolve) => {
+    const up = (connection: FramedSocket, hint: number) => resolve({ connection, hint });
+    const connection = connect(context, replica, new FrameQueue(), up, (reason) => resolve(connection.systemError ?? reason));
+  });
 }

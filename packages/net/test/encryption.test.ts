@@ -35,7 +35,7 @@ describe("encrypted connections", () => {
 
   it("send small messages at once, because Node.js would otherwise hold them back", async () => {
     const { address } = await startOne(keys, { encryption: "tls" });
-    const { socket, ready } = dial("tls", HOST, address.port);
+    const socket = dial("tls", HOST, address.port, () => undefined);
     const { _handle: handle } = socket as unknown as { readonly _handle: { setNoDelay(on: boolean): void } };
     const told: boolean[] = [];
     const setNoDelay = handle.setNoDelay.bind(handle);
@@ -43,7 +43,7 @@ describe("encrypted connections", () => {
       told.push(on);
       setNoDelay(on);
     };
-    await once(socket, ready);
+    await once(socket, "secureConnect");
     socket.destroy();
     expect(told).to.include(true);
   });
@@ -90,7 +90,7 @@ async function relayTo({ host, port }: PeerAddress): Promise<number> {
   const secure = await newSecureContext();
   const relay = createServer((raw) => {
     const from = accepted(raw, secure);
-    const { socket: to } = dial("tls", host, port);
+    const to = dial("tls", host, port, () => undefined);
     for (const socket of [from, to]) socket.on("error", () => undefined);
     from.pipe(to).pipe(from);
   });

@@ -3,10 +3,10 @@ import { Duplex } from "node:stream";
 import { replicaId } from "@bft/core";
 import { askWhetherNew, ListenError } from "@bft/net";
 import { expect } from "chai";
+import { DEFAULT_LIMITS, type NetContext } from "../src/context.js";
 import { encodeFrame, FrameQueue } from "../src/frame.js";
-import { FramedSocket, type NetContext } from "../src/framed-socket.js";
+import { FramedSocket } from "../src/framed-socket.js";
 import type { Handshake } from "../src/handshake.js";
-import { DEFAULT_LIMITS } from "../src/limits.js";
 import {
   client,
   closeAll,

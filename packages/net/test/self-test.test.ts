@@ -1,6 +1,7 @@
 import { selectScheme } from "@bft/net";
 import { verify as nobleVerify } from "@noble/ed25519";
 import { expect } from "chai";
+import { nodeScheme } from "../src/crypto/ed25519.js";
 import type { SignatureScheme } from "../src/crypto/scheme.js";
 import { failedSelfTest } from "../src/crypto/select.js";
 
@@ -9,7 +10,9 @@ describe("the self-test of a signature scheme", () => {
   const judging = (verify: SignatureScheme["verify"]): SignatureScheme => ({ ...honest, verify });
 
   it("accepts sodium, node and noble", () => {
-    for (const name of ["sodium", "node", "noble"] as const) expect(failedSelfTest(selectScheme(name))).to.equal(null);
+    const schemes = [selectScheme("auto"), nodeScheme(), honest];
+    expect(schemes.map(({ name }) => name)).to.deep.equal(["sodium", "node", "noble"]);
+    for (const scheme of schemes) expect(failedSelfTest(scheme)).to.equal(null);
   });
 
   it("detects a library that multiplies by the cofactor", () => {

@@ -1,11 +1,11 @@
 import { fromHex, toHex } from "@bft/core";
-import { generateKeyPair, type SchemeName, selectScheme, vetPublicKey } from "@bft/net";
+import { generateKeyPair, selectScheme, vetPublicKey } from "@bft/net";
 import { expect } from "chai";
 import fc from "fast-check";
+import { nodeScheme } from "../src/crypto/ed25519.js";
 import { MIXED_ORDER_KEY, RFC_8032, SMALL_ORDER_ENCODINGS, VECTORS } from "./support/crypto-vectors.js";
 
-const names: readonly SchemeName[] = ["sodium", "node", "noble"];
-const schemes = names.map((name) => selectScheme(name));
+const schemes = [selectScheme("auto"), nodeScheme(), selectScheme("noble")];
 
 describe("the Ed25519 libraries (docs/adr/0010)", () => {
   for (const scheme of schemes) {
@@ -81,10 +81,6 @@ describe("the Ed25519 libraries (docs/adr/0010)", () => {
 
   it("`auto` prefers sodium", () => {
     expect(selectScheme("auto").name).to.equal("sodium");
-  });
-
-  it("the error for an unknown scheme lists the known schemes", () => {
-    expect(() => selectScheme("rsa" as SchemeName)).to.throw(TypeError, "auto, sodium, node, noble, none");
   });
 });
 

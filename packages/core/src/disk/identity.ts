@@ -1,3 +1,4 @@
+import { getOrCreate } from "../collections.js";
 import type { Machine, MessageBase } from "../machine.js";
 import { RecoveryError, type SavedState } from "../replication/replica-base.js";
 import { endOf, heritageOf, isUsable } from "../replication/replicated-state.js";
@@ -136,9 +137,7 @@ export class Identity {
   }
 
   #heritageOf(log: NamedLog): Heritage | Error {
-    const heritage = this.#read.get(log.name) ?? this.#replay(log);
-    this.note(log, heritage);
-    return heritage;
+    return getOrCreate(this.#read, log.name, () => this.#replay(log));
   }
 
   #replay(log: NamedLog): Heritage | Error {

@@ -137,20 +137,21 @@ function partOf(cluster: string): string {
   return cluster.slice(0, 8);
 }
 
+function numberOf(name: string): number {
+  return Number(LOG_NAME.exec(name)?.[2] ?? 0);
+}
+
 function newName(cluster: string, last: NamedLog | undefined): string {
-  const before = last?.cluster === cluster ? Number(LOG_NAME.exec(last.name)?.[2] ?? 0) : 0;
+  const before = last?.cluster === cluster ? numberOf(last.name) : 0;
   return `log-${partOf(cluster)}-${before + 1}`;
 }
 
 /** Finds the newest log of each cluster. Without a record, nobody knows whether a log has all votes, so each counts as `lost`. */
 function logsWithoutRecord({ cluster, logs }: Found): readonly NamedLog[] {
   return [...cluster.earlier, cluster.id].flatMap((id) => {
-    const numbered = logs.flatMap((name) => {
-      const [, of, number] = LOG_NAME.exec(name) ?? [];
-      return of === partOf(id) ? [{ name, number: Number(number) }] : [];
-    });
-    const newest = numbered.sort((a, b) => b.number - a.number)[0];
-    return newest === undefined ? [] : [{ cluster: id, name: newest.name, lost: true }];
+    const names = logs.filter((name) => LOG_NAME.exec(name)?.[1] === partOf(id));
+    const [newest] = names.sort((a, b) => numberOf(b) - numberOf(a));
+    return newest === undefined ? [] : [{ cluster: id, name: newest, lost: true }];
   });
 }
 

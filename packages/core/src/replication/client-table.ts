@@ -79,7 +79,6 @@ export class ClientTable {
     const { client, session, oldest } = request;
     const row = this.#row(client);
     if (row.session !== session) {
-      // In the new session, all earlier timestamps count as executed.
       row.floor = lastOf(row);
       row.replies.length = 0;
       row.session = session;

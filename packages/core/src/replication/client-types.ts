@@ -1,7 +1,7 @@
 import type { ClientId, ReplicaId, SeqNum, SessionId, Timestamp, View } from "../ids.js";
 import type { OperationResult, Ports, Signed, SignedOf } from "../machine.js";
 import type { ClientMessage } from "./messages.js";
-import type { Beginning, Successor } from "./succession.js";
+import type { Beginning, Successor } from "./succession-messages.js";
 
 export interface ClientRules {
   /** How many matching replies confirm a result: a quorum if reads are fast, else `liars` + 1. */

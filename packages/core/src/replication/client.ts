@@ -6,7 +6,7 @@ import { equalReplies, isPreferring, type Pending, PreferredRepliers, timerOf } 
 import { firstIn, laterSessions, type Session } from "./client-table.js";
 import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
 import { type ClientMessage, clientCodec, type FetchSession, type LastSession, type Reply, type Request } from "./messages.js";
-import { provenBeginning, type Successor } from "./succession.js";
+import { provenBeginning, type Successor } from "./succession-messages.js";
 
 const SESSION_TIMER = "session";
 
@@ -58,7 +58,7 @@ export class Client {
 
   /** False if the next request would be a whole window ahead of the oldest one. Replicas could then treat the oldest as executed. */
   get canSubmit(): boolean {
-    if (this.#session.after === null) return false;
+    if (!this.hasSession) return false;
     return this.#oldest === null || this.#nextTimestamp < this.#oldest + this.#config.window;
   }
 
@@ -270,7 +270,7 @@ export class Client {
 
   /** Waits for a quorum of reports if possible. With fewer, all reports might be out of date, and the session would never begin. */
   #onSessionTimer(): void {
-    if (this.#session.after !== null) return;
+    if (this.hasSession) return;
     this.#sessionTries += 1;
     const { liars, quorum } = this.#config;
     const canReachSome = this.#linksUp.size > liars && this.#linksUp.size < quorum;

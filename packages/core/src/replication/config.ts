@@ -31,7 +31,7 @@ export interface ReplicaConfig {
   readonly answerBytesMax?: number;
   /** Executed batches are kept this many checkpoint intervals, for replicas that are behind. The default is 16. */
   readonly intervalsKept?: number;
-  /** In PBFT, a larger new-view is sent in a short form, and a larger view-change is resent less often. The default is 64 KiB. */
+  /** In PBFT, most replicas get a larger new-view in a short form, and a larger view-change is resent less often. Default: 64 KiB. */
   readonly wholeNewViewBytes?: number;
 }
 

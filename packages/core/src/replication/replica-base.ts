@@ -191,8 +191,6 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   }
 
   takeEffects(): readonly Effect<M>[] {
-    const effects = this.#effects;
-    this.#effects = [];
-    return effects;
+    return this.#effects.splice(0);
   }
 }

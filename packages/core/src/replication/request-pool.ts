@@ -35,7 +35,7 @@ export function namesOf(requests: readonly RequestName[]): readonly RequestName[
 /** Verified requests that have not been executed yet, oldest first. */
 export class RequestPool {
   readonly #waiting = new Map<RequestKey, Waiting>();
-  readonly #quotas: Quotas;
+  #quotas: Quotas;
   readonly #config: ReplicaConfig;
   #unproposed = 0;
   #lastTaken = 0;
@@ -147,10 +147,6 @@ export class RequestPool {
     return [...this.#waiting].map(([key, { proposed, isPostponed }]) => ({ key, proposed, isPostponed }));
   }
 
-  oldestNames(): readonly RequestName[] {
-    return namesOf([...this.requests()].map(({ message }) => message));
-  }
-
   /**
    * Takes the oldest requests for the next batch. If they do not all fit, clients take turns. While other batches are in flight,
    * takes nothing until as many requests wait as the previous batch had. So batches grow with the load.
@@ -199,7 +195,7 @@ export class RequestPool {
   /** Called when the leader changes, in protocols where only the leader keeps requests. */
   clear(): void {
     this.#waiting.clear();
-    this.#quotas.clear();
+    this.#quotas = new Quotas(this.#config);
     this.#unproposed = 0;
   }
 
@@ -274,10 +270,6 @@ class Quotas {
     use.bytes += change * sizeOf(request);
     use.requests += change;
     if (use.requests === 0) share.clients.delete(client);
-  }
-
-  clear(): void {
-    this.#shares.clear();
   }
 }
 

@@ -1,5 +1,6 @@
 import type { MachineStatus, MessageBase } from "../machine.js";
 import type { ReplicaBase } from "./replica-base.js";
+import { namesOf } from "./request-pool.js";
 
 /** The part of `Machine.inspect` that is the same in all protocols. A protocol overrides the empty fields that it can fill. */
 export function plainStatus(
@@ -18,7 +19,7 @@ export function plainStatus(
     lowWaterMark: seq,
     highWaterMark,
     queued: r.pool.size,
-    waiting: r.pool.oldestNames(),
+    waiting: namesOf([...r.pool.requests()].map(({ message }) => message)),
     wants: [],
     checkpointVotes: [],
     checkpoint: { seq, stateDigest },

@@ -6,11 +6,12 @@ import { tellingOf } from "../trace/telling.js";
 import type { MessageCodec } from "../wire/schema.js";
 import { type ReplicaConfig, startOf } from "./config.js";
 import { fault, repeat } from "./explanations.js";
-import { type ClientMessage, claimOf, clientCodec } from "./messages.js";
+import { type ClientMessage, clientCodec } from "./messages.js";
 import type { Protocol } from "./protocol.js";
 import { endOf, successorState } from "./replicated-state.js";
-import type { Beginning, End, SuccessionMessage, Successor } from "./succession.js";
-import { digestOfOrder, isEnough, isSameEnd, provenBeginning, readSuccession, successionCodec } from "./succession.js";
+import { readSuccession } from "./succession.js";
+import type { Beginning, End, SuccessionMessage, Successor } from "./succession-messages.js";
+import { digestOfOrder, isEnough, isSameEnd, provenBeginning, successionCodec, successorOf } from "./succession-messages.js";
 
 const TIMER = "succession";
 const LATE_TIMER = "find-successor";
@@ -171,7 +172,7 @@ class EndingReplica implements Machine<MessageBase> {
     const ends = [...this.#ends.values()].filter(({ message }) => isSameEnd(message, own));
     const signers = ends.map(({ signer }) => signer.id);
     if (this.#proof === null && isEnough(signers, this.#system, succession))
-      this.#adopt({ kind: "successor", order, ends: ends.map(claimOf) }, { seq: own.seq, stateDigest: own.stateDigest, order });
+      this.#adopt(successorOf(order, ends), { seq: own.seq, stateDigest: own.stateDigest, order });
     // A replica that leaves waits until all that stay have the proof. One that stays can hand it out later, so their ENDs suffice.
     const isStaying = succession.stay.includes(this.#config.self);
     const isReady = (id: ReplicaId) => this.#proven.has(id) || (isStaying && this.#ends.has(id));

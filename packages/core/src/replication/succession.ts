@@ -1,12 +1,10 @@
-import { type Digest, isNatural, type ReplicaId, replicaPrincipal, type SeqNum } from "../ids.js";
-import type { MessageBase, OperationResult, Ports } from "../machine.js";
+import { isNatural } from "../ids.js";
+import type { OperationResult } from "../machine.js";
 import type { QuorumSystem } from "../quorum.js";
 import { refused, type Service, succeeded } from "../service.js";
-import { encodeWire } from "../wire/cbor.js";
-import { codecOf, digest, type Field, list, type Message, type MessageCodec, shape, text } from "../wire/schema.js";
 import { jsonIn, splitOnce } from "../wire/text.js";
 import { joinerIn } from "./epochs.js";
-import { type Claimed, type Command, claimed, seq, WIRE_LIMITS } from "./messages.js";
+import type { Command } from "./messages.js";
 
 /**
  * The members of a cluster and its f never change. Instead, the cluster ends, and a new cluster continues with its state. The operator signs
@@ -52,7 +50,7 @@ export function readSuccession(text: string): Succession | null {
   return isAscending && stay.includes(leader) ? (value as Succession) : null;
 }
 
-/** Enough replicas must stay for `isEnough`, even if the liars of the old cluster stay too and sign nothing. */
+/** Only old members have the state. Those that stay must outnumber the old cluster's liars plus the new cluster's faults. */
 export function whyNoSuccession(system: QuorumSystem, { replicas, faults, stay }: Succession): string | null {
   const liars = system.weakQuorum - 1;
   const fewest = (liars > 0 ? 3 : 2) * faults + 1;
@@ -76,61 +74,4 @@ export function orderedSuccession(
   if (succession === null) return refuse("this order cannot be read");
   const why = whyNoSuccession(system, succession);
   return why === null ? { ...succeeded(null), text } : refuse(why);
-}
-
-const end = { seq, stateDigest: digest, order: digest };
-/** The sender has executed the operator's `order` at `seq`, as its last request. The next cluster begins with `stateDigest`. */
-export type End = Message<"end", typeof end>;
-
-const ends: Field<readonly Claimed<End>[]> = list(
-  claimed<End>((): MessageCodec<MessageBase> => successionCodec, "end"),
-  WIRE_LIMITS.replicasMax,
-);
-
-const SHAPES = {
-  end: shape(96, end),
-  /** Proves which cluster comes next: the order, and the ENDs of a quorum. */
-  successor: shape(97, { order: text(WIRE_LIMITS.operationLengthMax), ends }),
-  "find-successor": shape(98, {}),
-};
-export type Successor = Message<"successor", (typeof SHAPES)["successor"]["fields"]>;
-export type SuccessionMessage = End | Successor | { readonly kind: "find-successor" };
-
-export const successionCodec: MessageCodec<SuccessionMessage> = codecOf(SHAPES, { depthMax: 4, itemsMax: 2_000 });
-
-/** The state with which the next cluster begins, and the order that ended the old cluster. */
-export type Beginning = Readonly<{ seq: SeqNum; stateDigest: Digest; order: string }>;
-
-type Verifier = Readonly<{ ports: Pick<Ports, "hash" | "verify">; system: Pick<QuorumSystem, "replicas" | "quorum"> }>;
-
-export function digestOfOrder(order: string, { hash }: Pick<Ports, "hash">): Digest {
-  return hash(encodeWire(order));
-}
-
-/**
- * Whether the ENDs of `signers` prove the end. They must be a quorum, so that this cluster cannot decide anything more. Also, the
- * next cluster needs a correct replica with the last state. So more signers must stay than the next cluster tolerates faults.
- */
-export function isEnough(
-  signers: readonly number[],
-  { quorum }: Pick<QuorumSystem, "quorum">,
-  { stay, faults }: Succession,
-): boolean {
-  return signers.length >= quorum && signers.filter((id) => stay.includes(id)).length > faults;
-}
-
-export function provenBeginning({ ports, system }: Verifier, { order, ends }: Successor): Beginning | null {
-  const succession = readSuccession(order);
-  const first = ends[0]?.message;
-  if (succession === null || first === undefined || first.order !== digestOfOrder(order, ports)) return null;
-  const signers = ends.map(({ signerId }) => signerId);
-  if (new Set(signers).size < signers.length || !isEnough(signers, system, succession)) return null;
-  const isSigned = ({ signerId, payload, signature }: Claimed<End>) =>
-    signerId < system.replicas && ports.verify(replicaPrincipal(signerId as ReplicaId), payload, signature);
-  const isProven = ends.every((each) => isSameEnd(each.message, first) && isSigned(each));
-  return isProven ? { seq: first.seq, stateDigest: first.stateDigest, order } : null;
-}
-
-export function isSameEnd(a: End, b: End): boolean {
-  return a.seq === b.seq && a.stateDigest === b.stateDigest && a.order === b.order;
 }

@@ -4,7 +4,7 @@ import { invariant } from "../invariant.js";
 import type { Decoded } from "../machine.js";
 import { encodeWire, encodeWireBriefly } from "../wire/cbor.js";
 import { BadShape, bytes, decodeBytes, integer, list, struct, text } from "../wire/schema.js";
-import type { Branch, Leaf, Snapshot, TrieNode } from "./trie.js";
+import type { Branch, Leaf, Snapshot } from "./trie.js";
 import { LEAF_ENTRIES_MAX, leaf, SLOTS, trieAppend, triePut } from "./trie.js";
 
 /**
@@ -22,7 +22,9 @@ const KEY_LENGTH_MAX = 256;
 const DEPTH_MAX = 4 * KEY_LENGTH_MAX;
 
 export function rootDigest(node: Snapshot, hash: Hash): Digest {
-  return node === null ? hash(Uint8Array.of(LEAF_MARK)) : nodeDigest(node, hash);
+  if (node === null) return hash(Uint8Array.of(LEAF_MARK));
+  node.digest ??= node.kind === "leaf" ? leafDigest(node, hash) : branchDigest(node, childDigests(node, hash), hash);
+  return node.digest;
 }
 
 /** Computes missing digests until the budget is used up. Returns true once no digest is missing. */
@@ -31,14 +33,9 @@ export function digestSome(node: Snapshot, hash: Hash, budget: { left: number })
   if (budget.left <= 0) return false;
   if (node.kind === "leaf") budget.left -= node.entryDigests.filter((digest) => digest === null).length;
   else for (const child of node.slots) if (!digestSome(child, hash, budget)) return false;
-  nodeDigest(node, hash);
+  rootDigest(node, hash);
   budget.left -= 1;
   return true;
-}
-
-function nodeDigest(node: TrieNode, hash: Hash): Digest {
-  node.digest ??= node.kind === "leaf" ? leafDigest(node, hash) : branchDigest(node, childDigests(node, hash), hash);
-  return node.digest;
 }
 
 const PREFIX_AT = 6;
@@ -51,7 +48,7 @@ function leafDigest({ keys, values, entryDigests }: Leaf, hash: Hash): Digest {
 }
 
 function childDigests(node: Branch, hash: Hash): Children {
-  return node.slots.map((child) => (child === null ? null : nodeDigest(child, hash)));
+  return node.slots.map((child) => (child === null ? null : rootDigest(child, hash)));
 }
 
 function branchDigest({ depth, sample }: Pick<Branch, "depth" | "sample">, children: Children, hash: Hash): Digest {
@@ -83,7 +80,7 @@ export type NodeContent = Leaf | (Pick<Branch, "kind" | "depth" | "sample"> & { 
 type Children = readonly (Digest | null)[];
 
 export function contentDigest(content: NodeContent, hash: Hash): Digest {
-  return content.kind === "leaf" ? nodeDigest(content, hash) : branchDigest(content, content.children, hash);
+  return content.kind === "leaf" ? rootDigest(content, hash) : branchDigest(content, content.children, hash);
 }
 
 export function encodeNode(node: Snapshot, hash: Hash): Uint8Array {
@@ -195,8 +192,8 @@ export function withLeaves(root: Snapshot, leaves: Iterable<Uint8Array>): { read
     if (keys.some((key) => key.length > KEY_LENGTH_MAX)) return null;
     const longer = keys.length === 0 ? result : trieAppend(result, keys, values);
     // After a crash, a log can contain the first leaves twice. Their keys are then out of order, and need the slower `triePut`.
-    if (longer === null) for (const [i, key] of keys.entries()) result = triePut(result, key, values[i] as string);
-    else result = longer;
+    if (longer !== null) result = longer;
+    else for (const [i, key] of keys.entries()) result = triePut(result, key, values[i] as string);
   }
   return { root: result };
 }

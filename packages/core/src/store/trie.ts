@@ -60,14 +60,10 @@ export function sizeOf(node: Snapshot): number {
 export function leaf(
   keys: readonly string[],
   values: readonly string[],
-  entryDigests = noDigests(keys),
+  entryDigests: (Digest | null)[] = keys.map(() => null),
   owner: Owner = null,
 ): Leaf {
   return { kind: "leaf", size: keys.length, sample: keys[0] ?? "", keys, values, entryDigests, digest: null, owner };
-}
-
-function noDigests(keys: readonly string[]): (Digest | null)[] {
-  return keys.map(() => null);
 }
 
 export function branch(
@@ -116,13 +112,10 @@ export function triePut(node: Snapshot, key: string, value: string, owner: Owner
 function withEntry(node: Leaf, key: string, value: string, owner: Owner): TrieNode {
   const { keys, values, entryDigests } = node;
   const index = position(keys, key);
-  if (keys[index] !== key)
-    return fromSorted(
-      keys.toSpliced(index, 0, key),
-      values.toSpliced(index, 0, value),
-      entryDigests.toSpliced(index, 0, null),
-      owner,
-    );
+  if (keys[index] !== key) {
+    const digests = entryDigests.toSpliced(index, 0, null);
+    return split(leaf(keys.toSpliced(index, 0, key), values.toSpliced(index, 0, value), digests, owner));
+  }
   if (owner === null || node.owner !== owner) return leaf(keys, values.with(index, value), entryDigests.with(index, null), owner);
   const own = node as Mutable<Leaf>;
   own.values[index] = value;
@@ -177,7 +170,7 @@ export function treeOf(entries: readonly Entry[]): Snapshot {
   const sorted = [...entries].sort(([a], [b]) => (a < b ? -1 : 1));
   const keys = sorted.map(([key]) => key);
   const values = sorted.map(([, value]) => value);
-  return fromSorted(keys, values);
+  return split(leaf(keys, values));
 }
 
 /** Adds one or more keys, much faster than `triePut`. Returns null unless they ascend, and are greater than all keys in `root`. */
@@ -187,7 +180,7 @@ export function trieAppend(root: Snapshot, keys: readonly string[], values: read
     if (last !== null && key <= last) return null;
     last = key;
   }
-  return joined(root, fromSorted(keys, values));
+  return joined(root, split(leaf(keys, values)));
 }
 
 function lastKey(root: Snapshot): string | null {
@@ -227,32 +220,22 @@ export function treeOfLeaves(leaves: readonly Leaf[]): Snapshot {
 
 /** Returns the slots that `node` would have as a branch at `depth`. All of its keys must share the first `depth` nibbles. */
 function slotsAt(node: TrieNode, depth: number): readonly Snapshot[] {
-  if (node.kind === "leaf") return inSlots(node, depth);
+  if (node.kind === "leaf") {
+    const { keys, values, entryDigests } = node;
+    return slotsFor(keys, depth, (start, end) =>
+      split(leaf(keys.slice(start, end), values.slice(start, end), entryDigests.slice(start, end))),
+    );
+  }
   if (node.depth === depth) return node.slots;
   return new Array<Snapshot>(SLOTS).fill(null).with(slotOf(node.sample, depth), node);
 }
 
-/** `keys` must have at least one key, in ascending order, without duplicates. */
-function fromSorted(
-  keys: readonly string[],
-  values: readonly string[],
-  entryDigests = noDigests(keys),
-  owner: Owner = null,
-): TrieNode {
-  if (keys.length <= LEAF_ENTRIES_MAX) return leaf(keys, values, entryDigests, owner);
+/** Turns a leaf with too many entries into a branch. */
+function split(node: Leaf): TrieNode {
+  if (node.size <= LEAF_ENTRIES_MAX) return node;
   // The keys are sorted, so every key has the prefix that the first and last keys share.
-  const first = keys[0] as string;
-  const depth = commonNibbles(first, keys.at(-1) as string);
-  return branch(depth, first, inSlots({ keys, values, entryDigests }, depth));
-}
-
-function inSlots(
-  { keys, values, entryDigests }: Pick<Leaf, "keys" | "values" | "entryDigests">,
-  depth: number,
-): readonly Snapshot[] {
-  return slotsFor(keys, depth, (start, end) =>
-    fromSorted(keys.slice(start, end), values.slice(start, end), entryDigests.slice(start, end)),
-  );
+  const depth = commonNibbles(node.sample, node.keys.at(-1) as string);
+  return branch(depth, node.sample, slotsAt(node, depth));
 }
 
 /** Divides sorted keys among the slots of a branch at `depth`. `nodeOf` builds the child for one range of the keys. */

@@ -197,12 +197,8 @@ const WORLD_EVENTS = {
 
 /** Traces are plain JSON, so branded types such as `View` become `number` or `string`. */
 type Plain<T> = T extends number ? number : T extends string ? string : T;
-type PlainUnion<K extends Kinds> =
-  UnionOf<K> extends infer One
-    ? One extends unknown
-      ? { readonly [F in keyof One]: F extends "kind" ? One[F] : Plain<One[F]> }
-      : never
-    : never;
+type PlainFields<Event> = { readonly [F in keyof Event]: F extends "kind" ? Event[F] : Plain<Event[F]> };
+type PlainUnion<K extends Kinds> = PlainFields<UnionOf<K>>;
 
 export type ReportEffect = UnionOf<typeof REPORTS>;
 export type Report = PlainUnion<typeof REPORTS>;

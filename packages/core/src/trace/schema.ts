@@ -1,4 +1,4 @@
-import { isObject } from "../collections.js";
+import { isObject, mapFields } from "../collections.js";
 import { isNatural } from "../ids.js";
 
 /** Describes a value in a trace. Traces are JSON lines from files that anybody can write. */
@@ -17,7 +17,7 @@ export class Malformed extends Error {}
 const TEXT_MAX = 200;
 const LIST_MAX = 2048;
 
-function field<T>(accepts: (value: unknown) => boolean, read: (value: T) => T): Field<T> {
+function field<T>(accepts: (value: unknown) => boolean, read = (value: T): T => value): Field<T> {
   return {
     accepts,
     read(value) {
@@ -27,17 +27,15 @@ function field<T>(accepts: (value: unknown) => boolean, read: (value: T) => T): 
   };
 }
 
-const itself = <T>(value: T): T => value;
-
 /** A time or a duration in milliseconds. */
-export const time = field<number>(Number.isFinite, itself);
+export const time = field<number>(Number.isFinite);
 
 export const natural = field<number>(Number.isFinite, (value) => {
   if (!isNatural(value)) throw new Malformed();
   return value;
 });
 
-export const boolean = field<boolean>((value) => typeof value === "boolean", itself);
+export const boolean = field<boolean>((value) => typeof value === "boolean");
 
 export const text = field<string>(
   (value) => typeof value === "string",
@@ -60,8 +58,7 @@ export function struct<F extends Fields>(fields: F): Field<Struct<F>> {
 }
 
 function readFields<F extends Fields>(fields: F, value: Readonly<Record<string, unknown>>): Struct<F> {
-  const entries = Object.entries(fields).map(([name, { read }]) => [name, read(value[name])]);
-  return Object.fromEntries(entries) as Struct<F>;
+  return mapFields(fields, ({ read }, name) => read(value[name])) as Struct<F>;
 }
 
 /** A kind of event or statement: its fields, and the sentence that people read. */

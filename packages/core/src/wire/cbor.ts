@@ -83,10 +83,10 @@ export function scan(bytes: Uint8Array, limits: ScanLimits): DecodeError | null 
       continue;
     }
     if (value > bytes.length - position) return refuse("payload-truncated", `${value} bytes announced at byte ${position}`);
-    if (major === TEXT && !isUtf8(bytes, position, position + value))
-      return refuse("payload-bad-utf8", `text at byte ${position}`);
+    const isText = major === TEXT;
+    if (isText && !isUtf8(bytes, position, position + value)) return refuse("payload-bad-utf8", `text at byte ${position}`);
     // cbor-x strips a byte order mark only if its native add-on is missing, so replicas could decode different texts.
-    if (major === TEXT && value >= 3 && readNumber(bytes, position, 3) === 0xefbbbf)
+    if (isText && value >= 3 && readNumber(bytes, position, 3) === 0xefbbbf)
       return refuse("payload-bad-utf8", `byte order mark at byte ${position}`);
     position += value;
   }

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { bytesEqual, type Digest, type Ports, type Principal, principalName, toHex } from "@bft/core";
-import { vetPublicKey } from "./encodings.js";
+import { vetPublicKey } from "./ed25519.js";
 import { cachedByKey, nameFor, type SignatureScheme } from "./scheme.js";
 
 /** Controls replicas over the network, but takes no part in the protocol. */
@@ -38,7 +38,6 @@ export class PublicKeys {
   readonly clusterId: Uint8Array;
   readonly scheme: SignatureScheme;
   readonly signatures = { made: 0, checked: 0 };
-  /** Null if all messages are signed. */
   readonly carriesMac: ((payload: Uint8Array) => boolean) | null;
   readonly #keys: Readonly<Record<Member["role"], Map<number, Uint8Array>>> = {
     replica: new Map(),

@@ -6,15 +6,12 @@ export const PUBLIC_KEY_BYTES = 32;
 /** A signature consists of the point R and the number S (RFC 8032 §5.1.6). */
 export const SIGNATURE_BYTES = 64;
 
-/** Three implementations of Ed25519, and `none`, which authenticates nothing (select.ts). */
-export type SchemeName = "sodium" | "node" | "noble" | "none";
-
 /**
- * Ed25519. Every implementation except `none` gives the same verdict on every input (docs/adr/0010). It verifies without the
- * cofactor. The public key A, R and S must have canonical encodings, and neither A nor R may have small order.
+ * Ed25519. Every implementation except `none` (select.ts) gives the same verdict on every input (docs/adr/0010). It verifies
+ * without the cofactor. The public key A, R and S must have canonical encodings, and neither A nor R may have small order.
  */
 export interface SignatureScheme {
-  readonly name: SchemeName;
+  readonly name: "sodium" | "node" | "noble" | "none";
   /** @throws TypeError unless `seed` has 32 bytes */
   publicKey(seed: Uint8Array): Uint8Array;
   /** Deterministic (RFC 8032 §5.1.6). @throws TypeError unless `seed` has 32 bytes */

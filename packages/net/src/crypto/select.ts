@@ -1,25 +1,17 @@
 import { fromHex } from "@bft/core";
-import { nobleScheme } from "./noble.js";
-import { nodeScheme } from "./node.js";
-import { nameFor, type SchemeName, type SignatureScheme, withLengthChecks } from "./scheme.js";
-import { loadSodium, sodiumScheme } from "./sodium.js";
+import { nobleScheme, nodeScheme, sodiumScheme } from "./ed25519.js";
+import { nameFor, type SignatureScheme, withLengthChecks } from "./scheme.js";
 
 /**
  * `auto` is sodium, or node if sodium-native can't be used. Every implementation except `none` must first pass a self-test.
  * Otherwise, a library update could change the verification rule and split the cluster.
- * @throws TypeError if the implementation is unknown or unavailable, or fails the self-test
+ * @throws TypeError if the implementation fails the self-test
  */
-export function selectScheme(name: "auto" | SchemeName): SignatureScheme {
+export function selectScheme(name: "auto" | "noble" | "none"): SignatureScheme {
   if (name === "none") return noneScheme(selectScheme("auto"));
-  if (name === "node") return passing(nodeScheme());
   if (name === "noble") return passing(nobleScheme());
-  if (name !== "auto" && name !== "sodium")
-    throw new TypeError(`unknown signature scheme "${name}"; available schemes: auto, sodium, node, noble, none`);
-  const sodium = loadSodium();
-  const scheme = sodium && sodiumScheme(sodium);
-  if (name === "auto") return scheme !== null && failedSelfTest(scheme) === null ? scheme : passing(nodeScheme());
-  if (scheme !== null) return passing(scheme);
-  throw new TypeError("signature scheme sodium cannot be used: sodium-native cannot be loaded on this machine; use node or auto");
+  const scheme = sodiumScheme();
+  return scheme !== null && failedSelfTest(scheme) === null ? scheme : passing(nodeScheme());
 }
 
 function passing(scheme: SignatureScheme): SignatureScheme {

@@ -20,7 +20,6 @@ import {
   type HostObserver,
   Keyring,
   type Member,
-  memberName,
   type NetLimits,
   OPERATOR,
   type OutgoingFilter,
@@ -29,6 +28,7 @@ import {
   portsOf,
   selectScheme,
 } from "@bft/net";
+import { memberName } from "../../src/crypto/keyring.js";
 import { ToyMachine, type ToyMessage, toyCodec } from "./toy.js";
 
 const scheme = selectScheme("auto");

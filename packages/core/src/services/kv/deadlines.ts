@@ -128,12 +128,10 @@ function deadlineOf(store: Store, key: string): number | null {
 export function setDeadline(store: Store, key: string, deadline: number | null): void {
   const before = deadlineOf(store, key);
   if (before !== null) store.delete(listed(before, key));
-  if (deadline !== null) {
-    store.put(MARK + key, String(deadline));
-    store.put(listed(deadline, key), "");
-  } else if (before !== null) {
-    store.delete(MARK + key);
-  }
+  if (before !== null && deadline === null) store.delete(MARK + key);
+  if (deadline === null) return;
+  store.put(MARK + key, String(deadline));
+  store.put(listed(deadline, key), "");
 }
 
 function listed(deadline: number, key: string): string {

@@ -1,11 +1,77 @@
+import { isObject } from "../../collections.js";
 import type { OperationResult } from "../../machine.js";
 import { type OperationContext, refused, type Service, succeeded } from "../../service.js";
 import { type Store, StoreError } from "../../store/store.js";
-import { splitOnce } from "../../wire/text.js";
-import { KEYS } from "./all-keys.js";
+import { jsonIn, splitOnce } from "../../wire/text.js";
 import { DEADLINES, setDeadline, visibleFrom } from "./deadlines.js";
 import { type Operation, operation, wrongUse } from "./operation.js";
 import { STRINGS } from "./strings.js";
+
+const PAGE = 16;
+/** `keys` and `clear` stop once only this many steps are left, so that the request's other operations can still run. */
+const STEPS_LEFT = 500_000;
+/** Approximate limits: the total length of the names that `keys` returns, and the number of keys that `clear` deletes. */
+const NAMES_LENGTH_MAX = 30_000;
+const CLEARED_MAX = 500;
+
+/** The next page begins after the key `next`. Null means that there are no more keys. */
+export type KeysPage = Readonly<{ keys: readonly string[]; next: string | null }>;
+
+/** The operations on all keys. */
+const ALL_KEYS: readonly Operation[] = [
+  {
+    usage: "keys <limit> <after>",
+    run(store, rest, { steps }) {
+      const [limit = "", after] = splitOnce(rest);
+      const most = Number(limit);
+      if (!/^[1-9]\d{0,8}$/.test(limit)) return wrongUse("keys <limit> <after>", rest);
+      const names: string[] = [];
+      let length = 0;
+      const nextPage = (count: number) => visibleFrom(store, behind(names.at(-1) ?? after), count);
+      while (names.length < most && length < NAMES_LENGTH_MAX) {
+        if (names.length > 0 && steps.left < STEPS_LEFT) break;
+        const page = nextPage(Math.min(PAGE, most - names.length));
+        if (page.length === 0) break;
+        for (const [key] of page) length += key.length;
+        names.push(...page.map(([key]) => key));
+      }
+      const next = nextPage(1).length === 0 ? null : names.at(-1);
+      return succeeded(JSON.stringify({ keys: names, next }));
+    },
+  },
+  {
+    usage: "clear <after>",
+    run(store, rest, { steps }) {
+      let last = rest === "" ? undefined : rest;
+      for (let cleared = 0; cleared < CLEARED_MAX && (cleared === 0 || steps.left > STEPS_LEFT); cleared += PAGE) {
+        const page = visibleFrom(store, behind(last), PAGE);
+        if (page.length === 0) return succeeded(null);
+        removeAll(store, page);
+        last = page.at(-1)?.[0];
+      }
+      return succeeded(last ?? null);
+    },
+  },
+  {
+    // Deletes all keys, or none if the request runs out of steps.
+    usage: "empty",
+    run(store) {
+      for (let page = visibleFrom(store, "", PAGE); page.length > 0; page = visibleFrom(store, "", PAGE)) removeAll(store, page);
+      return succeeded("ok");
+    },
+  },
+];
+
+function removeAll(store: Store, entries: ReturnType<typeof visibleFrom>): void {
+  for (const [key] of entries) {
+    store.delete(key);
+    setDeadline(store, key, null);
+  }
+}
+
+function behind(key: string | undefined): string {
+  return key === undefined ? "" : `${key}\0`;
+}
 
 /** The operations for people. All others exist only for `bft gateway`. */
 const BASIC: readonly Operation[] = [
@@ -34,7 +100,7 @@ const BASIC: readonly Operation[] = [
     },
   },
 ];
-const ALL = [...BASIC, ...STRINGS, ...DEADLINES, ...KEYS, { usage: "multi <operations>", run: multi }];
+const ALL = [...BASIC, ...STRINGS, ...DEADLINES, ...ALL_KEYS, { usage: "multi <operations>", run: multi }];
 const BY_NAME: ReadonlyMap<string, Operation> = new Map(ALL.map((each) => [splitOnce(each.usage)[0], each]));
 const usageOf = (operations: readonly Operation[]) => operations.map(({ usage }) => usage).join(" | ");
 
@@ -91,13 +157,10 @@ function orRefused(work: () => OperationResult): OperationResult {
 }
 
 function parse(text: string): Multi | null {
-  try {
-    const json = JSON.parse(text);
-    const { if: expected = {}, do: operations } = json;
-    const isValue = (value: unknown) => value === null || typeof value === "string";
-    const isRight = typeof expected === "object" && Object.values(expected).every(isValue);
-    return isRight && operations.every((each: unknown) => typeof each === "string") ? json : null;
-  } catch {
-    return null;
-  }
+  const json = jsonIn(text);
+  if (!isObject(json)) return null;
+  const { if: expected = {}, do: operations } = json;
+  if (typeof expected !== "object" || expected === null || !Array.isArray(operations)) return null;
+  if (Object.values(expected).some((value) => value !== null && typeof value !== "string")) return null;
+  return operations.every((each) => typeof each === "string") ? (json as Multi) : null;
 }

@@ -1,5 +1,9 @@
-import { WIRE_LIMITS } from "@bft/core";
-import type { Clock } from "./clock.js";
+import { randomBytes } from "node:crypto";
+import { type Principal, WIRE_LIMITS } from "@bft/core";
+import { type Clock, systemClock } from "./clock.js";
+import type { Keyring } from "./crypto/keyring.js";
+import type { Encryption } from "./encryption.js";
+import { SESSION_BYTES, type Self } from "./handshake.js";
 
 export const DEFAULT_LIMITS = {
   /** Limits the body of each frame that a replica sends, or accepts from another replica. */
@@ -52,4 +56,32 @@ export function tokenBucket(clock: Clock, perSecond: number, burst: number): (co
     tokens -= count;
     return 0;
   };
+}
+
+const NO_TRAFFIC = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
+
+/** What all connections of a replica or client share. */
+export interface NetContext {
+  readonly keyring: Keyring;
+  readonly self: Self;
+  readonly encryption: Encryption;
+  readonly limits: NetLimits;
+  readonly clock: Clock;
+  readonly random: () => number;
+  readonly traffic: typeof NO_TRAFFIC;
+  readonly refused: (peer: Principal | null, reason: string) => void;
+}
+
+export interface ConnectionOptions extends Partial<Pick<NetContext, "clock" | "random"> & Omit<Self, "session">> {
+  readonly keyring: Keyring;
+  readonly encryption?: Encryption;
+  readonly limits?: Partial<NetLimits>;
+}
+
+export function contextOf(options: ConnectionOptions, refused: NetContext["refused"]): NetContext {
+  const { keyring, clock = systemClock, random = Math.random, encryption = "none" } = options;
+  const { execution = 0, engine = "", asks = false } = options;
+  const self = { session: randomBytes(SESSION_BYTES), execution, engine, asks };
+  const limits = { ...DEFAULT_LIMITS, ...options.limits };
+  return { keyring, self, encryption, limits, clock, random, traffic: { ...NO_TRAFFIC }, refused };
 }
