@@ -1,15 +1,18 @@
-import { clamp } from "../collections.js";
-import { INTEGER_MAX, type ReplicaId, type SeqNum, type View } from "../ids.js";
+import { clamp, range, without } from "../collections.js";
+import { type Digest, INTEGER_MAX, type ReplicaId, type SeqNum, type View } from "../ids.js";
 import type { MessageBase, Ports } from "../machine.js";
 import { makeValue, type Value } from "../replication/batch.js";
-import { ReplicaBase, type StateAt } from "../replication/replica-base.js";
+import { epochOf } from "../replication/epochs.js";
+import { RecoveryError, ReplicaBase, type StateAt } from "../replication/replica-base.js";
 import { encodeWire, wireInteger } from "../wire/cbor.js";
 
 /** Whether to resend a message that was first sent `ticks` ticks ago. The pauses grow, because links can be slow. */
 export function due(ticks: number): boolean {
   const waited = ticks - 1;
-  return waited > 0 && (waited % 16 === 0 || (waited & (waited - 1)) === 0);
+  return waited > 0 && (waited % 16 === 0 || isPowerOfTwo(waited));
 }
+
+const isPowerOfTwo = (count: number) => (count & (count - 1)) === 0;
 
 /** Returns the first items, up to `most` items and `bytesMax` bytes. The very first item always fits. */
 export function fitting<T>(items: Iterable<T>, most: number, bytesMax: number, bytesOf: (item: T) => Uint8Array): T[] {
@@ -71,7 +74,8 @@ export class Patience {
     this.#draws += 1;
     const shortest = baseMs * 2 ** this.#attempts;
     const drawn = hash(encodeWire([self, wireInteger(view), this.#draws]));
-    return shortest + Math.floor((shortest * Number.parseInt(drawn.slice(0, 8), 16)) / 2 ** 32);
+    const fraction = Number.parseInt(drawn.slice(0, 8), 16) / 2 ** 32;
+    return shortest + Math.floor(shortest * fraction);
   }
 
   longestMs(baseMs: number): number {
@@ -89,7 +93,7 @@ export const FETCHING_TICKS = 64;
 export abstract class CrashState<M extends MessageBase, R extends MessageBase> extends ReplicaBase<M, R> {
   snapshot = this.stateNow();
   readonly patience = new Patience();
-  readonly others = Array.from({ length: this.config.replicas }, (_, id) => id as ReplicaId).filter((id) => id !== this.self);
+  readonly others = without(range(this.config.replicas) as ReplicaId[], this.self);
   /** For how many heartbeat intervals this leader has had no majority. */
   #alone = 0;
   /** Entries up to this sequence number are kept only for replicas that fetch a snapshot. */
@@ -104,6 +108,13 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
     return { seq: this.lastExecuted, stateDigest: this.state.digest(this.ports.hash), root: this.state.snapshot() };
   }
 
+  /** Only during a restart: the state that the `leaves` records have built. @throws RecoveryError if it has another digest */
+  fetchedState(seq: SeqNum, stateDigest: Digest): StateAt {
+    const state = this.readState(seq, stateDigest);
+    if (state === null) throw new RecoveryError(`the fetched snapshot at ${seq} in the log does not match the installed one`);
+    return state;
+  }
+
   /** At most a third of the timeout, so that one lost heartbeat does not start an election. */
   get heartbeatMs(): number {
     return clamp(this.config.statusIntervalMs, 1, Math.floor(this.config.viewChangeTimeoutMs / 3));
@@ -115,7 +126,15 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
    */
   speaksAsLeader(hasMajority: boolean): boolean {
     this.#alone = hasMajority ? 0 : this.#alone + 1;
-    return hasMajority || (this.#alone >= ALONE_HEARTBEATS && (this.#alone & (this.#alone - 1)) === 0);
+    return hasMajority || (this.#alone >= ALONE_HEARTBEATS && isPowerOfTwo(this.#alone));
+  }
+
+  /**
+   * Whether a replica in the ballot or term `current` must not become a candidate in `view`. The views of later epochs are reserved for the
+   * time after a replica that lost its disk has joined again (replication/epochs.ts). In practice, an epoch never runs out of views.
+   */
+  isReserved(view: View, current: View): boolean {
+    return view > INTEGER_MAX || epochOf(view) > Math.max(epochOf(current), this.state.epoch.number);
   }
 
   takeRequests(othersInFlight: boolean): Value | null {

@@ -1,4 +1,4 @@
-import { ascending } from "../collections.js";
+import { ascending, sum, truthy } from "../collections.js";
 import type { ProtocolStatus } from "../crash/replica.js";
 import type { SeqNum } from "../ids.js";
 import { SLOTS_SHOWN } from "../machine.js";
@@ -9,7 +9,7 @@ import { type Instance, ownerOf, type PaxosState } from "./state.js";
 
 export function inspect(r: PaxosState): ProtocolStatus {
   const instances = r.instances.from((Math.max(r.low, r.keptForFetching) + 1) as SeqNum);
-  const sum = (count: (instance: Instance) => number) => instances.reduce((total, each) => total + count(each), 0);
+  const hidden = r.instances.size - instances.length;
   return {
     viewChange: r.entered === null ? { view: r.promised, votes: promisesFor(r) } : null,
     transfer: r.transfer && { seq: r.transfer.seq, fetched: r.transfer.state.next, missing: null },
@@ -25,17 +25,18 @@ export function inspect(r: PaxosState): ProtocolStatus {
     }),
     retained: {
       slots: instances.length,
-      votes: sum(({ acceptors }) => acceptors.size),
+      votes: sum(instances, ({ acceptors }) => acceptors.size),
       requests: r.pool.size,
-      batches:
-        sum(({ accepted, chosen }) => new Set([accepted, chosen].flatMap((each) => each?.value.digest ?? [])).size) +
-        (r.leading?.inherited.size ?? 0) +
-        (r.instances.size - instances.length),
+      batches: sum(instances, valuesIn) + (r.leading?.inherited.size ?? 0) + hidden,
       viewChanges: r.candidacy?.promises.size ?? 0,
       checkpointVotes: 0,
       snapshots: 1 + r.cursors.size,
     },
   };
+}
+
+function valuesIn({ accepted, chosen }: Instance): number {
+  return new Set(truthy([accepted?.value.digest, chosen?.value.digest])).size;
 }
 
 function promisesFor(r: PaxosState): number[] {

@@ -1,5 +1,5 @@
 import { due } from "../crash/state.js";
-import { INTEGER_MAX, type ReplicaId, type SeqNum } from "../ids.js";
+import type { ReplicaId, SeqNum } from "../ids.js";
 import type { Signed } from "../machine.js";
 import { beginsEpoch, epochOf } from "../replication/epochs.js";
 import { acceptableValue, onPrepare } from "./acceptor.js";
@@ -42,8 +42,7 @@ export function abandonBallot(r: PaxosState, higher: Ballot, from: ReplicaId): v
 
 function startPhase1(r: PaxosState, above: Ballot, because: string): void {
   const ballot = nextBallot(r.self, above, r.system.replicas);
-  // Higher ballots are reserved for the time after a replica has joined again. In practice, ballots never run out.
-  if (ballot > INTEGER_MAX || epochOf(ballot) > Math.max(epochOf(above), r.state.epoch.number)) return;
+  if (r.isReserved(ballot, above)) return;
   r.patience.countAttempt();
   follow(r, ballot);
   const from = r.nextToExecute;
@@ -72,7 +71,8 @@ export function prepareAgain(r: PaxosState): void {
  */
 export function handOver(r: PaxosState): void {
   if (r.leading === null) return;
-  const [successor] = [...r.leading.heardAt].sort(([, a], [, b]) => b - a)[0] ?? [];
+  const latestFirst = [...r.leading.heardAt].sort(([, a], [, b]) => b - a);
+  const [successor] = latestFirst.map(([id]) => id);
   if (successor === undefined) return;
   const ballot = nextBallot(successor, r.promised, r.system.replicas);
   if (epochOf(ballot) > r.state.epoch.number) return;

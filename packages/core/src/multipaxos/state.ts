@@ -1,3 +1,4 @@
+import { getOrCreate } from "../collections.js";
 import { CrashState, KEPT } from "../crash/state.js";
 import type { ArrivingState } from "../crash/state-parts.js";
 import type { Digest, ReplicaId, SeqNum } from "../ids.js";
@@ -26,9 +27,7 @@ export function acceptedRecord(seq: SeqNum, { ballot, value }: Proposal): PaxosR
 class Instances extends Map<SeqNum, Instance> {
   /** Creates the instance if necessary. `seq` must be above `low`, and at most `high`. */
   at(seq: SeqNum): Instance {
-    const instance = this.get(seq) ?? { seq, accepted: null, acceptors: new Set(), chosen: null, proposedAt: 0 };
-    this.set(seq, instance);
-    return instance;
+    return getOrCreate(this, seq, (): Instance => ({ seq, accepted: null, acceptors: new Set(), chosen: null, proposedAt: 0 }));
   }
 
   from(from: SeqNum): Instance[] {

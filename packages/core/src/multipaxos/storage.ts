@@ -7,7 +7,7 @@ import { finishSnapshot, installState, takeSnapshot } from "./hardening/catch-up
 import { chosenRecord, executeNext } from "./learner.js";
 import type { Ballot } from "./messages.js";
 import type { PaxosRecord } from "./records.js";
-import { acceptedRecord, lead, type PaxosState } from "./state.js";
+import { acceptedRecord, lead, type PaxosState, type Proposal } from "./state.js";
 
 /** §2.5. A restarted leader no longer leads. @throws RecoveryError if a record cannot be read */
 export function recover(r: PaxosState, saved: SavedState): void {
@@ -27,53 +27,44 @@ export function recover(r: PaxosState, saved: SavedState): void {
 }
 
 function apply(r: PaxosState, record: PaxosRecord): void {
+  if (record.kind === "ballot" || record.kind === "accepted") r.promised = Math.max(r.promised, record.ballot) as Ballot;
   switch (record.kind) {
-    case "ballot":
-      r.promised = Math.max(r.promised, record.ballot) as Ballot;
-      return;
-    case "accepted": {
-      const { seq, ballot } = record;
-      const value = writtenValue(r, record);
-      r.promised = Math.max(r.promised, ballot) as Ballot;
-      if (seq <= r.low) return;
-      // The log is intact, but the checkpoint interval was larger when this record was written.
-      if (seq > r.high) throw new RangeError(INTERVAL_TOO_SMALL);
-      const instance = r.instances.at(seq);
-      if (instance.accepted !== null && instance.accepted.ballot > ballot) return;
-      instance.accepted = { ballot, value };
-      instance.acceptors.add(r.self);
-      return;
-    }
+    case "accepted":
+      return restoreAccepted(r, record.seq, { ballot: record.ballot, value: writtenValue(r, record) });
     case "executed":
-    case "learned": {
-      const { seq, ballot } = record;
-      const learned = record.kind === "learned" ? writtenValue(r, record) : null;
-      if (seq <= r.lastExecuted) return;
-      if (seq !== r.nextToExecute)
-        throw new RecoveryError(`the log has a gap: instance ${seq} follows instance ${r.lastExecuted}`);
-      const instance = r.instances.at(seq);
-      const value = learned ?? instance.accepted?.value ?? null;
-      if (value === null) throw new RecoveryError(`instance ${seq} was executed, but its value is not in the log`);
-      instance.chosen = { ballot, value };
-      executeNext(r);
-      takeSnapshot(r);
-      finishSnapshot(r, Number.POSITIVE_INFINITY);
-      return;
-    }
+      return executeAgain(r, record, null);
+    case "learned":
+      return executeAgain(r, record, writtenValue(r, record));
     case "leaves":
       return r.readLeaves(record.seq, record.leaves);
-    case "installed": {
-      const { seq, stateDigest } = record;
-      if (seq <= r.lastExecuted) return;
-      const snapshot = r.readState(seq, stateDigest);
-      if (snapshot === null)
-        throw new RecoveryError(`the fetched snapshot at instance ${seq} in the log does not match the installed one`);
-      return installState(r, snapshot);
-    }
+    case "installed":
+      if (record.seq > r.lastExecuted) installState(r, r.fetchedState(record.seq, record.stateDigest));
   }
 }
 
-function writtenValue(r: PaxosState, { seq, value }: Extract<PaxosRecord, { kind: "accepted" | "learned" }>): Value {
+function restoreAccepted(r: PaxosState, seq: SeqNum, proposal: Proposal): void {
+  if (seq <= r.low) return;
+  // The log is intact, but the checkpoint interval was larger when this record was written.
+  if (seq > r.high) throw new RangeError(INTERVAL_TOO_SMALL);
+  const instance = r.instances.at(seq);
+  if (instance.accepted !== null && instance.accepted.ballot > proposal.ballot) return;
+  instance.accepted = proposal;
+  instance.acceptors.add(r.self);
+}
+
+function executeAgain(r: PaxosState, { seq, ballot }: { seq: SeqNum; ballot: Ballot }, learned: Value | null): void {
+  if (seq <= r.lastExecuted) return;
+  if (seq !== r.nextToExecute) throw new RecoveryError(`the log has a gap: instance ${seq} follows instance ${r.lastExecuted}`);
+  const instance = r.instances.at(seq);
+  const value = learned ?? instance.accepted?.value;
+  if (value === undefined) throw new RecoveryError(`instance ${seq} was executed, but its value is not in the log`);
+  instance.chosen = { ballot, value };
+  executeNext(r);
+  takeSnapshot(r);
+  finishSnapshot(r, Number.POSITIVE_INFINITY);
+}
+
+function writtenValue(r: PaxosState, { seq, value }: { seq: SeqNum; value: Uint8Array }): Value {
   const read = readValue(value, r.ports);
   if (read === null) throw new RecoveryError(`the value of instance ${seq} in the log cannot be read`);
   return read;

@@ -1,3 +1,4 @@
+import { mapFields, truthy } from "../collections.js";
 import { nearest } from "../nearest.js";
 import type { CertificateRule, Protocol } from "./interface.js";
 
@@ -15,20 +16,17 @@ const FIELDS: Readonly<Record<keyof Protocol, true>> = {
 };
 const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = { of: true, same: true, votes: true, fewer: true };
 
-/** Removes fields that had another meaning in earlier releases, such as `replicas: 4`. */
+/** `replicas` and `votes` must be functions. Older modules can have other values there, such as `replicas: 4`, which this removes. */
 export function withoutEarlierFields(own: Protocol): Protocol {
-  const rules = Object.entries(own.certificates ?? {});
-  if (!hasOtherMeaning(own.replicas) && !rules.some(([, rule]) => hasOtherMeaning(rule?.votes))) return own;
-  const { replicas, certificates, ...rest } = own;
-  const known = rules.map(([name, { votes, ...rule }]) => [
-    name,
-    hasOtherMeaning(votes) ? rule : { ...rule, ...(votes && { votes }) },
-  ]);
-  return {
-    ...rest,
-    ...(replicas && !hasOtherMeaning(replicas) && { replicas }),
-    ...(certificates && { certificates: Object.fromEntries(known) }),
-  };
+  if (earlierFields(own).length === 0) return own;
+  const ifFunction = (value: unknown) => (hasOtherMeaning(value) ? undefined : value);
+  const certificates = mapFields(own.certificates ?? {}, (rule) => ({ ...rule, votes: ifFunction(rule.votes) }));
+  return { ...own, replicas: ifFunction(own.replicas), certificates: own.certificates ? certificates : undefined } as Protocol;
+}
+
+function earlierFields(own: Protocol): readonly string[] {
+  const hasEarlierVotes = Object.values(own?.certificates ?? {}).some((rule) => hasOtherMeaning(rule?.votes));
+  return truthy([hasOtherMeaning(own?.replicas) && "replicas", hasEarlierVotes && "votes"]);
 }
 
 function hasOtherMeaning(value: unknown): boolean {
@@ -43,8 +41,7 @@ export function unknownFields(name: string, own: Protocol): readonly string[] {
   const rules = Object.entries(own?.certificates ?? {});
   return [
     ...unknownIn(name, own, Object.keys(FIELDS)),
-    ...(hasOtherMeaning(own?.replicas) ? ["replicas"] : []),
-    ...(rules.some(([, rule]) => hasOtherMeaning(rule?.votes)) ? ["votes"] : []),
+    ...earlierFields(own),
     ...rules.flatMap(([rule, value]) => unknownIn(`${name}: the certificate "${rule}"`, value, Object.keys(CERTIFICATE_FIELDS))),
   ];
 }

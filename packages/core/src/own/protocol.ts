@@ -13,8 +13,7 @@ import { type HostMessage, codec as hostCodec } from "./host/messages.js";
 import { hostedReplica } from "./host/replica.js";
 import type { Protocol as OwnProtocol } from "./interface.js";
 import { fieldsIn, isDigest } from "./json.js";
-import { codec, type OwnMessage, recordCodec } from "./messages.js";
-import { OwnReplica } from "./replica.js";
+import { codec, type OwnMessage, OwnReplica, recordCodec } from "./replica.js";
 
 type Tolerance = typeof CRASH_TOLERANT;
 type Common = Tolerance & Pick<Protocol, "name" | "title" | "leaderOf" | "acknowledgesPrefix">;
@@ -74,7 +73,7 @@ function sizesOf(name: string, own: OwnProtocol, tolerant: Tolerance): Pick<Tole
       if (!(replicas >= fewest))
         throw new RangeError(`${name} needs at least ${fewest} replicas to tolerate ${faults} faulty ones, not ${replicas}`);
       const system = tolerant.quorums(replicas, faults);
-      const votes = rules.map(([rule, { votes }]) => ({ rule, needed: votesNeeded({ ...(votes && { votes }) }, system) }));
+      const votes = rules.map(([rule, size]) => ({ rule, needed: votesNeeded({ ...size, fewer: 0 }, system) }));
       const quorum = Math.max(system.quorum, ...votes.map(({ needed }) => needed));
       if (!(quorum <= replicas - faults))
         throw new RangeError(

@@ -1,4 +1,4 @@
-import { ascending } from "../collections.js";
+import { ascending, sum } from "../collections.js";
 import { CHECKPOINTS_SHOWN, type MachineStatus, type Signed, SLOTS_SHOWN, type SlotStatus } from "../machine.js";
 import { carriedBatch, readBatch, slotOf } from "../replication/batch.js";
 import type { CarriedBatch } from "../replication/protocol.js";
@@ -11,9 +11,8 @@ import type { ReplicaState } from "./state.js";
 export function inspect(r: ReplicaState): MachineStatus {
   const status = r.inspect(r.view, r.primary);
   const slots = r.log.slots();
-  const checkpoint = [...r.snapshots].reduce((latest, each) => (each[0] > latest[0] ? each : latest));
+  const [seq, { digest }] = [...r.snapshots].reduce((latest, each) => (each[0] > latest[0] ? each : latest));
   const wants = [...r.viewChanges].map(([replica, { message }]) => ({ replica, view: message.newView }));
-  const total = (counts: readonly number[]) => counts.reduce((sum, count) => sum + count, 0);
   return {
     ...status,
     viewChange: r.inView ? null : { view: r.view, votes: wants.flatMap((each) => (each.view === r.view ? each.replica : [])) },
@@ -23,7 +22,7 @@ export function inspect(r: ReplicaState): MachineStatus {
       .sort(([a], [b]) => a - b)
       .slice(-CHECKPOINTS_SHOWN)
       .map(([seq, votes]) => ({ seq, replicas: ascending(votes.keys()) })),
-    checkpoint: { seq: checkpoint[0], stateDigest: checkpoint[1].digest },
+    checkpoint: { seq, stateDigest: digest },
     slots: slots
       .filter((slot) => slot.prePrepare !== null || slot.committed !== null || slot.prepares.size + slot.commits.size > 0)
       .slice(-SLOTS_SHOWN)
@@ -31,8 +30,8 @@ export function inspect(r: ReplicaState): MachineStatus {
     retained: {
       ...status.retained,
       slots: slots.length,
-      votes: total(slots.map(({ prepares, commits }) => prepares.size + commits.size)),
-      batches: total(slots.map(({ batches }) => batches.size)),
+      votes: sum(slots, ({ prepares, commits }) => prepares.size + commits.size),
+      batches: sum(slots, ({ batches }) => batches.size),
       viewChanges: r.viewChanges.size,
     },
   };
@@ -54,7 +53,7 @@ function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
   const { committed } = slot;
   // Prefer the committed batch. A lying primary might have proposed another one to this replica.
   const digest = committed?.batch.digest ?? slot.prePrepare?.message.digest ?? null;
-  const summary = (digest === null ? undefined : batchOf(slot, digest))?.summary;
+  const batch = { digest, summary: digest === null ? undefined : batchOf(slot, digest)?.summary };
   // Show the votes from the view in which the batch committed. Later views can contain new votes for it (§4.4).
   const isEarlier = committed !== null && committed.view !== r.view;
   const proposal = isEarlier || slot.prePrepare?.message.digest !== digest ? null : slot.prePrepare;
@@ -65,7 +64,6 @@ function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
   const contrary = [slot.prePrepare, ...slot.prepares.values(), ...slot.commits.values()].filter(
     (vote) => digest !== null && vote?.message.digest !== digest,
   );
-  const batch = { digest, summary };
   return slotOf(slot.seq, committed?.view ?? r.view, batch, {
     prePrepared: certificate !== null || proposal !== null,
     prepares: isEarlier || certificate !== null ? idsOf(certified) : signersOf([proposal, ...matching(slot.prepares, digest)]),
@@ -108,16 +106,14 @@ export function statementOf(message: PbftMessage): Statement {
 }
 
 function claimsOf({ newView, stableSeq, prepared }: ViewChange): ViewChangeClaim {
-  return {
-    newView,
-    stableSeq,
-    prepared: prepared.map(({ prePrepare: { message } }) => ({ view: message.view, seq: message.seq, digest: message.digest })),
-  };
+  const proposals = prepared.map(({ prePrepare }) => prePrepare.message);
+  return { newView, stableSeq, prepared: proposals.map(({ view, seq, digest }) => ({ view, seq, digest })) };
 }
 
 export const telling = tellingOf<PbftMessage>(statementOf);
 
 export function batchesIn({ message, attachment }: Signed<PbftMessage>): readonly CarriedBatch[] {
-  const vote = message.kind === "committed" ? message.commits[0]?.message : message.kind === "pre-prepare" ? message : undefined;
-  return vote === undefined || attachment === null ? [] : carriedBatch(vote.seq, readBatch(attachment, vote.digest));
+  if (attachment === null || (message.kind !== "pre-prepare" && message.kind !== "committed")) return [];
+  const vote = message.kind === "committed" ? message.commits[0]?.message : message;
+  return vote === undefined ? [] : carriedBatch(vote.seq, readBatch(attachment, vote.digest));
 }

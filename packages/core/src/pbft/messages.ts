@@ -77,7 +77,7 @@ const SHAPES = {
   "fetch-committed": shape(18, { from: seq }),
   /** Answers `fetch-committed` with one batch. A quorum of `commits` proves the batch. With MACs, `commits` is empty. */
   committed: shape(12, { seq, commits, last: boolean }),
-  /** Only with MACs: the batches that committed after `after`, and their views (hardening/decided.ts). */
+  /** Only with MACs: the batches that committed after `after`, and their views (hardening/catch-up.ts). */
   decided: shape(20, { after: seq, batches: list(struct({ view, digest }), slotsMax) }),
   "fetch-state": STATE_MESSAGES["fetch-state"],
   "state-nodes": STATE_MESSAGES["state-nodes"],

@@ -54,15 +54,16 @@ export function onPrePrepare(r: ReplicaState, signed: Signed<PrePrepare>, from: 
   const slot = r.log.slot(message.seq);
   if (slot === null || provesLie(r, slot, from, signed)) return;
   const known = batchOf(slot, message.digest);
+  if (known !== undefined) slot.batches.set(known.digest, known);
   // A resent pre-prepare omits a large batch, which this replica then fetches (hardening/retransmission.ts).
-  if (known === undefined && attachment === null) return acceptPrePrepare(r, slot, signed, null);
-  if (known === undefined && !hasRoom(r, message.seq, attachment)) return r.drop(signed.signer, "pre-prepare", "no-room");
-  const batch = known ?? readableBatch(r, message.digest, attachment);
+  if (known !== undefined || attachment === null) return acceptPrePrepare(r, slot, signed, null);
+  if (!hasRoom(r, message.seq, attachment)) return r.drop(signed.signer, "pre-prepare", "no-room");
+  const batch = readableBatch(r, message.digest, attachment);
   if (typeof batch === "string") return r.drop(signed.signer, "pre-prepare", batch);
-  const waits = known === undefined && waitForVouchers(r, r.primary, batch);
-  if (!waits && known === undefined && !requestsAreProven(r, batch)) return refuseUnsigned(r);
-  if (!waits) slot.batches.set(batch.digest, batch);
-  acceptPrePrepare(r, slot, signed, waits ? batch : null);
+  if (waitForVouchers(r, r.primary, batch)) return acceptPrePrepare(r, slot, signed, batch);
+  if (!requestsAreProven(r, batch)) return refuseUnsigned(r);
+  slot.batches.set(batch.digest, batch);
+  acceptPrePrepare(r, slot, signed, null);
 }
 
 function acceptPrePrepare(r: ReplicaState, slot: Slot, signed: Signed<PrePrepare>, unproven: Batch | null): void {

@@ -1,13 +1,13 @@
 import type { Principal, ReplicaId, View } from "../ids.js";
 import { invariant } from "../invariant.js";
-import { HAND_OVER_TIMER, type Machine, type Ports, type Signed } from "../machine.js";
+import { HAND_OVER_TIMER, type Machine, type Ports } from "../machine.js";
+import { measureDelays } from "../recovery/asking.js";
 import { isInBudget, spend } from "../recovery/budget.js";
 import { driveCatchUp } from "../recovery/catch-up.js";
 import { digestCheckpoints, takeCheckpoint } from "../recovery/checkpoint.js";
-import { measureDelays } from "../recovery/delays.js";
 import { askToJoin } from "../recovery/joining.js";
 import type { StableCheckpoint } from "../recovery/proofs.js";
-import { STATE_RULES } from "../recovery/rules.js";
+import { type Rule, type RuleTable, STATE_RULES } from "../recovery/rules.js";
 import { driveTransfer, replaceTarget } from "../recovery/state-transfer.js";
 import { proposalBytesMax, type ReplicaConfig, startOf } from "../replication/config.js";
 import { epochOf, firstViewOf } from "../replication/epochs.js";
@@ -21,7 +21,6 @@ import { executeNext } from "./execution.js";
 import { COSTS, payloadBytesMax } from "./hardening/budget.js";
 import * as catchUp from "./hardening/catch-up.js";
 import { mayBeRelayed } from "./hardening/cross-check.js";
-import { onDecided, onUnproven, reasonToDropDecided, tellEndOfEpoch } from "./hardening/decided.js";
 import { enterEpoch } from "./hardening/joining.js";
 import { adjustTimer, onInterval, onViewChangeTimer, VIEW_CHANGE_TIMER } from "./hardening/patience.js";
 import * as retransmission from "./hardening/retransmission.js";
@@ -34,14 +33,9 @@ import { ReplicaState } from "./state.js";
 import { recover, restate } from "./storage.js";
 import * as viewChange from "./view-change.js";
 
-interface Rule<M extends PbftMessage> {
-  reasonToDrop?(r: ReplicaState, message: M, from: ReplicaId): DropReason | null;
-  on(r: ReplicaState, signed: Signed<M>, from: ReplicaId): void;
-}
-
 type ReplicaMessage = Exclude<PbftMessage, ClientMessage>;
 
-const RULES: { readonly [M in ReplicaMessage as M["kind"]]: Rule<M> } = {
+const RULES: RuleTable<ReplicaState, ReplicaMessage, DropReason> = {
   "pre-prepare": { reasonToDrop: reasonToDropVote, on: onPrePrepare },
   prepare: { reasonToDrop: reasonToDropVote, on: onVote },
   commit: { reasonToDrop: reasonToDropVote, on: onVote },
@@ -53,11 +47,8 @@ const RULES: { readonly [M in ReplicaMessage as M["kind"]]: Rule<M> } = {
   "fetch-batch": { on: retransmission.onFetchBatch },
   batch: { reasonToDrop: retransmission.reasonToDropBatch, on: retransmission.onBatch },
   "fetch-committed": { on: catchUp.onFetchCommitted },
-  decided: { reasonToDrop: reasonToDropDecided, on: onDecided },
-  committed: {
-    reasonToDrop: catchUp.reasonToDropCommitted,
-    on: (r, signed, from) => (r.config.macs === true ? onUnproven : catchUp.onCommitted)(r, signed, from),
-  },
+  decided: { reasonToDrop: catchUp.reasonToDropDecided, on: catchUp.onDecided },
+  committed: { reasonToDrop: catchUp.reasonToDropCommitted, on: catchUp.onCommitted },
 };
 
 const CARRIES_BATCH: ReadonlySet<PbftMessage["kind"]> = new Set(["pre-prepare", "batch", "committed"]);
@@ -112,7 +103,7 @@ function reasonToDrop(r: ReplicaState, from: Principal, message: PbftMessage): D
   if (message.kind === "reply" || message.kind === "last-session") return "not-for-a-replica";
   // A new-view can be relayed, so `onMessage` charges the replica that delivers it, and not its signer.
   if (message.kind !== "new-view" && !isInBudget(r, from.id, message.kind)) return "budget-exceeded";
-  const rule: Rule<ReplicaMessage> = RULES[message.kind];
+  const rule: Rule<ReplicaState, ReplicaMessage, DropReason> = RULES[message.kind];
   return rule.reasonToDrop?.(r, message, from.id) ?? null;
 }
 
@@ -131,7 +122,7 @@ function onMessage(r: ReplicaState, received: PbftSigned, via: Principal): void 
   if (via.role !== "replica" || (via.id !== from && !mayBeRelayed(r, received))) return r.drop(signer, kind, "relayed");
   if (!isInBudget(r, via.id, kind)) return r.drop(via, kind, "budget-exceeded");
   spend(r, via.id, kind);
-  const rule = RULES[kind as ReplicaMessage["kind"]] as Rule<PbftMessage>;
+  const rule = RULES[kind as ReplicaMessage["kind"]] as Rule<ReplicaState, PbftMessage, DropReason>;
   rule.on(r, signed, from);
 }
 
@@ -166,7 +157,7 @@ function onStatusTimer(r: ReplicaState): void {
   retransmission.onStatusTimer(r);
   viewChange.prepareNewView(r);
   askToJoin(r);
-  tellEndOfEpoch(r);
+  catchUp.tellEndOfEpoch(r);
 }
 
 function giveUp(r: ReplicaState, because: string | null): void {

@@ -2,16 +2,16 @@ import type { ClientId, ReplicaId, SeqNum, View } from "../ids.js";
 import type { Ports, Signed } from "../machine.js";
 import { primaryOf } from "../quorum.js";
 import type { Verifier } from "../recovery/proofs.js";
-import { CheckpointingReplica, type StateRules } from "../recovery/replica.js";
-import { makeBatch } from "../replication/batch.js";
+import { CheckpointingReplica, Lag, type StateRules } from "../recovery/replica.js";
+import { type Batch, makeBatch } from "../replication/batch.js";
 import type { ReplicaConfig } from "../replication/config.js";
 import { KnownSignatures } from "../replication/known-signatures.js";
+import type { RequestKey } from "../replication/request-pool.js";
 import type { Service } from "../service.js";
 import { quorumsOf } from "./certificates.js";
 import type { DropReason } from "./drop-reasons.js";
-import { CatchUp, Patience } from "./hardening/state.js";
-import { Log, type Slot } from "./log.js";
-import { type NewView, type PbftMessage, pbftCodec, type ShortNewView, type ViewChange } from "./messages.js";
+import { type CommittedBatch, Log, type Slot } from "./log.js";
+import { type Decided, type NewView, type PbftMessage, pbftCodec, type ShortNewView, type ViewChange } from "./messages.js";
 import { type PbftRecord, recordCodec } from "./records.js";
 
 /** The state of one replica (§4). */
@@ -36,7 +36,7 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   readonly askedForView = new Map<ReplicaId, number>();
   override readonly catchUp = new CatchUp();
   /** The service steps that unordered reads have used in this status interval. */
-  readonly reads = { steps: 0, byClient: new Map<ClientId, number>() };
+  reads = { steps: 0, byClient: new Map<ClientId, number>() };
   /** The number of executed batches with at least one new request. */
   batchesWithWork = 0;
   /** The highest number that prepared before a restart. Until it is executed, unordered reads could return old data. */
@@ -62,4 +62,36 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   get isPrimary(): boolean {
     return this.primary === this.self;
   }
+}
+
+/** What hardening/patience.ts remembers. */
+export class Patience {
+  /** What the view-change timer runs for. Null if the timer is stopped. */
+  timedFor: RequestKey | `new-view ${number}` | null = null;
+  /** A new view restarts the timer, so that the new primary gets a full timeout. */
+  timedIn = 0 as View;
+  /** The number of view changes. It drops by one after `CALM_INTERVALS`. */
+  failedViews = 0;
+  calmIntervals = 0;
+  /** `ReplicaState.batchesWithWork` when this view began. */
+  batchesBeforeView = 0;
+  /** True if this replica was up to date at any moment of this status interval. */
+  wasUpToDate = true;
+  /** `ReplicaState.batchesWithWork` at the last call of `isIdle`. */
+  batchesWithWork = 0;
+  /** The requests that were executed since the primary was last judged, and how many of them were late. */
+  executed = 0;
+  late = 0;
+  /** Rises when a primary is judged too slow, and drops when a primary is fast enough. */
+  slowPrimaries = 0;
+}
+
+/** What hardening/catch-up.ts remembers. */
+class CatchUp extends Lag<CommittedBatch> {
+  /** With MACs: each replica's latest `decided` message. */
+  readonly decided = new Map<ReplicaId, Decided>();
+  /** With MACs: received batches that fewer than f+1 replicas have confirmed. */
+  readonly unconfirmed = new Map<SeqNum, Batch>();
+  /** With MACs: the number in the `decided` record on disk (`tellEndOfEpoch`). */
+  writtenEnd: SeqNum | null = null;
 }

@@ -14,8 +14,6 @@ import { type PbftRecord, recordCodec } from "./records.js";
 import type { ReplicaState } from "./state.js";
 import { installNewView, leaveView } from "./view-change.js";
 
-type Of<K extends PbftRecord["kind"]> = Extract<PbftRecord, { readonly kind: K }>;
-
 const AMNESIA = { kind: "amnesia", unused: 0 as SeqNum } as const;
 
 /**
@@ -89,7 +87,7 @@ function slotAgain(r: ReplicaState, seq: SeqNum): Slot | null {
 }
 
 /** Restores a vote. If its view has ended, restores only the batch and the certificate, which a new-view can still need. */
-function voteAgain(r: ReplicaState, record: Of<"accepted" | "prepared">): void {
+function voteAgain(r: ReplicaState, record: PbftRecord & { kind: "accepted" | "prepared" }): void {
   const { view, seq, digest } = record.prePrepare.message;
   const slot = slotAgain(r, seq);
   if (slot === null || epochOf(view) < r.state.epoch.number) return;
@@ -104,7 +102,7 @@ function voteAgain(r: ReplicaState, record: Of<"accepted" | "prepared">): void {
   }
 }
 
-function executeAgain(r: ReplicaState, record: Of<"executed">): void {
+function executeAgain(r: ReplicaState, record: PbftRecord & { kind: "executed" }): void {
   const { seq, view, commits } = record;
   if (seq <= r.lastExecuted) return;
   if (seq !== r.nextToExecute) throw new RecoveryError(`the log has a gap: sequence number ${seq} follows ${r.lastExecuted}`);
@@ -139,24 +137,27 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
   const ownViewChange = r.viewChanges.get(r.self);
   if (r.inView && r.newView !== null) records.push({ kind: "new-view", newView: claimOf(r.newView) });
   if (!r.inView && ownViewChange !== undefined) records.push({ kind: "view-change", viewChange: claimOf(ownViewChange) });
-  for (const slot of slots) {
-    const { seq, prePrepare, certificate, committed } = slot;
-    if (seq <= start) continue;
-    const batch = prePrepare === null ? undefined : batchOf(slot, prePrepare.message.digest);
-    const others = [...slot.batches.values()].filter((each) => each !== batch);
-    for (const each of others) records.push({ kind: "batch", seq, batch: each.bytes });
-    const isAccepted = prePrepare !== null && batch !== undefined && slot.phase.name !== "proposed";
-    if (isAccepted) records.push({ kind: "accepted", prePrepare: claimOf(prePrepare), batch: batch.bytes });
-    if (certificate !== null) records.push({ kind: "prepared", ...certificate });
-    const isWritten = (isAccepted && committed?.batch === batch) || others.some((each) => each === committed?.batch);
-    if (committed !== null && seq <= r.lastExecuted) records.push(executedRecord(seq, committed, isWritten));
-    else if (committed !== null && seq === r.catchUp.writtenEnd)
-      records.push({ kind: "decided", seq, view: committed.view, batch: committed.batch.bytes });
+  return [...records, ...slots.filter(({ seq }) => seq > start).flatMap((slot) => slotRecords(r, slot))];
+}
+
+function slotRecords(r: ReplicaState, slot: Slot): PbftRecord[] {
+  const { seq, prePrepare, certificate, committed } = slot;
+  const batch = prePrepare === null ? undefined : batchOf(slot, prePrepare.message.digest);
+  const written = [...slot.batches.values()].filter((each) => each !== batch);
+  const records = written.map(({ bytes }): PbftRecord => ({ kind: "batch", seq, batch: bytes }));
+  if (prePrepare !== null && batch !== undefined && slot.phase.name !== "proposed") {
+    records.push({ kind: "accepted", prePrepare: claimOf(prePrepare), batch: batch.bytes });
+    written.push(batch);
   }
+  if (certificate !== null) records.push({ kind: "prepared", ...certificate });
+  if (committed === null) return records;
+  if (seq <= r.lastExecuted) records.push(executedRecord(seq, committed, written.includes(committed.batch)));
+  else if (seq === r.catchUp.writtenEnd)
+    records.push({ kind: "decided", seq, view: committed.view, batch: committed.batch.bytes });
   return records;
 }
 
 function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
-  // If the record omits the batch, recovery finds it through the commits. With MACs, there might be no commits (hardening/decided.ts).
+  // If the record omits the batch, recovery finds it through the commits. With MACs, there might be no commits (hardening/catch-up.ts).
   return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

@@ -92,7 +92,8 @@ function laterViews(r: ReplicaState): readonly View[] {
 export function announceNewView(r: ReplicaState): void {
   if (r.inView || !r.isPrimary || r.abstaining) return;
   const votes = votesForView(r);
-  const V = votes.length < r.system.quorum ? [] : withKnownBatches(r, votes);
+  if (votes.length < r.system.quorum) return;
+  const V = withKnownBatches(r, votes);
   if (V.length < r.system.quorum) return;
   const signed = r.sign<NewView>({
     kind: "new-view",

@@ -1,4 +1,4 @@
-import { INTEGER_MAX, type ReplicaId } from "../ids.js";
+import type { ReplicaId } from "../ids.js";
 import { noOp } from "../replication/batch.js";
 import { startOf } from "../replication/config.js";
 import { beginsEpoch, epochOf } from "../replication/epochs.js";
@@ -62,8 +62,7 @@ export function takeOver(r: RaftState, term: Term, from: ReplicaId): void {
 }
 
 function startElection(r: RaftState, term: Term, because: string): void {
-  // Higher terms are reserved for the time after a replica has joined again (replication/epochs.ts). In practice, terms never run out.
-  if (term > INTEGER_MAX || epochOf(term) > Math.max(epochOf(r.term), r.state.epoch.number)) return;
+  if (r.isReserved(term, r.term)) return;
   r.setTerm(term, r.self);
   r.role = { kind: "candidate", votes: new Set([r.self]) };
   r.patience.countAttempt();

@@ -7,8 +7,7 @@ import type { Protocol } from "../replication/protocol.js";
 import { inspect } from "./describe.js";
 import type { RaftDropReason } from "./drop-reasons.js";
 import * as election from "./election.js";
-import type { AppendEntries, InstallSnapshot, RaftMessage, ServerMessage, Term } from "./messages.js";
-import { raftCodec } from "./messages.js";
+import { type RaftMessage, raftCodec, type ServerMessage, type Term } from "./messages.js";
 import { recordCodec } from "./records.js";
 import { advanceLog, HEARTBEAT_TIMER, onAppendEntries, onAppended, onHeartbeatTimer, refuse } from "./replication.js";
 import { onInstallSnapshot, onSnapshotReceived } from "./snapshot.js";
@@ -62,7 +61,7 @@ function onMessage(r: RaftState, from: ReplicaId, message: ServerMessage): RaftD
 }
 
 /** §5.2: the sender of entries leads their term. Returns the reason why `from` cannot be the leader, or null. */
-function followLeader(r: RaftState, from: ReplicaId, { term }: AppendEntries | InstallSnapshot): RaftDropReason | null {
+function followLeader(r: RaftState, from: ReplicaId, { term }: ServerMessage): RaftDropReason | null {
   if (term < r.term) {
     r.patience.hearOldLeader();
     return refuse(r, from);

@@ -69,14 +69,15 @@ export function onHeartbeatTimer(r: RaftState): void {
 }
 
 export function tellFollowers(r: RaftState): void {
-  for (const [follower, progress] of r.followers)
-    if (progress.snapshot !== null) sendSnapshot(r, follower, progress);
-    else {
-      progress.probing = false;
-      // The follower needs a compacted entry, but might be down. So it gets only a heartbeat now, and the snapshot once it answers.
-      if (progress.nextIndex <= r.log.base.index) progress.nextIndex = (r.log.lastIndex + 1) as Index;
-      sendEntries(r, follower, progress);
-    }
+  for (const [follower, progress] of r.followers) tellFollower(r, follower, progress);
+}
+
+function tellFollower(r: RaftState, follower: ReplicaId, progress: Progress): void {
+  if (progress.snapshot !== null) return sendSnapshot(r, follower, progress);
+  progress.probing = false;
+  // A follower that needs a compacted entry might be down. So it gets only a heartbeat now, and the snapshot once it answers.
+  if (progress.nextIndex <= r.log.base.index) progress.nextIndex = (r.log.lastIndex + 1) as Index;
+  sendEntries(r, follower, progress);
 }
 
 /**

@@ -23,9 +23,10 @@ export function takeSnapshot(r: RaftState): void {
   r.snapshot = r.stateNow();
   r.snapshotTerm = term;
   const followers = [...r.followers.values()];
-  const wanted = followers.map(({ snapshot, matchIndex }) => snapshot?.index ?? matchIndex);
-  const fetched = wanted.filter((_, i) => followers[i]?.fetches && followers[i].unanswered < FETCHING_TICKS);
-  const discardable = r.lastDiscardable(wanted, (index) => r.log.entry(index)?.value.bytes.length ?? 0, fetched);
+  const fetching = followers.filter(({ fetches, unanswered }) => fetches && unanswered < FETCHING_TICKS);
+  const lastOf = ({ snapshot, matchIndex }: Progress) => snapshot?.index ?? matchIndex;
+  const bytesAt = (index: number) => r.log.entry(index)?.value.bytes.length ?? 0;
+  const discardable = r.lastDiscardable(followers.map(lastOf), bytesAt, fetching.map(lastOf));
   for (let index = r.log.base.index + 1; index <= r.keptForFetching; index++) r.log.entry(index)?.value.pack();
   r.log.compact(Math.min(r.snapshot.seq - checkpointInterval, discardable) as Index);
 }
@@ -50,8 +51,8 @@ function sendPiece(r: RaftState, to: ReplicaId, snapshot: Outgoing, { part, last
 export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: SnapshotReceived): RaftDropReason | null {
   if (message.term < r.term) return "old-term";
   const progress = r.followers.get(from);
-  const snapshot = progress?.snapshot ?? null;
-  if (progress === undefined || snapshot === null || snapshot.index !== message.lastIncludedIndex) return "not-asked-for";
+  if (progress?.snapshot?.index !== message.lastIncludedIndex) return "not-asked-for";
+  const { snapshot } = progress;
   progress.unanswered = 0;
   const { next } = message;
   const first = snapshot.sent[0]?.part ?? 0;

@@ -47,14 +47,8 @@ function apply(r: RaftState, record: RaftRecord): void {
       return;
     case "leaves":
       return r.readLeaves(record.index, record.leaves);
-    case "installed": {
-      const { index, term, stateDigest } = record;
-      if (index <= r.lastExecuted) return;
-      const snapshot = r.readState(index, stateDigest);
-      if (snapshot === null)
-        throw new RecoveryError(`the installed state at index ${index} in the log does not match the one that was sent`);
-      install(r, snapshot, term, r.term);
-    }
+    case "installed":
+      if (record.index > r.lastExecuted) install(r, r.fetchedState(record.index, record.stateDigest), record.term, r.term);
   }
 }
 

@@ -1,12 +1,12 @@
 import type { ReplicaId } from "../ids.js";
 import type { Request } from "../replication/messages.js";
-import type { Checkpointing, Costs } from "./replica.js";
+import type { Checkpointing } from "./replica.js";
 
 /** The work that each replica can cause per status interval. One unit is about two signature checks. */
 const BUDGET = 128;
 
 /** Each protocol adds its own messages. */
-export const STATE_COSTS: Costs = { "fetch-state": 2, "stable-checkpoint": 8 };
+export const STATE_COSTS = { "fetch-state": 2, "stable-checkpoint": 8 };
 
 /** These messages are free if this replica has asked for them (catch-up.ts). */
 const ANSWERS: ReadonlySet<string> = new Set(["committed", "stable-checkpoint"]);
@@ -31,8 +31,9 @@ const ANSWERED_AGAIN_MAX = 1 << 19;
 export function mayAnswerAgain({ answeredAgain, state }: Checkpointing, request: Request): boolean {
   const { client } = request;
   const length = state.clients.cachedLength(request);
+  if (length === 0) return true;
   const sum = (answeredAgain.get(client) ?? 0) + length;
-  if (length === 0 || sum > ANSWERED_AGAIN_MAX) return length === 0;
+  if (sum > ANSWERED_AGAIN_MAX) return false;
   answeredAgain.set(client, sum);
   return true;
 }

@@ -1,36 +1,84 @@
+import { bytesEqual } from "../bytes.js";
 import type { ReplicaId, SeqNum } from "../ids.js";
-import { answerBytes, NOT_WAITED, nextToAsk, patienceWith } from "./asking.js";
+import { answerBytes, NOT_WAITED, nextToAsk, patienceWith, settled } from "./asking.js";
 import { prove } from "./checkpoint.js";
-import { settled } from "./delays.js";
 import type { CheckpointVotes } from "./messages.js";
 import type { StableCheckpoint } from "./proofs.js";
-import type { Checkpointing, Decided } from "./replica.js";
+import type { Checkpointing, Decided, Reported } from "./replica.js";
 
 const ANSWER_SLOTS_MAX = 32;
 /** How much is kept for replicas that are behind. */
 const INTERVALS_KEPT = 16;
 const BYTES_KEPT = 32 << 20;
+/** While all replicas report the same progress, they report only once in this many intervals. */
+const QUIET_INTERVALS = 4;
+
+/**
+ * TOCS '02 §5.2: each replica regularly reports its progress, and the other replicas send what it lacks.
+ * Unlike in the paper, an idle cluster reports less often, because the reports of a large cluster would keep the CPU busy.
+ * @param isBusy true if the protocol has unfinished work
+ */
+export function report(r: Checkpointing, isBusy: boolean, status = r.rules.status()): void {
+  const { reports } = r;
+  const isWaiting = isBusy || r.abstaining || r.pool.size > 0;
+  const others = [...r.heard.values()];
+  const agree = others.length === r.system.replicas - 1 && others.every(({ payload }) => bytesEqual(payload, status.payload));
+  reports.answered.clear();
+  reports.silentFor += 1;
+  if (!isWaiting && agree && reports.silentFor < QUIET_INTERVALS) return;
+  reports.silentFor = 0;
+  r.broadcast(status as never);
+}
+
+/**
+ * Upon receiving a status: if the sender is ahead, asks it for batches. If it is behind, answers with a status and returns true.
+ * @param hasNext true if this replica has a proposal for the next number
+ */
+export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Reported, hasNext: boolean): boolean {
+  r.reports.answered.add(from);
+  r.heard.set(from, heard);
+  // Ask for missing batches at once, unless the messages about the next batch are probably on their way.
+  const isOnItsWay = hasNext && r.lastExecuted >= settled(r).used;
+  const isAsking = r.catchUp.pull !== null || r.catchUp.transfer !== null;
+  if (heard.lastExecuted > r.lastExecuted && !isOnItsWay && !isAsking && patienceWith(r, from) === 1) pullFrom(r, from);
+  const isBehind = heard.lastExecuted < settled(r).executed;
+  if (isBehind) r.send(from, r.rules.status() as never);
+  return isBehind;
+}
+
+/** Upon receiving a status: sends the checkpoint messages that `to` needs to move its window. */
+export function repeatCheckpoints(r: Checkpointing, to: ReplicaId, lastExecuted: SeqNum, stableSeq: SeqNum): void {
+  const checkpoints = usefulProof(r, lastExecuted, stableSeq);
+  if (checkpoints !== null) prove(r, to, checkpoints);
+  for (const [seq, votes] of r.checkpointVotes) {
+    const own = votes.get(r.self);
+    if (own !== undefined && seq > stableSeq) r.send(to, own);
+  }
+}
+
+/** Returns the proof that moves another replica's window. Null if that replica needs none, or should fetch kept batches first. */
+function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes | null {
+  if (stableSeq >= stable.seq || stable.certificate.length === 0) return null;
+  const [reached = 0, proof = null] = [...catchUp.keptProofs].findLast(([seq]) => seq <= lastExecuted) ?? [];
+  if (reached > stableSeq) return proof;
+  return catchUp.kept.has((lastExecuted + 1) as SeqNum) ? null : stable.certificate;
+}
 
 /**
  * TOCS '02 §5.2: a replica that is behind asks for the batches that it has missed.
  * Unlike in the paper, only one replica sends them, because copies from all replicas would clog a slow network.
  */
 export function driveCatchUp(r: Checkpointing): void {
-  const { catchUp } = r;
   if (isAtWindowEnd(r)) return;
   const ahead = [...r.heard].flatMap(([id, { lastExecuted }]) => (lastExecuted > r.lastExecuted ? [id] : []));
-  if (ahead.length === 0) catchUp.pull = null;
-  // Newer batches might still be on their way.
-  if (ahead.length === 0 || (catchUp.pull === null && settled(r).reported <= r.lastExecuted)) return;
+  if (ahead.length === 0) {
+    r.catchUp.pull = null;
+    return;
+  }
+  // If the other replicas got ahead only recently, the missing messages might still be on their way.
+  if (r.catchUp.pull === null && settled(r).reported <= r.lastExecuted) return;
   const next = nextToAsk(r, ahead);
   if (next !== null) pullFrom(r, next);
-}
-
-/** Asks `from` for missing batches at once, unless the messages about the next batch are probably on their way. */
-export function noteReport(r: Checkpointing, from: ReplicaId, lastExecuted: SeqNum, hasNext: boolean): void {
-  const isOnItsWay = hasNext && r.lastExecuted >= settled(r).used;
-  const isAsking = r.catchUp.pull !== null || r.catchUp.transfer !== null;
-  if (lastExecuted > r.lastExecuted && !isOnItsWay && !isAsking && patienceWith(r, from) === 1) pullFrom(r, from);
 }
 
 /** At the high water mark, a replica executes nothing until a later checkpoint is stable. */
@@ -60,14 +108,6 @@ export function keepLatest(r: Checkpointing, { seq, certificate }: StableCheckpo
     if (bytes > BYTES_KEPT) break;
   }
   for (const map of [kept, keptProofs]) for (const each of map.keys()) if (each <= low) map.delete(each);
-}
-
-/** Returns the proof that moves another replica's window. Null if that replica needs none, or should fetch kept batches first. */
-export function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes | null {
-  if (stableSeq >= stable.seq || stable.certificate.length === 0) return null;
-  const reached = [...catchUp.keptProofs].findLast(([seq]) => seq <= lastExecuted);
-  if (reached !== undefined && reached[0] > stableSeq) return reached[1];
-  return catchUp.kept.has((lastExecuted + 1) as SeqNum) ? null : stable.certificate;
 }
 
 /** Sends some decided batches, beginning at `from`, and the proofs of the checkpoints among them. */

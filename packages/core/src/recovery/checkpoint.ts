@@ -1,3 +1,4 @@
+import { getOrCreate } from "../collections.js";
 import type { ReplicaId } from "../ids.js";
 import { invariant } from "../invariant.js";
 import type { Signed } from "../machine.js";
@@ -9,8 +10,13 @@ import type { Checkpoint, StableCheckpointMessage } from "./messages.js";
 import { checkCheckpoints, type StableCheckpoint } from "./proofs.js";
 import type { Checkpointing, StateReason } from "./replica.js";
 
-/** Other replicas can fetch this many earlier states. States share their unchanged entries. */
-export const SNAPSHOTS_KEPT = 4;
+/** Other replicas can fetch this many states before the stable checkpoint. These are cheap, because states share unchanged entries. */
+const SNAPSHOTS_KEPT = 4;
+
+/** The sequence number of the oldest state that a replica still offers if its stable checkpoint is `stable`. */
+export function oldestOffered({ config }: Checkpointing, stable: StableCheckpoint): number {
+  return stable.seq - SNAPSHOTS_KEPT * config.checkpointInterval;
+}
 
 /** §4.3: takes a checkpoint after every K sequence numbers. Unlike in the paper, the digest is computed in several short steps. */
 export function takeCheckpoint(r: Checkpointing): void {
@@ -20,10 +26,9 @@ export function takeCheckpoint(r: Checkpointing): void {
     const isLast = logged === [...r.logged.values()].at(-1);
     const digest = isLast ? r.state.digest(r.ports.hash) : logged.stateDigest;
     r.snapshots.set(r.lastExecuted, { digest, root: r.state.snapshot() });
-    return;
+  } else if (r.lastExecuted % r.config.checkpointInterval === 0) {
+    r.undigested.push({ seq: r.lastExecuted, root: r.state.snapshot() });
   }
-  if (r.lastExecuted % r.config.checkpointInterval !== 0) return;
-  r.undigested = [...r.undigested, { seq: r.lastExecuted, root: r.state.snapshot() }];
 }
 
 /** Hashes a part of the next checkpoint. Once the digest is complete, broadcasts <CHECKPOINT, n, d, i> and returns true (§4.3). */
@@ -36,7 +41,7 @@ export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerSt
     r.emit({ kind: "start-timer", timer: r.rules.timers.digest, delayMs: 1 });
     return false;
   }
-  r.undigested = r.undigested.slice(1);
+  r.undigested.shift();
   const digest = rootDigest(root, r.ports.hash);
   r.snapshots.set(seq, { digest, root });
   const signed = r.sign<Checkpoint>({ kind: "checkpoint", seq, stateDigest: digest });
@@ -60,8 +65,7 @@ export function reasonToDropCheckpoint(r: Checkpointing, { seq, stateDigest }: C
 /** Upon receiving <CHECKPOINT, n, d, i>: a checkpoint is stable once a quorum has signed the same digest (§4.3). */
 export function onCheckpoint(r: Checkpointing, signed: Signed<Checkpoint>, from: ReplicaId): void {
   const { seq, stateDigest } = signed.message;
-  const votes = r.checkpointVotes.get(seq) ?? new Map<ReplicaId, Signed<Checkpoint>>();
-  r.checkpointVotes.set(seq, votes);
+  const votes = getOrCreate(r.checkpointVotes, seq, () => new Map<ReplicaId, Signed<Checkpoint>>());
   const earlier = votes.get(from);
   if (earlier !== undefined && earlier.message.stateDigest !== stateDigest) {
     r.accusedOfCheckpoint.add(from);
@@ -123,8 +127,7 @@ export function adoptStable(r: Checkpointing, checkpoint: StableCheckpoint): voi
   r.rules.discard(checkpoint);
   for (const each of r.checkpointVotes.keys()) if (each <= seq) r.checkpointVotes.delete(each);
   const lent = new Set([...r.catchUp.lent.values()].map((each) => each.seq));
-  for (const each of r.snapshots.keys())
-    if (each < seq - SNAPSHOTS_KEPT * r.config.checkpointInterval && !lent.has(each)) r.snapshots.delete(each);
+  for (const each of r.snapshots.keys()) if (each < oldestOffered(r, checkpoint) && !lent.has(each)) r.snapshots.delete(each);
   r.undigested = r.undigested.filter((each) => each.seq > seq);
   r.accusedOfCheckpoint.clear();
   r.forgetExecuted();

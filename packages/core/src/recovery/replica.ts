@@ -11,14 +11,12 @@ import type { Snapshot } from "../store/trie.js";
 import type { Checkpoint, CheckpointVotes, StateMessage } from "./messages.js";
 import type { StableCheckpoint } from "./proofs.js";
 
-/** What each kind of message costs its sender (budget.ts). Kinds that are not listed are free. */
-export type Costs = Readonly<Record<string, number>>;
-
 /** What a protocol adds to the rules of this folder. */
 export interface StateRules {
   /** `digest` continues to hash a checkpoint (checkpoint.ts). `vouch` ends the wait for votes on a batch (vouching.ts). */
   readonly timers: { readonly digest: string; readonly vouch: string };
-  readonly costs: Costs;
+  /** What each kind of message costs its sender (budget.ts). Unlisted kinds have no limit. Even cost 0 is refused if the budget is exceeded. */
+  readonly costs: Readonly<Record<string, number>>;
   /** The message in which this replica reports its progress. */
   status(): Signed;
   /** The checkpoint is stable, and this replica has its state. The protocol can discard its votes up to there. */
@@ -42,7 +40,7 @@ export interface Transfer {
 }
 
 /** The request to one replica for its decided batches. */
-export interface Pull {
+interface Pull {
   readonly source: ReplicaId;
   /** The last sequence number in the answer. Null until the answer has arrived. */
   upTo: SeqNum | null;
@@ -116,7 +114,7 @@ export class CheckpointingReplica<
   /** Includes some states before the stable checkpoint, because other replicas might still be fetching them. */
   readonly snapshots = new Map<SeqNum, { readonly digest: Digest; readonly root: Snapshot }>();
   /** Checkpoints whose digest is not complete yet, oldest first. */
-  undigested: readonly { readonly seq: SeqNum; readonly root: Snapshot }[] = [];
+  undigested: { readonly seq: SeqNum; readonly root: Snapshot }[] = [];
   /** Replicas that signed two states for one checkpoint. Each is reported once per window. */
   readonly accusedOfCheckpoint = new Set<ReplicaId>();
   /** The latest status of each other replica. */
@@ -130,8 +128,8 @@ export class CheckpointingReplica<
   readonly answeredAgain = new Map<ClientId, number>();
   /** True if, since the stable checkpoint, too few replicas have vouched for some batch in time (vouching.ts). */
   waitedInVain = false;
-  /** Only during recovery: the stable checkpoints in the log. */
-  logged: ReadonlyMap<SeqNum, StableCheckpoint> = new Map();
+  /** Only during a restart: the stable checkpoints in the log, oldest first. They need not be multiples of K, because K can change. */
+  readonly logged = new Map<SeqNum, StableCheckpoint>();
   /** A state that another replica has supplied without a proof. A transfer reuses its correct parts. */
   copy: Snapshot = null;
   stableIsNew = false;

@@ -1,16 +1,19 @@
 import type { ReplicaId } from "../ids.js";
-import type { Signed } from "../machine.js";
+import type { MessageBase, Signed } from "../machine.js";
 import { onCheckpoint, onStable, reasonToDropCheckpoint, reasonToDropStable } from "./checkpoint.js";
 import type { StateMessage } from "./messages.js";
 import type { Checkpointing, StateReason } from "./replica.js";
 import { onFetchState, onStateNodes, reasonToDropNodes } from "./state-transfer.js";
 
-export interface StateRule<M extends StateMessage> {
-  reasonToDrop?(r: Checkpointing, message: M, from: ReplicaId): StateReason | null;
-  on(r: Checkpointing, signed: Signed<M>, from: ReplicaId): void;
+/** How a replica with the state `R` handles one kind of message from another replica. */
+export interface Rule<R, M extends MessageBase, Reason> {
+  reasonToDrop?(r: R, message: M, from: ReplicaId): Reason | null;
+  on(r: R, signed: Signed<M>, from: ReplicaId): void;
 }
 
-export const STATE_RULES: { readonly [M in StateMessage as M["kind"]]: StateRule<M> } = {
+export type RuleTable<R, All extends MessageBase, Reason> = { readonly [M in All as M["kind"]]: Rule<R, M, Reason> };
+
+export const STATE_RULES: RuleTable<Checkpointing, StateMessage, StateReason> = {
   checkpoint: { reasonToDrop: reasonToDropCheckpoint, on: onCheckpoint },
   "stable-checkpoint": { reasonToDrop: reasonToDropStable, on: onStable },
   "fetch-state": { on: onFetchState },

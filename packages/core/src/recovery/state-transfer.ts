@@ -3,7 +3,7 @@ import type { Signed } from "../machine.js";
 import { nodesAt, StateFetch } from "../store/state-fetch.js";
 import { answerBytes, byPatience, losePatience, NOT_WAITED, noteDelay, patienceWith } from "./asking.js";
 import { pullFrom } from "./catch-up.js";
-import { installState, prove, SNAPSHOTS_KEPT } from "./checkpoint.js";
+import { installState, oldestOffered, prove } from "./checkpoint.js";
 import type { FetchState, StateNodes } from "./messages.js";
 import type { StableCheckpoint } from "./proofs.js";
 import type { Checkpointing, StateReason, Transfer } from "./replica.js";
@@ -28,7 +28,8 @@ export function driveTransfer(r: Checkpointing): void {
   const { catchUp } = r;
   for (const [asker, lent] of catchUp.lent) {
     const isUpToDate = (r.heard.get(asker)?.lastExecuted ?? 0) >= r.stable.seq;
-    if (isUpToDate || ++lent.intervals > INTERVALS_LENT) catchUp.lent.delete(asker);
+    lent.intervals += 1;
+    if (isUpToDate || lent.intervals > INTERVALS_LENT) catchUp.lent.delete(asker);
   }
   const { ahead, transfer } = catchUp;
   // A replica that is computing a digest is not idle: it might already have the right state.
@@ -40,7 +41,8 @@ export function driveTransfer(r: Checkpointing): void {
   if (ahead === null) return;
   if (transfer === null) {
     const isSlow = catchUp.idleFor >= IDLE_INTERVALS || catchUp.beyondFor >= BEYOND_INTERVALS;
-    if ((catchUp.goneFor >= GONE_INTERVALS && r.undigested.length === 0) || isSlow) startTransfer(r, ahead);
+    const isGone = catchUp.goneFor >= GONE_INTERVALS && r.undigested.length === 0;
+    if (isGone || isSlow) startTransfer(r, ahead);
     return;
   }
   for (const [source, asked] of transfer.asked) {
@@ -69,7 +71,7 @@ export function fetchFirstState(r: Checkpointing): void {
 export function replaceTarget(r: Checkpointing): void {
   const { ahead, transfer } = r.catchUp;
   if (ahead === null || transfer === null || transfer.isServed) return;
-  if (transfer.target.seq >= ahead.seq - SNAPSHOTS_KEPT * r.config.checkpointInterval) return;
+  if (transfer.target.seq >= oldestOffered(r, ahead)) return;
   // The asked replicas might be silent. If the target changes often, they would never time out, so prefer other replicas from now on.
   for (const source of transfer.asked.keys()) losePatience(r, source);
   startTransfer(r, ahead);
@@ -85,8 +87,8 @@ function startTransfer(r: Checkpointing, target: StableCheckpoint): void {
 }
 
 function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
-  const { target, state } = transfer;
-  const { wanted } = state;
+  const { target } = transfer;
+  const { wanted } = transfer.state;
   if (wanted.size === 0) {
     // If this replica has reached the target by itself, installing it would undo later executions. `digestCheckpoints` then ends the transfer.
     if (!r.undigested.some(({ seq }) => seq === target.seq)) install(r, transfer, from);
@@ -133,7 +135,7 @@ export function onFetchState(r: Checkpointing, { message: { seq, paths } }: Sign
   }
   // Keep the state for the asker. Otherwise, a busy cluster could discard each state before a slow link has delivered it.
   // The state must be recent, or a liar could make this replica keep it forever.
-  const isRecent = seq >= r.stable.seq - SNAPSHOTS_KEPT * r.config.checkpointInterval;
+  const isRecent = seq >= oldestOffered(r, r.stable);
   if (isRecent && r.catchUp.lent.get(from)?.seq !== seq) r.catchUp.lent.set(from, { seq, intervals: 0 });
   const nodes = nodesAt(snapshot.root, paths.slice(0, PATHS_MAX), answerBytes(r.config), r.ports.hash);
   if (nodes.length > 0) r.send(from, r.sign({ kind: "state-nodes", seq, nodes }));

@@ -8,11 +8,18 @@ import type { StableCheckpoint } from "./proofs.js";
 import type { Checkpointing } from "./replica.js";
 import { fetchFirstState } from "./state-transfer.js";
 
-type Records = MessageCodec<MessageBase>;
+/** Earlier versions wrote a fetched state to the log, as `leaves` records and then an `installed` record. */
+type CheckpointRecord = Readonly<{ kind: "stable" | "installed"; checkpoints: CheckpointVotes }>;
+type LeavesRecord = Readonly<{ kind: "leaves"; seq: SeqNum; leaves: readonly Uint8Array[] }>;
 
 /** Call this before you replay the records. Installs the saved state if a quorum has signed it. @throws RecoveryError */
-export function beginWith(r: Checkpointing, saved: SavedState, codec: Records): void {
-  r.logged = loggedIn(r, saved.records, codec);
+export function beginWith(r: Checkpointing, saved: SavedState, codec: MessageCodec<MessageBase>): void {
+  for (const bytes of saved.records) {
+    const decoded = codec.kindOf(bytes) === "stable" ? codec.decode(bytes) : null;
+    if (!decoded?.ok) continue;
+    const checkpoint = checkpointOf(r, (decoded.message as CheckpointRecord).checkpoints);
+    r.logged.set(checkpoint.seq, checkpoint);
+  }
   const state = r.provenState(saved, ({ seq }) => r.logged.get(seq)?.stateDigest);
   if (state !== null) return installState(r, state.root, { ...state, certificate: r.logged.get(state.seq)?.certificate ?? [] });
   if (saved.state === null) return;
@@ -25,18 +32,6 @@ function unproven(how: "saved" | "fetched", seq: SeqNum): RecoveryError {
   return new RecoveryError(`the ${how} state at sequence number ${seq} does not match the one that a quorum signed`);
 }
 
-/** Oldest first. If the checkpoint interval has changed, the numbers need not be multiples of it. */
-function loggedIn(r: Checkpointing, records: SavedState["records"], codec: Records): ReadonlyMap<SeqNum, StableCheckpoint> {
-  const found = new Map<SeqNum, StableCheckpoint>();
-  for (const bytes of records) {
-    const decoded = codec.kindOf(bytes) === "stable" ? codec.decode(bytes) : null;
-    if (!decoded?.ok) continue;
-    const checkpoint = checkpointOf(r, (decoded.message as unknown as { readonly checkpoints: CheckpointVotes }).checkpoints);
-    found.set(checkpoint.seq, checkpoint);
-  }
-  return found;
-}
-
 /** An empty certificate stands for the state with which the cluster began. */
 function checkpointOf({ config }: Checkpointing, certificate: CheckpointVotes): StableCheckpoint {
   const first = certificate[0]?.message ?? config.start;
@@ -44,12 +39,7 @@ function checkpointOf({ config }: Checkpointing, certificate: CheckpointVotes): 
   return { seq: first.seq, stateDigest: first.stateDigest, certificate };
 }
 
-/** Earlier versions wrote a fetched state to the log, as `leaves` records and then an `installed` record. */
-type StateRecord = Readonly<
-  { kind: "stable" | "installed"; checkpoints: CheckpointVotes } | { kind: "leaves"; seq: SeqNum; leaves: readonly Uint8Array[] }
->;
-
-export function replayState(r: Checkpointing, record: StateRecord): void {
+export function replayState(r: Checkpointing, record: CheckpointRecord | LeavesRecord): void {
   if (record.kind === "leaves") return r.readLeaves(record.seq, record.leaves);
   const checkpoint = checkpointOf(r, record.checkpoints);
   const { seq, stateDigest } = checkpoint;
@@ -65,7 +55,7 @@ export function replayState(r: Checkpointing, record: StateRecord): void {
 
 /** Call this after you have replayed the records. */
 export function endRecovery(r: Checkpointing): void {
-  r.logged = new Map();
+  r.logged.clear();
   r.stableIsNew = false;
   if (r.isLate) fetchFirstState(r);
 }

@@ -1,7 +1,7 @@
 import type { Effect, MessageBase, Signed } from "@bft/core";
 import { addProtocol, type OwnProtocol, protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
-import { unpacked } from "../../src/own/messages.js";
+import { unpacked } from "../../src/own/replica.js";
 import { batchOf, requestOf } from "../support/forge.js";
 import { LoneReplica } from "../support/lone-replica.js";
 

@@ -17,13 +17,14 @@ const PATIENCE = 17;
 /** Each part of a snapshot has about one mebibyte. */
 const PARTS_MAX = 4096;
 
-function target(r: PaxosState): number {
-  return Math.max(0, ...r.executedBy.values());
+function isAhead(r: PaxosState, id: ReplicaId): boolean {
+  return (r.executedBy.get(id) ?? 0) > r.lastExecuted;
 }
 
 /** Asks the other replicas in turn for chosen values. Unlike in the paper (§2.3), this requires no new proposal. */
 export function driveCatchUp(r: PaxosState): void {
-  if (target(r) <= r.lastExecuted) return;
+  const sources = r.others.filter((id) => isAhead(r, id));
+  if (sources.length === 0) return;
   const mark = `${r.lastExecuted} ${r.transfer?.state.next ?? 0}`;
   r.catchUp ??= { asked: new Set(), source: r.self, upTo: r.lastExecuted, waited: 0, patience: PATIENCE, mark };
   const { catchUp } = r;
@@ -38,16 +39,14 @@ export function driveCatchUp(r: PaxosState): void {
   const { transfer } = r;
   if (transfer !== null)
     return r.send(transfer.source, r.sign({ kind: "fetch-snapshot", seq: transfer.seq, part: transfer.state.next }));
-  const sources = [...r.executedBy].filter(([, executed]) => executed > r.lastExecuted).map(([id]) => id);
   const first = catchUp.asked.size === 0 ? sources.find((id) => id === r.leader) : undefined;
-  sources.sort((a, b) => a - b);
   const next = first ?? sources.find((id) => id > catchUp.source) ?? sources[0];
   if (next !== undefined) askFrom(r, catchUp, next);
 }
 
 export function continueCatchUp(r: PaxosState): void {
   if (r.catchUp === null) return;
-  if (target(r) <= r.lastExecuted) {
+  if (!r.others.some((id) => isAhead(r, id))) {
     r.catchUp = null;
     r.transfer = null;
   } else if (r.transfer === null && r.lastExecuted >= r.catchUp.upTo && r.catchUp.asked.size > 0) {
@@ -113,9 +112,8 @@ export function takeSnapshot(r: PaxosState): void {
 
 /** Hashes a part of the snapshot, because a large state takes seconds. Returns true once the digest is complete. */
 export function finishSnapshot(r: PaxosState, most = r.config.digestsPerStep ?? 200): boolean {
-  const { undigested } = r;
-  if (undigested === null) return false;
-  const { seq, root } = undigested;
+  if (r.undigested === null) return false;
+  const { seq, root } = r.undigested;
   if (!digestSome(root, r.ports.hash, { left: most })) {
     // Every step hashes a part. The timer ensures a next step.
     r.emit({ kind: "start-timer", timer: "checkpoint", delayMs: 1 });

@@ -16,7 +16,7 @@ export const HOST_REASONS = {
   "conflicting-vote": fault("its signer had already signed another state, so it lies"),
   "stable-checkpoint-bad-certificate": fault("too few replicas have signed what it claims"),
   "budget-exceeded": bound("its sender caused more work in one status interval than a correct replica would"),
-  "joined-recently": bound("this replica has asked to join again only a short time ago"),
+  "joined-recently": bound("its signer has asked to join again only a short time ago"),
   "node-malformed": fault("it contains a part of a state that is not valid"),
   "node-digest-mismatch": fault("it contains a part of another state than the one that a quorum has signed"),
 };

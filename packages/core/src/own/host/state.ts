@@ -5,16 +5,14 @@ import type { Batch } from "../../replication/batch.js";
 import type { Message, Protocol } from "../interface.js";
 import { type Tally, talliesOf } from "./heard.js";
 import { codec, type HostMessage, type HostRecord, recordCodec, type Status } from "./messages.js";
-import type { Places, SignedVote } from "./values.js";
+import type { Places } from "./values.js";
 
 /** A hosted protocol's window is this many batches larger than PBFT's. */
 const SPARE_BATCHES = 16;
 
-export type Decision = Readonly<{ batch: Batch; because: Message | null }>;
-/** `epoch` is the epoch of the votes that made the decision. */
-export type DecisionAt = Decision & Readonly<{ epoch: number }>;
-export type Executed = Decision & Readonly<{ seq: number; view: number }>;
-export type Unproven = Readonly<{ proposal: SignedVote; batch: Batch; seq: number }>;
+/** The message `because` proves the decision to other replicas. `epoch` is the epoch of the votes that made the decision. */
+export type Decision = Readonly<{ seq: number; epoch: number; batch: Batch; because: Message | null }>;
+export type Executed = Decision & Readonly<{ view: number }>;
 export type Context = Pick<HostState, "config" | "system" | "ports" | "service">;
 
 /** What a replica of a hosted protocol has besides the protocol's own memory. */
@@ -27,12 +25,10 @@ export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
   readonly places: Places;
 
   /** The decisions after the stable checkpoint. */
-  readonly decisions = new Map<SeqNum, DecisionAt>();
-  override readonly catchUp = new Lag<DecisionAt>();
+  readonly decisions = new Map<SeqNum, Decision>();
+  override readonly catchUp = new Lag<Decision>();
   /** The digests of the batches that are already on disk (log.ts). */
   written = new Set<string>();
-  /** The proposals whose clients' signatures are not trusted yet (vouching.ts). */
-  readonly unproven = new Map<string, Unproven>();
   /** The replicas that have said that they are about to stop, and have sent no status since. */
   readonly leaving = new Set<ReplicaId>();
   /** The stuck replicas that were sent this replica's latest messages in this status interval. */

@@ -7,13 +7,13 @@ const HURRIED_MS = 1;
 
 type Round = number | string | undefined;
 type Timer = { readonly round: Round; readonly isHurried: boolean; fired: boolean };
-type Asked = Readonly<{ name: string; ms: number; round: Round; isHurried: boolean }>;
+type Asked = Readonly<{ ms: number; round: Round; isHurried: boolean }>;
 
 /** The timers of a protocol's code. A timer runs for as long as `advance` keeps asking for it. */
 export class Timers {
   readonly running = new Map<string, Timer>();
   readonly #r: HostState;
-  #asked: Asked[] = [];
+  readonly #asked = new Map<string, Asked>();
 
   constructor(r: HostState) {
     this.#r = r;
@@ -21,7 +21,7 @@ export class Timers {
 
   /** Call this before `advance` runs. */
   forgetQuestions(): void {
-    if (this.#asked.length > 0) this.#asked = [];
+    if (this.#asked.size > 0) this.#asked.clear();
   }
 
   /** `isHurried` is true if the leader is about to stop. */
@@ -29,8 +29,7 @@ export class Timers {
     if (name === STATUS_TIMER) throw new RangeError(`a timer cannot have the name "${name}"; choose another one`);
     if (!(ms >= 0)) throw new RangeError(`waited("${name}") needs a number of milliseconds, not ${ms}`);
     if (ms === Number.POSITIVE_INFINITY && !isHurried) return false;
-    const earlier = this.#asked.findIndex((each) => each.name === name);
-    this.#asked[earlier < 0 ? this.#asked.length : earlier] = { name, ms, round, isHurried };
+    this.#asked.set(name, { ms, round, isHurried });
     const timer = this.running.get(name);
     return timer !== undefined && timer.round === round && timer.fired;
   }
@@ -38,11 +37,11 @@ export class Timers {
   /** Starts the timers that the last run of `advance` asked for, and cancels all other timers. */
   set(): void {
     for (const name of this.running.keys()) {
-      if (this.#asked.some((each) => each.name === name)) continue;
+      if (this.#asked.has(name)) continue;
       this.running.delete(name);
       this.#r.emit({ kind: "cancel-timer", timer: name });
     }
-    for (const { name, ms, round, isHurried } of this.#asked) {
+    for (const [name, { ms, round, isHurried }] of this.#asked) {
       const timer = this.running.get(name);
       if (timer?.round === round && (timer?.fired || timer?.isHurried === isHurried)) continue;
       this.running.set(name, { round, isHurried, fired: false });

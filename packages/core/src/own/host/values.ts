@@ -81,7 +81,8 @@ export class Writer {
 
   #append(text: string, field: string, value: unknown): string {
     const written = this.value(field, value);
-    return written === undefined ? text : `${text === "" ? "" : `${text},`}${quoted(field)}:${written}`;
+    if (written === undefined) return text;
+    return `${text}${text === "" ? "" : ","}${quoted(field)}:${written}`;
   }
 
   /** Like `JSON.stringify`, but faster than first making a copy without batches and certificates. */

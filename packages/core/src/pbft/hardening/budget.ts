@@ -33,11 +33,6 @@ export function spendReading({ reads }: ReplicaState, client: ClientId, steps: n
   reads.byClient.set(client, (reads.byClient.get(client) ?? 0) + steps);
 }
 
-export function renewReads({ reads }: ReplicaState): void {
-  reads.steps = 0;
-  reads.byClient.clear();
-}
-
 /** A correct primary has at most `pipelineDepth` batches in progress, but a backup can be a little behind. */
 const BATCHES_BEHIND = 6;
 

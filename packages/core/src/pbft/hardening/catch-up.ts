@@ -1,14 +1,16 @@
-import type { ReplicaId, SeqNum } from "../../ids.js";
+import { ascending, sum } from "../../collections.js";
+import { type ReplicaId, replicaPrincipal, type SeqNum } from "../../ids.js";
 import type { Signed } from "../../machine.js";
 import { giveUpOn, isAwaited, noteAnswer } from "../../recovery/asking.js";
 import { answerPull, keepLatest, pullFrom } from "../../recovery/catch-up.js";
 import type { StableCheckpoint } from "../../recovery/proofs.js";
-import { readBatch } from "../../replication/batch.js";
-import { proposalBytesMax } from "../../replication/config.js";
+import { type Batch, readBatch } from "../../replication/batch.js";
+import { answerBytesMax, proposalBytesMax } from "../../replication/config.js";
 import { epochOf } from "../../replication/epochs.js";
+import { endsEpoch } from "../../replication/succession.js";
 import { committedIn } from "../certificates.js";
 import type { DropReason } from "../drop-reasons.js";
-import type { Committed, FetchCommitted } from "../messages.js";
+import type { Committed, Decided, FetchCommitted } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
 // PBFT's messages for recovery/catch-up.ts. A quorum of commits proves each batch.
@@ -29,9 +31,13 @@ export function keepBatches(r: ReplicaState, checkpoint: StableCheckpoint): void
   keepLatest(r, checkpoint);
 }
 
+function committedAt(r: ReplicaState, seq: SeqNum) {
+  return r.catchUp.kept.get(seq) ?? r.log.peek(seq)?.committed;
+}
+
 export function onFetchCommitted(r: ReplicaState, { message: { from } }: Signed<FetchCommitted>, asker: ReplicaId): void {
-  const committedAt = (seq: SeqNum) => r.catchUp.kept.get(seq) ?? r.log.peek(seq)?.committed;
-  answerPull(r, asker, from, committedAt, ({ batch, commits }, seq, last) => {
+  const decidedAt = (seq: SeqNum) => committedAt(r, seq);
+  answerPull(r, asker, from, decidedAt, ({ batch, commits }, seq, last) => {
     const proven = r.config.macs === true ? [] : commits;
     r.send(asker, r.sign({ kind: "committed", seq, commits: proven, last }, batch.bytes));
   });
@@ -43,7 +49,9 @@ export function reasonToDropCommitted(r: ReplicaState, { seq }: Committed, from:
 }
 
 /** Accepts a batch whose commits are from any view of this epoch (replication/epochs.ts). */
-export function onCommitted(r: ReplicaState, { signer, message, attachment }: Signed<Committed>, from: ReplicaId): void {
+export function onCommitted(r: ReplicaState, signed: Signed<Committed>, from: ReplicaId): void {
+  if (r.config.macs === true) return onUnproven(r, signed, from);
+  const { signer, message, attachment } = signed;
   const { seq, commits, last } = message;
   const pull = r.catchUp.pull?.source === from ? r.catchUp.pull : null;
   const slot = r.log.slot(seq);
@@ -52,22 +60,127 @@ export function onCommitted(r: ReplicaState, { signer, message, attachment }: Si
     if (pull !== null) pull.upTo = r.log.high;
     return r.drop(signer, "committed", "above-window");
   }
-  const refuse = (reason: DropReason) => {
-    if (pull !== null) giveUpOn(r, from);
-    r.drop(signer, "committed", reason);
-  };
-  if (attachment === null) return refuse("batch-missing");
-  if (attachment.length > proposalBytesMax(r.config)) return refuse("batch-too-large");
+  if (attachment === null) return refuseBatch(r, from, "batch-missing");
+  if (attachment.length > proposalBytesMax(r.config)) return refuseBatch(r, from, "batch-too-large");
   const digest = r.ports.hash(attachment);
   const view = committedIn(r, commits, seq, digest);
-  if (view === null) return refuse("committed-bad-certificate");
+  if (view === null) return refuseBatch(r, from, "committed-bad-certificate");
   // Another replica might have joined again, and begun an epoch that this replica does not know yet.
   if (epochOf(view) !== r.state.epoch.number) return r.drop(signer, "committed", view < r.view ? "view-old" : "view-ahead");
   const batch = readBatch(attachment, digest);
-  if (batch === null) return refuse("batch-malformed");
+  if (batch === null) return refuseBatch(r, from, "batch-malformed");
   slot.committed = { batch, view, commits, prepared: null };
   noteAnswer(r, from);
   if (pull === null) return;
   r.catchUp.isGone = false;
   if (last) pull.upTo = seq;
+}
+
+function refuseBatch(r: ReplicaState, from: ReplicaId, reason: DropReason): void {
+  if (r.catchUp.pull?.source === from) giveUp(r, from);
+  r.drop(replicaPrincipal(from), "committed", reason);
+}
+
+// Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind gets no proof that a batch committed.
+// Instead, it waits until f+1 replicas say so, because at least one of them is correct.
+
+/** Covers several answers to `fetch-committed` (recovery/catch-up.ts). */
+const BATCHES_TOLD_MAX = 256;
+
+type Told = Decided["batches"][number];
+
+export function tellDecided(r: ReplicaState, to: ReplicaId, after: SeqNum): void {
+  const message = decidedAfter(r, after);
+  if (message.batches.length > 0) r.send(to, r.sign(message));
+}
+
+function decidedAfter(r: ReplicaState, after: SeqNum): Decided {
+  const batches: Told[] = [];
+  while (batches.length < BATCHES_TOLD_MAX) {
+    const seq = (after + 1 + batches.length) as SeqNum;
+    const committed = committedAt(r, seq);
+    if (!committed || (seq > r.lastExecuted && seq !== r.catchUp.writtenEnd)) break;
+    batches.push({ view: committed.view, digest: committed.batch.digest });
+  }
+  return { kind: "decided", after, batches };
+}
+
+/**
+ * An epoch ends with the batch in which a replica joins again (replication/epochs.ts). After executing that batch, a replica no longer
+ * votes in the epoch, so it cannot help late replicas to commit. With MACs, it cannot prove the commits either. So it first waits until a
+ * quorum says that the batch has committed. Then f+1 correct replicas can confirm the batch, even after a restart.
+ */
+export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean {
+  if (r.config.macs !== true) return true;
+  const others = [...r.catchUp.decided.values()].filter((each) => toldAt(each, seq)?.digest === batch.digest);
+  return others.length + 1 >= r.system.quorum;
+}
+
+/** While `mayEndEpoch` is false, this replica says in each status interval that the batch has committed. */
+export function tellEndOfEpoch(r: ReplicaState): void {
+  const seq = r.nextToExecute;
+  const end = r.log.peek(seq)?.committed;
+  if (!end || !endsEpoch(r, end.batch) || mayEndEpoch(r, seq, end.batch)) return;
+  if (r.catchUp.writtenEnd !== seq) r.save({ kind: "decided", seq, view: end.view, batch: end.batch.bytes });
+  r.catchUp.writtenEnd = seq;
+  r.broadcast(r.sign(decidedAfter(r, r.lastExecuted)));
+}
+
+function toldAt({ after, batches }: Decided, seq: SeqNum): Told | undefined {
+  return batches[seq - after - 1];
+}
+
+export function reasonToDropDecided(r: ReplicaState, { after, batches }: Decided): DropReason | null {
+  return r.config.macs === true && after + batches.length > r.lastExecuted ? null : "not-asked-for";
+}
+
+export function onDecided(r: ReplicaState, { message }: Signed<Decided>, from: ReplicaId): void {
+  r.catchUp.decided.set(from, message);
+  acceptConfirmed(r);
+}
+
+/** Upon receiving a batch without a proof that it committed: keep the batch until f+1 replicas have confirmed it. */
+function onUnproven(r: ReplicaState, { signer, message, attachment }: Signed<Committed>, from: ReplicaId): void {
+  const { pull, unconfirmed } = r.catchUp;
+  const { seq, last } = message;
+  if (pull?.source !== from) return r.drop(signer, "committed", "not-asked-for");
+  if (attachment === null) return refuseBatch(r, from, "batch-missing");
+  const batch = readBatch(attachment, r.ports.hash(attachment));
+  const bytes = sum([...unconfirmed.values(), batch], (each) => each?.bytes.length ?? 0);
+  if (bytes > answerBytesMax(r.config) + proposalBytesMax(r.config)) return refuseBatch(r, from, "batch-too-large");
+  if (batch === null) return refuseBatch(r, from, "batch-malformed");
+  unconfirmed.set(seq, batch);
+  noteAnswer(r, from);
+  if (last) pull.upTo = Math.min(seq, r.log.high) as SeqNum;
+  acceptConfirmed(r);
+}
+
+function acceptConfirmed(r: ReplicaState): void {
+  const { unconfirmed, pull } = r.catchUp;
+  if (pull === null) return;
+  for (const [seq, batch] of unconfirmed) {
+    const confirmed = confirmedAt(r, seq);
+    if (confirmed === null) continue;
+    if (confirmed.digest !== batch.digest) return giveUp(r, pull.source);
+    unconfirmed.delete(seq);
+    const slot = r.log.slot(seq);
+    if (slot !== null) slot.committed ??= { batch, view: confirmed.view, commits: [], prepared: null };
+    r.catchUp.isGone = false;
+  }
+}
+
+function giveUp(r: ReplicaState, source: ReplicaId): void {
+  giveUpOn(r, source);
+  r.catchUp.unconfirmed.clear();
+}
+
+/** Returns the batch that f+1 replicas report as committed. A correct replica saw it commit in the returned view or later. */
+function confirmedAt(r: ReplicaState, seq: SeqNum): Told | null {
+  const told = [...r.catchUp.decided.values()].flatMap((each) => toldAt(each, seq) ?? []);
+  for (const { digest } of told) {
+    const views = told.filter((each) => each.digest === digest).map((each) => each.view);
+    const view = ascending(views).at(-r.system.weakQuorum);
+    if (view !== undefined) return { view, digest };
+  }
+  return null;
 }

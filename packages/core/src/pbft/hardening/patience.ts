@@ -1,8 +1,8 @@
+import { clamp } from "../../collections.js";
 import type { Batch } from "../../replication/batch.js";
 import { requestKey } from "../../replication/request-pool.js";
 import type { Slot } from "../log.js";
-import type { ReplicaState } from "../state.js";
-import type { Patience } from "./state.js";
+import type { Patience, ReplicaState } from "../state.js";
 
 /**
  * Three rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
@@ -25,7 +25,7 @@ const LATE_SHARE = 0.75;
 
 /** §4.5.2: each view change doubles the timeout. The first one does not, because its cause is usually a crash, not a slow link. */
 function timeoutMs({ config, patience }: ReplicaState): number {
-  return config.viewChangeTimeoutMs * 2 ** Math.min(Math.max(patience.failedViews - 1, 0), DOUBLINGS_MAX);
+  return config.viewChangeTimeoutMs * 2 ** clamp(patience.failedViews - 1, 0, DOUBLINGS_MAX);
 }
 
 /** Rule 1. Unlike in the paper (§4.4), the timer runs for the oldest request. Otherwise, a primary could ignore one client forever. */

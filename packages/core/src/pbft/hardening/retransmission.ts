@@ -1,9 +1,8 @@
 import type { Digest, ReplicaId, SeqNum } from "../../ids.js";
 import type { Signed } from "../../machine.js";
-import { byPatience } from "../../recovery/asking.js";
+import { byPatience, intervalsToWait, settled } from "../../recovery/asking.js";
 import { renewBudgets } from "../../recovery/budget.js";
-import { intervalsToWait, settled } from "../../recovery/delays.js";
-import { compareProgress, repeatCheckpoints, report } from "../../recovery/status.js";
+import { compareProgress, repeatCheckpoints, report } from "../../recovery/catch-up.js";
 import { requestsAreProven } from "../../recovery/vouching.js";
 import { answerBytesMax } from "../../replication/config.js";
 import { readableBatch } from "../certificates.js";
@@ -12,8 +11,8 @@ import { batchOf, type CommittedBatch, committedBy, type Slot } from "../log.js"
 import type { BatchMessage, Commit, FetchBatch, Status } from "../messages.js";
 import { relayToPrimary } from "../request.js";
 import type { ReplicaState } from "../state.js";
-import { hasRoom, renewReads } from "./budget.js";
-import { tellDecided } from "./decided.js";
+import { hasRoom } from "./budget.js";
+import { tellDecided } from "./catch-up.js";
 import { isTurnToRepeat } from "./short-new-view.js";
 
 export const STATUS_TIMER = "status";
@@ -26,11 +25,11 @@ const SMALL_BATCH_BYTES = 2048;
 /** Twice as many requests would still fit into the budget of a status interval (recovery/budget.ts). */
 export const BATCHES_ASKED_MAX = 24;
 
-/** TOCS '02 §5.2 (recovery/status.ts). */
+/** TOCS '02 §5.2 (recovery/catch-up.ts). */
 export function onStatusTimer(r: ReplicaState): void {
   r.emit({ kind: "start-timer", timer: STATUS_TIMER, delayMs: r.config.statusIntervalMs });
   renewBudgets(r);
-  renewReads(r);
+  r.reads = { steps: 0, byClient: new Map() };
   report(r, !r.inView || r.log.slots().some(({ seq }) => seq > r.lastExecuted));
   fetchMissingBatches(r);
   // The oldest request might have been lost, or refused by a busy primary.
@@ -87,8 +86,8 @@ export function fetchCommittedElsewhere(r: ReplicaState, slot: Slot, { seq, dige
 }
 
 function commitsElsewhere(r: ReplicaState, slot: Slot, digest: Digest): CommittedBatch["commits"] | null {
-  const shown = slot.prePrepare?.message.digest ?? digest;
-  return slot.committed === null && shown !== digest ? committedBy(slot, digest, r.system.quorum) : null;
+  if (slot.committed !== null || slot.prePrepare === null || slot.prePrepare.message.digest === digest) return null;
+  return committedBy(slot, digest, r.system.quorum);
 }
 
 export function reasonToDropStatus(r: ReplicaState, _: Status, from: ReplicaId): DropReason | null {
@@ -97,7 +96,7 @@ export function reasonToDropStatus(r: ReplicaState, _: Status, from: ReplicaId):
 
 export function onStatus(r: ReplicaState, { message: status, payload }: Signed<Status>, from: ReplicaId): void {
   const { lastExecuted, stableSeq } = status;
-  const hasNext = (r.log.peek(r.nextToExecute)?.prePrepare ?? null) !== null;
+  const hasNext = Boolean(r.log.peek(r.nextToExecute)?.prePrepare);
   const isBehind = compareProgress(r, from, { payload, lastExecuted }, hasNext);
   if (r.config.macs === true && isBehind) tellDecided(r, from, lastExecuted);
   repeatCheckpoints(r, from, lastExecuted, stableSeq);
@@ -108,8 +107,8 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
   let bytes = 0;
   for (const slot of r.log.slots()) {
     // Messages about the slots above `used` might still be on their way.
-    if (slot.seq <= status.lastExecuted || slot.seq > used) continue;
-    if (slot.seq > status.lastExecuted + ANSWER_SLOTS_MAX || bytes > answerBytesMax(r.config)) return;
+    if (slot.seq <= lastExecuted || slot.seq > used) continue;
+    if (slot.seq > lastExecuted + ANSWER_SLOTS_MAX || bytes > answerBytesMax(r.config)) return;
     bytes += resend(r, from, slot, status);
   }
 }
@@ -117,8 +116,8 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
 /** Resends this replica's votes for `slot`. Returns the size of the batch that it sent with them. */
 function resend(r: ReplicaState, to: ReplicaId, slot: Slot, status: Status): number {
   // `to` fetches committed batches with their proofs (catch-up.ts). With MACs, there are no proofs, so `to` still needs the votes.
-  if ((slot.committed !== null && r.config.macs !== true) || !r.inView || status.view !== r.view || slot.prePrepare === null)
-    return 0;
+  if (slot.committed !== null && r.config.macs !== true) return 0;
+  if (!r.inView || status.view !== r.view || slot.prePrepare === null) return 0;
   const batch = r.isPrimary ? batchOf(slot, slot.prePrepare.message.digest)?.bytes : undefined;
   const attachment = batch !== undefined && batch.length <= SMALL_BATCH_BYTES ? batch : null;
   if (batch !== undefined) r.send(to, { ...slot.prePrepare, attachment });
@@ -148,11 +147,12 @@ export function onBatch(r: ReplicaState, { signer, message, attachment }: Signed
   if (typeof batch === "string") return r.drop(signer, "batch", batch);
   const commits = commitsElsewhere(r, slot, digest);
   // If a quorum committed the batch, a correct replica has checked the clients' signatures.
-  if (commits !== null) slot.committed = { batch, view: r.view, commits, prepared: null };
-  else if (!hasRoom(r, seq, attachment)) r.drop(signer, "batch", "no-room");
-  else if (!requestsAreProven(r, batch)) r.drop(signer, "batch", "request-signature-invalid");
-  else {
-    slot.batches.set(batch.digest, batch);
-    r.touched.add(slot);
+  if (commits !== null) {
+    slot.committed = { batch, view: r.view, commits, prepared: null };
+    return;
   }
+  if (!hasRoom(r, seq, attachment)) return r.drop(signer, "batch", "no-room");
+  if (!requestsAreProven(r, batch)) return r.drop(signer, "batch", "request-signature-invalid");
+  slot.batches.set(batch.digest, batch);
+  r.touched.add(slot);
 }

@@ -1,6 +1,6 @@
 import type { ReplicaId } from "../../ids.js";
 import type { Signed } from "../../machine.js";
-import { intervalsToWait } from "../../recovery/delays.js";
+import { intervalsToWait } from "../../recovery/asking.js";
 import { wholeNewViewBytes } from "../../replication/config.js";
 import { claimOf, type NewView, pbftCodec } from "../messages.js";
 import type { ReplicaState } from "../state.js";
