@@ -33,7 +33,7 @@ export class ArrivingState {
     return this.#parts.length;
   }
 
-  /** Returns false if the leaves cannot be read. Hashes them now, because hashing the whole state at once would take seconds. */
+  /** Returns false if the leaves cannot be read. Each part is hashed when it arrives, because hashing a whole state takes seconds. */
   add(leaves: readonly Uint8Array[], hash: Hash): boolean {
     const grown = withLeaves(this.#root, leaves);
     if (grown === null) return false;

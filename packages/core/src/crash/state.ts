@@ -26,6 +26,7 @@ export function fitting<T>(items: Iterable<T>, most: number, bytesMax: number, b
   return taken;
 }
 
+/** The timeout stops doubling, so that it soon becomes short again after a long outage. */
 const DOUBLINGS_MAX = 6;
 const CALM_HEARTBEATS = 32;
 const CALM_DOUBLINGS_MAX = 4;
@@ -34,7 +35,7 @@ const ALONE_HEARTBEATS = 16;
 
 /**
  * The random timeout after which a replica tries to replace its leader (Raft §5.2; "Paxos Made Simple" §2.4).
- * Each attempt doubles the timeout, because links can be slow. A lasting leader lets it shrink again.
+ * Each attempt doubles the timeout, because links can be slow. The timeout shrinks again while the leader stays the same.
  * Unlike in the papers, the randomness comes from a hash, because a replica must be deterministic.
  */
 export class Patience {
@@ -85,7 +86,7 @@ export class Patience {
 
 /** A replica keeps this many checkpoint intervals and bytes of old entries, for replicas that are behind. */
 export const KEPT = { intervals: 16, bytes: 32 << 20 };
-/** A replica that fetches a snapshot needs all later entries. If they were discarded meanwhile, it would have to start over. */
+/** For a replica that fetches a snapshot, more is kept. If the entries after the snapshot were discarded, it would have to start over. */
 const KEPT_AFTER_FETCH = { intervals: 512, bytes: 256 << 20 };
 /** After this many heartbeats of silence, a replica no longer counts as fetching a snapshot. */
 export const FETCHING_TICKS = 64;
@@ -115,13 +116,13 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
     return state;
   }
 
-  /** At most a third of the timeout, so that one lost heartbeat does not start an election. */
+  /** The interval between heartbeats is at most a third of the timeout, so that one lost heartbeat does not start an election. */
   get heartbeatMs(): number {
     return clamp(this.config.statusIntervalMs, 1, Math.floor(this.config.viewChangeTimeoutMs / 3));
   }
 
   /**
-   * Whether to send a heartbeat. A leader without a majority sends few, because heartbeats prevent an election.
+   * Whether to send a heartbeat. A leader without a majority sends few heartbeats, because they prevent an election.
    * It still sends some. Otherwise, two leaders would never hear of each other if all other replicas have lost their disks.
    */
   speaksAsLeader(hasMajority: boolean): boolean {
@@ -143,9 +144,9 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   }
 
   /**
-   * Returns the last sequence number whose entry can be discarded.
+   * Returns the last sequence number whose entry can be discarded, and sets `keptForFetching`.
    * @param wanted for each replica that is behind, the last entry that it has
-   * @param fetched the same, but only for the replicas that fetch a snapshot
+   * @param fetched the part of `wanted` that belongs to replicas that fetch a snapshot
    */
   lastDiscardable(wanted: readonly number[], bytesAt: (seq: number) => number, fetched: readonly number[]): number {
     const latest = this.snapshot.seq;

@@ -29,7 +29,8 @@ export default {
     const my = replica.remember({ qc: null, tc: null, lock: null, voted: 0, vote: null, timedOut: 0, blocks: [] });
     /**
      * Unlike in the paper, the timeout is not known in advance, because links can be slow. It grows with each failed view, and shrinks
-     * whenever two views in a row succeed. So it stays short if only f leaders fail. Certificates count the failures, so all replicas agree on it.
+     * whenever two views in a row succeed. So it stays short if only f leaders fail.
+     * Certificates contain the number of failures, so all replicas agree on the timeout.
      */
     const failuresBefore = (view, qc) => Math.min((qc?.failures ?? 0) + view - 1 - viewOf(qc), 4 * (faults + 1));
     const patience = () => (replica.timeout / 4) * 2 ** ((2 * failuresBefore(replica.view, my.qc)) / (faults + 1));
@@ -107,7 +108,7 @@ export default {
       // Without requests, the leader sends only the certificate, because the other replicas might need it to make a block final.
       if (!isBusy()) return my.qc && replica.tell({ kind: "new-view", view, qc: my.qc, tc: my.tc });
       const taken = () => replica.take({ except: (chain() ?? []).map((block) => block.batch) });
-      // The limit is lower than in `vote`, because a voter might know an older undecided block than the leader does.
+      // The leader uses a lower limit than `vote` does, because a voter might know an older undecided block than the leader.
       const batch = mustBeEmpty(32) ? null : taken();
       const block = { view, height: heightOf(my.qc) + 1, digest: batch?.digest ?? null, qc: my.qc };
       replica.tell({ kind: "block", ...block, id: idOf(block), batch, tc: viewOf(my.qc) < view - 1 ? my.tc : null });

@@ -42,7 +42,7 @@ export default {
       blocks: [],
     });
     const viewAfter = (parent, skipped) => viewOf(parent) + skipped.length + 1;
-    /** The paper's 2Δ. Unlike there, Δ is not known, so it doubles whenever 2f+2 views in a row have made nothing final. */
+    /** The paper's 2Δ. Unlike in the paper, Δ is not known, so it doubles whenever 2f+2 views in a row have made nothing final. */
     const patience = () =>
       (replica.timeout / 4) * 2 ** Math.min(8, Math.floor(Math.max(0, replica.view - my.finalView - 1) / (2 * faults + 2)));
 
@@ -55,7 +55,7 @@ export default {
     function onCertificates(message) {
       const notarization = replica.certificate("notarization", message);
       if (notarization && viewOf(notarization) > viewOf(my.parent)) {
-        // The nullifications of later views are still right.
+        // The nullifications of the views after the new parent stay valid.
         enter(
           notarization,
           my.skipped.filter(({ nullification }) => nullification.view > notarization.view),

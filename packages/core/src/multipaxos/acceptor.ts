@@ -9,7 +9,7 @@ import type { PaxosDropReason } from "./drop-reasons.js";
 import type { Accept, Ballot, Heartbeat, Prepare } from "./messages.js";
 import { acceptedRecord, follow, noteLeader, type PaxosState } from "./state.js";
 
-/** A longer promise continues in another message. */
+/** If an acceptor has more proposals than this, its promise continues in another message. */
 const PROMISE_PROPOSALS_MAX = 1024;
 
 /** Phase 1b (§2.2): promises the ballot, and reports what this acceptor has accepted in all instances >= `from` (§3). */
@@ -34,8 +34,8 @@ export function onPrepare(r: PaxosState, sender: ReplicaId, { message }: { messa
 }
 
 /**
- * §2.2: tells the proposer about the higher ballot. A replica that lost its disk usually stays silent. But ballots jump when a replica
- * joins again (replication/epochs.ts), and this replica might be the only one that knows of the jump.
+ * §2.2: tells the proposer about the higher ballot. A replica that lost its disk does so only if that ballot is in a later epoch.
+ * Ballots jump to a new epoch when a replica joins again (replication/epochs.ts), and no other replica might know of the jump.
  */
 function refuse(r: PaxosState, to: ReplicaId, ballot: Ballot, reason: PaxosDropReason = "ballot-old"): PaxosDropReason {
   if (!r.lostDisk || epochOf(r.promised) > epochOf(ballot))

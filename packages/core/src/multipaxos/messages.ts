@@ -16,7 +16,7 @@ const SHAPES = {
     /** The promise omits the instances up to `low`, which are chosen and discarded. */
     low: seq,
     executed: seq,
-    /** The chosen or last accepted value of each instance, in order of `seq`. */
+    /** The chosen or last accepted value of each instance, in order of `seq`. A correct acceptor never reaches the limit. */
     accepted: list(struct({ seq, ballot, digest, bytes: bytes(WIRE_LIMITS.nodeBytesMax) }), 1.5 * WIRE_LIMITS.slotsMax),
     complete: boolean,
   }),

@@ -31,8 +31,8 @@ export function onSilence(r: PaxosState): void {
 }
 
 /**
- * §2.2: a proposer abandons its ballot if it hears of a higher one. When a replica that lost its disk joins again, ballots jump
- * (replication/epochs.ts). The leader has not failed then, so it starts phase 1 again at once.
+ * §2.2: a proposer abandons its ballot if it hears of a higher one. Ballots also jump when a replica that lost its disk joins again
+ * (replication/epochs.ts). In that case, the leader has not failed, so it starts phase 1 again at once.
  */
 export function abandonBallot(r: PaxosState, higher: Ballot, from: ReplicaId): void {
   const isForced = r.leading !== null && beginsEpoch(r, r.promised, higher);
@@ -94,7 +94,7 @@ export function onPromise(r: PaxosState, from: ReplicaId, { message }: Signed<Pr
   noteExecuted(r, from, message.executed);
   const last = message.accepted.at(-1);
   const next = message.complete || last === undefined ? null : ((last.seq + 1) as SeqNum);
-  // The candidate must execute the instances up to `low` anyway (`leadWhenPromised`). Dropping their proposals bounds its memory.
+  // The candidate needs no proposals up to `low`, because it must execute those instances anyway. Dropping them bounds its memory.
   const accepted = new Map([...(before?.accepted ?? []), ...proposals].filter(([seq]) => seq > message.low));
   candidacy.promises.set(from, { low: message.low, next, accepted });
   if (next !== null) r.send(from, r.sign({ kind: "prepare", ballot: message.ballot, from: next }));

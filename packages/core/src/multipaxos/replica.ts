@@ -58,7 +58,7 @@ export const paxosReplica: Protocol<PaxosMessage>["replica"] = (config, ports, s
     },
     advance: () => advance(r),
     join(ballot) {
-      // Since the loss of its disk, this replica has kept accepted values only in memory.
+      // While this replica abstained, it kept the proposed values only in memory.
       for (const { seq, accepted } of r.instances.from(r.nextToExecute)) if (accepted) r.save(acceptedRecord(seq, accepted));
       // Save the ballot first. Otherwise, a crash between the two records could let this replica vote in earlier ballots.
       follow(r, ballot);
@@ -105,7 +105,7 @@ function order(r: PaxosState): void {
     leadWhenPromised(r);
     propose(r);
     while (executeNext(r)) catchUp.takeSnapshot(r);
-    // An execution makes room for more instances, and can make a promise count (`leadWhenPromised`).
+    // An execution makes room for more instances. It can also be the last one that `leadWhenPromised` was waiting for.
   } while (r.lastExecuted > executed);
 }
 

@@ -83,7 +83,7 @@ type Transfer = Readonly<{ source: ReplicaId; seq: SeqNum; stateDigest: Digest; 
 interface Fetching {
   readonly from: SeqNum;
   readonly tick: number;
-  /** True if the replica needs `from` because it fetches, or has just fetched, the snapshot before `from`. */
+  /** True if the replica fetches, or has just fetched, the snapshot that ends before `from`. */
   readonly afterState?: boolean;
 }
 
@@ -117,7 +117,7 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   readonly fetching = new Map<ReplicaId, Fetching>();
   readonly answered = new Map<ReplicaId, number>();
 
-  /** The most instances above `low`: the window, and older instances for replicas that are behind. */
+  /** How many instances a replica keeps at most: those in the window, and older ones for replicas that are behind. */
   get keptMax(): number {
     return (KEPT.intervals + 1) * this.config.checkpointInterval + this.window;
   }

@@ -9,7 +9,7 @@ import type { Ballot } from "./messages.js";
 import type { PaxosRecord } from "./records.js";
 import { acceptedRecord, lead, type PaxosState, type Proposal } from "./state.js";
 
-/** §2.5. A restarted leader no longer leads. @throws RecoveryError if a record cannot be read */
+/** Replays the log (§2.5). A restarted leader no longer leads. @throws RecoveryError if a record cannot be read */
 export function recover(r: PaxosState, saved: SavedState): void {
   const state = r.provenState(saved);
   if (state !== null) installState(r, state);

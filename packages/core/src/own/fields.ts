@@ -16,7 +16,7 @@ const FIELDS: Readonly<Record<keyof Protocol, true>> = {
 };
 const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = { of: true, same: true, votes: true, fewer: true };
 
-/** `replicas` and `votes` must be functions. Older modules can have other values there, such as `replicas: 4`, which this removes. */
+/** `replicas` and `votes` must be functions. This removes other values, such as `replicas: 4`, which earlier releases allowed. */
 export function withoutEarlierFields(own: Protocol): Protocol {
   if (earlierFields(own).length === 0) return own;
   const ifFunction = (value: unknown) => (hasOtherMeaning(value) ? undefined : value);
@@ -34,7 +34,7 @@ function hasOtherMeaning(value: unknown): boolean {
 }
 
 /**
- * A module for another version can have fields that bft does not know.
+ * Returns the fields that have no effect. A module that was written for another version of bft can have such fields.
  * @throws RangeError if a field is probably misspelt, because bft would then run another protocol than the user expects
  */
 export function unknownFields(name: string, own: Protocol): readonly string[] {

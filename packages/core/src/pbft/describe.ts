@@ -37,7 +37,7 @@ export function inspect(r: ReplicaState): MachineStatus {
   };
 }
 
-/** Implements `Machine.memory`. Once votes have formed a quorum, it no longer matters who has voted. */
+/** Implements `Machine.memory`. It omits the votes of a complete quorum, because the next steps do not depend on who voted. */
 export function memory(r: ReplicaState): unknown {
   const { view, inView, viewChanges, newView, lastAssigned, lastExecuted, waitedInVain, preparedBefore, forgotten } = r;
   const slots = r.log.slots().map(({ phase, prepares, commits, committed, certificate, batches }) => ({
@@ -83,7 +83,7 @@ function signersOf(votes: readonly (Signed<Vote> | null)[]): number[] {
   return votes.flatMap((vote) => vote?.signer.id ?? []);
 }
 
-/** Nothing is checked here, so the sender's claims can be false. */
+/** Describes a message for traces. The sender's claims are not checked, so they can be false. */
 export function statementOf(message: PbftMessage): Statement {
   switch (message.kind) {
     case "pre-prepare":

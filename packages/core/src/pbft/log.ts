@@ -8,9 +8,9 @@ export type Phase =
   | { readonly name: "empty" }
   /** The batch is missing, or waits in `unproven` until its clients' signatures are trusted (hardening/vouching.ts). */
   | { readonly name: "proposed"; readonly prePrepare: Signed<PrePrepare>; readonly unproven: Batch | null }
-  /** The pre-prepare and its batch are accepted. A backup has sent its prepare. */
+  /** The pre-prepare and its batch are accepted. A backup has sent its prepare, if it may vote (`enterPrePrepared`). */
   | { readonly name: "pre-prepared"; readonly prePrepare: Signed<PrePrepare> }
-  /** This replica has sent its commit, unless it has lost its disk. */
+  /** This replica has sent its commit, unless it is `abstaining`. */
   | { readonly name: "prepared"; readonly prePrepare: Signed<PrePrepare> };
 
 /** A batch with the proof that it committed. The proof holds in every view. */
@@ -30,10 +30,10 @@ export class Slot {
   readonly prepares = new Map<ReplicaId, Signed<Prepare>>();
   readonly commits = new Map<ReplicaId, Signed<Commit>>();
   committed: CommittedBatch | null = null;
-  /** From the highest view in which this slot prepared here. A view-change includes it in P (§4.4). */
+  /** The certificate from the highest view in which this slot prepared here. A view-change includes it in P (§4.4). */
   certificate: ClaimedCertificate | null = null;
   readonly batches = new Map<Digest, Batch>();
-  /** For how many status intervals of this view each missing batch has been requested. */
+  /** For each missing batch: the number of status intervals in which this replica has asked for it in this view. */
   readonly asked = new Map<Digest, number>();
   /** Replicas that voted for another digest, and were shown the pre-prepare (hardening/cross-check.ts). */
   readonly shown = new Set<ReplicaId>();
@@ -121,7 +121,7 @@ export class Log {
     }
   }
 
-  /** Keeps only the committed batches up to `decided`, for replicas that are behind. */
+  /** Forgets all votes. Keeps only the committed batches up to `decided`, because replicas that are behind need them. */
   forgetVotes(decided: SeqNum): void {
     for (const [seq, { committed }] of [...this.#slots]) {
       this.#slots.delete(seq);

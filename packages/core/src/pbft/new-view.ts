@@ -11,7 +11,7 @@ import { batchOf } from "./log.js";
 import type { Claimed, NewView, PrePrepare, ViewChange } from "./messages.js";
 import type { ReplicaState } from "./state.js";
 
-/** V of §4.4. It must not be empty. */
+/** The set V of §4.4. It must not be empty. */
 type ViewChanges = readonly { readonly message: ViewChange }[];
 
 /** Returns a view-change in V whose C proves min-s, the latest stable checkpoint in V (§4.4). */
@@ -19,14 +19,17 @@ export function proofOfMin(V: ViewChanges): ViewChange {
   return V.map(({ message }) => message).reduce((best, each) => (each.stableSeq > best.stableSeq ? each : best));
 }
 
-/** Unlike in the paper, min-s is at least the number at which a replica last joined again, because all earlier numbers are decided. */
+/**
+ * min-s of §4.4. Unlike in the paper, it is at least the start of the epoch, because all earlier numbers are decided.
+ * An epoch starts when a replica that lost its disk joins again (replication/epochs.ts).
+ */
 export function minSeq(r: ReplicaState, V: ViewChanges): SeqNum {
   return Math.max(proofOfMin(V).stableSeq, r.state.epoch.start) as SeqNum;
 }
 
 /**
  * §4.4: computes O from valid view-changes. If you change this rule, also change its copies: `beginningOf` in pbft.js, and `orderFrom` in
- * sim/src/protocols/pbft/checkers/new-view.ts.
+ * sim/src/protocols/pbft/checkers/new-view.ts. The checker has a copy, because it must not trust this code.
  */
 export function computeO(r: ReplicaState, view: View, V: ViewChanges): readonly PrePrepare[] {
   const min = minSeq(r, V);
@@ -45,7 +48,7 @@ export function computeO(r: ReplicaState, view: View, V: ViewChanges): readonly 
   return O;
 }
 
-/** §4.4: C must prove the stable checkpoint. P must have certificates of earlier views, in order and inside the window. */
+/** §4.4: C must prove the stable checkpoint. P must have certificates from earlier views of this epoch, in order and in the window. */
 export function whyNotValid(r: ReplicaState, message: ViewChange): DropReason | null {
   const { newView, stableSeq, checkpoints, prepared } = message;
   const isFirst = stableSeq === startOf(r.config);
@@ -67,7 +70,7 @@ export function checkNewView(r: ReplicaState, { view, viewChanges, prePrepares }
   if (signers.size !== viewChanges.length || signers.size < r.system.quorum) return "new-view-not-a-quorum";
   if (!viewChanges.every((claim) => claim.message.newView === view)) return "new-view-bad-view-change";
   const unknown = viewChanges.filter((claim) => !isCopy(claim, r.viewChanges.get(claim.signerId as ReplicaId)));
-  // Check these signatures first, because each view-change can contain hundreds more.
+  // Check the signatures of the view-changes before their content, which can contain hundreds of signatures.
   if (!unknown.every((claim) => isProven(r, claim))) return "new-view-bad-view-change";
   if (unknown.some(({ message }) => whyNotValid(r, message) !== null)) return "new-view-bad-view-change";
   const O = computeO(r, view, viewChanges);
@@ -87,7 +90,7 @@ export function acceptProposals(r: ReplicaState): void {
     slot.phase = { name: "proposed", prePrepare: trust(claim), unproven: null };
     r.touched.add(slot);
     if (digest === r.nullBatch.digest) slot.batches.set(digest, r.nullBatch);
-    // If the batch was already executed, its waiting requests need another batch.
+    // Requests that still wait although this batch was executed need another batch. So they do not count as proposed.
     if (seq <= r.lastExecuted) continue;
     for (const request of batchOf(slot, digest)?.commands ?? []) r.pool.markProposed(requestKey(request));
   }

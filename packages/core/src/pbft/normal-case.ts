@@ -17,7 +17,7 @@ import type { ReplicaState } from "./state.js";
 export function reasonToDropVote(r: ReplicaState, vote: Vote, from: ReplicaId): DropReason | null {
   if (vote.view < r.view) return "view-old";
   if (vote.view > r.view) return "view-ahead";
-  // Unlike in the paper (§4.4), the window moves to min-s only once this replica has that state. So min-s needs its own check.
+  // Unlike in the paper (§4.4), h moves to min-s only once this replica has the state at min-s. So h can be lower than min-s.
   if (vote.seq <= Math.max(r.log.low, r.minSeq)) return "below-window";
   if (vote.seq > r.log.high) return "above-window";
   if (vote.kind === "pre-prepare") {
@@ -131,7 +131,7 @@ export function enterPrePrepared(r: ReplicaState, slot: Slot, prePrepare: Signed
   invariant(r.inView && view === r.view, "a replica accepts pre-prepares only in their own view");
   invariant(r.log.low < seq && seq <= r.log.high, "a replica accepts pre-prepares only between the water marks");
   slot.phase = { name: "pre-prepared", prePrepare };
-  // A new view needs the batch in `batches`, even if `committed` has it, too.
+  // A later view can need the batch, so it goes into `batches` even if `committed` has it.
   slot.batches.set(digest, batch);
   r.save({ kind: "accepted", prePrepare: claimOf(prePrepare), batch: batch.bytes }, { sync: r.isPrimary });
   if (r.abstaining || r.isPrimary || mightHavePrepared(r, seq)) return;

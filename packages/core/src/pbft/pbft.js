@@ -64,7 +64,8 @@ export default {
       const earlier = repeated[seq - min - 1];
       if (earlier !== undefined && earlier.digest !== digest) return false;
       const batch = proposal.batch ?? earlier?.batch ?? (slot.digest === digest ? slot.batch : null);
-      // Wait if the batch is unknown. A correct primary omits only batches that are in V, or that it has executed and can prove as decided.
+      // Wait if the batch is unknown. A correct primary omits a batch only if the view-changes contain it, or if the primary has executed it.
+      // In the second case, this replica gets a `decided` message.
       if (batch === null) return false;
       Object.assign(slot, { view, digest, batch });
       if (isBackup(id, view)) replica.tell({ kind: "prepare", view, seq, digest });

@@ -75,7 +75,7 @@ export function pbftReplica(
       const message = pbftCodec.kindOf(payload);
       if (message === null || via.role !== "replica") return null;
       if (attachment !== null && attachment.length > proposalBytesMax(config)) return { message, reason: "batch-too-large" };
-      // Only the primary takes relayed requests of clients. But all replicas take a replica's request to join (recovery/joining.ts).
+      // Only the primary accepts a client's request from a replica. A request to join (recovery/joining.ts) is for all replicas.
       if (message === "request" && signer.role === "client" && !r.isPrimary) return { message, reason: "not-primary" };
       const isCheap = isInBudget(r, via.id, message) && payload.length <= payloadBytesMax(r, message);
       return isCheap ? null : { message, reason: "budget-exceeded" };
@@ -170,7 +170,7 @@ function advance(r: ReplicaState): void {
   if (r.stateIsFetched) return;
   viewChange.announceNewView(r);
   advanceSlots(r);
-  // A complete digest can make a checkpoint stable, which moves the window.
+  // Once the digest of a state is complete, its checkpoint can become stable, which moves the window.
   if (digestCheckpoints(r)) advanceSlots(r);
   catchUp.continueCatchUp(r);
   adjustTimer(r);

@@ -42,9 +42,10 @@ export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Princip
 }
 
 /**
- * TOCS '02 §5.1.3: answers a read-only request from the committed state. Unlike in the paper, the reply also names the latest write to the
- * data by its sequence number, because different writes can leave equal values. If a quorum names the same write, no later read can miss
- * that write. A write before the stable checkpoint has the number 0, because a quorum has already executed it.
+ * TOCS '02 §5.1.3: answers a read-only request from the committed state.
+ * Unlike in the paper, the reply also has the sequence number of the latest write to the data, because different writes can leave equal values.
+ * If a quorum names the same write, no later read can miss that write.
+ * A write up to the stable checkpoint counts as number 0, because a quorum has already executed it.
  */
 function answerRead(r: ReplicaState, request: Request): null {
   const { client, timestamp, operations } = request;

@@ -25,7 +25,7 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   readonly viewChanges = new Map<ReplicaId, Signed<ViewChange>>();
   /** The new-view that started this view. Null during a view change, and in a view that needed none. */
   newView: Signed<NewView> | null = null;
-  /** Waits here while some of its view-changes are missing (hardening/short-new-view.ts). */
+  /** A short new-view waits here while some of its view-changes are missing (hardening/short-new-view.ts). */
   shortNewView: Signed<ShortNewView> | null = null;
   /** In this view, a correct primary proposes only numbers above min-s (§4.4). */
   minSeq = 0 as SeqNum;
@@ -35,11 +35,11 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   /** How often each replica has reported that it lacks the latest view-change or new-view. */
   readonly askedForView = new Map<ReplicaId, number>();
   override readonly catchUp = new CatchUp();
-  /** The service steps that unordered reads have used in this status interval. */
+  /** The service steps that fast reads have used in this status interval (hardening/budget.ts). */
   reads = { steps: 0, byClient: new Map<ClientId, number>() };
   /** The number of executed batches with at least one new request. */
   batchesWithWork = 0;
-  /** The highest number that prepared before a restart. Until it is executed, unordered reads could return old data. */
+  /** The highest number that prepared before a restart. Until this replica has executed it, a fast read could return old data. */
   preparedBefore = 0 as SeqNum;
   /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
   forgotten: { readonly view: View; readonly seq: SeqNum } | null = null;
@@ -47,6 +47,7 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   /** Checks the votes in view-changes, and remembers valid signatures. */
   readonly voteVerifier: Verifier;
   readonly nullBatch = makeBatch([], this.ports);
+  /** The slots that have changed in this step, and so might enter another phase. */
   readonly touched = new Set<Slot>();
 
   constructor(config: ReplicaConfig, ports: Ports, service: Service, rules: StateRules) {
@@ -68,9 +69,9 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
 export class Patience {
   /** What the view-change timer runs for. Null if the timer is stopped. */
   timedFor: RequestKey | `new-view ${number}` | null = null;
-  /** A new view restarts the timer, so that the new primary gets a full timeout. */
+  /** The view in which the timer started. A new view restarts the timer, so that the new primary gets a full timeout. */
   timedIn = 0 as View;
-  /** The number of view changes. It drops by one after `CALM_INTERVALS`. */
+  /** Rises with each view change, and drops after `CALM_INTERVALS` calm intervals. The timeout depends on this count. */
   failedViews = 0;
   calmIntervals = 0;
   /** `ReplicaState.batchesWithWork` when this view began. */
@@ -92,6 +93,6 @@ class CatchUp extends Lag<CommittedBatch> {
   readonly decided = new Map<ReplicaId, Decided>();
   /** With MACs: received batches that fewer than f+1 replicas have confirmed. */
   readonly unconfirmed = new Map<SeqNum, Batch>();
-  /** With MACs: the number in the `decided` record on disk (`tellEndOfEpoch`). */
+  /** With MACs: the sequence number of the last `decided` record on disk (`tellEndOfEpoch`). */
   writtenEnd: SeqNum | null = null;
 }

@@ -17,7 +17,7 @@ import { installNewView, leaveView } from "./view-change.js";
 const AMNESIA = { kind: "amnesia", unused: 0 as SeqNum } as const;
 
 /**
- * The replica signs its own votes again. Ed25519 is deterministic, so the signatures are the same as before.
+ * Replays the log. The replica signs its own votes again, and gets the same signatures as before, because Ed25519 is deterministic.
  * @throws RecoveryError if records are missing, cannot be read or contradict the saved state
  */
 export function recover(r: ReplicaState, saved: SavedState): void {
@@ -80,7 +80,10 @@ function replay(r: ReplicaState, record: PbftRecord): void {
   }
 }
 
-/** Returns null below the window. @throws RangeError above it: the checkpoint interval was reduced, and votes would be lost */
+/**
+ * Returns null if `seq` is below the window.
+ * @throws RangeError if `seq` is above the window. Somebody has then reduced the checkpoint interval, and votes would be lost.
+ */
 function slotAgain(r: ReplicaState, seq: SeqNum): Slot | null {
   if (seq > r.log.high) throw new RangeError(INTERVAL_TOO_SMALL);
   return r.log.slot(seq);
@@ -132,7 +135,7 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
   if (r.forgotten !== null && r.forgotten.seq > r.stable.seq) records.push({ kind: "prepares-forgotten", ...r.forgotten });
   const slots = r.log.slots();
   const { start } = r.state.epoch;
-  // An epoch begins when a replica joins again (replication/epochs.ts). Recovery must execute up to that point before it reads later votes.
+  // A restart must execute the batches up to `start` before it reads later votes, because those votes belong to the epoch that begins there.
   for (const { seq, committed } of slots) if (committed !== null && seq <= start) records.push(executedRecord(seq, committed));
   const ownViewChange = r.viewChanges.get(r.self);
   if (r.inView && r.newView !== null) records.push({ kind: "new-view", newView: claimOf(r.newView) });
@@ -158,6 +161,6 @@ function slotRecords(r: ReplicaState, slot: Slot): PbftRecord[] {
 }
 
 function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
-  // If the record omits the batch, recovery finds it through the commits. With MACs, there might be no commits (hardening/catch-up.ts).
+  // A restart finds an omitted batch by the digest in the commits. With MACs, there might be no commits, so the batch must stay.
   return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

@@ -45,7 +45,7 @@ const SHAPES = {
     lastIncludedTerm: term,
     stateDigest: digest,
     piece: integer(PIECES_MAX),
-    /** Only the last piece has the true number. Earlier pieces say `PIECES_MAX`, because the sender does not know it yet. */
+    /** The number of pieces. The sender knows it only at the last piece, so earlier pieces say `PIECES_MAX`. */
     pieces: integer(PIECES_MAX),
     leaves: list(bytes(WIRE_LIMITS.nodeBytesMax), 4096),
   }),

@@ -6,7 +6,7 @@ import { codecOf, digest, integer, orNull, shape, type UnionOf } from "../wire/s
 /** Figure 2, "persistent state on all servers". A record is on disk before any message that depends on it is sent. */
 const RECORDS = {
   term: shape(1, { term, votedFor: orNull(integer<ReplicaId>()) }),
-  /** The entry replaces everything from its index on. */
+  /** Replaces the entries from `index` on. A leader created the entry in `term`, and this replica saved it in the term `writtenIn`. */
   entry: shape(2, { index, term, value: recordBytes, writtenIn: term }),
   /** Unlike in the paper, commitIndex is on disk, so that a restarted replica can execute the committed entries again. */
   committed: shape(3, { index }),

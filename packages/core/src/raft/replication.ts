@@ -11,13 +11,13 @@ import type { LogEntry, Progress, RaftState } from "./state.js";
 export const HEARTBEAT_TIMER = "heartbeat";
 
 /**
- * A follower refuses entries that are too far after its snapshot, to bound its memory. A leader adds commands only up to one window after
+ * To bound its memory, a follower refuses entries that are too far after its snapshot. A leader appends commands only up to one window after
  * its own snapshot. But the follower's snapshot can be older, so the follower allows several windows.
- * On top of that, the follower keeps a reserve for no-ops, because each new leader appends one even if its window is full.
+ * The follower also has a reserve for no-ops, because each new leader appends a no-op even if its window is full.
  */
 const FOLLOWER_WINDOWS = 4;
 const NO_OPS_MAX = 1024;
-/** The most entries in one message. A follower can always take this many, because it rarely needs its reserve for no-ops. */
+/** The limit for one message. A follower has room for this many entries, because most of its reserve for no-ops is unused. */
 const ENTRIES_MAX = NO_OPS_MAX / 2;
 
 /** §5.3. The steps repeat, because each executed entry makes room for a new one. */
@@ -173,7 +173,7 @@ export function onAppended(r: RaftState, from: ReplicaId, message: Appended): Ra
   if (progress === undefined) return "not-asked-for";
   progress.unanswered = 0;
   if (index > r.log.lastIndex + 1 || (success && index > r.log.lastIndex)) return "beyond-log";
-  // `counts` never becomes true again, because an answer from before the loss of the disk might arrive late.
+  // `progress.counts` never becomes true again, because an answer that says so might be from before the loss of the disk.
   if (!message.counts) progress.counts = false;
   // The follower has lost acknowledged entries, so the search for the last common entry starts again.
   if (!message.counts && !success) progress.matchIndex = 0 as Index;

@@ -7,12 +7,12 @@ import { firstViewOf } from "../replication/epochs.js";
 import type { Index, RaftMessage, Term } from "./messages.js";
 import type { RaftRecord } from "./records.js";
 
-/** §5.3. `term` is the term in which a leader created the entry. */
+/** An entry of the log (§5.3). `term` is the term in which a leader created it. */
 export interface LogEntry {
   readonly index: Index;
   readonly term: Term;
   readonly value: Value;
-  /** This replica's term when it saved the entry. Recovery uses it to recognize outdated records. */
+  /** This replica's term when it saved the entry. It never decreases along the log, so a restart can recognize outdated records. */
   readonly writtenIn: Term;
 }
 

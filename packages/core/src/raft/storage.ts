@@ -6,7 +6,7 @@ import { execute } from "./replication.js";
 import { install } from "./snapshot.js";
 import { entryRecord, firstTerm, type RaftState } from "./state.js";
 
-/** A record can occur twice, because each snapshot rewrites the log. @throws RecoveryError if a record is missing or unreadable */
+/** Replays the log. A record can occur twice, because each snapshot rewrites the log. @throws RecoveryError if the log is damaged */
 export function recover(r: RaftState, saved: SavedState): void {
   const state = r.provenState(saved);
   if (state !== null) install(r, state, 0 as Term, 0 as Term);

@@ -5,10 +5,10 @@ import type { Checkpointing, Mark } from "./replica.js";
 
 const PATIENCE_MAX = 64;
 
-/** Most slow links carry an answer of this size within a status interval, so the asker does not give up on it. */
+/** The size of one answer. Most slow links carry this much within a status interval, so the asker does not give up too early. */
 export const answerBytes = ({ answerBytesMax = 1 << 18 }: ReplicaConfig) => answerBytesMax;
 
-/** The other replicas, the fastest first. Each replica breaks ties in another way. */
+/** The other replicas, the fastest first. Among equally fast ones, each replica begins with the next id after its own. */
 export function byPatience(r: Checkpointing): readonly ReplicaId[] {
   const { replicas } = r.config;
   const others = range(replicas - 1, r.self + 1).map((id) => (id % replicas) as ReplicaId);
@@ -24,8 +24,8 @@ export function losePatience(r: Checkpointing, id: ReplicaId): void {
 }
 
 /**
- * Returns the next replica to ask for decided batches, or null while an answer is still due. A source might be silent or lie.
- * So each source gets only as much time as the fastest replica in `ahead` needs.
+ * Returns the next replica to ask for decided batches, or null while an answer is still due. `ahead` are the replicas that have them.
+ * The asked replica might be silent or lie. So it gets only as much time as the fastest replica in `ahead` needs.
  */
 export function nextToAsk(r: Checkpointing, ahead: readonly ReplicaId[]): ReplicaId | null {
   const { pull } = r.catchUp;
@@ -41,16 +41,16 @@ export function isAwaited({ catchUp: { pull } }: Checkpointing, from: ReplicaId)
   return pull?.source === from && pull.upTo === null;
 }
 
-/** A `waited` counter starts here, because the current status interval began before the wait. */
+/** A count of status intervals starts at -1, because the wait begins in the middle of an interval. */
 export const NOT_WAITED = -1;
 
-/** Expects the next answer to take as long as this one. The wait at most halves, because this answer might have been short. */
+/** Expects the next answer of `id` to take as long as this one. The expected time at most halves, because this answer might be short. */
 export function noteDelay(r: Checkpointing, id: ReplicaId, waited: number): void {
   r.catchUp.patience.set(id, Math.max(1, waited + 1, Math.floor(patienceWith(r, id) / 2)));
 }
 
 /**
- * A useful answer restarts the wait, even if it comes late from an earlier source: the link is busy, so asking again would not help.
+ * A useful answer restarts the wait. So does a late answer from a replica that was asked earlier, because it shows that the link is busy.
  * Only a few late answers count. Otherwise, a liar could stall this replica by sending a little now and then.
  */
 export function noteAnswer(r: Checkpointing, from: ReplicaId): void {
@@ -66,8 +66,8 @@ export function giveUpOn(r: Checkpointing, source: ReplicaId): void {
   r.catchUp.pull = null;
 }
 
-// On slow links, a message that seems lost is often still on its way. So replicas wait for as long as batches usually take before they
-// resend anything. They measure time in status intervals, because the core has no clock.
+// On slow links, a message that seems lost is often still on its way. So before replicas resend anything, they wait for as long as a batch
+// usually takes. They measure time in status intervals, because a protocol has no clock.
 
 /** The longest wait before resending, in status intervals. */
 const INTERVALS_MAX = 8;
@@ -84,13 +84,13 @@ export function measureDelays(r: Checkpointing, used: SeqNum): void {
   r.reports.marks = [{ used, executed: r.lastExecuted, reported }, ...marks].slice(0, INTERVALS_MAX);
 }
 
-/** Resending waits one interval longer than the fastest recent batch took. Slower batches might have lost messages. */
+/** A replica resends after one interval more than the fastest recent batch took. Slower batches might have been delayed by lost messages. */
 export function intervalsToWait({ reports: { delays }, config }: Checkpointing): number {
   const most = Math.min(INTERVALS_MAX, Math.floor(config.viewChangeTimeoutMs / config.statusIntervalMs / 2));
   return delays.length === 0 ? 1 : clamp(1 + Math.min(...delays), 1, most);
 }
 
-/** The progress `intervalsToWait` intervals ago. Older messages are no longer on their way. */
+/** The progress of `intervalsToWait` intervals ago. Messages from before that time have arrived, or are lost. */
 export function settled(r: Checkpointing): Mark {
   const nothing = { used: 0 as SeqNum, executed: 0 as SeqNum, reported: 0 as SeqNum };
   return r.reports.marks[intervalsToWait(r) - 1] ?? nothing;

@@ -2,10 +2,13 @@ import type { ReplicaId } from "../ids.js";
 import type { Request } from "../replication/messages.js";
 import type { Checkpointing } from "./replica.js";
 
-/** The work that each replica can cause per status interval. One unit is about two signature checks. */
+/**
+ * The work that each replica can cause per status interval. One unit is about two signature checks.
+ * It is more than a correct replica needs, but not enough to overload this replica.
+ */
 const BUDGET = 128;
 
-/** Each protocol adds its own messages. */
+/** Each protocol adds the costs of its own messages. */
 export const STATE_COSTS = { "fetch-state": 2, "stable-checkpoint": 8 };
 
 /** These messages are free if this replica has asked for them (catch-up.ts). */
@@ -24,10 +27,13 @@ function costOf(r: Checkpointing, from: ReplicaId, kind: string): number | undef
   return r.catchUp.pull?.source === from && ANSWERS.has(kind) ? 0 : r.rules.costs[kind];
 }
 
-/** The characters of repeated answers per client and status interval. At least two of the longest answers fit. */
+/** How many characters of repeated answers a client gets per status interval. At least two of the longest answers fit. */
 const ANSWERED_AGAIN_MAX = 1 << 19;
 
-/** A short request can have a long answer, so repeated answers are limited. Each client has its own limit, so none can starve another. */
+/**
+ * Whether the client can get its answer again. If so, the answer counts towards the client's limit.
+ * A short request can have a long answer, so a limit is needed. Each client has its own limit, so that none can starve another.
+ */
 export function mayAnswerAgain({ answeredAgain, state }: Checkpointing, request: Request): boolean {
   const { client } = request;
   const length = state.clients.cachedLength(request);

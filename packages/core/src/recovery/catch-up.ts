@@ -7,16 +7,16 @@ import type { StableCheckpoint } from "./proofs.js";
 import type { Checkpointing, Decided, Reported } from "./replica.js";
 
 const ANSWER_SLOTS_MAX = 32;
-/** How much is kept for replicas that are behind. */
+/** How many checkpoint intervals and bytes of old batches a replica keeps for replicas that are behind. */
 const INTERVALS_KEPT = 16;
 const BYTES_KEPT = 32 << 20;
 /** While all replicas report the same progress, they report only once in this many intervals. */
 const QUIET_INTERVALS = 4;
 
 /**
- * TOCS '02 §5.2: each replica regularly reports its progress, and the other replicas send what it lacks.
+ * TOCS '02 §5.2: each replica regularly reports its progress in a status, and the other replicas send what it lacks.
  * Unlike in the paper, an idle cluster reports less often, because the reports of a large cluster would keep the CPU busy.
- * @param isBusy true if the protocol has unfinished work
+ * @param isBusy if true, the status is sent even if all replicas report the same progress
  */
 export function report(r: Checkpointing, isBusy: boolean, status = r.rules.status()): void {
   const { reports } = r;
@@ -31,8 +31,8 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
 }
 
 /**
- * Upon receiving a status: if the sender is ahead, asks it for batches. If it is behind, answers with a status and returns true.
- * @param hasNext true if this replica has a proposal for the next number
+ * Upon receiving a status: if the sender is ahead, asks it for batches. If the sender is behind, answers with a status and returns true.
+ * @param hasNext true if this replica has a proposal for the next number. It then gives the votes some time to arrive.
  */
 export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Reported, hasNext: boolean): boolean {
   r.reports.answered.add(from);
@@ -56,7 +56,7 @@ export function repeatCheckpoints(r: Checkpointing, to: ReplicaId, lastExecuted:
   }
 }
 
-/** Returns the proof that moves another replica's window. Null if that replica needs none, or should fetch kept batches first. */
+/** Returns the proof of a checkpoint that moves the window of another replica. Null if it needs none, or should fetch batches first. */
 function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes | null {
   if (stableSeq >= stable.seq || stable.certificate.length === 0) return null;
   const [reached = 0, proof = null] = [...catchUp.keptProofs].findLast(([seq]) => seq <= lastExecuted) ?? [];
@@ -93,7 +93,7 @@ export function pullFrom(r: Checkpointing, source: ReplicaId): void {
 }
 
 /**
- * Trims `kept` at a new stable checkpoint. Unlike in the paper (§4.3), a replica keeps some older batches.
+ * Discards old batches from `kept` at a new stable checkpoint. Unlike in the paper (§4.3), a replica keeps the latest ones.
  * Otherwise, a replica that restarts under load would have to fetch the state, and would fall behind again meanwhile.
  */
 export function keepLatest(r: Checkpointing, { seq, certificate }: StableCheckpoint): void {

@@ -10,7 +10,7 @@ import type { Checkpoint, StableCheckpointMessage } from "./messages.js";
 import { checkCheckpoints, type StableCheckpoint } from "./proofs.js";
 import type { Checkpointing, StateReason } from "./replica.js";
 
-/** Other replicas can fetch this many states before the stable checkpoint. These are cheap, because states share unchanged entries. */
+/** Other replicas can fetch this many states before the stable checkpoint. States share their unchanged entries, so they are cheap. */
 const SNAPSHOTS_KEPT = 4;
 
 /** The sequence number of the oldest state that a replica still offers if its stable checkpoint is `stable`. */
@@ -22,7 +22,7 @@ export function oldestOffered({ config }: Checkpointing, stable: StableCheckpoin
 export function takeCheckpoint(r: Checkpointing): void {
   const logged = r.logged.get(r.lastExecuted);
   if (logged !== undefined) {
-    // Recovery checks only the last digest, because any earlier error would show there, too.
+    // A restart repeats the checkpoints in the log. It hashes only the last state, because any earlier error would show there, too.
     const isLast = logged === [...r.logged.values()].at(-1);
     const digest = isLast ? r.state.digest(r.ports.hash) : logged.stateDigest;
     r.snapshots.set(r.lastExecuted, { digest, root: r.state.snapshot() });
@@ -47,7 +47,7 @@ export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerSt
   const signed = r.sign<Checkpoint>({ kind: "checkpoint", seq, stateDigest: digest });
   r.broadcast(signed);
   onCheckpoint(r, signed, r.self);
-  // If the checkpoint is already stable, adopt it. That cancels a transfer of its state, which would undo later executions.
+  // If the checkpoint is already stable, adopt it. That also cancels a transfer of this state, because installing it would undo executions.
   for (const stable of [r.catchUp.transfer?.target, r.catchUp.reached, r.catchUp.ahead]) if (stable) noteStable(r, stable);
   return true;
 }
@@ -96,7 +96,7 @@ export function onStable(r: Checkpointing, { signer, message }: Signed<StableChe
   if (proof.seq > r.lastExecuted && isAwaited(r, from)) r.catchUp.isGone = true;
 }
 
-/** The state with which the cluster began needs no proof. */
+/** Sends the proof of a stable checkpoint. The state with which the cluster began has no proof, and needs none. */
 export function prove(r: Checkpointing, to: ReplicaId, checkpoints = r.stable.certificate): void {
   if (checkpoints.length > 0) r.send(to, r.sign({ kind: "stable-checkpoint", checkpoints }));
 }

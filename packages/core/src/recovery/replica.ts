@@ -32,10 +32,10 @@ export interface Transfer {
   readonly state: StateFetch;
   /** The open request to each replica, and its age in status intervals. */
   readonly asked: Map<ReplicaId, { readonly paths: readonly string[]; waited: number }>;
-  /** The replicas that have sent nodes. Once there are f+1, `sources` and `waited` start over. */
+  /** The replicas that have sent parts of the state. Once f+1 have done so, this set is cleared, and `waited` starts at 0 again. */
   readonly sources: Set<ReplicaId>;
   waited: number;
-  /** True once a replica has sent nodes, and so keeps the target state for a while (`lent`). */
+  /** True once a replica has sent a part. That replica then keeps the target state for a while (`lent`). */
   isServed: boolean;
 }
 
@@ -48,7 +48,7 @@ interface Pull {
   waited: number;
 }
 
-/** Each protocol adds its proof of the decision. */
+/** A decided batch. Each protocol adds its proof of the decision. */
 export type Decided = Readonly<{ batch: Batch }>;
 
 /** What a replica keeps while it is behind, or for other replicas that are behind. All times are in status intervals. */
@@ -61,7 +61,7 @@ export class Lag<D extends Decided = Decided> {
   /** A stable checkpoint that this replica has reached, but whose digest it is still computing. */
   reached: StableCheckpoint | null = null;
   transfer: Transfer | null = null;
-  /** The state that each replica is fetching from this one, and for how long. */
+  /** For each replica that fetches a state from this one: the number of that state, and the time since the first request. */
   readonly lent = new Map<ReplicaId, { readonly seq: SeqNum; intervals: number }>();
   /** How many transfers were abandoned since the last complete transfer. */
   abandoned = 0;
@@ -126,7 +126,7 @@ export class CheckpointingReplica<
   readonly spent = new Map<ReplicaId, number>();
   /** The characters of repeated answers that each client has received in this status interval. */
   readonly answeredAgain = new Map<ClientId, number>();
-  /** True if, since the stable checkpoint, too few replicas have vouched for some batch in time (vouching.ts). */
+  /** True if a batch got too few votes in time (vouching.ts). It becomes false again at the next stable checkpoint. */
   waitedInVain = false;
   /** Only during a restart: the stable checkpoints in the log, oldest first. They need not be multiples of K, because K can change. */
   readonly logged = new Map<SeqNum, StableCheckpoint>();
@@ -153,7 +153,7 @@ export class CheckpointingReplica<
     if (!this.stateIsFetched) super.save(record, options);
   }
 
-  /** Call this at the end of a step. Earlier, `restate` would miss the rest of the step's changes. */
+  /** Replaces the log on disk after a new stable checkpoint. Call this last in a step, so that `restate` sees all changes. */
   saveStable(restate: () => readonly R[]): void {
     if (this.stableIsNew) {
       const root = this.snapshots.get(this.stable.seq)?.root ?? null;
@@ -193,7 +193,7 @@ export type StateReason =
   | "node-malformed"
   | "node-digest-mismatch";
 
-/** These members depend on a protocol's types. The pattern covers private members, which test/mutants renames to `_codec` and so on. */
+/** These members depend on a protocol's types. `_${string}` stands for private members, which test/mutants renames to `_codec` and so on. */
 type Others = "takeEffects" | "savedRecords" | "saveStable" | `_${string}`;
 /** A replica of any protocol, as the rules of this folder see it. */
 export type Checkpointing = Omit<CheckpointingReplica<StateMessage | Request, SharedRecord, StateReason>, Others>;

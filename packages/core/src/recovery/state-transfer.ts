@@ -12,7 +12,7 @@ const PATHS_MAX = 256;
 /** A transfer without progress turns to a newer checkpoint after this many intervals. The limit doubles each time, for slow links. */
 const INTERVALS_WITHOUT_NODES = { min: 8, max: 64 };
 /**
- * A source that has discarded the next batch answers with the proof of a later checkpoint. But such a proof might also answer an earlier
+ * A replica that has discarded the next batch answers with the proof of a later checkpoint. But it also sends such proofs in answer to a
  * status. So this replica waits this many more intervals for the batch before it fetches the state.
  */
 const GONE_INTERVALS = 2;
@@ -23,7 +23,10 @@ const BEYOND_INTERVALS = 64;
 /** For how many intervals a replica keeps a state for another replica. Without a limit, a liar could fill the memory. */
 const INTERVALS_LENT = 128;
 
-/** TOCS '02 §5.3.2: if the other replicas have discarded the next batch, this replica fetches the state at a stable checkpoint. */
+/**
+ * TOCS '02 §5.3.2: if the other replicas have discarded the next batch, this replica fetches the state at a stable checkpoint.
+ * The state is a tree. Each node must match the digest in its parent, and the root must match the checkpoint's certificate.
+ */
 export function driveTransfer(r: Checkpointing): void {
   const { catchUp } = r;
   for (const [asker, lent] of catchUp.lent) {
@@ -51,7 +54,7 @@ export function driveTransfer(r: Checkpointing): void {
     losePatience(r, source);
     transfer.asked.delete(source);
   }
-  // The target state might be gone. Liars could hide that by sending a node now and then, so only f+1 senders reset `waited`.
+  // All replicas might have discarded the target. Liars could hide that by sending a node now and then, so only f+1 senders reset `waited`.
   transfer.waited += 1;
   const most = Math.min(INTERVALS_WITHOUT_NODES.min * 2 ** catchUp.abandoned, INTERVALS_WITHOUT_NODES.max);
   if (transfer.waited < most || ahead.seq <= transfer.target.seq) return proceed(r, transfer);
@@ -72,7 +75,7 @@ export function replaceTarget(r: Checkpointing): void {
   const { ahead, transfer } = r.catchUp;
   if (ahead === null || transfer === null || transfer.isServed) return;
   if (transfer.target.seq >= oldestOffered(r, ahead)) return;
-  // The asked replicas might be silent. If the target changes often, they would never time out, so prefer other replicas from now on.
+  // The asked replicas might be silent. If the target changes often, their requests never time out. So they count as slow from now on.
   for (const source of transfer.asked.keys()) losePatience(r, source);
   startTransfer(r, ahead);
 }
@@ -90,7 +93,7 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
   const { target } = transfer;
   const { wanted } = transfer.state;
   if (wanted.size === 0) {
-    // If this replica has reached the target by itself, installing it would undo later executions. `digestCheckpoints` then ends the transfer.
+    // If this replica has executed up to the target meanwhile, installing it would undo executions. `digestCheckpoints` then ends the transfer.
     if (!r.undigested.some(({ seq }) => seq === target.seq)) install(r, transfer, from);
     return;
   }
@@ -106,7 +109,7 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
   }
 }
 
-/** A replica that is far behind f+1 other replicas lacks the target state, so asking it would waste time. */
+/** The replicas that are more than a window behind f+1 other replicas. They lack the target state, so asking them would waste time. */
 function farBehind(r: Checkpointing): ReadonlySet<ReplicaId> {
   const reported = [...r.heard.values()].map(({ lastExecuted }) => lastExecuted).sort((a, b) => b - a);
   const lowest = (reported[r.config.faults] ?? 0) - (r.high - r.stable.seq);

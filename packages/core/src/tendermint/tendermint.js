@@ -67,7 +67,7 @@ export default {
         replica.view = round;
         replica.leader = proposer;
         const heard = (kind) => replica.heard({ kind, height, round });
-        /** Replicas in a later round count towards the quorum, too, because a replica resends only its latest votes. */
+        /** Replicas in a later round count towards the quorum, too, because they no longer resend their votes for this round. */
         const hasQuorum = (kind) => {
           const later = [...replica.heard({ kind: "prevote", height })].filter(([, prevote]) => prevote.round > round);
           return new Map([...heard(kind), ...later]).size >= quorum;
@@ -106,7 +106,7 @@ export default {
           // L14 to L19. Unlike in the paper, nobody proposes or waits without requests. If others wait, the proposer sends even an empty batch.
           const batch = self === proposer ? (my.valid ?? replica.take({ orEmpty: isBusy })) : null;
           if (batch !== null) replica.tell({ kind: "proposal", height, round, digest: batch.digest, batch, polka: my.polka });
-          // L57. The proposer might have begun a whole timeout later (Lemma 5), so this timeout can double once more than the other timeouts.
+          // L57. The proposer might have begun this round a whole timeout later than this replica (Lemma 5). So this timeout doubles once more.
           if (isBusy && isOver("propose", 11)) return vote("prevote", null);
         }
 

@@ -192,7 +192,7 @@ export function onPart(r: PaxosState, from: ReplicaId, { message }: Signed<Snaps
   }
   const complete = state.finish(stateDigest, r);
   if (typeof complete === "string") return complete;
-  // A higher ballot might have chosen other values than this leader has proposed. So it must stop leading.
+  // The snapshot might contain values that a higher ballot chose in place of this leader's proposals. So this replica must stop leading.
   if (r.leading !== null) stepDown(r);
   for (const each of complete.parts) r.save({ kind: "leaves", seq, leaves: each });
   r.save({ kind: "installed", seq, stateDigest });

@@ -3,7 +3,7 @@ import { frozen } from "./values.js";
 
 type Values = Record<string, unknown>;
 
-/** Fields with their names on disk. */
+/** Remembered fields by their names on disk. With `rememberEach`, a name starts with its sequence number, as in `7 digest`. */
 export type Entries = readonly (readonly [string, unknown])[];
 
 /** One remembered field. `saved` is its value on disk, or `UNSAVED`. */

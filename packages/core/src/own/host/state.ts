@@ -46,7 +46,7 @@ export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
     this.places = new Set(["batch", ...this.tallies.map(({ name }) => name)]);
   }
 
-  /** Nobody waits for a leader that is about to stop. But if more than f replicas stop, that would end most views at once. */
+  /** Nobody waits for a leader that is about to stop. That rule is off while more than f replicas stop, or most views would end at once. */
   isLeaving(leader: number | null): boolean {
     return this.leaving.size <= this.config.faults && this.leaving.has(leader as ReplicaId);
   }

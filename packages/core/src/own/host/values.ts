@@ -85,7 +85,7 @@ export class Writer {
     return `${text}${text === "" ? "" : ","}${quoted(field)}:${written}`;
   }
 
-  /** Like `JSON.stringify`, but faster than first making a copy without batches and certificates. */
+  /** Like `JSON.stringify`, but replaces batches and certificates while it writes. Replacing them in a copy first would be slower. */
   value(field: string, value: unknown): string | undefined {
     const places = this.#places;
     if (places !== null && isMisplaced(places, field, value)) {
@@ -142,7 +142,7 @@ export function pack(message: Message, epoch: number, places: Places | null): Ow
   return { kind: "own", epoch, name: message.kind, body, batches: batches.map(({ bytes }) => bytes), certificates };
 }
 
-/** Copies `value` only if a part changes, because most values contain no batches or certificates. */
+/** Applies `change` to each field. Copies `value` only if a field changes, because most values contain no batches or certificates. */
 function withParts(value: object, change: (field: string, part: unknown) => unknown): object {
   let parts = value as Record<string, unknown>;
   for (const field of Object.keys(value)) {
@@ -199,7 +199,7 @@ export function unpack(
   }
 }
 
-/** Equal values get the same text. It omits the content of batches and the votes of certificates. */
+/** Returns the same text for equal values. The text omits the content of batches and the votes of certificates. */
 export function canonical(value: unknown): string {
   return JSON.stringify(value, (_, part: unknown) => {
     if (part instanceof Batch) return { [BATCH]: part.digest };

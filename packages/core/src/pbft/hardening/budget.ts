@@ -5,10 +5,10 @@ import { CLAIM_BYTES_MAX } from "../certificates.js";
 import type { PbftMessage } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
-/** See recovery/budget.ts. */
+/** What each message costs its sender (recovery/budget.ts). */
 export const COSTS = {
   ...STATE_COSTS,
-  /** A pre-prepare with a forged request uses up the primary's whole budget (vouching.ts). */
+  /** A pre-prepare is free. But one with a forged request uses up the whole budget (vouching.ts), and the next ones are then refused. */
   "pre-prepare": 0,
   "fetch-batch": 2,
   "fetch-committed": 4,
@@ -20,10 +20,10 @@ export const COSTS = {
   "short-new-view": 32,
 } satisfies Partial<Record<PbftMessage["kind"], number>>;
 
-/** The service steps per millisecond for all unordered reads together. They take at most 0.8 ms, which leaves time for other work. */
+/** The service steps that all fast reads together can use per millisecond. They take at most 0.8 ms, which leaves time for other work. */
 const READ_STEPS_PER_MS = 16_000;
 
-/** A client can use about half of the steps, or less if other clients read, too. A refused client has its read ordered. */
+/** A client can use about half of the steps, or less if other clients read, too. A refused client sends an ordered read instead. */
 export function mayRead({ reads, config }: ReplicaState, client: ClientId): boolean {
   return (reads.byClient.get(client) ?? 0) < READ_STEPS_PER_MS * config.statusIntervalMs - reads.steps;
 }

@@ -56,7 +56,7 @@ export function onCommitted(r: ReplicaState, signed: Signed<Committed>, from: Re
   const pull = r.catchUp.pull?.source === from ? r.catchUp.pull : null;
   const slot = r.log.slot(seq);
   if (slot === null) {
-    // The rest of the answer is above H, too. So stop waiting for it.
+    // The rest of the answer is above H, too. So this replica stops waiting for the rest.
     if (pull !== null) pull.upTo = r.log.high;
     return r.drop(signer, "committed", "above-window");
   }
@@ -84,7 +84,7 @@ function refuseBatch(r: ReplicaState, from: ReplicaId, reason: DropReason): void
 // Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind gets no proof that a batch committed.
 // Instead, it waits until f+1 replicas say so, because at least one of them is correct.
 
-/** Covers several answers to `fetch-committed` (recovery/catch-up.ts). */
+/** One `decided` message names enough batches to confirm several answers to `fetch-committed`. */
 const BATCHES_TOLD_MAX = 256;
 
 type Told = Decided["batches"][number];
@@ -107,8 +107,8 @@ function decidedAfter(r: ReplicaState, after: SeqNum): Decided {
 
 /**
  * An epoch ends with the batch in which a replica joins again (replication/epochs.ts). After executing that batch, a replica no longer
- * votes in the epoch, so it cannot help late replicas to commit. With MACs, it cannot prove the commits either. So it first waits until a
- * quorum says that the batch has committed. Then f+1 correct replicas can confirm the batch, even after a restart.
+ * votes in the epoch, so it cannot help slower replicas to commit the batch. With MACs, it cannot prove the commits either.
+ * So it executes the batch only once a quorum says that the batch has committed. Then f+1 correct replicas can confirm it, even after a restart.
  */
 export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean {
   if (r.config.macs !== true) return true;

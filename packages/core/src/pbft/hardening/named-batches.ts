@@ -27,7 +27,7 @@ export function fetchNamedBatches(r: ReplicaState, V: readonly Signed<ViewChange
     }
 }
 
-/** The batches above min-s that this replica lacks. If f+1 view-changes name a batch, a correct replica has it. */
+/** For each view-change: its batches above min-s that this replica lacks. A batch that f+1 name is omitted, because a correct replica has it. */
 function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
   const min = minSeq(r, V);
   const namedIn = ({ message }: Signed<ViewChange>) =>
@@ -39,7 +39,7 @@ function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
 }
 
 function lacks(r: ReplicaState, { seq, digest }: PrePrepare): boolean {
-  // An executed number needs no batch. There is no room for batches above H yet, so this replica fetches them later.
+  // An executed number needs no batch. The log has no room for a batch above H yet, so this replica fetches that batch later.
   if (seq <= r.lastExecuted || seq > r.log.high || digest === r.nullBatch.digest) return false;
   const slot = r.log.peek(seq);
   return slot === null || batchOf(slot, digest) === undefined;

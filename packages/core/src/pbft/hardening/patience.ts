@@ -7,8 +7,9 @@ import type { Patience, ReplicaState } from "../state.js";
 /**
  * Three rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
  * 1. The timer (§4.4) runs for the oldest waiting request. In a view change, it runs for the new-view once a quorum has asked for one.
- * 2. The limit (not in the paper) keeps a lying primary and a lying client from holding back a correct client's request forever.
- * 3. The pace (from Aardvark, NSDI '09 §5.2) replaces a primary that proposes each request just before the timer fires.
+ * 2. The limit (not in the paper): no request can wait for more than `TIMEOUTS_MAX` timeouts. Otherwise, a lying primary could keep
+ *    restarting the timer with the older requests of a lying client.
+ * 3. The pace (from Aardvark, NSDI '09 §5.2): a backup replaces a primary that proposes each request just before the timer fires.
  */
 
 export const VIEW_CHANGE_TIMER = "view-change";
@@ -18,7 +19,7 @@ const DOUBLINGS_MAX = 6;
 const SLOW_PRIMARIES_MAX = 10;
 /** The timeout halves after this many calm status intervals in a view (`onInterval`). */
 const CALM_INTERVALS = 8;
-/** Rule 2, in timeouts. A lower limit could blame a correct primary for a long queue. */
+/** The limit of rule 2. A lower limit could blame a correct primary for a long queue. */
 const TIMEOUTS_MAX = 4;
 const REQUESTS_JUDGED = 16;
 const LATE_SHARE = 0.75;
@@ -40,8 +41,8 @@ export function adjustTimer(r: ReplicaState): void {
 }
 
 /**
- * With MACs, the primary's timer runs too. Replicas cannot prove their executions then (docs/adr/0078), so perhaps only f+1 correct
- * replicas still wait for a request. A view change needs all f+1, and the primary can be one of them.
+ * With MACs, the primary's timer runs, too. Replicas cannot prove their executions then (docs/adr/0078), so some can fall behind.
+ * Perhaps only f+1 correct replicas still wait for a request. A view change needs all of them, and the primary can be one of them.
  */
 function waitsFor(r: ReplicaState): Patience["timedFor"] {
   if (r.abstaining) return null;
@@ -65,7 +66,8 @@ export function onViewChangeTimer(r: ReplicaState): string | null {
 /** Rules 2 and 3. Returns the reason to start a view change, or null. */
 export function onInterval(r: ReplicaState): string | null {
   const { patience } = r;
-  // One up-to-date moment makes the interval count. Otherwise, a lying primary could escape blame by keeping this replica briefly behind.
+  // The interval counts if this replica was up to date at any moment.
+  // Otherwise, a lying primary could escape blame by making this replica fall behind at the end of each interval.
   const counts = patience.wasUpToDate;
   patience.wasUpToDate = !isBehind(r);
   if (!r.inView) return null;
@@ -95,7 +97,7 @@ export function lateRequests(r: ReplicaState, batch: Batch): number {
 }
 
 /**
- * Rule 3. A request is late if it has waited for two intervals in which the cluster was idle.
+ * Rule 3: a primary is too slow if `LATE_SHARE` of the requests were late. A late request has waited for two idle intervals.
  * After a primary was judged too slow, the next primary is judged on twice as many requests.
  */
 function tooSlow(r: ReplicaState): string | null {

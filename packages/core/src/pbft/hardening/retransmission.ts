@@ -19,10 +19,10 @@ export const STATUS_TIMER = "status";
 
 const ANSWER_SLOTS_MAX = 32;
 
-/** The primary resends only the digest of a larger batch, because most backups already have the batch. */
+/** If a batch is larger than this, the primary resends only its digest, because most backups already have the batch. */
 const SMALL_BATCH_BYTES = 2048;
 
-/** Twice as many requests would still fit into the budget of a status interval (recovery/budget.ts). */
+/** A replica asks for this many batches per status interval. That takes less than half of its budget (recovery/budget.ts). */
 export const BATCHES_ASKED_MAX = 24;
 
 /** TOCS '02 §5.2 (recovery/catch-up.ts). */
@@ -45,7 +45,7 @@ export function lastUsed({ log }: ReplicaState): SeqNum {
   return log.slots().findLast((slot) => slot.prePrepare !== null || slot.committed !== null)?.seq ?? log.low;
 }
 
-/** §4.4: asks for the batches whose digests are known, unless a state transfer or `fetch-committed` will cover them. */
+/** §4.4: asks for the missing batches of pre-prepares. Skips those that a state transfer or `fetch-committed` will bring. */
 export function fetchMissingBatches(r: ReplicaState): void {
   const { transfer, pull } = r.catchUp;
   const executed = pull === null ? 0 : (r.heard.get(pull.source)?.lastExecuted ?? 0);
@@ -54,7 +54,7 @@ export function fetchMissingBatches(r: ReplicaState): void {
   for (const slot of missing.slice(0, BATCHES_ASKED_MAX)) fetchBatch(r, slot);
 }
 
-/** A batch can be large. So the first attempt asks one replica, and each later attempt twice as many. Voters come first. */
+/** A batch can be large. So the first attempt asks one replica, and each later attempt twice as many. It prefers the batch's voters. */
 function fetchBatch(r: ReplicaState, slot: Slot): void {
   if (slot.prePrepare === null) return;
   const { seq, digest } = slot.prePrepare.message;

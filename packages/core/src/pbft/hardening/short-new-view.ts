@@ -36,7 +36,7 @@ export function wholeNewView(r: ReplicaState): Signed<NewView> | null {
 }
 
 /**
- * Whether to resend a view-change or new-view. One copy of a large message is enough, and it might still be on its way.
+ * Whether to resend a view-change or new-view. One copy of a large message is enough, and that copy might still be on its way.
  * So the replicas take turns: first the signer, then the next replica, then the next two, the next four and so on.
  */
 export function isTurnToRepeat(r: ReplicaState, to: ReplicaId, announcement: Signed): boolean {
