@@ -1,5 +1,5 @@
 import { executeRequests, reply } from "../replication/requests.js";
-import type { PaxosRecord } from "./records.js";
+import type { PaxosRecord } from "./messages.js";
 import type { Instance, PaxosState, Proposal } from "./state.js";
 
 /** §3: executes the next instance. Returns false if its chosen value is not known yet. Only the leader replies to clients. */

@@ -1,5 +1,6 @@
 import type { View } from "../ids.js";
 import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../replication/messages.js";
+import { leaves, recordBytes } from "../replication/replica-base.js";
 import { boolean, bytes, codecOf, digest, integer, list, shape, struct, type UnionOf } from "../wire/schema.js";
 
 /** The number of a proposal (§2.2). Only replica b mod n proposes in ballot b. */
@@ -59,3 +60,21 @@ export type FetchSnapshot = Of<"fetch-snapshot">;
 export type SnapshotPart = Of<"snapshot">;
 
 export const paxosCodec = codecOf<PaxosMessage>({ ...CLIENT_MESSAGES, ...SHAPES }, { depthMax: 4, itemsMax: 20_000 });
+
+/** A record is on disk before any message that depends on it is sent (§2.5). */
+const RECORDS = {
+  ballot: shape(1, { ballot }),
+  accepted: shape(2, { seq, ballot, value: recordBytes }),
+  /** The value from the `accepted` record was chosen and executed. */
+  executed: shape(3, { seq, ballot }),
+  /** Like `executed`, but for a value that this replica had not accepted. */
+  learned: shape(4, { seq, ballot, value: recordBytes }),
+  leaves: shape(5, { seq, leaves }),
+  installed: shape(6, { seq, stateDigest: digest }),
+  /** The replica has lost its disk. It does not vote until `trusted-again`. */
+  amnesia: shape(7, {}),
+  "trusted-again": shape(8, {}),
+};
+export type PaxosRecord = UnionOf<typeof RECORDS>;
+
+export const recordCodec = codecOf<PaxosRecord>(RECORDS, { depthMax: 3, itemsMax: 20_000 });

@@ -11,9 +11,8 @@ import type { PaxosDropReason } from "./drop-reasons.js";
 import * as catchUp from "./hardening/catch-up.js";
 import { acceptAgain, heartbeat, isUnanswered, onAccepted, onAlive, onRefused, propose } from "./leader.js";
 import { executeNext } from "./learner.js";
-import { type PaxosMessage, paxosCodec } from "./messages.js";
+import { type PaxosMessage, paxosCodec, recordCodec } from "./messages.js";
 import { adjustSilence, handOver, leadWhenPromised, onPromise, onSilence, prepareAgain, SILENCE_TIMER } from "./proposer.js";
-import { recordCodec } from "./records.js";
 import { acceptedRecord, follow, ownerOf, PaxosState } from "./state.js";
 import { recover, restate } from "./storage.js";
 

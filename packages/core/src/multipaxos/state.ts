@@ -4,8 +4,7 @@ import type { ArrivingState } from "../crash/state-parts.js";
 import type { Digest, ReplicaId, SeqNum } from "../ids.js";
 import type { Value } from "../replication/batch.js";
 import type { StateAt } from "../replication/replica-base.js";
-import type { Ballot, PaxosMessage, SnapshotPart } from "./messages.js";
-import type { PaxosRecord } from "./records.js";
+import type { Ballot, PaxosMessage, PaxosRecord, SnapshotPart } from "./messages.js";
 
 export type Proposal = Readonly<{ ballot: Ballot; value: Value }>;
 

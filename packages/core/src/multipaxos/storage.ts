@@ -5,8 +5,7 @@ import { firstViewOf } from "../replication/epochs.js";
 import { INTERVAL_TOO_SMALL, RecoveryError, type SavedState } from "../replication/replica-base.js";
 import { finishSnapshot, installState, takeSnapshot } from "./hardening/catch-up.js";
 import { chosenRecord, executeNext } from "./learner.js";
-import type { Ballot } from "./messages.js";
-import type { PaxosRecord } from "./records.js";
+import type { Ballot, PaxosRecord } from "./messages.js";
 import { acceptedRecord, lead, type PaxosState, type Proposal } from "./state.js";
 
 /** Replays the log (§2.5). A restarted leader no longer leads. @throws RecoveryError if a record cannot be read */

@@ -2,6 +2,7 @@ import type { MessageBase, SignedOf } from "../machine.js";
 import { checkpoints, STATE_MESSAGES } from "../recovery/messages.js";
 import type { Claimed, ClientMessage } from "../replication/messages.js";
 import { CLIENT_MESSAGES, claim, claimed, seq, view, WIRE_LIMITS } from "../replication/messages.js";
+import { leaves, recordBytes } from "../replication/replica-base.js";
 import type { Field, Message, MessageCodec, Struct, UnionOf } from "../wire/schema.js";
 import { boolean, codecOf, digest, list, shape, struct } from "../wire/schema.js";
 
@@ -11,7 +12,7 @@ export { type Claimed, claimOf, type LastSession, type Reply, type Request } fro
 const { replicasMax, slotsMax } = WIRE_LIMITS;
 
 /** A signed message inside another message. Decoding never goes deeper than new-view > view-change > vote. */
-export function within<M extends MessageBase>(kind: M["kind"]): Field<Claimed<M>> {
+function within<M extends MessageBase>(kind: M["kind"]): Field<Claimed<M>> {
   return claimed<M>(() => pbftCodec, kind);
 }
 
@@ -20,9 +21,9 @@ export type PrePrepare = Message<"pre-prepare", typeof vote>;
 export type Prepare = Message<"prepare", typeof vote>;
 export type Commit = Message<"commit", typeof vote>;
 export type Vote = PrePrepare | Prepare | Commit;
-export const prePrepare = within<PrePrepare>("pre-prepare");
-export const prepares = list(within<Prepare>("prepare"), replicasMax);
-export const commits = list(within<Commit>("commit"), replicasMax);
+const prePrepare = within<PrePrepare>("pre-prepare");
+const prepares = list(within<Prepare>("prepare"), replicasMax);
+const commits = list(within<Commit>("commit"), replicasMax);
 
 /** Proves `prepared` (§4.2): a pre-prepare and matching prepares, together from a quorum. */
 const certificate = { prePrepare, prepares };
@@ -100,3 +101,29 @@ export const pbftCodec: MessageCodec<PbftMessage> = codecOf<PbftMessage>(
   { ...CLIENT_MESSAGES, ...SHAPES },
   { depthMax: 6, itemsMax: 400_000 },
 );
+
+/** A record is written before any message that depends on it. So a restarted replica never contradicts itself. */
+const RECORDS = {
+  accepted: shape(1, { prePrepare, batch: recordBytes }),
+  prepared: shape(2, { prePrepare, prepares }),
+  /** `batch` is empty if an earlier record contains it. */
+  executed: shape(3, { seq, view, batch: recordBytes, commits }),
+  stable: shape(4, { checkpoints }),
+  "view-change": shape(5, { viewChange: within<ViewChange>("view-change") }),
+  "new-view": shape(6, { newView: within<NewView>("new-view") }),
+  /** Only earlier versions wrote `leaves` and `installed`. */
+  leaves: shape(7, { seq, leaves }),
+  installed: shape(8, { checkpoints }),
+  /** The replica has lost its disk. It does not vote until `trusted-again`. Only earlier versions read `unused`. */
+  amnesia: shape(9, { unused: seq }),
+  /** Stores `ReplicaState.forgotten`. */
+  "prepares-forgotten": shape(12, { view, seq }),
+  /** With MACs: this replica has told other replicas that this batch committed (`tellEndOfEpoch`). */
+  decided: shape(13, { seq, view, batch: recordBytes }),
+  "trusted-again": shape(10, {}),
+  /** A batch from an earlier view, which a later new-view can still need. */
+  batch: shape(11, { seq, batch: recordBytes }),
+};
+export type PbftRecord = UnionOf<typeof RECORDS>;
+
+export const recordCodec = codecOf<PbftRecord>(RECORDS, { depthMax: 4, itemsMax: 400_000 });

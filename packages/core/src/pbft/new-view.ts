@@ -1,6 +1,6 @@
 import type { ReplicaId, SeqNum, View } from "../ids.js";
 import { primaryOf } from "../quorum.js";
-import { checkCheckpoints, isProven } from "../recovery/proofs.js";
+import { checkCheckpoints, isProven } from "../recovery/messages.js";
 import { startOf } from "../replication/config.js";
 import { epochOf } from "../replication/epochs.js";
 import { isCopy } from "../replication/messages.js";

@@ -6,7 +6,7 @@ import { isInBudget, spend } from "../recovery/budget.js";
 import { driveCatchUp } from "../recovery/catch-up.js";
 import { digestCheckpoints, takeCheckpoint } from "../recovery/checkpoint.js";
 import { askToJoin } from "../recovery/joining.js";
-import type { StableCheckpoint } from "../recovery/proofs.js";
+import type { StableCheckpoint } from "../recovery/messages.js";
 import { type Rule, type RuleTable, STATE_RULES } from "../recovery/rules.js";
 import { driveTransfer, replaceTarget } from "../recovery/state-transfer.js";
 import { proposalBytesMax, type ReplicaConfig, startOf } from "../replication/config.js";

@@ -1,7 +1,7 @@
 import type { ClientId, ReplicaId, SeqNum, View } from "../ids.js";
 import type { Ports, Signed } from "../machine.js";
 import { primaryOf } from "../quorum.js";
-import type { Verifier } from "../recovery/proofs.js";
+import type { Verifier } from "../recovery/messages.js";
 import { CheckpointingReplica, Lag, type StateRules } from "../recovery/replica.js";
 import { type Batch, makeBatch } from "../replication/batch.js";
 import type { ReplicaConfig } from "../replication/config.js";
@@ -11,8 +11,8 @@ import type { Service } from "../service.js";
 import { quorumsOf } from "./certificates.js";
 import type { DropReason } from "./drop-reasons.js";
 import { type CommittedBatch, Log, type Slot } from "./log.js";
-import { type Decided, type NewView, type PbftMessage, pbftCodec, type ShortNewView, type ViewChange } from "./messages.js";
-import { type PbftRecord, recordCodec } from "./records.js";
+import type { Decided, NewView, PbftMessage, PbftRecord, ShortNewView, ViewChange } from "./messages.js";
+import { pbftCodec, recordCodec } from "./messages.js";
 
 /** The state of one replica (§4). */
 export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, DropReason> {

@@ -8,9 +8,8 @@ import { trust } from "./certificates.js";
 import { executeBatch } from "./execution.js";
 import { enterEpoch } from "./hardening/joining.js";
 import { batchOf, type CommittedBatch, type Slot } from "./log.js";
-import { claimOf } from "./messages.js";
+import { claimOf, type PbftRecord, recordCodec } from "./messages.js";
 import { enterPrePrepared, enterPrepared } from "./normal-case.js";
-import { type PbftRecord, recordCodec } from "./records.js";
 import type { ReplicaState } from "./state.js";
 import { installNewView, leaveView } from "./view-change.js";
 

@@ -3,7 +3,7 @@ import { invariant } from "../invariant.js";
 import type { Signed } from "../machine.js";
 import { primaryOf } from "../quorum.js";
 import { noteStable } from "../recovery/checkpoint.js";
-import { checkCheckpoints } from "../recovery/proofs.js";
+import { checkCheckpoints } from "../recovery/messages.js";
 import { epochOf } from "../replication/epochs.js";
 import type { DropReason } from "./drop-reasons.js";
 import { fetchNamedBatches, withKnownBatches } from "./hardening/named-batches.js";

@@ -1,5 +1,6 @@
-import type { SeqNum, View } from "../ids.js";
+import type { ReplicaId, SeqNum, View } from "../ids.js";
 import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../replication/messages.js";
+import { leaves, recordBytes } from "../replication/replica-base.js";
 import { boolean, bytes, codecOf, digest, integer, list, orNull, shape, struct, type UnionOf } from "../wire/schema.js";
 
 /** Each piece of a snapshot has about one mebibyte. */
@@ -64,3 +65,22 @@ export type InstallSnapshot = Of<"install-snapshot">;
 export type SnapshotReceived = Of<"snapshot-received">;
 
 export const raftCodec = codecOf<RaftMessage>({ ...CLIENT_MESSAGES, ...SHAPES }, { depthMax: 4, itemsMax: 100_000 });
+
+/** Figure 2, "persistent state on all servers". A record is on disk before any message that depends on it is sent. */
+const RECORDS = {
+  term: shape(1, { term, votedFor: orNull(integer<ReplicaId>()) }),
+  /** Replaces the entries from `index` on. A leader created the entry in `term`, and this replica saved it in the term `writtenIn`. */
+  entry: shape(2, { index, term, value: recordBytes, writtenIn: term }),
+  /** Unlike in the paper, commitIndex is on disk, so that a restarted replica can execute the committed entries again. */
+  committed: shape(3, { index }),
+  leaves: shape(4, { index, leaves }),
+  installed: shape(5, { index, term, stateDigest: digest }),
+  /** Describes the last entry that the saved snapshot covers. */
+  snapshot: shape(6, { index, term, writtenIn: term }),
+  /** The replica has lost its disk. It does not vote until `trusted-again`. */
+  amnesia: shape(7, {}),
+  "trusted-again": shape(8, {}),
+};
+export type RaftRecord = UnionOf<typeof RECORDS>;
+
+export const recordCodec = codecOf<RaftRecord>(RECORDS, { depthMax: 3, itemsMax: 100_000 });

@@ -4,8 +4,7 @@ import type { Digest, ReplicaId } from "../ids.js";
 import { invariant } from "../invariant.js";
 import type { Value } from "../replication/batch.js";
 import { firstViewOf } from "../replication/epochs.js";
-import type { Index, RaftMessage, Term } from "./messages.js";
-import type { RaftRecord } from "./records.js";
+import type { Index, RaftMessage, RaftRecord, Term } from "./messages.js";
 
 /** An entry of the log (§5.3). `term` is the term in which a leader created it. */
 export interface LogEntry {

@@ -1,7 +1,6 @@
 import { readValue } from "../replication/batch.js";
 import { RecoveryError, type SavedState } from "../replication/replica-base.js";
-import type { Term } from "./messages.js";
-import type { RaftRecord } from "./records.js";
+import type { RaftRecord, Term } from "./messages.js";
 import { execute } from "./replication.js";
 import { install } from "./snapshot.js";
 import { entryRecord, firstTerm, type RaftState } from "./state.js";

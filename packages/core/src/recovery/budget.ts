@@ -8,7 +8,6 @@ import type { Checkpointing } from "./replica.js";
  */
 const BUDGET = 128;
 
-/** Each protocol adds the costs of its own messages. */
 export const STATE_COSTS = { "fetch-state": 2, "stable-checkpoint": 8 };
 
 /** These messages are free if this replica has asked for them (catch-up.ts). */

@@ -2,8 +2,7 @@ import { bytesEqual } from "../bytes.js";
 import type { ReplicaId, SeqNum } from "../ids.js";
 import { answerBytes, NOT_WAITED, nextToAsk, patienceWith, settled } from "./asking.js";
 import { prove } from "./checkpoint.js";
-import type { CheckpointVotes } from "./messages.js";
-import type { StableCheckpoint } from "./proofs.js";
+import type { CheckpointVotes, StableCheckpoint } from "./messages.js";
 import type { Checkpointing, Decided, Reported } from "./replica.js";
 
 const ANSWER_SLOTS_MAX = 32;

@@ -6,8 +6,7 @@ import { claimOf } from "../replication/messages.js";
 import { digestSome, rootDigest } from "../store/merkle.js";
 import type { Snapshot } from "../store/trie.js";
 import { giveUpOn, isAwaited } from "./asking.js";
-import type { Checkpoint, StableCheckpointMessage } from "./messages.js";
-import { checkCheckpoints, type StableCheckpoint } from "./proofs.js";
+import { type Checkpoint, checkCheckpoints, type StableCheckpoint, type StableCheckpointMessage } from "./messages.js";
 import type { Checkpointing, StateReason } from "./replica.js";
 
 /** Other replicas can fetch this many states before the stable checkpoint. States share their unchanged entries, so they are cheap. */

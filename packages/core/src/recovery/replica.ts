@@ -8,8 +8,7 @@ import { ReplicaBase } from "../replication/replica-base.js";
 import { plainStatus } from "../replication/status.js";
 import type { StateFetch } from "../store/state-fetch.js";
 import type { Snapshot } from "../store/trie.js";
-import type { Checkpoint, CheckpointVotes, StateMessage } from "./messages.js";
-import type { StableCheckpoint } from "./proofs.js";
+import type { Checkpoint, CheckpointVotes, StableCheckpoint, StateMessage } from "./messages.js";
 
 /** What a protocol adds to the rules of this folder. */
 export interface StateRules {

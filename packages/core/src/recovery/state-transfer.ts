@@ -4,8 +4,7 @@ import { nodesAt, StateFetch } from "../store/state-fetch.js";
 import { answerBytes, byPatience, losePatience, NOT_WAITED, noteDelay, patienceWith } from "./asking.js";
 import { pullFrom } from "./catch-up.js";
 import { installState, oldestOffered, prove } from "./checkpoint.js";
-import type { FetchState, StateNodes } from "./messages.js";
-import type { StableCheckpoint } from "./proofs.js";
+import type { FetchState, StableCheckpoint, StateNodes } from "./messages.js";
 import type { Checkpointing, StateReason, Transfer } from "./replica.js";
 
 const PATHS_MAX = 256;

@@ -3,8 +3,7 @@ import type { MessageBase } from "../machine.js";
 import { RecoveryError, type SavedState } from "../replication/replica-base.js";
 import type { MessageCodec } from "../wire/schema.js";
 import { adoptStable, installState } from "./checkpoint.js";
-import type { CheckpointVotes } from "./messages.js";
-import type { StableCheckpoint } from "./proofs.js";
+import type { CheckpointVotes, StableCheckpoint } from "./messages.js";
 import type { Checkpointing } from "./replica.js";
 import { fetchFirstState } from "./state-transfer.js";
 

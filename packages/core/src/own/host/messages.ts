@@ -2,8 +2,7 @@ import { checkpoints, STATE_MESSAGES } from "../../recovery/messages.js";
 import { EPOCHS_MAX } from "../../replication/epochs.js";
 import { CLIENT_MESSAGES, type ClientMessage, seq, WIRE_LIMITS } from "../../replication/messages.js";
 import { leaves, recordBytes } from "../../replication/replica-base.js";
-import type { Struct, UnionOf } from "../../wire/schema.js";
-import { boolean, bytes, codecOf, integer, list, shape, struct, text } from "../../wire/schema.js";
+import { boolean, bytes, codecOf, integer, list, type Struct, shape, struct, text, type UnionOf } from "../../wire/schema.js";
 
 const { messageBytesMax, replicasMax } = WIRE_LIMITS;
 

@@ -3,7 +3,7 @@ import { type ReplicaId, replicaPrincipal, type SeqNum } from "../../ids.js";
 import type { Signed } from "../../machine.js";
 import { giveUpOn, isAwaited, noteAnswer } from "../../recovery/asking.js";
 import { answerPull, keepLatest, pullFrom } from "../../recovery/catch-up.js";
-import type { StableCheckpoint } from "../../recovery/proofs.js";
+import type { StableCheckpoint } from "../../recovery/messages.js";
 import { type Batch, readBatch } from "../../replication/batch.js";
 import { answerBytesMax, proposalBytesMax } from "../../replication/config.js";
 import { epochOf } from "../../replication/epochs.js";
