@@ -58,8 +58,8 @@ export function repeatCheckpoints(r: Checkpointing, to: ReplicaId, lastExecuted:
 /** Returns the proof of a checkpoint that moves the window of another replica. Null if it needs none, or should fetch batches first. */
 function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes | null {
   if (stableSeq >= stable.seq || stable.certificate.length === 0) return null;
-  const [reached = 0, proof = null] = [...catchUp.keptProofs].findLast(([seq]) => seq <= lastExecuted) ?? [];
-  if (reached > stableSeq) return proof;
+  const reached = [...catchUp.keptProofs.keys()].findLast((seq) => seq <= lastExecuted);
+  if (reached !== undefined && reached > stableSeq) return catchUp.keptProofs.get(reached) ?? null;
   return catchUp.kept.has((lastExecuted + 1) as SeqNum) ? null : stable.certificate;
 }
 
