@@ -160,8 +160,10 @@ const ENTRIES_MIN = 3;
 
 /** Returns a service that also executes the operator's orders for the cluster with this number. */
 export function operated(service: Service, cluster: number): Service {
+  // A user's service is an instance of a class, so `...service` would lose its methods.
+  const plain = { name: service.name, usage: service.usage, execute: service.execute.bind(service) };
   const next: Service = {
-    ...service,
+    ...plain,
     migrate(store) {
       if (store.scan("", null, ENTRIES_MIN).length < ENTRIES_MIN) throw new OperationError("there is too little data");
     },
@@ -172,12 +174,7 @@ export function operated(service: Service, cluster: number): Service {
     digestOf: () => "",
     serviceOf: () => next,
   };
-  return {
-    name: service.name,
-    usage: service.usage,
-    execute: (store, operation, context) => service.execute(store, operation, context),
-    builder,
-  };
+  return { ...plain, builder };
 }
 
 /** The operation that orders this change, or null if nothing would change. */

@@ -1,7 +1,8 @@
-import type { TraceEvent } from "@bft/core";
+import type { Service, TraceEvent } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { type Action, CALM, type Deed, drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
+import { operated } from "../../src/world/clusters.js";
 
 type Entered = Extract<TraceEvent, { kind: "cluster-entered" }>;
 
@@ -37,6 +38,18 @@ function playing(protocol: string, f: number, deeds: readonly ({ readonly at: nu
 const upTo = (count: number) => [...Array(count).keys()];
 
 describe("simulated clusters that follow each other", () => {
+  it("a user's service can still execute operations after a change of its code", () => {
+    class Own implements Service {
+      readonly name = "own";
+      readonly usage = "";
+      execute() {
+        return { ok: true, value: this.name };
+      }
+    }
+    const next = operated(new Own(), 0).builder?.serviceOf("1", () => "");
+    expect(next?.execute(undefined as never, "any", undefined as never)).to.deep.equal({ ok: true, value: "own" });
+  });
+
   it("a restart does not start a new replica before the operator does", () => {
     const replace = { at: 1_000, kind: "replace", replica: 1 } as const;
     const joined = playing("pbft", 1, [replace]).events.find((event) => event.kind === "cluster-entered" && event.isNew);
