@@ -38,7 +38,7 @@ export function parseEach<T>(texts: readonly string[], parse: (text: string) => 
   return all.find((each) => !each.ok) ?? accept(all.flatMap((each) => (each.ok ? [each.value] : [])));
 }
 
-/** A syntax that names replicas. In scenarios, `split` must keep words such as `one backup` together. */
+/** How a fault names replicas. `split` divides a fault into words, but keeps a name such as `one backup` together. */
 export interface ReplicaWords<R> {
   split(text: string): readonly string[];
   parse(text: string): Parsed<R>;
@@ -95,6 +95,7 @@ export function parseFaultWith<R>(text: string, replicas: ReplicaWords<R>): Pars
   }
 }
 
+const LINK_DELAY_MS_MAX = 60_000;
 const LINK_OPTIONS: Readonly<Record<string, keyof LinkImpairment>> = {
   "--delay": "delayMs",
   "--jitter": "jitterMs",
@@ -124,18 +125,12 @@ function parseLink<R>([from, to, ...words]: readonly string[], replicas: Replica
       const known = Object.keys(LINK_OPTIONS).join(", ");
       return refuse(`link has no option ${shown(option)}; it has ${known}, --one-way and --off`);
     }
-    const parsed = field.endsWith("Ms") ? parseDelay(text) : parseShare(text);
+    const parsed = field.endsWith("Ms") ? parseDuration(text) : parseShare(text);
     if (!parsed.ok) return refuse(`${option}: ${parsed.error}`);
+    if (parsed.value > LINK_DELAY_MS_MAX) return refuse(`${option}: a delay can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
     impairment[field] = parsed.value;
   }
   return accept({ ...link, impairment });
-}
-
-const LINK_DELAY_MS_MAX = 60_000;
-
-function parseDelay(text: string): Parsed<number> {
-  const parsed = parseDuration(text);
-  return parsed.ok && parsed.value > LINK_DELAY_MS_MAX ? refuse(`a delay can be at most ${LINK_DELAY_MS_MAX / 1000}s`) : parsed;
 }
 
 /** Also accepts the form `1e-7`, because `faultText` writes very small numbers that way. */
@@ -162,7 +157,7 @@ function shown(text: string): string {
   return quoted(text.slice(0, 40));
 }
 
-/** The inverse of `parseFault`. */
+/** `parseFault` reads this text back. But if an end of a link is an empty list, the parser needs `IDS_OR_NONE`. */
 export function faultText(fault: Fault): string {
   const oneWay = "oneWay" in fault && fault.oneWay ? " --one-way" : "";
   switch (fault.kind) {

@@ -22,6 +22,7 @@ export class Random {
     return this.next() < probability;
   }
 
+  /** `items` must not be empty. */
   pick<T>(items: readonly T[]): T {
     return items[this.below(items.length)] as T;
   }
@@ -35,7 +36,7 @@ export class Random {
   }
 }
 
-/** FNV-1a. */
+/** Hashes the name of a stream with FNV-1a, so that the streams of one seed are independent. */
 function mixed(seed: number, stream: string): number {
   let hash = seed ^ 0x811c9dc5;
   for (let i = 0; i < stream.length; i++) hash = Math.imul(hash ^ stream.charCodeAt(i), 0x01000193);

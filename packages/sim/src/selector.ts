@@ -10,7 +10,7 @@ export type Selector = readonly (
   | { readonly kind: "set"; readonly set: ReplicaSet; readonly count: number | null; readonly from: "first" | "last" }
 )[];
 
-/** `backups` and `correct` contain only replicas that are up. `liars` includes earlier liars. */
+/** `backups` and `correct` contain only replicas that are up. `liars` includes replicas that no longer lie. */
 export type ReplicaSet = "primary" | "backups" | "correct" | "liars" | "all" | "up" | "down";
 
 const NOUNS = ["primary", "leader", "backup", "backups", "correct", "liar", "liars", "all", "up", "down"] as const;
@@ -60,11 +60,12 @@ export type Primary = { readonly replica: number; readonly view: number };
 /** The primary that most running replicas in `among` follow in the same view. That primary might be down. */
 export function followedIn(statuses: Statuses, among: readonly number[] | null = null): Primary | null {
   const up = statuses.flatMap((status, id) => (status === null || among?.includes(id) === false ? [] : [status]));
-  const followed = up.flatMap(({ viewChange, view, primary }) =>
-    viewChange === null && primary !== null ? [{ replica: primary, view }] : [],
-  );
-  const followers = (one: Primary) => followed.filter(({ replica, view }) => replica === one.replica && view === one.view);
-  return followed.find((one) => 2 * followers(one).length > up.length) ?? null;
+  const settled = up.filter(({ viewChange }) => viewChange === null);
+  for (const { primary, view } of settled) {
+    const followers = settled.filter((other) => other.primary === primary && other.view === view);
+    if (primary !== null && 2 * followers.length > up.length) return { replica: primary, view };
+  }
+  return null;
 }
 
 export function primaryIn(statuses: Statuses, among: readonly number[] | null = null): Primary | null {

@@ -1,4 +1,4 @@
-import { type ExecutedRequest, getOrCreate, sameItems } from "@bft/core";
+import { type ExecutedRequest, getOrCreate, sameItems, truthy } from "@bft/core";
 import { sameResults } from "../collections.js";
 import { type Checker, checkerOf, type EventOf, type Finding, list, named, outcomes, setOf, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
@@ -49,14 +49,12 @@ function describe(request: ExecutedRequest | undefined): string {
   return `request ${client}/${timestamp} [${list(operations)}] with the results [${outcomes(results)}]`;
 }
 
-/** There is no explanation if the votes are unknown, as in a user's program. */
-const UNKNOWN_VOTES = "";
-
+/** Returns an empty text if the votes are unknown, as in a user's program. */
 function explainConflict(knowledge: Knowledge, one: Executed, other: Executed): string {
   if (!knowledge.toleratesLies) return explainMajorities(knowledge, one, other);
   const first = committersFor(knowledge, one);
   const second = committersFor(knowledge, other);
-  if (first.length === 0 || second.length === 0) return UNKNOWN_VOTES;
+  if (first.length === 0 || second.length === 0) return "";
   const views = one.view === other.view ? "" : ` (commits of views ${one.view} and ${other.view})`;
   return `The quorums ${setOf(first)} and ${setOf(second)}${views} ${intersection(knowledge, first, second)}`;
 }
@@ -67,7 +65,7 @@ function explainMajorities(knowledge: Knowledge, one: Executed, other: Executed)
   const { quorum } = knowledge.clusterAt(one.seq);
   const first = acceptances.supporters(one.seq, one.digest);
   const second = acceptances.supporters(other.seq, other.digest);
-  if (first.length === 0 && second.length === 0) return UNKNOWN_VOTES;
+  if (first.length === 0 && second.length === 0) return "";
   if (Math.min(first.length, second.length) >= quorum)
     return `The majorities ${setOf(first)} and ${setOf(second)} ${intersection(knowledge, first, second)}`;
   const why =
@@ -83,18 +81,18 @@ export function intersection(knowledge: Knowledge, first: readonly number[], sec
   if (both.length === 0) return "have no replica in common.";
   const liars = both.filter((id) => knowledge.lies(id));
   const correct = both.filter((id) => !knowledge.lies(id));
-  const shared = [
-    ...(correct.length === 0 ? [] : [`in ${named("the correct replica", correct)}`]),
-    ...(liars.length === 0 ? [] : [`in ${named("the liar", liars)}`]),
-  ];
-  const meet = `meet ${correct.length === 0 ? "only " : ""}${shared.join(" and ")}`;
+  const shared = truthy([
+    correct.length > 0 && named("the correct replica", correct),
+    liars.length > 0 && named("the liar", liars),
+  ]);
+  const meet = `meet ${correct.length === 0 ? "only " : ""}in ${shared.join(" and in ")}`;
   if (liars.length === 0 || !knowledge.tooManyLiars) return `${meet}.`;
   const bound = knowledge.toleratesLies ? `f = ${knowledge.cluster.faults}` : "this protocol tolerates none";
   const { size } = knowledge.liars;
   return `${meet}: ${size} ${size === 1 ? "replica lies" : "replicas lie"}, but ${bound}.`;
 }
 
-/** The signers of the commits that reached `replica`. With fewer than a quorum, `replica` used a proof, so all signers count. */
+/** The signers of the commits that reached `replica`. Fewer than a quorum mean that it used a proof, so all signers count. */
 function committersFor(knowledge: Knowledge, { replica, view, seq, digest }: Executed): readonly number[] {
   const { quorum } = knowledge.clusterIn(view);
   const ballot = knowledge.votes.ballot("commit", view, seq, digest);

@@ -36,7 +36,7 @@ export interface ClusterFacts {
   readonly answersOnly?: boolean;
 }
 
-/** Determines how long liars can delay a request if messages arrive in time. */
+/** These times determine how long liars can delay a request if messages arrive in time. */
 export interface Timing {
   readonly faults: number;
   readonly viewChangeTimeoutMs: number;
@@ -60,7 +60,7 @@ export interface Checker {
   finish(at: number): Violation | null;
 }
 
-/** By default, `at` is the event's time. */
+/** A violation as a checker reports it. By default, `at` is the time of the current event. */
 export interface Finding extends Omit<Violation, "checker" | "at"> {
   readonly at?: number;
 }

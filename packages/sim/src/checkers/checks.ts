@@ -19,12 +19,12 @@ const EVEN_OF_LIARS = kinds("broke", "behaves", "client-behaves", "client-restar
  */
 export class Checks {
   readonly #knowledge: Knowledge;
-  /** Simple rules come first, because only the first broken rule is reported. A new rule also needs cli/src/check/trace.ts. */
+  /** Only the first broken rule is reported, so simple rules come first. List a new rule in cli/src/check/trace.ts, too. */
   readonly #checkers: readonly Checker[];
   readonly #byKind = new Map<EventKind, Checker[]>();
   /** Each replica's events since it last sent a message. A crash can still undo them. */
   readonly #held = new Map<number, TraceEvent[]>();
-  /** The highest sequence number in each replica's replies. In the trace, a reply comes before its `executed` event. */
+  /** The highest sequence number in each replica's replies. A reply precedes its `executed` event, and proves it durable. */
   readonly #replied = new Map<number, number>();
 
   constructor(facts: ClusterFacts, further: readonly ((knowledge: Knowledge) => Checker)[] = []) {
@@ -32,7 +32,7 @@ export class Checks {
     const { checkers, bounds } = simProtocolNamed(facts.protocol);
     const first = [broke, agreement, validity, exactlyOnce, finalRefusals, order, answered, monotone, checkpointEquality];
     const last = [
-      () => boundedMemory(knowledge, (leadersMax) => bounds({ ...facts, replicas: knowledge.replicasMax }, leadersMax)),
+      () => boundedMemory(knowledge, (leadersMax) => bounds({ ...facts, replicas: knowledge.votes.replicas }, leadersMax)),
       refusals,
       needlessViewChange,
       boundedWait,
@@ -52,7 +52,7 @@ export class Checks {
     const isNew = kind === "cluster-entered" && event.isNew;
     if ("replica" in event) {
       if (ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null)) this.#held.delete(event.replica);
-      // After a power failure, a replica repeats executions to which it has already replied. A crash can undo these repetitions.
+      // After a power failure, a replica can execute a batch again. Its old reply doesn't prove that the new execution is durable.
       if (isNew || kind === "disk-lost" || kind === "power-lost") this.#replied.delete(event.replica);
       if (CAN_BE_UNDONE.has(kind) && (this.#knowledge.lies(event.replica) || this.#holds(event))) return null;
     }

@@ -1,4 +1,4 @@
-import { type ClientId, type SeqNum, type Timestamp, WIRE_LIMITS } from "@bft/core";
+import { type ClientId, type SeqNum, type Timestamp, truthy, WIRE_LIMITS } from "@bft/core";
 import { type Finding as Contradiction, type Deposition, EvidenceBook, type Rule } from "@bft/core/evidence";
 import { type Checker, checkerOf, type Finding } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
@@ -7,7 +7,7 @@ import { votesIn } from "./votes.js";
 const text = new TextEncoder();
 const LOSSES_MAX = 1_000;
 
-/** A correct replica can break these rules if it fetches a wrong state, which takes more than f liars. */
+/** With more than f liars, a correct replica can fetch a wrong state, and then break these rules. */
 const REST_ON_AGREEMENT: ReadonlySet<Rule> = new Set(["two-checkpoints", "two-replies"]);
 
 /** No rule of `bft evidence` convicts a correct replica. After a disk loss, some rules don't apply to it (docs/evidence.md). */
@@ -17,14 +17,14 @@ export function evidence(knowledge: Knowledge): Checker {
     replica + WIRE_LIMITS.replicasMax * (losses + LOSSES_MAX * knowledge.startOf(replica));
   const lost = new Map<number, number>();
   const all = new EvidenceBook<string>(() => true);
-  /** View-changes, new-views and commits. A replica that loses its disk counts as a new signer. */
+  /** This book has only view-changes, new-views and commits. In it, a replica that loses its disk becomes a new signer. */
   const sinceDiskLoss = new EvidenceBook<string>(() => true);
 
   function judge(signed: Deposition<string>): Finding | null {
     const found = contradiction(signed);
     if (found === null || (knowledge.tooManyLiars && REST_ON_AGREEMENT.has(found.rule))) return null;
     const { rule, view, seq, first, second } = found;
-    const place = [...(seq === null ? [] : [`sequence number ${seq}`]), ...(view === null ? [] : [`view ${view}`])].join(", ");
+    const place = truthy([seq !== null && `sequence number ${seq}`, view !== null && `view ${view}`]).join(", ");
     const what = `the rule ${rule} would convict the correct replica ${signed.signer} because of two messages (${first}, ${second}) at ${place}.`;
     return { what, replicas: [signed.signer], seq };
   }
@@ -36,9 +36,10 @@ export function evidence(knowledge: Knowledge): Checker {
     const signer = signerOf(signed.signer, lost.get(signed.signer));
     const recent = sinceDiskLoss.add({ ...signed, signer });
     const hidden = found?.rule === "hidden-certificate";
-    // After a disk loss, a correct replica can contradict its earlier view-changes and new-views. But its view-changes can't omit
-    // an earlier commit, because it doesn't vote until a stable checkpoint covers all its earlier commits.
-    return (kind === "commit") === hidden ? recent : found;
+    // After a disk loss, a correct replica can contradict its earlier view-changes and new-views, even with a commit.
+    if (kind === "commit") return hidden ? recent : found;
+    // But its view-changes can't omit an earlier commit, because it doesn't vote until a stable checkpoint covers those commits.
+    return hidden ? found : recent;
   }
 
   return checkerOf("evidence", {

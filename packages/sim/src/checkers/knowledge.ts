@@ -68,17 +68,13 @@ export class Knowledge {
     return this.#clusters.find(({ epoch }) => epoch <= epochOf(view)) ?? this.cluster;
   }
 
-  /** If the cluster of `view` has ended, the trace can lack the messages of replicas that were replaced. */
+  /** True if the cluster of `view` has ended. The trace can then lack the messages of replicas that were replaced. */
   hasEnded(view: number): boolean {
     return this.clusterIn(view) !== this.cluster;
   }
 
   clusterAt(seq: number): Cluster {
     return this.#clusters.find(({ start }) => start < seq) ?? this.cluster;
-  }
-
-  get replicasMax(): number {
-    return Math.max(...this.#clusters.map(({ replicas }) => replicas));
   }
 
   /** The sequence number at which the cluster of this replica began. */
@@ -141,12 +137,12 @@ export class Knowledge {
 
   #noteCluster({ replica, seq, isNew, ...size }: EventOf<"cluster-entered">): void {
     if (seq > this.cluster.start) {
-      // The last request of a cluster also ended its epoch.
+      // The last request of a cluster also ends its epoch, so the new cluster begins with the next epoch.
       const epoch = 1 + (this.#epochs.get(seq) ?? Math.max(this.cluster.epoch, ...this.#epochs.values()));
       for (const liar of this.liars) if (liar >= size.replicas) this.#formerLiars.add(liar);
       const liars = [...this.liars].filter((id) => id < size.replicas);
       this.#clusters = [this.#clusterOf(size, seq, epoch, liars), ...this.#clusters];
-      this.votes.replicas = this.replicasMax;
+      this.votes.replicas = Math.max(this.votes.replicas, size.replicas);
     }
     this.#starts.set(replica, seq);
     if (!isNew || seq < this.cluster.start) return;
@@ -159,7 +155,7 @@ export class Knowledge {
     // A liar can vote for any number of slots. So ignore votes far outside the window, as correct replicas do (§4.2).
     const distanceMax = 4 * this.facts.checkpointInterval + 1_000;
     // Any replica can forward a new-view, so all replicas might have the new-view's pre-prepares.
-    const receivers = statement.kind === "new-view" ? range(this.replicasMax) : to;
+    const receivers = statement.kind === "new-view" ? range(this.votes.replicas) : to;
     for (const vote of votesIn(statement)) {
       if (lies && !(vote.seq > 0 && Math.abs(vote.seq - this.#highestExecuted) <= distanceMax)) continue;
       // In PBFT, only a view's primary sends pre-prepares, and its prepares don't count (§4.2).

@@ -9,14 +9,14 @@ const LAG_MS = 1_000;
 const LAG_SHARE = 1 / 200;
 
 /**
- * How far a replica may be behind at the end, if the whole recovery may take `withinMs`. Some lag must be allowed, because a lying
- * client can keep the cluster busy forever. Slow links need a longer lag, and they also have a longer `withinMs`.
+ * How many ms a replica may be behind at the end of a recovery. Some lag must be allowed, because a lying client can keep the
+ * cluster busy forever. The lag grows with the time limit `withinMs`, because both must be longer over slow links.
  */
 export function lagMsOf(withinMs: number): number {
   return Math.min(withinMs / 8, Math.max(LAG_MS, withinMs * LAG_SHARE));
 }
 
-/** A request needs an answer only if it was submitted within this share of the time limit. Clients keep submitting more. */
+/** Clients can submit requests until the end. So only the requests from this first share of the time limit need an answer. */
 const OLD_SHARE = 3 / 4;
 
 const NEW_REPLICA = { up: true, view: 0, executed: 0, abstaining: false };
@@ -29,7 +29,10 @@ export function liveness(knowledge: Knowledge): Checker {
   const joined = new Set<number>();
   let cause = "the network healed";
   let lagMs = LAG_MS;
-  /** The highest executed sequence number: now (`latest`), at the time `since` (`recent`), and `lagMs` or more before (`due`). */
+  /**
+   * `latest` is the highest executed sequence number. At most once in `lagMs`, the checker takes a sample of it: `recent`, at the
+   * time `since`. The sample before is `due`. It is at least `lagMs` old, so every replica must have reached it.
+   */
   const highest = { latest: 0, recent: 0, due: 0, since: 0 };
 
   function execute(at: number, replica: number, seq: number): void {
@@ -58,7 +61,7 @@ export function liveness(knowledge: Knowledge): Checker {
     const { replicas, start } = knowledge.cluster;
     const members = new Set([...healed.core, ...joined]);
     const core = ascending(members).filter((id) => id < replicas && !knowledge.lies(id));
-    // A smaller core cannot decide anything without the liars, so the protocol promises no progress (§3).
+    // `core` has the correct replicas that must recover. Without a quorum of them, the protocol promises no progress (§3).
     if (core.length < knowledge.quorum) return null;
     const report = (what: string, replicas: readonly number[], seq: number | null = null) => {
       return { what: `${what} The replicas that must make progress: ${core.map(describe).join("; ")}.`, replicas, seq };
@@ -104,7 +107,9 @@ export function liveness(knowledge: Knowledge): Checker {
       },
       started: ({ replica, view, lastExecuted, abstaining }) =>
         update(replica, { up: true, view, executed: lastExecuted, abstaining }),
-      "cluster-entered": ({ replica, isNew }) => void (isNew && joined.add(replica)),
+      "cluster-entered"({ replica, isNew }) {
+        if (isNew) joined.add(replica);
+      },
       crashed: ({ replica }) => update(replica, { up: false }),
       executed: ({ at, replica, seq }) => execute(at, replica, seq),
       "state-installed": ({ at, replica, seq }) => execute(at, replica, seq),

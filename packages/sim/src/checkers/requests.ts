@@ -8,7 +8,7 @@ type Executed = EventOf<"executed">;
 /** Replicas execute exactly what a correct client asked for, under the client's own timestamp (§4.1). */
 export function validity(knowledge: Knowledge): Checker {
   const invoked = new RequestMap<readonly string[]>();
-  /** Requests whose execution comes before their submission in a trace without an exact order. */
+  /** Executed requests whose submission has not appeared yet. It can still appear if the trace has no exact order. */
   const early = new RequestMap<{ readonly request: ExecutedRequest; readonly event: Executed }>();
 
   function ask(client: number, timestamp: number, operations: readonly string[]): Finding | null {
@@ -53,7 +53,7 @@ function invented({ client, timestamp, operations }: ExecutedRequest, { at, repl
   return { ...finding(replica, did, seq), at };
 }
 
-/** For each client and timestamp, replicas execute at most one request, all at the same sequence number (§4.1). */
+/** Replicas execute the request with a given client and timestamp at most once, and at the same sequence number (§4.1). */
 export function exactlyOnce(): Checker {
   /** Where each request was first executed, and the latest `executed` event that contains it. */
   const places = new RequestMap<{ readonly seq: number; readonly replica: number; last: Executed | null }>();
@@ -84,15 +84,17 @@ export function finalRefusals(): Checker {
 
   function judge(order: string, { ok }: OperationResult, { replica, seq }: Executed): Finding | null {
     const [, word, version = ""] = /^\0code \S+ \["(\w+)",(\d+)/.exec(order) ?? [];
+    const isAboutCode = word !== undefined;
     if (word === "piece" && ok && order.includes('"final"')) getOrCreate(finals, version, () => seq);
-    if (word === "piece" || (word === undefined && !isSuccession([order]))) return null;
+    if (word === "piece" || (!isAboutCode && !isSuccession([order]))) return null;
     const before = refused.get(order) ?? seq;
-    if (!ok && (word === undefined || (finals.get(version) ?? seq) < seq)) getOrCreate(refused, order, () => seq);
+    const isFinal = !isAboutCode || (finals.get(version) ?? seq) < seq;
+    if (!ok && isFinal) getOrCreate(refused, order, () => seq);
     return ok && before < seq ? finding(replica, `carried out an order that the cluster had refused at ${before}`, seq) : null;
   }
 
   return checkerOf("final-refusals", {
-    // An order needs a request of its own. If a lying client adds more operations, only that request is refused, and not the order.
+    // Replicas refuse a request that has an order and further operations. That refusal says nothing about the order, so skip it.
     executed: (event) =>
       event.requests.map(({ operations: [order = "", more], results: [result] }) =>
         result && more === undefined ? judge(order, result, event) : null,

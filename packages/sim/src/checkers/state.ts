@@ -20,7 +20,7 @@ export function order(): Checker {
   });
 }
 
-/** `low` is h in §4.2. */
+/** `low` is the sequence number of the stable checkpoint (h in §4.2). */
 type Marks = Record<"view" | "low" | "executed", number>;
 
 /** A replica's view, checkpoint and progress never decrease, unless it abstains after a restart (TOCS '02 §4.3.2). */
@@ -42,7 +42,7 @@ export function monotone(knowledge: Knowledge): Checker {
 
   return checkerOf("monotone", {
     started({ replica, abstaining, view, lowWaterMark, lastExecuted }) {
-      // A replica that lacks its cluster's first state has never voted in that cluster.
+      // A replica that lacks its cluster's first state has never voted in that cluster, so it may start from nothing.
       if (abstaining || lastExecuted < knowledge.startOf(replica)) known.delete(replica);
       return [raise(replica, "view", view), raise(replica, "low", lowWaterMark), raise(replica, "executed", lastExecuted)];
     },
@@ -60,7 +60,7 @@ export function monotone(knowledge: Knowledge): Checker {
     "view-change-started": ({ replica, view }) => raise(replica, "view", view),
     "view-entered": ({ replica, view }) => raise(replica, "view", view),
     sent({ replica, statement }) {
-      // A crash might have prevented the `view-change-started` event.
+      // A crash might have erased the `view-change-started` event, but the message shows that the replica reached this view.
       if (statement.kind === "view-change") marksOf(replica).view = Math.max(marksOf(replica).view, statement.newView);
     },
   });
@@ -97,7 +97,9 @@ const WORDS: Partial<Record<keyof Retained, string>> = { viewChanges: "view-chan
 export function boundedMemory(knowledge: Knowledge, boundsWith: (leadersMax: number) => Retained): Checker {
   const wanted = new Set<number>();
   return checkerOf("bounded-memory", {
-    "view-change-started": ({ view }) => void wanted.add(view),
+    "view-change-started"({ view }) {
+      if (knowledge.knowsWhatCameBefore) wanted.add(view);
+    },
     retained({ replica, retained }) {
       const bounds = boundsWith(knowledge.knowsWhatCameBefore ? 1 + wanted.size : Number.POSITIVE_INFINITY);
       const over = (Object.keys(bounds) as (keyof Retained)[]).find((each) => retained[each] > bounds[each]);
@@ -106,11 +108,11 @@ export function boundedMemory(knowledge: Knowledge, boundsWith: (leadersMax: num
   });
 }
 
-/** No input makes our code throw an error, not even the code of a liar. */
+/** No replica stops because of an error. This rule also covers liars, because they run our code, too. */
 export function broke(knowledge: Knowledge): Checker {
   return checkerOf("broke", {
     broke({ replica, error }) {
-      // A liar can feed a user's program false inputs (program/lies/false-world.ts), so the program is allowed to fail.
+      // To make a user's program lie, the simulator gives it false inputs (program/lies/false-world.ts). So it may fail.
       if (knowledge.lies(replica) && error.startsWith("ProgramError")) return null;
       const who = knowledge.lies(replica) ? `the liar ${replica}` : `replica ${replica}`;
       return { what: `${who} stopped because of a bug: ${error.replace(/^ProgramError: /, "")}`, replicas: [replica], seq: null };

@@ -2,7 +2,7 @@ import { getOrCreate, range } from "@bft/core";
 import { type Checker, checkerOf, type Finding, finding, list, type Timing } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
-/** From a request to its answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout. */
+/** The longest wait for an answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout. */
 export function longestWaitMs(timing: Timing, viewChanges: number): number {
   const { faults, viewChangeTimeoutMs, statusIntervalMs, clientRetryMs, serviceMs } = timing;
   let wait = clientRetryMs + serviceMs;

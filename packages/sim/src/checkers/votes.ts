@@ -43,6 +43,7 @@ const BALLOTS_MAX = 64;
 /** All votes that were sent, including those from liars. */
 export class Votes {
   readonly #slots = slotMap<Map<number, ViewVotes>>();
+  /** The size of the largest cluster so far. */
   replicas: number;
   /** True if votes were dropped because there were too many. */
   crowded = false;
@@ -140,7 +141,7 @@ export class Acceptances {
     return [...this.#acknowledged.keys()].some((view) => this.#countStored(view, leaderOf(view), seq) >= quorum);
   }
 
-  /** The proposal for `seq` that was chosen before `view`, but not before `epoch`. The leader of `view` must repeat it. */
+  /** The proposal for `seq` that was chosen in an earlier view, in `epoch` or later. The leader of `view` must repeat it. */
   chosenBefore(seq: number, view: number, { quorum, epoch }: { readonly quorum: number; readonly epoch: number }) {
     for (const [earlier, { "pre-prepare": proposals }] of this.#votes.views(seq)) {
       if (earlier >= view || epochOf(earlier) < epoch) continue;

@@ -1,6 +1,6 @@
 import type { OperationResult, Service } from "@bft/core";
 import { factsOf, type ServiceFacts } from "./facts.js";
-import { type Answered, clipped, flawOf, type History, type HistoryOperation } from "./history.js";
+import { clipped, flawOf, type History, type HistoryOperation } from "./history.js";
 import { type Model, modelOf, type State } from "./model.js";
 import { smallestOffending, until } from "./offending.js";
 import { type Part, partsOf } from "./partition.js";
@@ -11,7 +11,7 @@ export type LinearizabilityVerdict =
   | {
       readonly verdict: "violated";
       readonly part: string;
-      /** A minimal set of requests that violates linearizability. Later answers are omitted. */
+      /** A minimal set of requests that violates linearizability. Answers that came after the first wrong one are left out. */
       readonly offending: History;
       readonly explanation: string;
     }
@@ -44,7 +44,7 @@ export function checkHistory(history: History, { service, initial = null, budget
   let unknown: Part | null = null;
   let steps = 0;
   for (const [i, part] of parts.entries()) {
-    // Larger parts can also use the steps that smaller parts did not need.
+    // Each part gets an equal share of the remaining steps. Small parts come first, so large ones inherit their unused steps.
     const share = Math.floor((budget - steps) / (parts.length - i));
     const rest = { left: share };
     const found = decide(model, part.operations, facts, rest);
@@ -86,23 +86,15 @@ function violated(part: Part, model: Model, facts: ServiceFacts, steps: number):
   const plain = { ...facts, alike: (history: History) => history };
   const found = search(model, offending, plain, budget, "explanation");
   const furthest = found.kind === "no-order" ? found.furthest : null;
-  const right = furthest === null ? null : furthest.ordered.length > 0 ? answerAfter(furthest) : rightAnswer(furthest.stuck);
+  const right = furthest && rightAnswer(furthest);
   return { verdict: "violated", part: part.name, offending, explanation: explain(part.name, offending, furthest, right) };
 
-  function answerAfter({ ordered, stuck }: Furthest): readonly OperationResult[] {
-    let state = model.initial;
-    for (const request of ordered) {
-      const next = model.step(state, request);
-      if (next !== "illegal") state = next;
-    }
-    return model.run(state, stuck).results;
-  }
-
-  /** The correct answer to `wrong` after all earlier requests, or null if it can't be determined. */
-  function rightAnswer(wrong: Answered): readonly OperationResult[] | null {
-    const before = until(part.operations, wrong.returned).filter((request) => request !== wrong);
+  function rightAnswer({ ordered, state, stuck }: Furthest): readonly OperationResult[] | null {
+    if (ordered.length > 0) return model.run(state, stuck).results;
+    // The minimal example has no earlier requests, so take them from the whole history.
+    const before = until(part.operations, stuck.returned).filter((request) => request !== stuck);
     const rest = search(model, before, plain, budget);
-    return rest.kind === "order" ? model.run(rest.state, wrong).results : null;
+    return rest.kind === "order" ? model.run(rest.state, stuck).results : null;
   }
 }
 

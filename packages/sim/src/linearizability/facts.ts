@@ -41,8 +41,6 @@ export interface Touched {
   readonly prefixes: readonly string[];
 }
 
-const NOTHING: Touched = { keys: [], prefixes: [] };
-
 /** We only know that a refused operation changes nothing. */
 const UNKNOWN_SERVICE: ServiceFacts = {
   anonymous: false,
@@ -62,7 +60,7 @@ const counterFacts: ServiceFacts = {
   changesNothing: (operation, result) => operation === "get" || result?.ok === false,
 };
 
-/** How many accounts an operation names, by its word and its number of arguments. */
+/** How many accounts an operation names. `open/2` means the operation `open` with two arguments. */
 const ACCOUNTS: Readonly<Record<string, number>> = { "open/2": 1, "balance/1": 1, "transfer/3": 2 };
 
 const bankFacts: ServiceFacts = {
@@ -84,7 +82,7 @@ export function factsOf(service: Service): ServiceFacts {
   return withIdempotency(known ?? UNKNOWN_SERVICE);
 }
 
-/** Stands for all idempotency keys. They can't be checked separately, because a new key can displace an old key. */
+/** All idempotency keys count as this one key. They depend on each other, because a new one can displace an old one. */
 const MEMORY = "\0once";
 
 /** A request with an idempotency key might have no effect, depending on earlier requests. */
@@ -118,7 +116,7 @@ function touches(operation: string): Touched {
     return { keys, prefixes: parts.flatMap((part) => part.prefixes) };
   }
   const read = readKv(operation);
-  if (read === null) return NOTHING;
+  if (read === null) return { keys: [], prefixes: [] };
   return read.word === "scan" ? { keys: [], prefixes: [read.prefix] } : { keys: [read.key], prefixes: [] };
 }
 
@@ -148,7 +146,7 @@ function alike(history: History): History {
   return history.map((request) => ({ ...request, operations: request.operations.map(rewritten) }));
 }
 
-/** What the answers to several requests depend on. Null stands for an unknown request. */
+/** What the answers to several requests depend on. An exchange of null can depend on everything. */
 export function usesIn(exchanges: readonly (Exchange | null)[]) {
   return {
     everything: exchanges.some((each) => each === null || each.usesEverything),
@@ -169,7 +167,7 @@ function exchangeOf({ operations, results }: HistoryOperation): Exchange {
     const result = results?.[i] ?? null;
     if (read === null) continue;
     if (result?.ok === false) {
-      // A read-only cas is refused only if the key has the expected value.
+      // In a read-only request, a cas is refused only if it would write. So the refusal depends on the expected value.
       if (read.word === "cas") uses.push({ key: read.key, value: read.expected });
       continue;
     }

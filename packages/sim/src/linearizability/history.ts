@@ -35,7 +35,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   const open = new Map<string, Open>();
   const liars = new Set<number>();
   const reflected = new Set<Open>();
-  /** When a client first saw a state beyond `after`. Requests that begin later are kept, because they must not see older states. */
+  /** When a client first got an answer from beyond `after`. Later requests stay, because an older answer to them is a violation. */
   let firstLater = Number.POSITIVE_INFINITY;
   let place = 0;
   for (const event of events) {

@@ -48,7 +48,7 @@ export class ExecutedOrder {
 function explains(executed: readonly OrderedRequest[], history: History, model: Model): boolean {
   const order = operationsOf(executed, history);
   if (order === null) return false;
-  /** For each position, the earliest answer at or after it. A request that begins later must come after this position. */
+  /** When any request from each position on was first answered. A request that begins later must follow that position. */
   const earliestAnswer = new Float64Array(executed.length + 1).fill(Number.POSITIVE_INFINITY);
   for (let position = executed.length - 1; position >= 0; position--)
     earliestAnswer[position] = Math.min(earliestAnswer[position + 1] as number, order.operations[position]?.returned ?? Infinity);
@@ -86,8 +86,8 @@ function explains(executed: readonly OrderedRequest[], history: History, model: 
 }
 
 /**
- * Finds each executed request in `history`, or null if `history` doesn't cover the client. Other answered requests must be reads,
- * which replicas don't order (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
+ * `operations` has the entry of `history` for each executed request, or null if `history` lacks that client. The other answered
+ * requests must be `reads`, which replicas don't order (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
  */
 function operationsOf(executed: readonly OrderedRequest[], history: History) {
   const clients = new Set(history.map(({ client }) => client));

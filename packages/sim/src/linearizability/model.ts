@@ -1,15 +1,5 @@
-import {
-  type ClientId,
-  CODE_VERSION_OPERATION,
-  callOrdered,
-  callService,
-  MerkleStore,
-  PrefixStore,
-  ReadOnlyStore,
-  type SeqNum,
-  type Service,
-  type Snapshot,
-} from "@bft/core";
+import type { ClientId, SeqNum, Service, Snapshot } from "@bft/core";
+import { CODE_VERSION_OPERATION, callOrdered, callService, MerkleStore, PrefixStore, ReadOnlyStore } from "@bft/core";
 import { sameResults } from "../collections.js";
 import type { HistoryOperation } from "./history.js";
 
@@ -40,7 +30,7 @@ export function modelOf(service: Service, initial: State = null) {
     /** Returns the new state, or "illegal" if the request's answer is wrong in this state. */
     step(before: State, request: Request & Pick<HistoryOperation, "readOnly" | "results">): State | "illegal" {
       const { readOnly } = request;
-      // The answer with the code's version differs between releases.
+      // Releases give different answers when asked for the version of the code, so accept any answer.
       const results = request.operations[0] === CODE_VERSION_OPERATION ? null : request.results;
       // Replicas try to answer a read-only request from their current state. If that fails, it becomes an ordinary request.
       if (readOnly && results !== null && sameResults(run(before, request, true).results, results)) return before;

@@ -43,7 +43,7 @@ export function until(history: History, at: number): History {
 function thinned(history: History, facts: ServiceFacts, fails: (history: History) => boolean): History {
   let kept = history;
   for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    // Requests with `usesValuesOf` can depend on each other. They come first, so that one chunk can contain them all.
+    // Requests with `usesValuesOf` can depend on each other, and then go only together. Sort them into the first chunk.
     const uses = (request: HistoryOperation) => Number((facts.exchange(request)?.usesValuesOf.length ?? 0) > 0);
     const candidates = kept.toSorted((a, b) => uses(b) - uses(a));
     for (let i = 0; i < candidates.length; i += size) {
@@ -62,9 +62,10 @@ function without(history: History, chosen: History, facts: ServiceFacts): Histor
     before = removed.size;
     const used = usesIn(history.flatMap((request) => (removed.has(request) ? [] : [facts.exchange(request)])));
     const isUsed = (fact: Fact) => used.facts.has(factName(fact)) || (fact.value !== null && used.keys.has(fact.key));
-    for (const request of removed)
-      if (!isEffectless(facts, request) && (used.everything || facts.exchange(request)?.leaves.some(isUsed)))
-        removed.delete(request);
+    for (const request of removed) {
+      const isSeen = used.everything || facts.exchange(request)?.leaves.some(isUsed);
+      if (isSeen && !isEffectless(facts, request)) removed.delete(request);
+    }
   }
   return history.filter((request) => !removed.has(request));
 }

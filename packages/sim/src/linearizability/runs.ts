@@ -14,7 +14,10 @@ interface PendingKind {
   readonly count: number;
 }
 
-/** Yields sequences of pending requests after which `wanted` gets its answer. Each request must get closer to that answer. */
+/**
+ * Yields sequences of pending requests after which `wanted` gets its answer. Each request must bring the result closer to that
+ * answer, so the search misses some sequences.
+ */
 export function* runsTo(
   wanted: Answered,
   before: State,

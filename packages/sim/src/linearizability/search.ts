@@ -3,9 +3,8 @@ import type { ServiceFacts } from "./facts.js";
 import type { Answered, History, HistoryOperation } from "./history.js";
 import type { Model, State } from "./model.js";
 import { groupsBy } from "./partition.js";
-import { prunerOf } from "./pruner.js";
 import { type Run, runsTo } from "./runs.js";
-import { timelineOf } from "./timeline.js";
+import { prunerOf, timelineOf } from "./timeline.js";
 
 /** How many operations a search can still try. The problem is NP-complete, so some searches would take forever. */
 export interface Budget {
@@ -21,11 +20,13 @@ export type Found =
 export interface Furthest {
   /** An order in which all answers are correct. It can include pending requests. */
   readonly ordered: readonly HistoryOperation[];
+  /** The state after `ordered`. */
+  readonly state: State;
   /** The remaining request with the earliest answer. It must come next, but its answer is wrong here. */
   readonly stuck: Answered;
 }
 
-/** A pending request has no answer. If it is ordered, the next request must reveal its effect. */
+/** A pending request, which has no answer, has just been ordered. The next request must reveal its effect. */
 interface Unobserved {
   readonly kind: number;
   readonly before: State;
@@ -46,7 +47,7 @@ interface Step extends Position {
   readonly highest: number;
   moves: readonly number[];
   tried: number;
-  /** Further moves, which only a guess tries. */
+  /** Sequences of pending requests, which only a guess tries (runs.ts). */
   runs: Iterator<Run> | null;
 }
 
@@ -108,8 +109,8 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
         for (const each of run.moves) make(each);
         enter(run.state, null, run.moves, step.highest);
       } else {
-        if (purpose === "explanation") remember();
         const { state, unobserved, highest } = step;
+        if (purpose === "explanation") remember(state);
         getOrCreate(dead, keyFor(highest), () => []).push({ state, unobserved });
         leave(step);
       }
@@ -156,7 +157,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
 
   function enter(state: State, last: Unobserved | null, chosen: readonly number[], highestBefore: number): void {
     const taken = takeEffectless(state);
-    // The answers of the taken requests became correct only through `last`. So its effect has been observed.
+    // If a request was taken, its answer became correct only through the pending request `last`, and so revealed its effect.
     const unobserved = taken.length > 0 ? null : last;
     const highest = taken.reduce((a, b) => Math.max(a, b), highestBefore);
     const step: Step = { state, unobserved, made: [...chosen, ...taken], highest, moves: [], tried: 0, runs: null };
@@ -255,13 +256,13 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     return key;
   }
 
-  function remember(): void {
+  function remember(state: State): void {
     if (ordered <= furthestOrdered) return;
     furthestOrdered = ordered;
     const stuck = open().reduce((a, b) => ((returned[b] as number) < (returned[a] as number) ? b : a));
     const left = pending.map((all) => all.values());
     const originalOf = (move: number) => (move < end ? originals[move] : left[move - end]?.next().value) as HistoryOperation;
-    furthest = { ordered: path.flatMap((step) => step.made).map(originalOf), stuck: originals[stuck] as Answered };
+    furthest = { ordered: path.flatMap((step) => step.made).map(originalOf), state, stuck: originals[stuck] as Answered };
   }
 
   function apply(state: State, move: number): State | "illegal" {
@@ -271,7 +272,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   }
 }
 
-/** True if `now` rules out every continuation that the dead end rules out. */
+/** True if `now` allows no next move that `dead` did not allow. If the states are equal, `now` is then a dead end, too. */
 function covers(dead: Unobserved | null, now: Unobserved | null): boolean {
   if (dead === null) return true;
   // A longer run of pending requests rules out more continuations. So does a run that touches more groups of keys.

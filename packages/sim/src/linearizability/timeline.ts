@@ -1,27 +1,24 @@
-import { getOrCreate } from "@bft/core";
-import { isEffectless, type ServiceFacts } from "./facts.js";
+import { getOrCreate, groupBy } from "@bft/core";
+import { type Fact, factName, isEffectless, type ServiceFacts } from "./facts.js";
 import { answered, type History, type HistoryOperation } from "./history.js";
-
-export type Timeline = Readonly<ReturnType<typeof timelineOf>>;
+import type { Model, State } from "./model.js";
 
 /**
- * Numbers the moves of a search, each of which chooses the next request: first the answered requests in order of invocation,
- * then the kinds of pending requests, which have no answer. Identical pending requests are of one kind.
+ * Each move of a search chooses the next request. A move is a number. The answered requests have the lowest numbers, in order of
+ * invocation. Then come the kinds of pending requests, which have no answer. Identical pending requests are of one kind.
  */
 export function timelineOf(history: History, facts: ServiceFacts) {
   const alike = new Map(facts.alike(history).map((request, i) => [history[i], request]));
   const asModelled = (original: HistoryOperation) => alike.get(original) ?? original;
   const known = history.filter(answered).sort((a, b) => a.invoked - b.invoked);
-  const kinds = new Map<string, HistoryOperation[]>();
-  for (const original of history) {
-    // No answer shows whether a pending request without an effect was executed.
-    if (answered(original) || isEffectless(facts, original)) continue;
+  // No answer shows whether a pending request without an effect was executed.
+  const unanswered = history.filter((request) => !answered(request) && !isEffectless(facts, request));
+  const kinds = groupBy(unanswered, (original) => {
     const { client, operations } = asModelled(original);
-    const kind = JSON.stringify(facts.anonymous ? operations : [client, ...operations]);
-    getOrCreate(kinds, kind, () => []).push(original);
-  }
+    return JSON.stringify(facts.anonymous ? operations : [client, ...operations]);
+  });
   const pending = [...kinds.values()].map((requests) => requests.sort((a, b) => a.invoked - b.invoked));
-  const originals = [...known, ...pending.map(([first]) => first as HistoryOperation)];
+  const originals = [...known, ...pending.map(([first]) => first)];
   return {
     /** The request of each move, after `ServiceFacts.alike`. */
     requests: originals.map(asModelled),
@@ -31,5 +28,76 @@ export function timelineOf(history: History, facts: ServiceFacts) {
     effectless: known.map((request) => isEffectless(facts, request)),
     /** The requests of each kind, in order of invocation. */
     pending,
+  };
+}
+
+interface FactUse {
+  readonly fact: Fact;
+  /** Sorted by the time of the answer. */
+  readonly readers: RequestList;
+  /** Sorted by invocation time. */
+  readonly writers: RequestList;
+  readonly pending: number[];
+}
+
+/** All requests before the index `ordered` have been ordered. Some later ones might have been, too. */
+interface RequestList {
+  readonly requests: number[];
+  ordered: number;
+}
+
+/** Detects early that an attempt must fail, because an answer needs a value that no request can write in time. */
+export function prunerOf(model: Model, timeline: ReturnType<typeof timelineOf>, facts: ServiceFacts, made: readonly number[]) {
+  const { originals, invoked, returned, pending: kinds } = timeline;
+  const factUses = new Map<string, FactUse>();
+  const exchanges = originals.map((request) => facts.exchange(request));
+  // A request that we know nothing about could write any value.
+  const isKnown = !exchanges.includes(null);
+  for (const [move, exchange] of exchanges.entries()) {
+    const isPending = move >= invoked.length;
+    if (isKnown && !isPending) for (const fact of exchange?.needs ?? []) useOf(fact).readers.requests.push(move);
+    for (const fact of exchange?.leaves ?? []) (isPending ? useOf(fact).pending : useOf(fact).writers.requests).push(move);
+  }
+  /** For each answered request, its positions in the lists of `factUses`. */
+  const places = originals.map((): { readonly list: RequestList; readonly index: number }[] => []);
+  for (const { readers, writers } of factUses.values()) {
+    readers.requests.sort((a, b) => (returned[a] as number) - (returned[b] as number));
+    for (const list of [readers, writers])
+      for (const [index, request] of list.requests.entries()) places[request]?.push({ list, index });
+  }
+
+  function useOf(fact: Fact): FactUse {
+    const newList = () => ({ requests: [], ordered: 0 });
+    return getOrCreate(factUses, factName(fact), () => ({ fact, readers: newList(), writers: newList(), pending: [] }));
+  }
+
+  function firstRemaining(list: RequestList): number | undefined {
+    while (made[list.requests[list.ordered] as number] === 1) list.ordered += 1;
+    return list.requests[list.ordered];
+  }
+
+  function comesTooLate({ readers, writers, pending }: FactUse): boolean {
+    const reader = firstRemaining(readers);
+    if (reader === undefined) return false;
+    const answer = returned[reader] as number;
+    const writer = firstRemaining(writers);
+    if (writer !== undefined && (invoked[writer] as number) <= answer) return false;
+    const nextTime = (move: number) => kinds[move - invoked.length]?.[made[move] as number]?.invoked;
+    return !pending.some((move) => (nextTime(move) ?? Number.POSITIVE_INFINITY) <= answer);
+  }
+
+  return {
+    /** Call this before the first move. */
+    mustFail: () => [...factUses.values()].some((use) => use.fact.value !== null && comesTooLate(use)),
+    /** True if the latest move overwrote a value that is still needed, and no request can write it again in time. */
+    mustFailAfter: (move: number, before: State, after: State) =>
+      (exchanges[move]?.leaves ?? []).some(({ key }) => {
+        const value = model.valueAt(before, key);
+        const use = factUses.get(factName({ key, value }));
+        return use !== undefined && comesTooLate(use) && model.valueAt(after, key) !== value;
+      }),
+    undone(move: number): void {
+      for (const { list, index } of places[move] ?? []) list.ordered = Math.min(list.ordered, index);
+    },
   };
 }

@@ -35,9 +35,22 @@ export function drawPlan(seed: number, { like, ...given }: Pins): Plan {
   }
 }
 
-/** These options are always copied together. Otherwise, there could be too many liars, or no honest client. */
-const CAST: OptionName[] = ["scene", "protocol", "service", "f", "replicas", "clients", "liars", "lying-clients", "wipes"];
-const TOGETHER: ReadonlySet<OptionName> = new Set([...CAST, "checkpoint", "pipeline", "delay-ms", "timeout-ms"]);
+/** `like` always copies these options, because they depend on each other. For example, `f` limits the number of liars. */
+const TOGETHER: ReadonlySet<OptionName> = new Set([
+  "scene",
+  "protocol",
+  "service",
+  "f",
+  "replicas",
+  "clients",
+  "liars",
+  "lying-clients",
+  "wipes",
+  "checkpoint",
+  "pipeline",
+  "delay-ms",
+  "timeout-ms",
+]);
 
 function optionsLike(seed: number, other: number, pins: Pins): Pins {
   const random = new Random(seed, "alike");
@@ -55,8 +68,6 @@ const REQUESTS_PER_ROUND = 4;
 const SPLITS = 2 ** REPLICAS;
 
 export function twinsScenarios(rounds: number): number {
-  if (!Number.isSafeInteger(rounds) || rounds < 1 || rounds > 6)
-    throw new RangeError(`a Twins scenario must have 1 to 6 rounds, got ${rounds}`);
   return REPLICAS * SPLITS ** rounds;
 }
 
@@ -80,9 +91,9 @@ export function twinsPlan(index: number, rounds: number): Plan {
   };
 }
 
-/** Splits by the bits of `choice`. The twin's copy always stays in the same group. Otherwise, each split would occur twice. */
+/** The bits of `choice` name the replicas of one group. The copy is never in that group, or each split would occur twice. */
 function split(round: number, choice: number): Action[] {
-  const away = range(REPLICAS + 1).filter((process) => ((choice >> process) & 1) === 1);
+  const away = range(REPLICAS).filter((replica) => ((choice >> replica) & 1) === 1);
   return at(round * ROUND_MS, away.length === 0 ? MEND : deedsOf({ kind: "partition", groups: [away] }, REPLICAS + 1));
 }
 

@@ -6,20 +6,21 @@ import { HICCUP_SHARE, lyingReplicas, type Plan } from "./plan.js";
 
 export function factsOf(plan: Plan): ClusterFacts {
   const { protocol, replicas, faults, clients, network, settings } = plan;
+  const { checkpointInterval, clientWindow, batchOperationsMax, viewChangeTimeoutMs, statusIntervalMs } = settings;
+  const liars = lyingReplicas(plan);
+  const isQuick = 10 * network.delayMsMax <= viewChangeTimeoutMs && 4 * statusIntervalMs <= viewChangeTimeoutMs;
+  // If messages overtake each other, the first request that a backup receives can be the last one that the primary proposes.
+  const canTimeOut = network.reorder && workMsOf(plan) > viewChangeTimeoutMs;
   return {
-    ...settings,
     protocol,
     replicas,
     faults,
     clients,
-    liars: lyingReplicas(plan),
-    calm:
-      isTimely(plan, onlyHiccups(plan)) &&
-      lyingReplicas(plan).length + plan.lyingClients.length === 0 &&
-      10 * network.delayMsMax <= settings.viewChangeTimeoutMs &&
-      4 * settings.statusIntervalMs <= settings.viewChangeTimeoutMs &&
-      // If messages overtake each other, the first request that a backup receives can be the last one that the primary proposes.
-      (!network.reorder || workMsOf(plan) <= settings.viewChangeTimeoutMs),
+    checkpointInterval,
+    clientWindow,
+    batchOperationsMax,
+    liars,
+    calm: isQuick && !canTimeOut && liars.length + plan.lyingClients.length === 0 && isTimely(plan) && onlyHiccups(plan),
     timing: timingOf(plan),
     nullDigest: noOp(simPorts(clientPrincipal(0 as ClientId))).digest,
     historyComplete: true,
@@ -36,26 +37,22 @@ function onlyHiccups({ actions, settings }: Plan): boolean {
   let ended = -pauseMs;
   for (const { at, kind } of actions) {
     if (kind === "submit") continue;
-    if (kind === "mend" && begun !== null && at - begun <= HICCUP_SHARE * viewChangeTimeoutMs) {
+    const mayBegin: boolean = begun === null ? at >= ended + pauseMs : at === begun;
+    const mayEnd = begun !== null && at - begun <= HICCUP_SHARE * viewChangeTimeoutMs;
+    if (mayBegin && (kind === "cut" || kind === "lose")) begun = at;
+    else if (mayEnd && kind === "mend") {
       begun = null;
       ended = at;
-    } else if ((kind === "cut" || kind === "lose") && (begun === null ? at >= ended + pauseMs : at === begun)) begun = at;
-    else return false;
+    } else return false;
   }
   return begun === null && 5 * statusIntervalMs <= viewChangeTimeoutMs;
 }
 
-/** True if no message is lost or late, all clocks are exact, and no correct replica stops. */
-function isTimely(plan: Plan, noFaults = plan.actions.every(({ kind }) => kind === "submit")): boolean {
+/** True if, apart from the plan's actions, no message is lost or late, all clocks are exact, and no correct replica stops. */
+function isTimely(plan: Plan): boolean {
   const { replicas, network, settings, heal } = plan;
-  return (
-    network.drop === 0 &&
-    network.late === 0 &&
-    (heal.trials ?? []).length === 0 &&
-    heal.core.length === replicas - lyingReplicas(plan).length &&
-    settings.clockRates.every((rate) => rate === 1) &&
-    noFaults
-  );
+  const allKeepRunning = (heal.trials ?? []).length === 0 && heal.core.length === replicas - lyingReplicas(plan).length;
+  return allKeepRunning && network.drop === 0 && network.late === 0 && settings.clockRates.every((rate) => rate === 1);
 }
 
 /** Every batch takes three message delays between replicas, and its replies take one more. */
@@ -77,7 +74,8 @@ function timingOf(plan: Plan): Timing | null {
   const workMs = workMsOf(plan);
   // A replica can drop a message that arrives out of order. The others resend it after the next status message.
   const isQuick = 2 * workMs + 2 * statusIntervalMs <= viewChangeTimeoutMs;
-  if (!isTimely(plan) || lyingReplicas(plan).length > liarsMax || !isQuick) return null;
+  const hasFaults = plan.actions.some(({ kind }) => kind !== "submit");
+  if (hasFaults || !isTimely(plan) || lyingReplicas(plan).length > liarsMax || !isQuick) return null;
   const batchMs = BATCH_DELAYS * network.delayMsMax;
   return { faults, viewChangeTimeoutMs, statusIntervalMs, clientRetryMs, batchMs, serviceMs: workMs + 2 * statusIntervalMs };
 }

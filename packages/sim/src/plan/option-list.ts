@@ -6,8 +6,9 @@ export type SceneName = (typeof SCENE_NAMES)[number];
 
 const integer = (min: number, max: number) => numberIn("an integer", /^\d{1,9}$/, min, max);
 const fraction = numberIn("a number", /^\d*\.?\d+$/, 0, 1);
+const flag = (text: string, name: string) => oneOf(["true", "false"])(text, name) === "true";
 
-/** Unless the user pins an option, the seed decides it (options.ts). The runs with `like` depend on the order of this list. */
+/** The seed decides each option (options.ts), unless the user pins it to a value. Reordering this list changes runs with `like`. */
 const OPTIONS = {
   mode: [
     "kind of simulation that a seed describes: random, twins, views, fuzz-small or fuzz-any",
@@ -106,11 +107,6 @@ function numberIn(what: string, pattern: RegExp, min: number, max: number) {
     if (!(value >= min && value <= max)) throw new RangeError(`${name} must be ${what} from ${min} to ${max}, got "${text}"`);
     return value;
   };
-}
-
-function flag(text: string, name: string): boolean {
-  if (text !== "true" && text !== "false") throw new RangeError(`${name} must be true or false, got "${text}"`);
-  return text === "true";
 }
 
 function oneOf<const T extends string>(values: readonly T[]) {

@@ -3,7 +3,7 @@ import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
 import { Random } from "../random.js";
 import { type OptionName, type Pins, PLAN_OPTIONS, type PlanOptions, type SceneName } from "./option-list.js";
 
-/** All other scenes are made for PBFT. */
+/** These `SCENES` suit every protocol. The others are made for PBFT. */
 const SCENES_FOR_ALL = ["slow-links", "small-messages"] as const;
 
 export const ANY = "any";
@@ -17,7 +17,7 @@ export const CALM: Pins = { ...CORRECT_PROCESSES, ...GOOD_LINKS, slow: 0, skew: 
 const quietWith = (random: Random): Pins =>
   random.chance(0.5) ? CALM : { ...CALM, hiccups: 4, "timeout-ms": 1_000, "delay-ms": 10, trouble: 16_000, bursts: 0 };
 
-/** Combinations of options that have exposed bugs. Chance rarely finds them. Pinned options take precedence. */
+/** A scene is a combination of options that has exposed a bug, and that chance rarely finds. Pinned options override it. */
 const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> = {
   none: () => ({}),
 
@@ -45,7 +45,7 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     return { ...CALM, ...workload, ...cluster, "delay-ms": 10, crashes: 3, wipes: 1, trouble: 6_000 };
   },
 
-  /** Messages take longer than the timeout, so views change until the timeout has grown enough. It must not shrink too early. */
+  /** Messages take longer than the timeout, so views change until the timeout has grown enough. The timeout must then stay long. */
   "slow-links"(random) {
     const requests = random.pick([12, 40]);
     const workload = { service: "kv", clients: 2, requests, bulk: 0, keys: 60, gets: 0, "value-bytes": 300 };
@@ -75,18 +75,17 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
 };
 
 /** A scene chooses the liars and the cluster size. So no scene is drawn if the user pins those. */
-function drawScene(seed: number, { mode, protocol = DEFAULT_PROTOCOL, liars, behaviour, f, replicas }: Pins) {
+function drawScene(seed: number, pins: Pins) {
+  const { protocol = DEFAULT_PROTOCOL } = pins;
   const random = new Random(seed, "option scene");
-  const isFree = !isOfUser(protocol) && [mode, liars, behaviour, f, replicas].every((pin) => pin === undefined);
+  const isFree = !isOfUser(protocol) && noneIsPinned(pins, "mode", "liars", "behaviour", "f", "replicas");
   if (!isFree || !random.chance(0.1)) return "none";
   return random.pick(protocol === DEFAULT_PROTOCOL ? (Object.keys(SCENES) as SceneName[]) : SCENES_FOR_ALL);
 }
 
-function isFreeToPart({ scene, losses, cuts, drop, "keep-up": keepUp }: Pins): boolean {
-  return [scene, losses, cuts, drop, keepUp].every((pin) => pin === undefined);
-}
+const noneIsPinned = (pins: Pins, ...names: OptionName[]) => names.every((name) => pins[name] === undefined);
 
-/** By default, only some later seeds have these features. So the seeds in test/mutants/seeds.json still find their bugs. */
+/** By default, seeds up to 200 lack these features, because test/mutants/seeds.json relies on the runs of those seeds. */
 const hasChanges = (seed: number) => seed > 200 && [4, 7].includes(seed % 11);
 const hasMishaps = (seed: number) => seed > 200 && [1, 7].includes(seed % 11);
 const hasMacs = (seed: number) => seed > 200 && seed % 13 === 5;
@@ -115,8 +114,9 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
   // In a contested run, leaders change often: replicas crash, and messages take about as long as the timeouts.
   const contested = !quiet && new Random(seed, "contested").chance(toleratesLies ? 0.15 : 0.4);
   const hasOperator = scene === "none" && !isOfUser(protocol);
+  const mayUseViews = isHosted && noneIsPinned(pins, "scene", "losses", "cuts", "drop", "keep-up");
   const draws: { readonly [K in OptionName]: Draw<PlanOptions[K]> } = {
-    mode: (random) => (isHosted && isFreeToPart(pins) && random.chance(0.5) ? "views" : "random"),
+    mode: (random) => (mayUseViews && random.chance(0.5) ? "views" : "random"),
     rounds: [3],
     scene: [scene],
     like: [seed],
@@ -134,7 +134,10 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     "value-bytes": [0, 0, 0, 300],
     bulk: [0],
     trouble: contested ? [4_000, 8_000] : [1_000, 4_000, 8_000],
-    liars: (random) => (toleratesLies ? random.pick([0, ...range(3 * option("f")).map((i) => 1 + (i % option("f")))]) : 0),
+    liars(random) {
+      const some = range(option("f"), 1);
+      return toleratesLies ? random.pick([0, ...some, ...some, ...some]) : 0;
+    },
     behaviour: [ANY],
     "lying-clients": (random) => (isOwnModule(pins.service ?? "") || random.chance(0.75) ? 0 : 1),
     "client-behaviour": [ANY],
@@ -144,7 +147,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     "keep-up": [false],
     wipes: (random) => (option("liars") < option("f") && random.chance(0.55) ? 1 : 0),
     "client-restarts": (random) => (random.chance(0.7) ? 0 : random.pick([1, 2, 8])),
-    changes: (random) => (hasChanges(seed) && hasOperator ? (hasMishaps(seed) ? 3 : 1) + random.below(3) : 0),
+    changes: hasChanges(seed) && hasOperator ? range(3, hasMishaps(seed) ? 3 : 1) : [0],
     mishaps: hasMishaps(seed) && hasOperator ? [1, 2, 3, 4] : [0],
     cuts: often(8),
     clogs: often(4),
@@ -173,7 +176,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     auth: [hasMacs(seed) ? "macs" : "signatures"],
     compact: (random) => random.chance(0.6),
     steps: (random) => (random.chance(0.9) ? 0 : 400_000),
-    // Small values rarely reach even the low limit.
+    // Batches of small values rarely reach 1,024 bytes. So that limit is more likely if the values are large.
     "batch-bytes": (random) => (random.chance(option("value-bytes") > 0 ? 0.7 : 0.25) ? 1_024 : 8_192),
     "answer-bytes": [1 << 20, 1 << 20, 2_000, 200],
     healed: ["few", "few", "idle", "busy"],

@@ -4,7 +4,10 @@ import type { LinkImpairment } from "../faults.js";
 
 export type Ids = readonly number[];
 
-/** When an `ambush` can hit. `enter`: a replica starts, or enters the next cluster. The others are effects of a machine. */
+/**
+ * An `ambush` crashes a replica at one of these vulnerable moments, for example between a vote and its record.
+ * At `enter`, a replica starts or enters the next cluster. The other moments are effects of a machine.
+ */
 export const MOMENTS = ["enter", "persist", "view-entered", "executed", "checkpoint-stable"] as const;
 
 export const PARTS = ["record", "log", "state"] as const;
@@ -43,17 +46,17 @@ export interface Heal {
   readonly at: number;
   readonly core: Ids;
   readonly withinMs: number;
-  /** By default, each client submits one or a few more requests. `busy` clients always have a request. */
+  /** By default, each client submits one or a few more requests. `busy` clients always have an open request. */
   readonly clients?: "idle" | "busy";
   /** Replicas outside the core that keep running, but receive nothing. All other replicas outside the core stop. */
   readonly deaf?: Ids;
-  /** Further faults. Each happens once the core has recovered from the previous one. */
+  /** Further faults. Each happens once the core has recovered from the previous one, and has its own limit of `withinMs`. */
   readonly trials?: readonly Trial[];
   /** If true, replicas of the core can stay behind. */
   readonly answersOnly?: true;
 }
 
-/** After `wipe`, the replica restarts at once. After `kill`, it waits until the others have finished. `blackout` hits all. */
+/** A wiped replica restarts at once, and a killed one when the others have recovered. `blackout` cuts the power of all. */
 export type Trial = Readonly<{ kind: "wipe" | "kill"; replica: number } | { kind: "blackout" }>;
 
 type Pace = "checkpointInterval" | "pipelineDepth" | "clientWindow" | "viewChangeTimeoutMs" | "statusIntervalMs";
@@ -96,14 +99,14 @@ export type Action = { readonly at: number } & Deed;
 /** One thing that happens in a plan. A new kind also needs entries in world/world.ts and transcript/actions.ts. */
 export type Deed = Readonly<
   | { kind: "submit"; client: number; operations: readonly string[]; readOnly: boolean }
-  /** The replica stops after `effects` more effects, counted while it is up, and loses at most the newest `torn` records. */
+  /** The replica carries out `effects` more effects, and then stops. It loses up to `torn` of its newest records. */
   | { kind: "crash" | "power-cut"; replica: number; effects: number; torn: number }
   /** A restart does nothing if the replica is up. While a replica is paused, its inputs wait. */
   | { kind: "restart" | "pause" | "resume" | "wipe"; replica: number }
   /** The next correct replica that reaches `moment` crashes after `changes` more changes to its disk, and restarts after `ms`. */
   | { kind: "ambush"; moment: (typeof MOMENTS)[number]; changes: number; torn: number; ms: number }
   | { kind: "damage"; replica: number; part: Part }
-  /** The replica's first start is only now. */
+  /** The replica starts for the first time, instead of at the beginning of the run. */
   | { kind: "install"; replica: number }
   /** The replica stops. Its next start finds no key, or the `cluster.json` of its first cluster. */
   | { kind: "mislay"; replica: number; file: Mislaid }
@@ -118,10 +121,10 @@ export type Deed = Readonly<
   | { kind: "lose"; message: string; from: Ids; to: Ids; view?: number }
   /** The first correct replica that executes batch `seq` loses all its links for `ms`, and its messages in transit. */
   | { kind: "isolate"; seq: number; ms: number }
-  /** Null repairs the links, even if they were cut. */
+  /** An `impairment` of null repairs the links, even if they were cut. */
   | { kind: "impair"; from: Ids; to: Ids; impairment: LinkImpairment | null }
   | { kind: "mend" }
-  /** Null makes the replica honest again. */
+  /** A `behaviour` of null makes the replica honest again. */
   | { kind: "behave"; replica: number; behaviour: string | null; accomplices: Ids }
   /** The replica needs this long for each input. */
   | { kind: "slow"; replica: number; inputMs: number }
@@ -143,11 +146,6 @@ export function lyingReplicas({ liars, twins, actions }: Plan): Ids {
 
 /** A fault of the links that lasts for at most this share of the timeout must not depose a leader. */
 export const HICCUP_SHARE = 0.1;
-
-/** Far more messages than any healthy run needs. */
-export function messagesMax({ replicas, clients, actions }: Plan): number {
-  return 1_000_000 + 20 * (replicas + clients) ** 2 * (100 + actions.length);
-}
 
 /** Maximum number of clients in a scenario, including the one without a name. */
 export const CLIENTS_MAX = 8;

@@ -1,4 +1,4 @@
-import { ascending, codeOperations, distinct, range, successionCodec, without } from "@bft/core";
+import { ascending, clamp, codeOperations, distinct, range, successionCodec, truthy, without } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
 import { behaviourOf, losableOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
@@ -13,12 +13,10 @@ import { largestWork, nextWork } from "./workload.js";
 
 /** The time limit for the recovery. It is enough for timeouts that have doubled many times, and for slow catch-ups. */
 export const HEALED_WITHIN_MS = 240_000;
-/** Over slow links, the time limit is longer: this many message delays. */
+/** The time limit is also at least this many message delays, which matters over slow links. */
 const HEALED_WITHIN_DELAYS = 200;
 /** Protocols with certificates get more time, because Tendermint begins each batch with short timeouts (L54). */
 const HEALED_WITHIN_DELAYS_HOSTED = 500;
-
-const HICCUP_PERIODS = 4;
 
 /** @throws RangeError if pinned options are incompatible, or name an unknown behaviour */
 export function randomPlan(seed: number, pins: Pins): Plan {
@@ -77,7 +75,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
   };
 }
 
-/** With smaller answers and more busy clients than these, a replica that is behind could never catch up. */
+/** A replica that is behind can never catch up if it gets only small answers while many clients stay busy. */
 const SMALL_ANSWER_BYTES = 1_000;
 const BUSY_CLIENTS_MAX = 3;
 
@@ -101,9 +99,9 @@ function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, cor
   // A stopped replica that has lost its disk never joins again, so it remains one of the f faulty ones.
   const mayWipe = liars.length + without(wiped, ...core).length < f;
   const mayKill = core.length > protocolNamed(protocol).quorums(replicas, f).quorum;
-  const kinds = [...(mayWipe ? (["wipe", "wipe"] as const) : []), ...(mayKill ? (["kill"] as const) : [])];
+  const kinds = mayWipe ? (["wipe", "wipe", "kill"] as const) : (["kill"] as const);
   const single: Extract<Trial, { readonly replica: number }>[] = [];
-  // Trials need a spare replica in the core, because the others must form a quorum while one joins again.
+  // A trial takes out one replica of the core for a while. So the rest of the core must still be a quorum.
   for (let left = mayKill ? options.trials : 0; left > 0; left--) {
     const last = single.at(-1)?.replica;
     const replica = last !== undefined && random.chance(0.4) ? last : random.pick(core);
@@ -150,12 +148,8 @@ function submissions(seed: number, options: PlanOptions, { lyingClients }: Roles
   const moments = range(bursts).map(anyTime);
   const nearFaults = faults.length > 0 && new Random(seed, "requests near faults").chance(0.2);
   const nearMs = 4 * options["delay-ms"] + 50;
-  const nearFault = () => {
-    const time = times.pick(faults).at + Math.floor((2 * times.next() - 1) * nearMs);
-    return Math.min(Math.max(0, time), trouble);
-  };
   const nextTime = () => {
-    if (nearFaults) return nearFault();
+    if (nearFaults) return clamp(times.pick(faults).at + Math.floor((2 * times.next() - 1) * nearMs), 0, trouble);
     return bursts === 0 ? anyTime() : times.pick(moments);
   };
   const drawn = range(requests).map((index): Action => {
@@ -171,15 +165,14 @@ function submissions(seed: number, options: PlanOptions, { lyingClients }: Roles
 }
 
 function losableIn({ protocol, changes, auth }: PlanOptions): readonly string[] {
-  const unused: readonly string[] = [...(changes > 0 ? [] : successionCodec.kinds), ...(auth === "macs" ? [] : ["decided"])];
-  return losableOf(protocol).filter((kind) => !unused.includes(kind));
+  return without(losableOf(protocol), ...(changes > 0 ? [] : successionCodec.kinds), ...(auth === "macs" ? [] : ["decided"]));
 }
 
 function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles): Action[] {
   const { trouble, replicas, clients } = options;
   const all = range(replicas);
   const isAnybody = struck.length === replicas;
-  const often = (count: number) => (struck.length === 0 ? 0 : count);
+  const ifAnyStruck = (count: number) => (struck.length === 0 ? 0 : count);
   const times = (name: string, count: number, make: (random: Random, time: number, index: number) => Action[]): Action[] => {
     const random = new Random(seed, name);
     return range(count).flatMap((index) => make(random, random.below(trouble), index));
@@ -191,14 +184,14 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
   const losable = losableIn(options);
   const { isHosted = false, words } = protocolNamed(options.protocol);
   return [
-    ...times("crashes", often(options.crashes), (random, time) =>
+    ...times("crashes", ifAnyStruck(options.crashes), (random, time) =>
       crash(random, time, random.pick(struck), later(random, time, 0.3)),
     ),
     ...times("ambushes", isAnybody ? options.ambushes : 0, (random, time) => {
       const when = { moment: random.pick(MOMENTS), changes: random.below(5) };
       return at(time, { kind: "ambush", ...when, torn: random.pick([0, 0, 1, 5]), ms: later(random, time, 0.3) - time });
     }),
-    ...times("power-cuts", often(options["power-cuts"]), (random, time) =>
+    ...times("power-cuts", ifAnyStruck(options["power-cuts"]), (random, time) =>
       powerFailure(random, time, struck, () => later(random, time, 0.3)),
     ),
     ...times("wipes", wiped.length, (random, time, index) => {
@@ -216,18 +209,19 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
     ...times("client-restarts", options["client-restarts"], (random, time) =>
       at(time, { kind: "restart-client", client: random.below(clients) }),
     ),
-    ...mended("cuts", often(options.cuts), 0.4, (random) => {
-      const side = isAnybody ? (random.chance(0.3) ? [random.pick(all)] : all.filter(() => random.chance(0.5))) : struck;
+    ...mended("cuts", ifAnyStruck(options.cuts), 0.4, (random) => {
+      const anySide = () => (random.chance(0.3) ? [random.pick(all)] : all.filter(() => random.chance(0.5)));
+      const side = isAnybody ? anySide() : struck;
       return (random.chance(0.5) ? cut : part)(side, without(all, ...side));
     }),
-    ...mended("clogs", often(options.clogs), 0.4, (random) => clog([random.pick(struck)], allOrOne(random, all))),
-    ...mended("losses", often(options.losses), 0.6, (random) => {
+    ...mended("clogs", ifAnyStruck(options.clogs), 0.4, (random) => clog([random.pick(struck)], allOrOne(random, all))),
+    ...mended("losses", ifAnyStruck(options.losses), 0.6, (random) => {
       // If the messages of one phase are lost, replicas lock batches that nobody can execute yet.
       const message = isHosted && random.chance(0.7) ? random.pick(words.phases).name : random.pick(losable);
       return { kind: "lose", message, from: isAnybody ? allOrOne(random, all, 0.6) : struck, to: allOrOne(random, all, 0.6) };
     }),
     ...mended("client-cuts", options["client-cuts"], 0.6, (random) => cutClient(random.below(clients), ...several(random, all))),
-    ...times("slow", often(options.slow), (random, time) => {
+    ...times("slow", ifAnyStruck(options.slow), (random, time) => {
       const slow = { kind: "slow", replica: random.pick(struck), inputMs: random.pick([1, 5, 20]) } as const;
       return [...at(time, slow), ...at(later(random, time, 0.3), { ...slow, inputMs: 0 })];
     }),
@@ -289,7 +283,7 @@ function someLosses(random: Random, options: PlanOptions, from: Ids, to: Ids): D
   return losableIn(options).flatMap((message) => (random.chance(0.5) ? { kind: "lose", message, from, to } : []));
 }
 
-/** Accidents with the replicas' files, soon after the start or a change of the members. Also, some replicas start late or never. */
+/** Replicas lose files soon after the start or a change of the members. Also, some replicas start late or never. */
 function mishapsOf(seed: number, options: PlanOptions, roles: Roles, changes: readonly Action[]): Action[] {
   const { liars, correct, wiped, core } = roles;
   const { mishaps, protocol, f, trouble } = options;
@@ -319,10 +313,12 @@ function mishapsOf(seed: number, options: PlanOptions, roles: Roles, changes: re
   return [...installed, ...events];
 }
 
+const TIMEOUTS_PER_HICCUP = 4;
+
 /** For a moment, some links lose messages. The pauses between these hiccups are long enough for retransmissions. */
 function hiccups(seed: number, options: PlanOptions, work: readonly Action[]): Action[] {
   const random = new Random(seed, "hiccups");
-  const periodMs = HICCUP_PERIODS * options["timeout-ms"];
+  const periodMs = TIMEOUTS_PER_HICCUP * options["timeout-ms"];
   return range(options["keep-up"] ? 0 : options.hiccups).flatMap((index) => {
     const start = index * periodMs;
     const requests = work.filter((each) => each.at >= start && each.at < start + periodMs / 4);
@@ -343,10 +339,10 @@ function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): rea
   return submitted.flatMap((operation, i) => at(times[i] ?? 0, ask(random.below(clients), operation)));
 }
 
-/** Larger clusters exchange too many messages. */
+/** A cluster grows only up to this f, because larger clusters take too long to simulate. */
 const FAULTS_MAX = 2;
 
-/** Changes of the members. Each new cluster still tolerates the liars and the replicas that lose their disk. */
+/** Draws changes of the members. Each new cluster still tolerates the liars and the replicas that lose their disk. */
 function changesOf(seed: number, options: PlanOptions, { liars, wiped }: Roles): readonly Action[] {
   const { changes, mishaps, protocol, f, replicas, trouble } = options;
   const random = new Random(seed, "changes");
@@ -359,16 +355,14 @@ function changesOf(seed: number, options: PlanOptions, { liars, wiped }: Roles):
   return times.flatMap((time) => {
     const smaller = replicasFor(now.f - 1);
     const mayShrink = now.f > 1 && faulty.filter((id) => id < smaller).length < now.f;
-    const replace = (): Change => ({ kind: "replace", replica: random.below(now.replicas) });
-    const grow = (): Change => ({ kind: "grow", faults: now.f + 1 });
-    const shrink = (): Change => ({ kind: "shrink", faults: now.f - 1 });
-    const any = [replace, replace, ...(now.f < FAULTS_MAX ? [grow] : []), ...(mayShrink ? [shrink] : [])];
+    const any = truthy<Change["kind"]>(["replace", "replace", now.f < FAULTS_MAX && "grow", mayShrink && "shrink"]);
     // With mishaps, the operator undoes the previous change. So new replicas can get the ids of replicas that have left.
-    const back = mishaps === 0 ? [] : [...(last === "shrink" ? [grow] : []), ...(last === "grow" && mayShrink ? [shrink] : [])];
-    const change = random.pick(back.length > 0 ? back : any)();
-    last = change.kind;
-    if (change.kind === "grow") now = { f: change.faults, replicas: Math.max(now.replicas, replicasFor(change.faults)) };
-    if (change.kind === "shrink") now = { f: change.faults, replicas: smaller };
+    const back = truthy<Change["kind"]>([last === "shrink" && "grow", last === "grow" && mayShrink && "shrink"]);
+    const kind = random.pick(mishaps > 0 && back.length > 0 ? back : any);
+    last = kind;
+    if (kind === "grow") now = { f: now.f + 1, replicas: Math.max(now.replicas, replicasFor(now.f + 1)) };
+    if (kind === "shrink") now = { f: now.f - 1, replicas: smaller };
+    const change = kind === "replace" ? { kind, replica: random.below(now.replicas) } : { kind, faults: now.f };
     const abandoned = at(early.below(time), { kind: "abandon", replica: early.below(replicas) });
     return [...(early.chance(0.3) ? abandoned : []), ...at(time, change)];
   });

@@ -10,7 +10,10 @@ import type { Ids, Plan } from "./plan.js";
 
 export type Roles = ReturnType<typeof rolesOf>;
 
-/** `wiped` lose their disk. Crashes and broken links hit only `struck`. The `core` must recover after the faults. */
+/**
+ * Draws the liars and these sets of replicas: `wiped` will lose their disks, only `struck` suffer crashes and broken links, and
+ * the `core` must recover after the faults.
+ */
 export function rolesOf(seed: number, options: PlanOptions) {
   const { protocol, scene, f, replicas, clients, behaviour } = options;
   const random = new Random(seed, "cast");
@@ -18,13 +21,19 @@ export function rolesOf(seed: number, options: PlanOptions) {
   const { lies } = simProtocolNamed(protocol);
   const usual = lies.filter(({ occasion }) => occasion.share === null);
   const isDrawn = ({ name, occasion }: Lie) => new Random(seed, `lie ${name}`).chance(occasion.share ?? 0);
-  const rare = lieAbout(seed, options, lies) ?? lies.find(isDrawn)?.name;
+  /** Some lies need a change of the members, or MACs. If the plan has what they need, it often gets such a lie. */
+  const lieAbout = (event: Lie["occasion"]["needs"], happens: boolean, stream: string) => {
+    const random = new Random(seed, stream);
+    const fitting = lies.filter(({ occasion }) => occasion.needs === event);
+    return happens && fitting.length > 0 && random.chance(0.4) ? random.pick(fitting) : undefined;
+  };
+  const aboutChanges = lieAbout("new-members", options.changes > 0, "lies about changes");
+  const rare = aboutChanges ?? lieAbout("macs", options.auth === "macs", "lies about MACs") ?? lies.find(isDrawn);
   const shared = random.pick(usual).name;
   const together = random.chance(0.4);
-  const drawn = (scene === "none" ? random.sample(ids, options.liars) : ids.slice(0, options.liars)).map((replica) => ({
-    replica,
-    behaviour: known(lies, behaviour === ANY ? (rare ?? (together ? shared : random.pick(usual).name)) : behaviour),
-  }));
+  const anyLie = () => rare?.name ?? (together ? shared : random.pick(usual).name);
+  const seats = scene === "none" ? random.sample(ids, options.liars) : ids.slice(0, options.liars);
+  const drawn = seats.map((replica) => ({ replica, behaviour: known(lies, behaviour === ANY ? anyLie() : behaviour) }));
   const liars = withBestSeat(random, protocol, drawn).toSorted((a, b) => a.replica - b.replica);
   const correct = ids.filter((id) => !liars.some(({ replica }) => replica === id));
   // After losing its disk, a replica counts as faulty until it votes again.
@@ -44,20 +53,6 @@ export function rolesOf(seed: number, options: PlanOptions) {
   return { ...cast, struck, core: liars.length > f ? [] : without(correct, ...struck) };
 }
 
-/** If the members change, or if the cluster uses MACs, often returns a lie about that. */
-function lieAbout(seed: number, { changes, auth }: PlanOptions, lies: readonly Lie[]): string | undefined {
-  const events = [
-    ["new-members", changes > 0, "lies about changes"],
-    ["macs", auth === "macs", "lies about MACs"],
-  ] as const;
-  for (const [event, happens, stream] of events) {
-    const random = new Random(seed, stream);
-    const fitting = lies.filter(({ occasion }) => occasion.needs === event);
-    if (happens && fitting.length > 0 && random.chance(0.4)) return random.pick(fitting).name;
-  }
-  return undefined;
-}
-
 /** The core is empty if there are too many liars. */
 function coreOf(random: Random, options: PlanOptions, correct: Ids, wiped: Ids): Ids {
   const { protocol, scene, f, replicas, liars } = options;
@@ -73,8 +68,9 @@ function coreOf(random: Random, options: PlanOptions, correct: Ids, wiped: Ids):
 /** Often gives the first liar the id with the most opportunities to lie: 0 in the first view, or 1 in view changes. */
 function withBestSeat(random: Random, protocol: ProtocolName, liars: Plan["liars"]): Plan["liars"] {
   const [first, ...others] = liars;
-  const seat = first === undefined ? null : behaviourOf(protocol, first.behaviour).occasion.seat;
-  if (first === undefined || seat === null || others.some(({ replica }) => replica === seat) || random.chance(0.5)) return liars;
+  if (first === undefined) return liars;
+  const { seat } = behaviourOf(protocol, first.behaviour).occasion;
+  if (seat === null || others.some(({ replica }) => replica === seat) || random.chance(0.5)) return liars;
   return [{ ...first, replica: seat }, ...others];
 }
 

@@ -1,17 +1,17 @@
 import { getOrCreate } from "@bft/core";
 import { Random } from "../random.js";
 
-/** Seeds per block. A block doesn't depend on the results of the block just before, so threads rarely wait. */
+/** Seeds come in blocks of this size. A seed needs no results of its own or the previous block, so threads rarely wait. */
 const BLOCK = 64;
 /** A steered seed aims at the rarest of this many random situations. */
 const DRAWN = 8;
 
-/** Steers a search towards rare situations in which replicas drop messages. Many seeds copy the options of such a run. */
+/** Steers a search towards rare situations in which replicas drop messages. To do so, seeds imitate the runs that reached them. */
 export class Steering {
   readonly situations = new Set<string>();
   readonly #from: number;
   readonly #steers: boolean;
-  readonly #news: { readonly seed: number; readonly situations: readonly string[] }[] = [];
+  readonly #news = new Map<number, readonly string[]>();
   /** For each situation, the first seed that reached it by chance, and the number of seeds that did. */
   readonly #reached = new Map<string, { readonly first: number; times: number }>();
   readonly #steered = new Set<number>();
@@ -22,7 +22,7 @@ export class Steering {
     this.#steers = steers;
   }
 
-  /** Before `choose(next)`, call `learn` in order with all seeds below the result. */
+  /** Returns a seed. Before `choose(next)`, the caller must pass all lower seeds to `learn`, in order. */
   needs(next: number): number {
     const block = Math.floor((next - this.#from) / BLOCK);
     return this.#from + (block - 1) * BLOCK;
@@ -31,17 +31,16 @@ export class Steering {
   learn(seed: number, situations: readonly string[]): void {
     for (const situation of situations) this.situations.add(situation);
     // Steered seeds don't count. Otherwise, the search would concentrate on fewer and fewer situations.
-    if (this.#steers && !this.#steered.delete(seed)) this.#news.push({ seed, situations });
+    if (this.#steers && !this.#steered.delete(seed)) this.#news.set(seed, situations);
   }
 
   /** The earlier seed from which `seed` copies options, or null. Must be called in the order of the seeds. */
   choose(seed: number): number | null {
-    if (!this.#steers) return null;
     const needed = this.needs(seed);
-    for (let [news] = this.#news; news !== undefined && news.seed < needed; [news] = this.#news) {
-      for (const situation of news.situations)
-        getOrCreate(this.#reached, situation, () => ({ first: news.seed, times: 0 })).times += 1;
-      this.#news.shift();
+    for (const [earlier, situations] of this.#news) {
+      if (earlier >= needed) break;
+      for (const situation of situations) getOrCreate(this.#reached, situation, () => ({ first: earlier, times: 0 })).times += 1;
+      this.#news.delete(earlier);
     }
     const random = new Random(seed, "steering");
     const reached = [...this.#reached.values()];

@@ -14,7 +14,7 @@ const weighted = (weights: Readonly<Record<string, number>>) =>
   Object.entries(weights).flatMap(([name, weight]) => range(weight).map(() => name));
 
 const LIES = weighted({ versatile: 2, "ignore-locks": 3, "hide-locks": 2, equivocate: 1, "off-by-one": 1, relabel: 1 });
-/** These lies do the most harm in view changes. With a stable leader, view changes happen only after faults. */
+/** These lies do the most harm in view changes. They are for protocols whose leader stays until something fails. */
 const LIES_TO_NEXT_LEADERS = weighted({ "stale-certificates": 2, "wrong-requests": 1, "hasty-votes": 1, "run-ahead": 2 });
 /** Lies for the time after the faults. They can prevent progress if a protocol has a mistake. */
 const LAST_LIES = ["silent", "silent", "run-ahead", "hide-locks", "hide-locks"];
@@ -43,7 +43,8 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
   // If clients ask only the leader, the leader is stable: it stays until something fails. Only requests then cause view changes.
   const isStable = clientRules(quorums(replicasFor(f), f), "ordered").asks !== "all";
   // Clients often retry early, because a restarted replica or a stable leader's backup learns of requests only from retries.
-  const retryMs = new Random(seed, "retries in views").chance(isStable ? 0.9 : 0.4) ? (isStable ? 50 : 20) : 1_000;
+  const early = isStable ? { share: 0.9, ms: 50 } : { share: 0.4, ms: 20 };
+  const retryMs = new Random(seed, "retries in views").chance(early.share) ? early.ms : 1_000;
   const size = { f, replicas: replicasFor(f), requests: isStable ? 24 : 16, "retry-ms": retryMs };
   const links = {
     // Requests arrive in different orders, so correct leaders propose different batches.
@@ -80,7 +81,7 @@ function preferences({ clients, replicas }: Plan, random: Random): readonly Acti
   return range(clients).flatMap((client) => at(0, cutClient(client, ...some())));
 }
 
-/** Half of the requests come `haste` times earlier, to keep replicas busy. A quarter are still in progress when the faults end. */
+/** Divides the times of half of the requests by `haste`, to keep replicas busy. Moves a quarter to just before the faults end. */
 function retimed({ actions, heal, settings }: Plan, haste: number): readonly Action[] {
   return actions.map((each, index) => {
     if (each.kind !== "submit" || index % 4 === 1) return each;
@@ -107,7 +108,7 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
   return range(VIEWS).flatMap((view) => {
     const one = random.pick(correct);
     const lose = (message: string, from: Ids, to: Ids): Action => ({ at: 0, kind: "lose", message, from, to, view });
-    // Each replica in `to` misses one correct vote. Its quorum is then unanimous only if the liars vote the same way.
+    // Each replica in `to` misses one correct vote. It then reaches a quorum only if the liars vote like the correct replicas.
     const missing = (votes: string, to: Ids) => to.map((id) => lose(votes, [random.pick(othersOf(id))], [id]));
     // Hides the last votes from the liars. Otherwise, liars would often learn a decision first, and then say no more about it.
     const unaware = () => (hasTwoVotes && random.chance(0.7) ? [lose(lastVotes, othersOf(random.pick(correct)), lying)] : []);
@@ -126,7 +127,7 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
     const whole = () => [];
     const noProposal = () => [lose(proposal, all, random.chance(0.3) ? [one] : all)];
     const alone = () => [random.chance(0.5) ? lose(ANY_MESSAGE, all, [one]) : lose(ANY_MESSAGE, [one], all)];
-    // After a lock, often lose the proposal. So a liar can get its turn before a correct leader repeats the locked batch.
+    // If the previous view locked a batch, often lose this proposal. A liar can then lead before anybody repeats that batch.
     const isSilent = isLocked && random.chance(0.3);
     const absent = witness;
     witness = null;
@@ -137,9 +138,8 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
     }
     const locking = [divided, decidedByOne, few, few, ...(isStable ? [witnessed, witnessed] : [])];
     const kinds = hasTwoVotes ? locking : [whole, whole, divided];
-    const kind = isSilent
-      ? noProposal
-      : random.pick([...(isStable ? [divided, alone] : [whole, divided, noProposal, alone]), ...kinds]);
+    const others = isStable ? [divided, alone] : [whole, divided, noProposal, alone];
+    const kind = isSilent ? noProposal : random.pick([...others, ...kinds]);
     isLocked = isSilent || kinds.includes(kind);
     return kind();
   });

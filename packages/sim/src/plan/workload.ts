@@ -15,16 +15,18 @@ export function largestWork(batchBytesMax: number): readonly string[] {
 
 /** `number` is unique to the request. In kv, all its keys begin with `prefix`. */
 export function nextWork(options: PlanOptions, random: Random, number: number, prefix: string): Work {
-  const one = () => operation(options, random, number, prefix);
-  const first = one();
-  if (first.readOnly) return { operations: [first.operation], readOnly: true };
-  const { service, bulk, batch } = options;
+  const { service, gets, bulk, batch } = options;
+  const drawsRead = () => !isOwnModule(service) && random.chance(gets);
+  const one = (isRead = drawsRead()) => operation(options, random, isRead, number, prefix);
+  const readOnly = drawsRead();
+  const first = one(readOnly);
+  if (readOnly) return { operations: [first], readOnly };
   if (bulk > 0 && service === "kv" && random.chance(0.3)) {
     const operations = Array.from({ length: Math.min(bulk, batch) }, (_, key) => `set ${prefix}+${key} ${number}`);
-    return { operations, readOnly: false };
+    return { operations, readOnly };
   }
   const more = batch >= 3 && random.chance(0.15) ? [one(), one()] : [];
-  return { operations: [first, ...more].map((each) => each.operation), readOnly: false };
+  return { operations: [first, ...more], readOnly };
 }
 
 export function freshWork(service: string, client: number): Work {
@@ -33,25 +35,19 @@ export function freshWork(service: string, client: number): Work {
   return { operations: [operation], readOnly: false };
 }
 
-function operation(options: PlanOptions, random: Random, number: number, prefix: string) {
-  const { service, keys, values, gets, "value-bytes": valueBytes } = options;
-  if (isOwnModule(service)) return { operation: random.pick(examplesOf(service)), readOnly: false };
-  const readOnly = random.chance(gets);
-  switch (service) {
-    case "bank":
-      if (!readOnly) return { operation: bankWrite(random, keys, number), readOnly };
-      return { operation: random.chance(0.3) ? "total" : `balance a${random.below(keys)}`, readOnly };
-    case "counter":
-      return { operation: readOnly ? "get" : `add ${1 + random.below(9)}`, readOnly };
-    default: {
-      const key = `${prefix}${random.below(keys)}`;
-      if (readOnly) return { operation: `get ${key}`, readOnly };
-      const write = kvWrite(random, key, number, values);
-      const isLarge = write.startsWith("set ") && number % 2 === 0;
-      return { operation: isLarge ? write.padEnd(valueBytes, "x") : write, readOnly };
-    }
-  }
+function operation(options: PlanOptions, random: Random, isRead: boolean, number: number, prefix: string): string {
+  const { service, keys, values, "value-bytes": valueBytes } = options;
+  if (isOwnModule(service)) return random.pick(examplesOf(service));
+  if (service === "counter") return isRead ? "get" : `add ${1 + random.below(9)}`;
+  if (service === "bank") return isRead ? bankRead(random, keys) : bankWrite(random, keys, number);
+  const key = `${prefix}${random.below(keys)}`;
+  if (isRead) return `get ${key}`;
+  const write = kvWrite(random, key, number, values);
+  const isLarge = write.startsWith("set ") && number % 2 === 0;
+  return isLarge ? write.padEnd(valueBytes, "x") : write;
 }
+
+const bankRead = (random: Random, accounts: number) => (random.chance(0.3) ? "total" : `balance a${random.below(accounts)}`);
 
 function kvWrite(random: Random, key: string, number: number, values: number): string {
   const value = values === 0 ? number : random.below(values);

@@ -25,7 +25,9 @@ export function simulate(
   const checks = new Checks(factsOf(plan), further);
   const coverage = coverageOf(plan);
   const history = historyCheck(plan);
-  let [violation, executed, view]: [Violation | null, number, number] = [null, 0, 0];
+  let violation = null as Violation | null;
+  let executed = 0;
+  let view = 0;
   const observe = (event: TraceEvent) => {
     onEvent?.(event);
     if (violation !== null) return;
@@ -66,7 +68,7 @@ export function whyDifferent(plan: Plan): string | null {
   return simProtocolNamed(plan.protocol).whyDifferent?.(() => void simulate(plan)) ?? null;
 }
 
-/** The other rules can't judge a run that used up its messages, because that run did not end. */
+/** The world stops a run that has delivered too many messages. The other rules can't judge such an unfinished run. */
 function tooManyMessages({ delivered, messagesMax, scheduler }: World): Violation | null {
   if (delivered < messagesMax) return null;
   const what = `the run did not end: the cluster exchanged ${delivered} messages within ${Math.round(scheduler.now)} ms of virtual time.`;
@@ -104,7 +106,7 @@ export function reasonIn(situation: string): string {
   return situation.slice(0, situation.indexOf(":"));
 }
 
-/** For the linearizability check. The history of a single run is short. */
+/** The budget of the linearizability check. It is small, because the history of one run is short. */
 const STEPS_MAX = 500_000;
 
 export function historyCheck(plan: Plan) {

@@ -1,7 +1,7 @@
 import { ascending, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "../checkers/checker.js";
-import { type Action, type Heal, type Ids, lyingReplicas, NO_FAULTS, type Plan, type PlanSettings } from "../plan/plan.js";
+import { type Action, type Ids, lyingReplicas, NO_FAULTS, type Plan, type PlanSettings, type Trial } from "../plan/plan.js";
 
 export interface ShrinkStep {
   readonly candidate: Plan;
@@ -44,7 +44,7 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number):
   }
 }
 
-/** Broken agreement is easier to understand than the conflicting certificates that cause it. So the search can switch to it. */
+/** The search can switch from the rule `certificates` to `agreement`, because broken agreement is easier to understand. */
 function isSameViolation(sought: Violation, found: Violation): boolean {
   return found.checker === sought.checker || (sought.checker === "certificates" && found.checker === "agreement");
 }
@@ -122,15 +122,21 @@ function* calmerNetwork(best: Best): Iterable<Plan> {
   for (const change of changes) yield { ...best.plan, network: { ...best.plan.network, ...change } };
 }
 
-const PLAIN = { reads: "ordered", compact: true, digestsPerStep: 200 } as const;
-const USUAL_LIMITS = { answerBytesMax: 1 << 20, batchBytesMax: 8_192, operationSteps: 0 };
+const PLAIN: Partial<PlanSettings> = {
+  reads: "ordered",
+  compact: true,
+  digestsPerStep: 200,
+  answerBytesMax: 1 << 20,
+  batchBytesMax: 8_192,
+  operationSteps: 0,
+};
 const ONE_AT_A_TIME = { pipelineDepth: 1, batchOperationsMax: 1, clientWindow: 1, checkpointInterval: 128 };
 
 function* plainerSettings(best: Best): Iterable<Plan> {
   const clockRates = () => best.plan.settings.clockRates;
   yield* eachSetting(best, { clockRates: clockRates().map(() => 1) });
   for (const replica of clockRates().keys()) yield* eachSetting(best, { clockRates: clockRates().with(replica, 1) });
-  yield* eachSetting(best, { ...PLAIN, ...USUAL_LIMITS });
+  yield* eachSetting(best, PLAIN);
 }
 
 function* eachSetting(best: Best, some: Partial<PlanSettings>): Iterable<Plan> {
@@ -138,18 +144,15 @@ function* eachSetting(best: Best, some: Partial<PlanSettings>): Iterable<Plan> {
 }
 
 function* plainerHeal(best: Best): Iterable<Plan> {
-  const withHeal = (heal: Heal): Plan => ({ ...best.plan, heal });
-  yield* withoutSome(
-    () => best.plan.heal.trials ?? [],
-    (trials) => withHeal({ ...best.plan.heal, trials }),
-  );
+  const withTrials = (trials: readonly Trial[]): Plan => ({ ...best.plan, heal: { ...best.plan.heal, trials } });
+  yield* withoutSome(() => best.plan.heal.trials ?? [], withTrials);
   for (const name of ["clients", "deaf"] as const) {
     const { [name]: dropped, trials = [], ...heal } = best.plan.heal;
-    if (dropped !== undefined) yield withHeal({ ...heal, ...(trials.length > 0 && { trials }) });
+    if (dropped !== undefined) yield { ...best.plan, heal: { ...heal, ...(trials.length > 0 && { trials }) } };
   }
 }
 
-/** Keeps the time for the recovery, because even a cluster without faults might need that time. */
+/** Moves everything earlier. Keeps the time limit of the recovery, because even a cluster without faults might need it. */
 function* shorterTime(best: Best): Iterable<Plan> {
   const { actions, heal } = best.plan;
   const last = actions.at(-1)?.at ?? 0;
@@ -171,7 +174,7 @@ function* shorterTime(best: Best): Iterable<Plan> {
   yield* firstOf(best, rounded);
 }
 
-/** `time` must preserve the order. The end of the faults has the index after the last action. */
+/** `time` must keep the actions in order. For the end of the faults, `index` is the number of actions. */
 function atTimes(plan: Plan, time: (at: number, index: number) => number): Plan {
   return {
     ...plan,
@@ -190,8 +193,11 @@ function* fewerLiars(best: Best): Iterable<Plan> {
 }
 
 function* fewerClients(best: Best): Iterable<Plan> {
-  for (let client = best.plan.clients - 1; client >= 0; client--)
-    if (best.plan.clients > 1) yield withoutClient(best.plan, client);
+  for (let gone = best.plan.clients - 1; gone >= 0 && best.plan.clients > 1; gone--) {
+    const stay = without(range(best.plan.clients), gone);
+    const lyingClients = renumberedIn(best.plan.lyingClients, ["client"], stay);
+    yield { ...best.plan, clients: stay.length, lyingClients, actions: renumberedIn(best.plan.actions, ["client"], stay) };
+  }
 }
 
 /** First lowers f together with the number of replicas. Then removes spare replicas. */
@@ -205,16 +211,18 @@ function* fewerReplicas(best: Best): Iterable<Plan> {
     if (best.plan.replicas > replicasFor(best.plan.faults)) yield withoutProcesses(best.plan, [replica]);
 }
 
-/** The candidates differ in which replica is the next primary, and in how many liars remain. */
-function withoutOneFault(plan: Plan): Plan[] {
+/** Returns plans whose f is one lower. They differ in which replica is the next primary, and in how many liars remain. */
+function* withoutOneFault(plan: Plan): Iterable<Plan> {
   const goes = Math.floor((plan.replicas - 1) / plan.faults);
   const liars = lyingReplicas(plan);
   const honest = without(range(plan.replicas), ...liars);
-  const ends = (ids: Ids, count: number) => [ids.slice(ids.length - count), ids.slice(0, count)];
-  return [1, 0, 2, 3]
-    .filter((lying) => lying <= liars.length && lying <= goes && goes - lying <= honest.length)
-    .flatMap((lying) => ends(liars, lying).flatMap((some) => ends(honest, goes - lying).map((others) => [...some, ...others])))
-    .map((gone) => withoutProcesses({ ...plan, faults: plan.faults - 1 }, gone));
+  const lastAndFirst = (ids: Ids, count: number) => [ids.slice(ids.length - count), ids.slice(0, count)];
+  for (const lying of [1, 0, 2, 3]) {
+    if (lying > liars.length || lying > goes || goes - lying > honest.length) continue;
+    for (const some of lastAndFirst(liars, lying))
+      for (const others of lastAndFirst(honest, goes - lying))
+        yield withoutProcesses({ ...plan, faults: plan.faults - 1 }, [...some, ...others]);
+  }
 }
 
 function isWithinFaults(plan: Plan): boolean {
@@ -257,17 +265,11 @@ function withoutProcesses(plan: Plan, gone: Ids): Plan {
   return core.length === 0 ? smaller : { ...smaller, heal: { ...smaller.heal, core: coreOf(smaller) } };
 }
 
-function withoutClient(plan: Plan, gone: number): Plan {
-  const stay = without(range(plan.clients), gone);
-  const lyingClients = renumberedIn(plan.lyingClients, ["client"], stay);
-  return { ...plan, clients: stay.length, lyingClients, actions: renumberedIn(plan.actions, ["client"], stay) };
-}
-
 const REPLICA_FIELDS = ["replica", "receiver", "from", "to", "replicas", "accomplices"];
 
 const renumbered = (ids: Ids, stay: Ids) => ids.map((id) => stay.indexOf(id)).filter((id) => id !== -1);
 
-/** Leaves out an item if all ids in one of its `fields` are gone. But a liar needs no accomplices. */
+/** Replaces each id in `fields` with its position in `stay`. Drops an item if a field other than `accomplices` becomes empty. */
 function renumberedIn<T extends object>(items: readonly T[], fields: readonly string[], stay: Ids): T[] {
   return items.flatMap((item) => {
     const changed = Object.fromEntries(Object.entries(item));
@@ -280,7 +282,7 @@ function renumberedIn<T extends object>(items: readonly T[], fields: readonly st
   });
 }
 
-/** Fills up the core until it is a quorum, with honest replicas first. */
+/** Adds replicas to the set that must recover (`Heal.core`) until it is a quorum. Prefers honest replicas. */
 function coreOf(plan: Plan): number[] {
   const { core } = plan.heal;
   const { quorums, toleratesLies } = protocolNamed(plan.protocol);

@@ -1,10 +1,10 @@
-import { quoted } from "@bft/core";
+import { quoted, truthy } from "@bft/core";
 import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "../faults.js";
-import { at, deedsOf } from "../plan/deeds.js";
-import { type Action, type Deed, type Heal, MISLAID, MOMENTS, PARTS, type Trial } from "../plan/plan.js";
-import { clipped, counted, idList, readIds, readNumber, readQuoted, readWhole, Unreadable } from "./text.js";
+import { deedsOf } from "../plan/deeds.js";
+import { type Deed, type Heal, MISLAID, MOMENTS, PARTS, type Trial } from "../plan/plan.js";
+import { idList, readIds, readNumber, readOperations, readWhole, Unreadable } from "./text.js";
 
-/** Used to write and to read each action. `FIELDS` defines the words in braces. Old transcripts must stay valid. */
+/** These templates write and read each action. `FIELDS` defines the words in braces. Old transcripts must stay valid. */
 const SENTENCES: Readonly<Record<Exclude<Deed["kind"], "impair">, string>> = {
   submit: "client {client} {readOnly} {operations}",
   crash: "kill {replica}{effects}{torn}",
@@ -35,7 +35,7 @@ const SENTENCES: Readonly<Record<Exclude<Deed["kind"], "impair">, string>> = {
   shrink: "shrink --f {faults}",
 };
 
-/** `name` is the field of the action, if the sentence calls it something else. */
+/** `name` is the action's name for this field, if it differs from the word in braces. */
 type Field = Readonly<{ pattern: RegExp; read(text: string): unknown; write(value: never): string; name?: string }>;
 
 function field<T>(pattern: RegExp, read: (text: string) => T, write: (value: T) => string = String): Field {
@@ -47,13 +47,11 @@ const word = field(/\S{1,100}/, String);
 const time = field(/\S+/, (text) => readNumber(text, "the time"));
 const ids = field(/none|\d[\d, ]*/, readIds, idList);
 const oneOf = (words: readonly string[]) => field(new RegExp(words.join("|")), String);
-/** A part of a sentence that is left out if its number is 0. */
-const count = (pattern: RegExp, what: string, write: (count: number) => string) =>
-  field(
-    pattern,
-    (text) => readWhole(text.replace(/\D/g, "") || "0", `the number of ${what}`),
-    (count) => (count === 0 ? "" : write(count)),
-  );
+/** A part of a sentence with one number. The part is left out if the number is `usual`. */
+function optional(pattern: RegExp, write: (count: number, plural: string) => string, usual?: 0): Field {
+  const read = (text: string) => (text === "" ? usual : readWhole(text.replace(/\D/g, ""), "a count"));
+  return { pattern, read, write: (count: number) => (count === usual ? "" : write(count, count === 1 ? "" : "s")) };
+}
 
 const FIELDS: Readonly<Record<string, Field>> = {
   ...{ client: whole, replica: whole, receiver: whole, changes: whole, records: { ...whole, name: "torn" } },
@@ -66,20 +64,16 @@ const FIELDS: Readonly<Record<string, Field>> = {
   id: { ...field(/[0-9a-f]{16}/, String), name: "message" },
   payload: field(/[0-9a-f]+/, String),
   attachment: { pattern: /(?: [0-9a-f]+)?/, read: (text) => text.trim(), write: (hex: string) => hex && ` ${hex}` },
-  operations: field(/.*/, readQuoted, (operations) => operations.map(quoted).join(", ")),
+  operations: field(/.*/, readOperations, (operations) => operations.map(quoted).join(", ")),
   readOnly: { pattern: /submits|reads/, read: (text) => text === "reads", write: (is: boolean) => (is ? "reads" : "submits") },
-  effects: count(/(?: after \d+ effects?)?/, "effects", (count) => ` after ${counted(count, "effect")}`),
-  torn: count(/(?:, \d+ records? torn)?/, "torn records", (count) => `, ${counted(count, "record")} torn`),
-  view: field(
-    /(?: of view \d{1,9})?/,
-    (text) => (text === "" ? undefined : Number(text.replace(/\D/g, ""))),
-    (view) => (view === undefined ? "" : ` of view ${view}`),
-  ),
+  effects: optional(/(?: after \d+ effects?)?/, (count, s) => ` after ${count} effect${s}`, 0),
+  torn: optional(/(?:, \d+ records? torn)?/, (count, s) => `, ${count} record${s} torn`, 0),
+  view: optional(/(?: of view \d{1,9})?/, (view) => ` of view ${view}`),
 };
 
 const BRACES = /\{(\w+)\}/g;
 
-/** Prefers the words of the command line (faults.ts). */
+/** If the command line has words for this fault (faults.ts), the transcript uses those words. */
 export function writeDeed(deed: Deed): string {
   if (deed.kind === "impair" || (deed.kind === "cut" && deed.partition !== true))
     return faultText({ impairment: CUT, ...deed, kind: "link", oneWay: true });
@@ -96,7 +90,8 @@ const PATTERNS = Object.entries(SENTENCES).map(([kind, sentence]) => {
   return { kind, pattern: new RegExp(`^${groups}$`, "s") };
 });
 
-function readDeeds(text: string, replicas: number): readonly Deed[] {
+/** A fault such as a partition becomes several deeds. */
+export function readDeeds(text: string, replicas: number): readonly Deed[] {
   for (const { kind, pattern } of PATTERNS) {
     const found = pattern.exec(text);
     if (found === null) continue;
@@ -115,13 +110,13 @@ function readDeeds(text: string, replicas: number): readonly Deed[] {
 
 export function writeHeal({ core, withinMs, clients, deaf = [], trials = [], answersOnly }: Heal): string {
   const further = trials.map((trial) => ("replica" in trial ? `${trial.kind} ${trial.replica}` : trial.kind)).join(", ");
-  return [
+  return truthy([
     `end of faults; ${idList(core)} must finish within ${withinMs} ms`,
-    ...(clients === undefined ? [] : [`clients are ${clients}`]),
-    ...(deaf.length === 0 ? [] : [`${idList(deaf)} receive nothing`]),
-    ...(trials.length === 0 ? [] : [`then ${further}`]),
-    ...(answersOnly ? ["replicas can stay behind"] : []),
-  ].join("; ");
+    clients && `clients are ${clients}`,
+    deaf.length > 0 && `${idList(deaf)} receive nothing`,
+    trials.length > 0 && `then ${further}`,
+    answersOnly && "replicas can stay behind",
+  ]).join("; ");
 }
 
 const END =
@@ -134,16 +129,12 @@ function readTrials(text: string): readonly Trial[] {
   });
 }
 
-/** A fault such as a partition becomes several actions. @throws Unreadable */
-export function readTimed(text: string, replicas: number): { readonly actions: readonly Action[] } | { readonly heal: Heal } {
-  const timed = /^(\S+) ms +(.*)$/s.exec(text);
-  if (timed === null) throw new Unreadable(`an action must begin with its time, such as 1200 ms, got "${clipped(text)}"`);
-  const [, when = "", what = ""] = timed;
-  const time = readNumber(when, "the time of an action");
-  const [, core, withinMs = "", clients, deaf, trials, canStayBehind] = END.exec(what) ?? [];
-  if (core === undefined) return { actions: at(time, readDeeds(what, replicas)) };
-  const heal: Heal = {
-    at: time,
+/** Returns null if `text` is not the end of the faults. */
+export function readHeal(at: number, text: string): Heal | null {
+  const [, core, withinMs = "", clients, deaf, trials, canStayBehind] = END.exec(text) ?? [];
+  if (core === undefined) return null;
+  return {
+    at,
     core: readIds(core),
     withinMs: readNumber(withinMs, "the time to finish"),
     ...(clients !== undefined && { clients: clients as NonNullable<Heal["clients"]> }),
@@ -151,5 +142,4 @@ export function readTimed(text: string, replicas: number): { readonly actions: r
     ...(trials !== undefined && { trials: readTrials(trials) }),
     ...(canStayBehind !== undefined && { answersOnly: true }),
   };
-  return { heal };
 }

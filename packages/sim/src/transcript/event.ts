@@ -27,8 +27,7 @@ export function inWordsOf(protocol: string, line: string): string {
   return line.replace(MESSAGE, (_, before: string, name: string) => before + (names[name] ?? name));
 }
 
-const TRANSIT = ["delivered", "lost", "took", "relayed", "dropped"];
-const UNIMPORTANT = new Set([...TRANSIT, "timer-fired", "retained", "replied", "wrote"]);
+const UNIMPORTANT = new Set(["delivered", "lost", "took", "relayed", "dropped", "timer-fired", "retained", "replied", "wrote"]);
 
 /** True for a replica's decision or vote, something that a client sees, or a fault. */
 export function isImportant(event: TraceEvent): boolean {

@@ -1,14 +1,17 @@
 import type { Plan } from "../plan/plan.js";
 import { clipped, idList, readIds, readNumber, readWhole, Unreadable } from "./text.js";
 
+/** A transcript's plan, together with its purpose. */
+export type Head = Plan & { readonly purpose: string };
+
 /** A `name: value` line at the top of a transcript. */
 export interface Setting {
   readonly name: string;
   /** The value if the line is missing, as in transcripts of earlier releases. */
   readonly usual?: string | undefined;
-  write(plan: Plan): string;
-  /** @throws Unreadable */
-  read(plan: Plan, text: string): Plan;
+  write(head: Head): string;
+  /** Stores the value in `head`. @throws Unreadable */
+  read(head: Head, text: string): void;
 }
 
 interface Format<T> {
@@ -16,7 +19,7 @@ interface Format<T> {
   readonly read: (text: string, name: string) => T;
 }
 
-/** Keeps an untrusted file from using up all memory. */
+/** The limit for replicas and clients. It keeps an untrusted file from using up all memory. */
 export const COUNT_MAX = 1000;
 
 const whole: Format<number> = { write: String, read: readWhole };
@@ -30,7 +33,7 @@ const matching = (pattern: RegExp, what: string): Format<string> => ({
   read: (text, name) => match(pattern, text, `${name} must be ${what}`)[0],
 });
 const yesNo = choice({ yes: true, no: false });
-const share = within(readNumber, 0, 1, "a number ");
+const share = within(readNumber, 0, 1);
 const count = (min: number) => within(readWhole, min, COUNT_MAX);
 const rates: Format<readonly number[]> = {
   write: (values) => values.join(" "),
@@ -48,12 +51,12 @@ function choice<const T>(values: Readonly<Record<string, T>>): Format<T> {
   };
 }
 
-function within(read: Format<number>["read"], min: number, max: number, what = ""): Format<number> {
+function within(read: Format<number>["read"], min: number, max: number): Format<number> {
   return {
     write: String,
     read(text, name) {
       const value = read(text, name);
-      if (value < min || value > max) throw new Unreadable(`${name} must be ${what}from ${min} to ${max}, got ${clipped(text)}`);
+      if (value < min || value > max) throw new Unreadable(`${name} must be from ${min} to ${max}, got ${clipped(text)}`);
       return value;
     },
   };
@@ -73,31 +76,25 @@ function liars<K extends "replica" | "client">(role: K): Format<readonly Liar<K>
   };
 }
 
-function ofPlan<K extends keyof Plan>(name: string, key: K, format: Format<Plan[K]>): Setting {
-  return {
-    name,
-    write: (plan) => format.write(plan[key]),
-    read: (plan, text) => ({ ...plan, [key]: format.read(text, name) }),
-  };
-}
-
-function ofGroup<G extends "settings" | "network">(group: G) {
-  return <K extends keyof Plan[G]>(name: string, key: K, format: Format<Plan[G][K]>, usual?: string): Setting => ({
+function settingsIn<Part>(partOf: (head: Head) => Part) {
+  return <K extends keyof Part>(name: string, key: K, format: Format<Part[K]>, usual?: string): Setting => ({
     name,
     usual,
-    write: (plan) => format.write(plan[group][key]),
-    read(plan, text) {
+    write: (head) => format.write(partOf(head)[key]),
+    read(head, text) {
       const value = format.read(text, name);
-      return value === undefined ? plan : { ...plan, [group]: { ...plan[group], [key]: value } };
+      if (value !== undefined) partOf(head)[key] = value;
     },
   });
 }
 
-const ofSettings = ofGroup("settings");
-const ofNetwork = ofGroup("network");
+const ofPlan = settingsIn((head) => head);
+const ofSettings = settingsIn((head) => head.settings);
+const ofNetwork = settingsIn((head) => head.network);
 
-/** Covers everything in a plan except the script. */
+/** Covers everything above the script. */
 export const SETTINGS: readonly Setting[] = [
+  ofPlan("purpose", "purpose", matching(/^(.+)$/, "one line that says what the scenario shows")),
   ofPlan("seed", "seed", whole),
   // A protocol can be a command, such as `python3 replica.py`.
   ofPlan("protocol", "protocol", matching(/^(\S.{0,299})$/, "a name or a path")),

@@ -1,12 +1,8 @@
-import { quoted } from "@bft/core";
+import { jsonIn, quoted } from "@bft/core";
 
 /** The parser catches this error, and adds the line number. */
 export class Unreadable extends Error {
   override readonly name = "Unreadable";
-}
-
-export function counted(count: number, thing: string): string {
-  return `${count} ${thing}${count === 1 ? "" : "s"}`;
 }
 
 export function idList(ids: readonly number[]): string {
@@ -30,26 +26,12 @@ export function readNumber(text: string, what: string): number {
   return value;
 }
 
-export function readQuoted(text: string): string[] {
-  const one = /"(?:[^"\\]|\\.)*"/y;
-  const found: string[] = [];
-  for (let at = 0; ; at += 2) {
-    one.lastIndex = at;
-    const match = one.exec(text)?.[0];
-    if (match === undefined) throw new Unreadable(`an operation must be in quotes, such as "set x 1"`);
-    found.push(unquoted(match));
-    at += match.length;
-    if (at === text.length) return found;
-    if (text.slice(at, at + 2) !== ", ") throw new Unreadable("operations must be separated by a comma and a space");
-  }
-}
-
-function unquoted(text: string): string {
-  try {
-    return String(JSON.parse(text));
-  } catch {
-    throw new Unreadable(`${clipped(text)} is not a valid JSON string; write a quotation mark inside it as \\"`);
-  }
+export function readOperations(text: string): string[] {
+  const operations = jsonIn(`[${text}]`);
+  if (Array.isArray(operations) && operations.length > 0 && operations.every((each) => typeof each === "string"))
+    return operations;
+  const example = `such as "set x 1", "get x"; write a quotation mark inside one as \\"`;
+  throw new Unreadable(`operations must be JSON strings with commas between them, ${example}; got: ${clipped(text)}`);
 }
 
 /** Shortens and escapes untrusted text for an error message. */

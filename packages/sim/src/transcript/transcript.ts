@@ -1,11 +1,11 @@
 import type { TraceEvent } from "@bft/core";
 import { drawPlan } from "../plan/draw.js";
-import type { Action, Plan, Trial } from "../plan/plan.js";
+import type { Action, Deed, Plan, Trial } from "../plan/plan.js";
 import type { SimulationReport } from "../run/simulate.js";
-import { readTimed, writeDeed, writeHeal } from "./actions.js";
+import { readDeeds, readHeal, writeDeed, writeHeal } from "./actions.js";
 import { formatterFor, inWordsOf, isImportant } from "./event.js";
-import { COUNT_MAX, SETTINGS } from "./settings.js";
-import { clipped, Unreadable } from "./text.js";
+import { COUNT_MAX, type Head, SETTINGS } from "./settings.js";
+import { clipped, readNumber, Unreadable } from "./text.js";
 
 /** A plan with its purpose and expected result. People can read it, and a test can repeat it. */
 export interface Transcript {
@@ -19,10 +19,13 @@ export interface Transcript {
 
 export function writeTranscript({ purpose, plan, violated, trace }: Transcript): string {
   const timed = (at: number, what: string) => `${String(at).padStart(7)} ms  ${what}`;
+  const head = { ...plan, purpose: purpose.replace(/\s+/g, " ").trim() };
+  const unusual = SETTINGS.filter(({ usual, write }) => write(head) !== usual);
+  const [first, ...settings] = unusual.map(({ name, write }) => `${name}: ${write(head)}`);
   return [
-    `purpose: ${purpose.replace(/\s+/g, " ").trim()}`,
+    first,
     "",
-    ...SETTINGS.flatMap(({ name, usual, write }) => (write(plan) === usual ? [] : `${name}: ${write(plan)}`)),
+    ...settings,
     "",
     "script:",
     ...plan.actions.map((action) => timed(action.at, writeDeed(action))),
@@ -40,7 +43,7 @@ function verdictText(violated: string | null): string {
 
 export type TracedRun = Readonly<ReturnType<typeof tracedRun>>;
 
-/** Keeps the important events up to the time of the violation, even if a checker detects the violation much later. */
+/** Runs the plan, and keeps the important events until the violation. A checker might detect that violation much later. */
 export function tracedRun(
   plan: Plan,
   simulate: (plan: Plan, onEvent: (event: TraceEvent) => void) => SimulationReport,
@@ -79,7 +82,7 @@ export type ParsedTranscript =
 export function parseTranscript(text: string): ParsedTranscript {
   const lines = new Lines(text);
   try {
-    const { purpose, plan } = readSettings(lines);
+    const { purpose, ...plan } = readSettings(lines);
     const script = readScript(lines, plan);
     const violated = readVerdict(lines);
     return { ok: true, transcript: { purpose, plan: { ...plan, ...script }, violated, trace: readTrace(lines) } };
@@ -117,78 +120,72 @@ class Lines {
   }
 }
 
-function readSettings(lines: Lines): { readonly purpose: string; readonly plan: Plan } {
-  let purpose: string | null = null;
+function readSettings(lines: Lines): Head {
   // The settings and the script replace every value in this plan.
-  let plan = drawPlan(0, {});
+  const plan = { ...drawPlan(0, {}), purpose: "" };
   const numbers = new Map<string, number>();
   for (;;) {
     const line = lines.nextOr(`the script is missing; write "script:" and the actions below the settings`);
     if (line === "script:") break;
     const [, name = "", value = ""] = /^([^:]*): *(.*)$/.exec(line) ?? [];
-    if (name === "purpose") {
-      if (purpose !== null) throw new Unreadable("the purpose must be a single line");
-      if (value === "") throw new Unreadable("the purpose is empty; say in one line what the scenario shows");
-      purpose = value;
-      continue;
-    }
     const setting = SETTINGS.find((each) => each.name === name);
     if (setting === undefined) {
       const known = SETTINGS.map((each) => each.name).join(", ");
-      throw new Unreadable(`"${clipped(line)}" is not a setting; the settings are: purpose, ${known}; "script:" follows them`);
+      throw new Unreadable(`"${clipped(line)}" is not a setting; the settings are: ${known}; "script:" follows them`);
     }
     const before = numbers.get(name);
     if (before !== undefined) throw new Unreadable(`${name} is already in line ${before}; remove one of the two lines`);
     numbers.set(name, lines.number);
-    plan = setting.read(plan, value);
+    setting.read(plan, value);
   }
-  if (purpose === null) throw new Unreadable(`the purpose is missing above the script; add a line that begins with "purpose: "`);
   const absent = SETTINGS.filter(({ name }) => !numbers.has(name));
-  for (const { usual, read } of absent) if (usual !== undefined) plan = read(plan, usual);
+  for (const { usual, read } of absent) if (usual !== undefined) read(plan, usual);
   const missing = absent.filter(({ usual }) => usual === undefined).map(({ name }) => name);
-  if (missing.length > 0) throw new Unreadable(`settings are missing above the script: ${missing.join(", ")}`);
+  if (missing.length > 0)
+    throw new Unreadable(`settings are missing above the script: ${missing.join(", ")}; add a line such as "${missing[0]}: …"`);
   const fault = settingsFault(plan);
-  if (fault === null) return { purpose, plan };
+  if (fault === null) return plan;
   lines.number = numbers.get(fault.setting) ?? lines.number;
   throw new Unreadable(`${fault.setting}: ${fault.why}`);
 }
 
 function readScript(lines: Lines, { replicas, twins, clients }: Plan): Pick<Plan, "actions" | "heal"> {
   const processes = replicas + twins.length;
-  /** Later clusters can be larger. */
+  /** After a `grow` action, higher ids can exist. */
   let processesMax = processes;
   const actions: Action[] = [];
   for (;;) {
     const line = lines.nextOr(
       `the end of faults is missing; end the script with a line such as "5000 ms  end of faults; 0, 1, 2 must finish within 20000 ms"`,
     );
+    const [, time, text = ""] = /^\s*(\S+) ms +(.*)$/s.exec(line) ?? [];
+    if (time === undefined)
+      throw new Unreadable(`an action must begin with its time, such as 1200 ms, got "${clipped(line.trim())}"`);
+    const at = readNumber(time, "the time of an action");
     const before = actions.at(-1)?.at ?? 0;
-    const read = readTimed(line.trimStart(), replicas);
-    if ("heal" in read) {
-      const { heal } = read;
-      if (heal.at < before) throw new Unreadable(`the end of faults must come last, but the previous line is at ${before} ms`);
+    if (at < before) throw new Unreadable(`the script must be in order of time, but the previous line is at ${before} ms`);
+    const heal = readHeal(at, text);
+    if (heal !== null) {
       const { core, deaf = [], trials = [] } = heal;
       checkIds("replica", [...core, ...deaf, ...trials.flatMap(processesOf)], processes);
       return { actions, heal };
     }
-    for (const action of read.actions) {
-      if (action.at < before) throw new Unreadable(`actions must be in order of time, but the previous line is at ${before} ms`);
-      if (action.kind === "grow") processesMax = COUNT_MAX;
-      if ("client" in action) checkIds("client", [action.client], clients);
-      checkIds("replica", processesOf(action), processesMax);
-      actions.push(action);
+    for (const deed of readDeeds(text, replicas)) {
+      if (deed.kind === "grow") processesMax = COUNT_MAX;
+      if ("client" in deed) checkIds("client", [deed.client], clients);
+      checkIds("replica", processesOf(deed), processesMax);
+      actions.push({ at, ...deed });
     }
   }
 }
 
 function readVerdict(lines: Lines): string | null {
-  const line = lines.nextOr(`the verdict is missing; write "expect: holds" or "expect: agreement violated"`);
+  const missing = `the verdict is missing; write "expect: holds" or a line such as "expect: agreement violated" after the script`;
+  const line = lines.nextOr(missing);
   if (line === "expect: holds") return null;
   const violated = /^expect: (\S.*) violated$/.exec(line)?.[1];
   if (violated !== undefined) return violated;
-  throw new Unreadable(
-    `expected "expect: holds" or a line such as "expect: agreement violated" after the script, got "${clipped(line)}"`,
-  );
+  throw new Unreadable(`${missing}, got "${clipped(line)}"`);
 }
 
 function readTrace(lines: Lines): readonly string[] | null {
@@ -246,7 +243,7 @@ function checkIds(what: string, ids: readonly number[], count: number): void {
   if (why !== null) throw new Unreadable(why);
 }
 
-function processesOf(action: Action | Trial): readonly number[] {
+function processesOf(action: Deed | Trial): readonly number[] {
   if ("from" in action) return [...action.from, ...action.to];
   if ("replicas" in action) return action.replicas;
   if ("accomplices" in action) return [action.replica, ...action.accomplices];

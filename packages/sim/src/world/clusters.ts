@@ -1,6 +1,8 @@
 import type {
   Beginning,
+  Effect,
   Input,
+  Machine,
   MachineStatus,
   MessageBase,
   Protocol,
@@ -9,10 +11,11 @@ import type {
   ReplicaId,
   Service,
   Signed,
+  SignedOf,
   Snapshot,
   Succession,
 } from "@bft/core";
-import { getOrCreate, OperationError, range, readSuccession, successionOperation, without } from "@bft/core";
+import { getOrCreate, OperationError, principalName, range, readSuccession, successionOperation, without } from "@bft/core";
 import { replicaIds } from "../byzantine/lie.js";
 import type { Change, Plan } from "../plan/plan.js";
 
@@ -23,7 +26,7 @@ export interface Member {
   readonly up: boolean;
   readonly isLying: boolean;
   readonly cluster: Cluster;
-  readonly earlier: { has(cluster: Cluster): boolean };
+  readonly earlier: EarlierClusters;
   status(): MachineStatus | null;
   answer(asker: Member): number;
   hasReplaced(from: number, sentAt: number): boolean;
@@ -43,7 +46,7 @@ export interface Cluster extends Pick<ReplicaConfig, "replicas" | "faults" | "st
   readonly service: Service;
   /** Indexed by process number. */
   readonly members: readonly Member[];
-  /** Keyed by how this cluster ended. With too many liars, there can be several. */
+  /** The next clusters, keyed by how this cluster ended. There is at most one, unless too many replicas lie. */
   readonly successors: Map<string, Following>;
 }
 
@@ -95,8 +98,7 @@ export class Clusters {
     return following.every(({ keys }) => keys[id] === cluster.keys[id]) ? following : [];
   }
 
-  /** Records that a member has heard from the sender of `input`. */
-  takes({ process }: Pick<Member, "process">, input: Input<MessageBase>, { keys }: Cluster): void {
+  noteHeard(process: number, input: Input<MessageBase>, { keys }: Cluster): void {
     if (input.kind !== "message" || input.via.role !== "replica") return;
     getOrCreate(this.#heard, keys[input.via.id] ?? "", () => new Set()).add(process);
   }
@@ -147,10 +149,10 @@ export function nextFromOperator({ id, cluster }: Member): Following | null {
   const others = cluster.members.filter((each) => each.id !== id && each.up && !each.isLying);
   const left = others.filter((each) => each.cluster === cluster && each.status()?.abstaining === null);
   const isEnough = left.length + 1 >= cluster.system.quorum;
-  return isEnough || others.some((each) => each.earlier.has(cluster)) ? null : next;
+  return isEnough || others.some((each) => each.earlier.left.has(cluster)) ? null : next;
 }
 
-/** The operator signs each order for one cluster. So if two orders compete, only one of them takes effect. */
+/** An order is signed for one cluster. A change of the members ends that cluster, so a competing change is then invalid. */
 export function signatureFor(cluster: number): string {
   return `operator-of-cluster-${cluster}`;
 }
@@ -193,6 +195,35 @@ export function orderOf(change: Change, { number, replicas, faults }: Cluster, {
   return order({ replicas: next, faults: change.faults, stay: all.filter((id) => id < next) });
 }
 
-export function replicasMax({ replicas, actions }: Plan, { replicasFor }: Protocol): number {
-  return Math.max(replicas, ...actions.map((each) => (each.kind === "grow" ? replicasFor(each.faults) : 0)));
+const PROOF_EVERY_MS = 100;
+/** How many messages a liar keeps for use in later clusters. */
+const HEARD_MAX = 256;
+
+/** Answers the messages that a replica gets from the clusters that it has left. */
+export class EarlierClusters {
+  /** The proof of how each cluster ended. A liar also keeps its old machine, and so takes part in several clusters. */
+  readonly left = new Map<Cluster, Readonly<{ proof: Signed; machine: Machine<MessageBase> | null }>>();
+  readonly #nextProofAt = new Map<string, number>();
+  heard: Signed[] = [];
+
+  hear(signed: Signed): void {
+    this.heard.push(signed);
+    if (this.heard.length > 2 * HEARD_MAX) this.heard = this.heard.slice(HEARD_MAX);
+  }
+
+  leave(cluster: Cluster, proof: Signed, machine: Machine<MessageBase> | null): void {
+    this.left.set(cluster, { proof, machine: machine ?? this.left.get(cluster)?.machine ?? null });
+  }
+
+  answer(input: Input<MessageBase> & { kind: "message" }, cluster: Cluster, now: number): readonly Effect<MessageBase>[] {
+    const { proof, machine } = this.left.get(cluster) ?? {};
+    if (machine) return machine.step(input);
+    const { signed, via } = input;
+    const name = principalName(via);
+    // Never answer a proof with a proof. Otherwise, two replicas could send each other proofs forever.
+    if (proof === undefined || signed.kind === proof.kind || now < (this.#nextProofAt.get(name) ?? 0)) return [];
+    this.#nextProofAt.set(name, now + PROOF_EVERY_MS);
+    const said = { signed: proof as SignedOf<MessageBase> };
+    return [via.role === "client" ? { kind: "reply", to: via.id, ...said } : { kind: "send", to: via.id, ...said }];
+  }
 }

@@ -1,6 +1,5 @@
 import type { Happening, Identity, LogEntry, NamedLog, SavedCheckpoint } from "@bft/core";
 import { changesFor, changesToSave, withLossInLog } from "@bft/core";
-import type { SimProtocol } from "../protocols/sim-protocol.js";
 import type { SimDisk } from "./sim-disk.js";
 
 /** Buffers a replica's writes until they are on its disk. The trace events that follow those writes wait too. */
@@ -8,20 +7,18 @@ export class Journal {
   /** Null if the replica is down, or doesn't know yet whether it is new. */
   log: NamedLog | null = null;
   readonly #disk: SimDisk;
-  readonly #describeRecord: SimProtocol["describeRecord"];
   readonly #tell: (happening: Happening | null) => void;
   #identity: Identity | null = null;
   /** Entries that become durable before the next message leaves. */
   #entries: LogEntry[] = [];
   /** The records that a user's program has asked to write, until they are on its disk. */
-  readonly #unwritten = new Set<Uint8Array>();
+  readonly unwritten = new Set<Uint8Array>();
   #untold: (Happening | null)[] = [];
   /** The latest checkpoint, until its state is saved. */
   #unsaved: SavedCheckpoint | null = null;
 
-  constructor(disk: SimDisk, describeRecord: SimProtocol["describeRecord"], tell: (happening: Happening | null) => void) {
+  constructor(disk: SimDisk, tell: (happening: Happening | null) => void) {
     this.#disk = disk;
-    this.#describeRecord = describeRecord;
     this.#tell = tell;
   }
 
@@ -41,10 +38,6 @@ export class Journal {
     this.#unsaved = null;
   }
 
-  announce(record: Uint8Array): void {
-    if (this.#describeRecord !== undefined) this.#unwritten.add(record);
-  }
-
   add(entry: LogEntry): void {
     this.#entries.push(entry);
   }
@@ -62,7 +55,7 @@ export class Journal {
     this.#entries = [];
     const changes = changesFor(entries);
     for (const change of changes) this.#disk.changeLog(log, change);
-    for (const entry of entries) if (entry.kind === "persist") this.#unwritten.delete(entry.record);
+    for (const entry of entries) if (entry.kind === "persist") this.unwritten.delete(entry.record);
     if (log.lost) this.#identity?.update(withLossInLog);
     this.log = { ...log, lost: false };
     for (const happening of this.#untold.splice(0)) this.#tell(happening);
@@ -86,12 +79,5 @@ export class Journal {
     if (torn > 0) this.#untold = [];
     this.#entries.length = Math.max(0, this.#entries.length - torn);
     this.flush();
-  }
-
-  /** Describes the records of a user's program that a crash has prevented, or that a power cut has `destroyed`. */
-  losses(destroyed: readonly Uint8Array[]): readonly string[] {
-    const lost = [...destroyed, ...this.#unwritten].flatMap((record) => this.#describeRecord?.(record) ?? []);
-    this.#unwritten.clear();
-    return lost.map(({ action, value }) => `${action} ${value}`);
   }
 }

@@ -19,7 +19,7 @@ interface About {
   readonly view: () => unknown;
 }
 
-/** Stands for all kinds, if a link loses the messages about one view. */
+/** Replaces the kind of message in a `lose` action, so that a link loses every message about one view. */
 export const ANY_MESSAGE = "message";
 
 interface Link {
@@ -32,14 +32,15 @@ interface Link {
   impairment: LinkImpairment;
   /** The ids of all sent messages, if the plan has `once`. */
   readonly seen: Set<string>;
-  /** When the latest message arrives. Messages that are overtaken on purpose don't count. */
+  /** When the latest message arrives. To keep the order, the next message must not arrive before this time. */
   lastDue: number;
 }
 
 const WORKING = { cut: false, parted: false, lost: [], clogged: null, impairment: SOUND };
-/** The longest time after which an old copy of a message arrives. */
 const ECHO_MS_MAX = 10_000;
 const OVERTAKEN_MS = 20;
+
+const happens = ({ random }: Link, probability: number) => probability > 0 && random.chance(probability);
 
 export type Network = ReturnType<typeof networkOf>;
 
@@ -66,12 +67,11 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     }
     const { delayMsMin, delayMsMax, late, lateMsMax, reorder } = plan;
     const { random } = link;
-    const delay =
-      late > 0 && random.chance(late) ? random.next() * lateMsMax : delayMsMin + random.next() * (delayMsMax - delayMsMin);
+    const delay = happens(link, late) ? random.next() * lateMsMax : delayMsMin + random.next() * (delayMsMax - delayMsMin);
     const { delayMs, jitterMs, reorder: overtaken } = link.impairment;
     const extraMs = delayMs + (jitterMs > 0 ? random.next() * jitterMs : 0);
     const due = scheduler.now + delay + extraMs;
-    if (overtaken > 0 && random.chance(overtaken)) {
+    if (happens(link, overtaken)) {
       scheduler.at(due + OVERTAKEN_MS, arrive);
       return due + OVERTAKEN_MS;
     }
@@ -91,7 +91,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
   }
 
   return {
-    /** By sequence number: for how many ms the first replica that executes the batch will be isolated. */
+    /** Maps a sequence number to a time in ms. The first replica that executes this number is isolated for that time. */
     isolations: new Map<number, number>(),
     /** Calls `arrive` once for each copy that gets through. */
     send(from: number, to: number, kind: string, arrive: () => void, about?: About): Fate {
@@ -109,20 +109,17 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
         return true;
       };
       if (link.lost.some(isLost)) return `the link loses every ${name}`;
-      const { drop, duplicate, echo } = plan;
-      const { random, impairment } = link;
-      if (drop > 0 && random.chance(drop)) return "dropped";
-      if (impairment.drop > 0 && random.chance(impairment.drop)) return "dropped";
+      if (happens(link, plan.drop) || happens(link, link.impairment.drop)) return "dropped";
       const arrival = carry(link, arrive);
-      if (duplicate > 0 && random.chance(duplicate)) carry(link, arrive);
-      if (echo > 0 && random.chance(echo)) scheduler.after(random.next() * ECHO_MS_MAX, arrive);
-      if (impairment.duplicate > 0 && random.chance(impairment.duplicate)) carry(link, arrive);
+      if (happens(link, plan.duplicate)) carry(link, arrive);
+      if (happens(link, plan.echo)) scheduler.after(link.random.next() * ECHO_MS_MAX, arrive);
+      if (happens(link, link.impairment.duplicate)) carry(link, arrive);
       return arrival;
     },
     cut(from: Ids, to: Ids, isPartition = false): void {
       for (const link of between(from, to)) link[isPartition ? "parted" : "cut"] = true;
     },
-    /** For `ms`, no message of or to the process arrives, even if the message is already in transit. */
+    /** For `ms`, no message from or to the process arrives, even if the message is already in transit. */
     isolate(process: number, ms: number): void {
       isolated.set(process, scheduler.now + ms);
     },

@@ -8,7 +8,7 @@ import type { World } from "./world.js";
 
 /** The first pause between two looks at the cluster. Later pauses grow, because a stuck cluster can run for minutes. */
 const LOOK_AFTER_MS = 50;
-const LOOK_LATER = 1 / 10;
+const PAUSE_SHARE = 1 / 10;
 const BUSY_MS = 100;
 /** If a replica is down, clients stay busy this long, so that the replica misses more batches than the others keep. */
 const BUSY_WITHOUT_ONE_MS = 4_000;
@@ -35,7 +35,7 @@ function firstCoreOf({ plan, hasChanges }: World): readonly number[] {
   return hasChanges ? without(range(plan.replicas), ...lyingReplicas(plan)) : plan.heal.core;
 }
 
-/** The members of the latest cluster that were in the first core, or have joined since. */
+/** The members of the latest cluster that must recover: those of `firstCoreOf`, and all that have joined since. */
 function coreOf(world: World): readonly number[] {
   const { first, latest } = world.clusters;
   const core = firstCoreOf(world);
@@ -43,7 +43,7 @@ function coreOf(world: World): readonly number[] {
   return range(latest.replicas).filter((id) => world.replicas[id]?.joined !== first || core.includes(id));
 }
 
-/** After a change of the members, the cluster might not tolerate `trial`. */
+/** The plan chose `trial` for the first cluster. A later cluster might be too small for it. */
 function isPossible(world: World, trial: Trial): boolean {
   const { latest, first } = world.clusters;
   if (latest === first || trial.kind === "blackout") return true;
@@ -74,17 +74,18 @@ function finishOn(world: World, down: number | null, next: () => void): void {
   const { scheduler, plan } = world;
   const { withinMs, clients: load, answersOnly } = plan.heal;
   const began = scheduler.now;
-  // A power failure can undo executions. The replicas must then get at least this far again.
-  const { executed: executedBefore } = world;
+  // A power failure can undo executions. The replicas must then execute up to this number again.
+  const executedBefore = world.executed;
   const coreNow = () => coreOf(world).filter((id) => id !== down);
   world.tell({ kind: "healed", core: coreNow(), withinMs });
   const correct = world.clients.filter((client) => !client.isLying);
+  const openWork = () => correct.flatMap(({ unanswered }) => unanswered);
   const submit = () => {
     for (const client of correct) if (client.unanswered.length === 0) client.submit(freshWork(plan.service, client.id));
   };
   // The cluster must also answer new requests, not only the earlier ones.
   if (load !== "idle") for (const client of correct) client.submit(freshWork(plan.service, client.id));
-  const first = new Set(correct.flatMap(({ unanswered }) => unanswered));
+  const first = new Set(openWork());
   const isBusy = load === "busy";
   const busyUntil = isBusy && world.replicas.some(({ up }) => !up) ? began + BUSY_WITHOUT_ONE_MS : began;
   let isSettled = false;
@@ -97,27 +98,29 @@ function finishOn(world: World, down: number | null, next: () => void): void {
 
   function lookLater(executed: number): void {
     // A replica can lack what was executed during the last pause. So no pause may exceed the lag that the checker allows.
-    const pauseMs = clamp(LOOK_LATER * (scheduler.now - began), LOOK_AFTER_MS, lagMsOf(withinMs));
-    scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => {
-      const core = coreNow();
-      for (const replica of world.replicas) {
-        const next = nextFromOperator(replica);
-        if (next !== null) replica.follow(next);
-      }
-      const states = core.map((id) => world.replicas[id]?.status() ?? null);
-      const isInLatest = core.every((id) => world.replicas[id]?.cluster === world.clusters.latest);
-      // Clients can keep the cluster busy forever, so compare with what was executed at the last look.
-      const agree =
-        answersOnly || (isInLatest && states.every((state) => state?.abstaining === null && state.lastExecuted >= executed));
-      const open = correct.flatMap(({ unanswered }) => unanswered);
-      if (scheduler.now >= began + withinMs) return world.end();
-      const isWaiting = open.some((work) => first.has(work));
-      isSettled ||= agree && !isWaiting && scheduler.now >= busyUntil;
-      if (agree && open.length === 0 && (isSettled || !isBusy)) return next();
-      // New requests show whether earlier ones get answers even under load.
-      if (load !== "idle" && isWaiting) submit();
-      lookLater(Math.max(executedBefore, ...states.map((state) => state?.lastExecuted ?? 0)));
-    });
+    const pauseMs = clamp(PAUSE_SHARE * (scheduler.now - began), LOOK_AFTER_MS, lagMsOf(withinMs));
+    scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => look(executed));
+  }
+
+  /** Clients can keep the cluster busy forever. So a replica only has to reach `executed`, the highest number at the last look. */
+  function look(executed: number): void {
+    const core = coreNow();
+    for (const replica of world.replicas) {
+      const following = nextFromOperator(replica);
+      if (following !== null) replica.follow(following);
+    }
+    if (scheduler.now >= began + withinMs) return world.end();
+    const states = core.map((id) => world.replicas[id]?.status() ?? null);
+    const isInLatest = core.every((id) => world.replicas[id]?.cluster === world.clusters.latest);
+    const hasCaughtUp = isInLatest && states.every((state) => state?.abstaining === null && state.lastExecuted >= executed);
+    const isWaiting = openWork().some((work) => first.has(work));
+    if (answersOnly || hasCaughtUp) {
+      isSettled ||= !isWaiting && scheduler.now >= busyUntil;
+      if (isSettled && openWork().length === 0) return next();
+    }
+    // New requests show whether earlier ones get answers even under load.
+    if (load !== "idle" && isWaiting) submit();
+    lookLater(Math.max(executedBefore, ...states.map((state) => state?.lastExecuted ?? 0)));
   }
   lookLater(Number.POSITIVE_INFINITY);
 }

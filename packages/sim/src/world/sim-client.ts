@@ -11,6 +11,7 @@ export class SimClient {
   readonly process: number;
   readonly id: ClientId;
   readonly principal: Principal;
+  readonly isLying: boolean;
   answered = 0;
   lies = 0;
   /** The number of programs that have used this client's key so far. */
@@ -20,6 +21,7 @@ export class SimClient {
   readonly #world: Surroundings;
   /** The latest cluster that this client knows. */
   cluster: Cluster;
+  readonly #lie: string | null;
   #behaviour: ClientBehaviour | null;
   readonly #random: Random;
   readonly #timers: Timers;
@@ -29,18 +31,18 @@ export class SimClient {
   readonly #open = new Map<number, Work>();
 
   constructor(self: ClientId, process: number, world: Surroundings) {
-    const { seed, lyingClients } = world.plan;
     this.process = process;
     this.id = self;
     this.cluster = world.clusters.first;
     this.principal = clientPrincipal(self);
     this.#world = world;
     this.#timers = timersOf(world.scheduler, 1, (timer) => this.take({ kind: "timer-fired", timer }));
+    this.#lie = world.plan.lyingClients.find(({ client }) => client === self)?.behaviour ?? null;
+    this.isLying = this.#lie !== null;
     this.#behaviour = this.#behaviourNow();
-    this.#random = new Random(seed, `sessions of client ${self}`);
+    this.#random = new Random(world.plan.seed, `sessions of client ${self}`);
     this.#machine = this.#newMachine(0 as Timestamp);
-    const liar = lyingClients.find(({ client }) => client === self);
-    if (liar !== undefined) world.tell({ kind: "client-behaves", client: self, behaviour: liar.behaviour });
+    if (this.#lie !== null) world.tell({ kind: "client-behaves", client: self, behaviour: this.#lie });
   }
 
   get #config(): Omit<ClientConfig, "session" | "after"> {
@@ -50,21 +52,15 @@ export class SimClient {
   }
 
   #behaviourNow(): ClientBehaviour | null {
-    const { seed, lyingClients } = this.#world.plan;
-    const liar = lyingClients.find(({ client }) => client === this.id);
-    if (liar === undefined) return null;
-    const random = new Random(seed, `lying client ${this.id}`);
+    if (this.#lie === null) return null;
+    const random = new Random(this.#world.plan.seed, `lying client ${this.id}`);
     const { replicas, faults } = this.cluster;
     const cluster = { replicas, faults, window: this.#config.window };
-    return createClientBehaviour(liar.behaviour, { ...cluster, self: this.id, ports: this.#ports, random });
+    return createClientBehaviour(this.#lie, { ...cluster, self: this.id, ports: this.#ports, random });
   }
 
   get #ports() {
     return this.#world.portsOf(this.principal, this.cluster);
-  }
-
-  get isLying(): boolean {
-    return this.#behaviour !== null;
   }
 
   get unanswered(): readonly Work[] {
@@ -82,7 +78,7 @@ export class SimClient {
     this.#open.clear();
     this.program += 1;
     this.#session = this.#random.below(2 ** 32);
-    // Some programs know only the first cluster.
+    // Half of the new programs have an old configuration, which names only the first cluster.
     if (this.#session % 4 < 2) this.cluster = this.#world.clusters.first;
     this.#machine = this.#newMachine(null);
     this.#world.tell({ kind: "client-restarted", client: this.id });
@@ -111,12 +107,11 @@ export class SimClient {
 
   get #keepsOrder(): boolean {
     const { seed, settings } = this.#world.plan;
-    // Simulations test both cases.
+    // Half of the programs ask for their requests to be executed in order.
     return settings.inOrder !== "never" && (this.#session + this.id + seed) % 2 === 1;
   }
 
   #submitWaiting(): void {
-    // Simulations test both values of `replies`.
     const options = { replies: this.id % 2 === 0 ? "all" : "enough", inOrder: this.#keepsOrder } as const;
     while (this.#machine.canSubmit) {
       const work = this.#waiting.shift();
@@ -131,7 +126,6 @@ export class SimClient {
     if (!sameItems<ClientEffect>(effects, honest)) this.lies += 1;
     const client: number = this.id;
     let next: Succeeded | null = null;
-    const cancelled = new Set<string>();
     for (const effect of effects) {
       switch (effect.kind) {
         case "send":
@@ -142,7 +136,6 @@ export class SimClient {
           break;
         case "cancel-timer":
           this.#timers.cancel(effect.timer);
-          cancelled.add(effect.timer);
           break;
         case "submitted": {
           // If a read falls back to ordering, the client submits it again. That is no new invocation.
@@ -173,8 +166,10 @@ export class SimClient {
       }
     }
     if (next !== null) return this.#succeed(next);
-    // The client gives up on a request if another program might have used the same key. A new program submits it anew.
-    const lost = [...this.#open].flatMap(([timestamp, open]) => (cancelled.has(`retry ${timestamp}`) ? [open] : []));
+    // If another program might have used the same key, the client gives up on a request, and cancels the request's timer.
+    // A new program then submits the request again.
+    const cancelled = effects.flatMap((effect) => (effect.kind === "cancel-timer" ? effect.timer : []));
+    const lost = [...this.#open].flatMap(([timestamp, open]) => (cancelled.includes(`retry ${timestamp}`) ? [open] : []));
     if (lost.length === 0 || this.isLying) return;
     this.#waiting.unshift(...lost);
     this.restart();

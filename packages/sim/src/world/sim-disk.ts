@@ -13,17 +13,16 @@ export class SimDisk implements Disk {
   beforeChange: () => void = () => undefined;
   replayWith: Replay | null = null;
   copy: SavedState["state"] = null;
-  readonly #keys = new Set<string>();
+  readonly keyFiles = new Set<string>();
   readonly #logs = new Map<string, SimLog>();
   #record: ReplicaRecord | null;
-  /** A power cut removes the logs whose names are not synced, and restores the record of the last sync. */
+  /** A power cut removes the logs that were created since the last sync, and brings back `#recordBefore`. */
   readonly #unsynced = new Set<string>();
   #recordBefore: ReplicaRecord | null | undefined;
 
   /** If the replicas are spread over several machines, a new replica starts without a record. */
-  constructor(isSpread: boolean, key: string) {
+  constructor(isSpread: boolean) {
     this.#record = isSpread ? null : NEVER_VOTED;
-    this.#keys.add(key);
   }
 
   readRecord(): ReplicaRecord | null {
@@ -35,15 +34,7 @@ export class SimDisk implements Disk {
   }
 
   keys(): readonly string[] {
-    return [...this.#keys];
-  }
-
-  addKey(key: string): void {
-    this.#keys.add(key);
-  }
-
-  removeKey(key: string): void {
-    this.#keys.delete(key);
+    return [...this.keyFiles];
   }
 
   carryOut(change: Change): void {
@@ -113,22 +104,18 @@ export class SimDisk implements Disk {
     this.#recordBefore = undefined;
   }
 
-  /** On several machines, the operator then copies the replica's first folder again, so only `key` remains. */
-  wipe(isSpread: boolean, key: string): void {
+  wipe(): void {
     this.#record = null;
     this.copy = null;
     this.#logs.clear();
     this.#forgetUnsynced();
-    if (!isSpread) return;
-    this.#keys.clear();
-    this.#keys.add(key);
   }
 
   lose(part: Part): void {
     const named = this.#record?.logs ?? [];
     if (part === "record") this.#record = null;
     else if (part === "log") this.#logs.delete(named.at(-1)?.name ?? "");
-    else for (const { name } of named) this.#logs.get(name)?.damage();
+    else for (const [name, log] of this.#logs) log.isDamaged ||= named.some((each) => each.name === name);
   }
 }
 
@@ -142,7 +129,7 @@ export class SimLog {
   #fetched: State | null = null;
   readonly #segments = new Map<number, Segment>([[0, { records: [], synced: 0 }]]);
   #powerFailed = false;
-  #isDamaged = false;
+  isDamaged = false;
 
   carryOut(change: LogChange): void {
     switch (change.kind) {
@@ -172,7 +159,7 @@ export class SimLog {
 
   /** What a replica finds when it starts. @throws DamageError */
   content(): Pick<SavedState, "state" | "records" | "powerFailed"> {
-    if (this.#isDamaged) throw new DamageError("its log is damaged");
+    if (this.isDamaged) throw new DamageError("its log is damaged");
     const fetched = this.#fetched;
     if (fetched !== null && isInUse(fetched.seq, [...this.#segments.keys()])) this.#state = fetched;
     this.#fetched = null;
@@ -192,9 +179,5 @@ export class SimLog {
 
   sync(): void {
     for (const segment of this.#segments.values()) segment.synced = segment.records.length;
-  }
-
-  damage(): void {
-    this.#isDamaged = true;
   }
 }

@@ -31,7 +31,7 @@ export class SimMember extends SimReplica implements Member {
     super.stop();
   }
 
-  /** A new replica on its own machine first waits as a client. So the replica knows that it has never voted. */
+  /** A new replica on its own machine can start before its cluster begins. Its disk then records that it has never voted. */
   waitIn({ id, earlier }: Cluster): void {
     this.identity.enter({ id, earlier, key: null }, true);
   }
@@ -42,7 +42,8 @@ export class SimMember extends SimReplica implements Member {
     this.world.reached(this, "enter");
     // On one machine, all processes share `cluster.json`. So a replica finds the newest cluster that any replica has seen.
     if (!isSpread) this.#follow(clusters.adoptedAfter(this));
-    // Report the loss now, because a later start reads `isNew` from the disk. A late first start also counts as a loss.
+    // If the others don't consider this replica new, it acts as if it had lost its disk, even at a late first start.
+    // Only this start can report that to the checkers, because later starts don't ask the others.
     if (isNew === false && !this.#hasLost) this.#noteLoss();
     if (isNew === true && clusters.isUnheard(this)) this.tell({ kind: "never-heard-of", replica: this.id });
     for (;;) {
@@ -75,12 +76,14 @@ export class SimMember extends SimReplica implements Member {
   }
 
   askOthers(): void {
+    if (this.#asked === null) return;
     const hear = this.inThisLife((id: number, answer: number) => {
       this.#asked?.set(id, answer);
       this.#decide();
     });
-    for (const other of this.#asked === null ? [] : this.cluster.members)
+    for (const other of this.cluster.members)
       if (other.id !== this.id) this.world.ask(this, other, (answer) => hear(other.id, answer));
+    // The only replica of a cluster has nobody to ask, and decides at once.
     this.#decide();
   }
 
@@ -119,7 +122,7 @@ export class SimMember extends SimReplica implements Member {
   follow(next: Following): void {
     if (this.machine !== null) return this.moveTo(next, this.machine, this.#signedAgain(next.proof));
     if (this.#asked === null) return;
-    // No replica is left to answer. But the operator's copy of this replica's folder names the current members.
+    // This replica asks whether it is new, and no replica is left to answer. But the operator knows the current members.
     this.stop();
     this.#follow([next]);
     this.start();
@@ -144,9 +147,9 @@ export class SimMember extends SimReplica implements Member {
     if (this.up) this.world.link(this.id, true);
   }
 
-  /** Leaves as a real replica does (replica/src/replica/run-replica.ts). On one machine, its successor takes over the data. */
+  /** Leaves as a real replica does (replica/src/replica/run-replica.ts). On one machine, the replacement takes over the disk. */
   #leave(next: Cluster): void {
-    this.disk.removeKey(this.key);
+    this.disk.keyFiles.delete(this.key);
     const { id, earlier, keys } = next;
     if (this.world.isSpread || keys[this.id] === undefined) this.identity.vacate({ id, earlier, key: keys[this.id] ?? null });
     this.tell({ kind: "cluster-left", replica: this.id });
@@ -159,10 +162,14 @@ export class SimMember extends SimReplica implements Member {
 
   wipe(): void {
     this.die();
-    this.disk.wipe(this.world.isSpread, this.key);
-    this.earlier.forget();
-    // On several machines, the configuration is lost with the disk. On one machine, it is in another folder.
-    if (this.world.isSpread && this.cluster !== this.joined) this.enter(this.joined);
+    this.disk.wipe();
+    this.earlier.left.clear();
+    // On several machines, the keys and the configuration are lost with the disk. The operator restores the first ones.
+    if (this.world.isSpread) {
+      this.disk.keyFiles.clear();
+      this.disk.keyFiles.add(this.key);
+      if (this.cluster !== this.joined) this.enter(this.joined);
+    }
     this.#noteLoss();
   }
 
@@ -178,7 +185,7 @@ export class SimMember extends SimReplica implements Member {
     this.#noteLoss();
   }
 
-  /** With `cluster.json`, the next start finds an old copy of that file. With `key`, one start fails, and then the key is back. */
+  /** Stops the replica. Either its next start finds an old `cluster.json`, or one start fails because the key is missing. */
   mislay(file: Mislaid): void {
     if (this.isLying) return;
     this.die();
@@ -186,8 +193,8 @@ export class SimMember extends SimReplica implements Member {
       if (this.cluster !== this.joined) this.enter(this.joined);
       return;
     }
-    this.disk.removeKey(this.key);
+    this.disk.keyFiles.delete(this.key);
     this.start();
-    this.disk.addKey(this.key);
+    this.disk.keyFiles.add(this.key);
   }
 }

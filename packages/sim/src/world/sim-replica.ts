@@ -19,8 +19,7 @@ import type { Ids, Plan } from "../plan/plan.js";
 import { OPERATION_BYTES_MAX } from "../plan/workload.js";
 import { simulatedLiar } from "../protocols/registry.js";
 import { Random } from "../random.js";
-import type { Cluster, Succeeded } from "./clusters.js";
-import { EarlierClusters } from "./earlier-clusters.js";
+import { type Cluster, EarlierClusters, type Succeeded } from "./clusters.js";
 import { Journal } from "./journal.js";
 import { type Timers, timersOf } from "./scheduler.js";
 import { type Loss, SimDisk } from "./sim-disk.js";
@@ -32,9 +31,9 @@ const RECOVERIES = 1 / 512;
 /** Longer logs are tested less often. Otherwise, the time for the tests would grow with the square of a run's length. */
 const LONG_LOG = 256;
 const BUSY_DISK_MS_MAX = 20;
-/** In this share of its crashes, a replica was about to stop anyway, and has begun to hand over. */
+/** In this share of its crashes, a replica was about to stop anyway, and has begun to hand over its role as leader. */
 const PLANNED_STOPS = 1 / 4;
-/** More than the starts of any replica. So a new replica never reuses a session of an earlier replica with the same id. */
+/** No replica starts this often. So the session numbers of two replicas with the same id never overlap. */
 const LIVES_MAX = 1_000_000;
 
 /** The process has ended just before a change to its disk. */
@@ -100,10 +99,10 @@ export abstract class SimReplica {
     this.#recoveries = new Random(seed, `recoveries of replica ${process}`);
     this.#busyDisk = new Random(seed, `disk of replica ${process}`);
     this.#stops = new Random(seed, `planned stops of replica ${process}`);
-    this.disk = disk ?? new SimDisk(world.isSpread, this.key);
-    this.disk.addKey(this.key);
+    this.disk = disk ?? new SimDisk(world.isSpread);
+    this.disk.keyFiles.add(this.key);
     this.identity = new Identity(this.disk, world.isSpread);
-    this.journal = new Journal(this.disk, world.protocol.describeRecord, (happening) => this.tell(happening));
+    this.journal = new Journal(this.disk, (happening) => this.tell(happening));
     const rate = settings.clockRates[self] ?? 1;
     this.#timers = timersOf(world.scheduler, rate, (timer) => this.take({ kind: "timer-fired", timer }));
     const own = cluster.number === 0 ? liars.find(({ replica }) => replica === self) : undefined;
@@ -189,9 +188,8 @@ export abstract class SimReplica {
 
   crash(effects: number, torn: number, loss: Loss): void {
     this.#crash = effects > 0 ? { effects, torn, loss } : null;
-    const isPlanned = effects > 0 && loss === "process" && this.#stops.chance(PLANNED_STOPS);
-    if (isPlanned) this.take({ kind: "timer-fired", timer: HAND_OVER_TIMER });
-    if (effects === 0) this.die(torn, loss);
+    if (effects === 0) return this.die(torn, loss);
+    if (loss === "process" && this.#stops.chance(PLANNED_STOPS)) this.take({ kind: "timer-fired", timer: HAND_OVER_TIMER });
   }
 
   /** The process will end just before a change to its disk, after `changes` more changes. */
@@ -243,7 +241,7 @@ export abstract class SimReplica {
     const machine = this.machine;
     if (machine === null) return;
     if (cluster === this.cluster) return this.guard(() => this.#handle(machine, input));
-    this.world.clusters.takes(this, input, cluster);
+    this.world.clusters.noteHeard(this.process, input, cluster);
     this.#answerEarlier(input, cluster);
   }
 
@@ -251,7 +249,7 @@ export abstract class SimReplica {
     const { cluster } = this;
     if (this.world.isSpread && input.kind === "message" && input.via.role === "replica")
       this.identity.update((record) => withHeard(record, cluster.keys[input.via.id] ?? "", cluster.keys));
-    this.world.clusters.takes(this, input, cluster);
+    this.world.clusters.noteHeard(this.process, input, cluster);
     const dropped = this.orBreak(() => whyDropped(machine, input));
     if (dropped !== null) return this.#carryOut(dropped, input);
     if (!this.up) return;
@@ -261,13 +259,18 @@ export abstract class SimReplica {
     if (honest === null) return;
     const effects = this.#behaviour === null ? honest : this.#behaviour(input, honest);
     if (!sameItems(effects, honest)) this.lies += 1;
-    for (const effect of effects) if (effect.kind === "persist") this.journal.announce(effect.record);
+    if (this.world.protocol.describeRecord !== undefined)
+      for (const effect of effects) if (effect.kind === "persist") this.journal.unwritten.add(effect.record);
     for (const effect of effects) {
       this.#carryOut(effect, input);
       this.world.reached(this, effect.kind);
       if (this.#crash !== null && --this.#crash.effects <= 0) return this.die(this.#crash.torn, this.#crash.loss);
     }
     if (this.#next !== null) return this.moveTo(this.world.successorOf(this.cluster, this.#next), machine, this.#next.proof);
+    this.#afterInput(machine);
+  }
+
+  #afterInput(machine: Machine<MessageBase>): void {
     this.#flushSoon();
     // A real replica saves its state in the background, some time after the checkpoint.
     if (this.world.plan.settings.compact && this.#saves.chance(0.2)) this.journal.saveState();
@@ -295,7 +298,7 @@ export abstract class SimReplica {
   #flushSoon(): void {
     if (!this.journal.isWaiting || this.#isFlushing) return;
     if (this.#busyDisk.chance(0.5)) return this.journal.flush();
-    const flush = this.inThisLife(() => this.finish());
+    const flush = this.inThisLife(() => this.flush());
     this.#isFlushing = true;
     this.world.scheduler.after(this.#busyDisk.next() * BUSY_DISK_MS_MAX, () => {
       this.#isFlushing = false;
@@ -303,8 +306,7 @@ export abstract class SimReplica {
     });
   }
 
-  /** Writes the waiting entries, and so completes the trace. */
-  finish(): void {
+  flush(): void {
     this.guard(() => this.journal.flush());
   }
 
@@ -365,8 +367,7 @@ export abstract class SimReplica {
   #answerEarlier(input: Input<MessageBase>, cluster: Cluster): void {
     if (input.kind !== "message" || cluster.number > this.cluster.number) return;
     if (this.isLying) this.earlier.hear(input.signed);
-    const { process, principal, isLying } = this;
-    const sender = { process, principal, isLying, cluster };
+    const sender = { process: this.process, principal: this.principal, isLying: this.isLying, cluster };
     for (const effect of this.earlier.answer(input, cluster, this.world.scheduler.now)) this.#send(effect, sender);
   }
 
@@ -378,7 +379,7 @@ export abstract class SimReplica {
       if (to !== this.id) this.world.send(sender, replicaPrincipal(to as ReplicaId), effect.signed);
   }
 
-  /** A new replica has taken over the id. The old replica can run on, because others might need it, but the trace omits it. */
+  /** A new replica has taken over the id. The old replica can keep running for the others, but the trace omits it. */
   retire(isReplacedHere: boolean): void {
     this.#isRetired = true;
     // On one machine, the new replica starts only after the old one has ended.
@@ -413,7 +414,9 @@ export abstract class SimReplica {
       this.crashes += 1;
       this.tell({ kind: "crashed", replica: this.id });
     }
-    const actions = this.journal.losses(destroyed);
+    const lost = [...destroyed, ...this.journal.unwritten].flatMap((each) => this.world.protocol.describeRecord?.(each) ?? []);
+    this.journal.unwritten.clear();
+    const actions = lost.map(({ action, value }) => `${action} ${value}`);
     if (actions.length > 0) this.tell({ kind: "unwritten", replica: this.id, actions });
   }
 }
@@ -424,7 +427,7 @@ export function settingsOf(
 ): Omit<ReplicaConfig, "replicas" | "faults" | "start"> {
   // If replicas kept batches in every run, they would rarely have to fetch a state.
   const intervalsKept = seed % 4 === 0 ? 4 : 0;
-  // Simulated clusters are small, so without a limit of 0, no new-view would be sent in parts.
+  // A primary replaces a larger new-view with a short one. Simulated new-views are small, so only a limit of 0 tests that.
   const wholeNewViewBytes = seed % 8 === 7 ? 0 : 1 << 16;
   const macs = settings.auth === "macs";
   return { self, clients, ...settings, macs, intervalsKept, wholeNewViewBytes, operationBytesMax: OPERATION_BYTES_MAX };

@@ -20,7 +20,7 @@ export interface Surroundings {
   send(from: Sender, to: Principal, signed: Signed): void;
   /** Tells the clients that a link to the replica came up or went down, as their sockets would. */
   link(replica: number, up: boolean): void;
-  /** Triggers a crash that waits for this `moment`, if there is one. */
+  /** Crashes the replica if an `ambush` action of the plan waits for this `moment`. */
   reached(replica: Pick<Member, "id" | "isLying">, moment: string): void;
   /** `from` asks `to` whether `from` is new. */
   ask(from: Member, to: Member, onAnswer: (answer: number) => void): void;

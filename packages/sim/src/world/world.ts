@@ -15,12 +15,12 @@ import { fromHex, getOrCreate, macRule, messageIdOf, principalName, replicaPrinc
 import { falseCopy } from "../byzantine/false-copy.js";
 import { type ByKind, byKind } from "../collections.js";
 import { faultText } from "../faults.js";
-import { type Change, type Deed, messagesMax, type Plan } from "../plan/plan.js";
+import type { Change, Deed, Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { Random } from "../random.js";
-import { type Cluster, Clusters, keyName, type Member, orderOf, replicasMax, type Succeeded } from "./clusters.js";
+import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";
 import { asReceived, type MacRule, signAs, simPorts } from "./keys.js";
 import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.js";
 import { Scheduler } from "./scheduler.js";
@@ -28,7 +28,7 @@ import { SimClient } from "./sim-client.js";
 import { SimMember } from "./sim-member.js";
 import type { Sender, Surroundings } from "./surroundings.js";
 
-/** How often new replicas get their first state from a liar, if there is one. */
+/** How often a liar gives new replicas a false first state. Otherwise, they get no copy: a true one would only save time. */
 const COPIES_FROM_LIARS = 0.5;
 
 export interface Flight {
@@ -55,6 +55,7 @@ export class World implements Surroundings {
   delivered = 0;
   /** The highest sequence number that a correct replica has executed. */
   executed = 0;
+  /** Far more messages than any healthy run needs. */
   readonly messagesMax: number;
   sent = 0;
   readonly #onEvent: (event: TraceEvent) => void;
@@ -62,9 +63,9 @@ export class World implements Surroundings {
   readonly #carriesMac: MacRule;
   #ended = false;
   readonly #fields = new WeakMap<MessageBase, Readonly<Record<string, unknown>>>();
-  /** New replicas that only the operator can start. */
+  /** New replicas that `#recruit` will start in a moment. Until then, no action can start them. */
   readonly #expected = new Set<SimMember>();
-  /** Everything that was sent, by its id. Null unless the plan itself delivers messages. */
+  /** Every sent message, by its id, for `deliver` actions. Only plans whose network loses everything need this. */
   readonly #sent: Map<string, readonly [from: Sender, signed: Signed]> | null;
   readonly ambushes: Extract<Deed, { kind: "ambush" }>[] = [];
   #hasBegun = false;
@@ -79,11 +80,12 @@ export class World implements Surroundings {
     this.#carriesMac = plan.settings.auth === "macs" ? macRule(this.protocol.core) : null;
     // The two copies of a twin share a key, which is plausible only on one machine.
     this.isSpread = plan.twins.length === 0 && new Random(plan.seed, "machines").chance(0.5);
-    this.messagesMax = messagesMax(plan);
+    this.messagesMax = 1_000_000 + 20 * (plan.replicas + plan.clients) ** 2 * (100 + plan.actions.length);
     this.#sent = plan.network.drop === 1 ? new Map() : null;
     this.#onEvent = onEvent;
     this.#onFlight = onFlight;
-    const firstClient = replicasMax(plan, this.protocol.core) + plan.twins.length;
+    const sizes = plan.actions.flatMap((each) => (each.kind === "grow" ? this.protocol.core.replicasFor(each.faults) : []));
+    const firstClient = Math.max(plan.replicas, ...sizes) + plan.twins.length;
     this.network = networkOf(plan.seed, firstClient + plan.clients, plan.network, this.scheduler);
     for (const { replica, behaviour } of plan.liars) this.tell({ kind: "behaves", replica, behaviour });
     const members: SimMember[] = [];
@@ -99,7 +101,7 @@ export class World implements Surroundings {
   begin(): void {
     const later = this.plan.actions.flatMap((each) => (each.kind === "install" ? [each.replica] : []));
     for (const replica of this.replicas) if (!later.includes(replica.id)) this.start(replica);
-    // The first start must finish before any fault. In the first round, the others don't yet know that they are new.
+    // Each replica must know before any fault that it is new. That takes two rounds, because at first no replica can tell.
     for (let round = 0; round < 2; round++) for (const replica of this.replicas) replica.askOthers();
     this.#hasBegun = true;
   }
@@ -109,19 +111,19 @@ export class World implements Surroundings {
   }
 
   reached(replica: Pick<Member, "id" | "isLying">, moment: string): void {
-    const index = replica.isLying ? -1 : this.ambushes.findIndex((each) => each.moment === moment);
-    const [ambush] = index < 0 ? [] : this.ambushes.splice(index, 1);
-    if (ambush === undefined) return;
-    const { changes, torn, ms } = ambush;
-    this.replicas[replica.id]?.crashAtDisk(changes, torn);
-    this.scheduler.after(ms, () => this.start(this.replicas[replica.id]));
+    const ambush = this.ambushes.find((each) => each.moment === moment);
+    if (ambush === undefined || replica.isLying) return;
+    this.ambushes.splice(this.ambushes.indexOf(ambush), 1);
+    this.replicas[replica.id]?.crashAtDisk(ambush.changes, ambush.torn);
+    this.scheduler.after(ambush.ms, () => this.start(this.replicas[replica.id]));
   }
 
   ask(from: Member, to: Member, onAnswer: (answer: number) => void): void {
     if (!this.#hasBegun) return to.up ? onAnswer(to.answer(from)) : undefined;
     const send = (a: Member, b: Member, arrive: () => void) => {
-      const isCut = () => this.network.isIsolated(a.process) || this.network.isIsolated(b.process);
-      this.network.send(a.process, b.process, "hello", () => isCut() || !b.up || arrive());
+      this.network.send(a.process, b.process, "hello", () => {
+        if (b.up && !this.network.isIsolated(a.process) && !this.network.isIsolated(b.process)) arrive();
+      });
     };
     send(from, to, () => {
       const answer = to.answer(from);
@@ -136,7 +138,7 @@ export class World implements Surroundings {
       for (const action of this.plan.actions) this.scheduler.at(action.at, () => this.carryOut(action));
       this.scheduler.at(this.plan.heal.at, heal);
       while (!this.#ended && this.scheduler.step()) {}
-      for (const replica of this.replicas) replica.finish();
+      for (const replica of this.replicas) replica.flush();
     } finally {
       this.protocol.end?.();
     }
@@ -158,10 +160,7 @@ export class World implements Surroundings {
     if (happening.kind === "crashed") this.link(happening.replica, false);
     if (happening.kind !== "executed" || this.replicas[happening.replica]?.isLying !== false) return;
     this.executed = Math.max(this.executed, happening.seq);
-    this.#isolate(happening.replica, happening.seq);
-  }
-
-  #isolate(replica: number, seq: number): void {
+    const { replica, seq } = happening;
     const ms = this.network.isolations.get(seq);
     if (ms === undefined) return;
     this.network.isolations.delete(seq);
@@ -192,21 +191,22 @@ export class World implements Surroundings {
     if (this.#sent?.has(messageIdOf(sent)) === false) this.#sent.set(messageIdOf(sent), [sender, sent]);
     if (from.role === "replica") this.sent += 1;
     // A liar can address a client that does not exist.
-    if (to.role === "client" && this.clients[to.id] === undefined) return;
+    const client = to.role === "client" ? this.clients[to.id] : null;
+    if (client === undefined) return;
     const signed = isLying ? asReceived(sent, from, this.protocol.core.codec, cluster.number, this.#carriesMac) : sent;
     if (typeof signed === "string") return this.#tellFate(from, to, sent, signed);
     const { replicas, twins } = this.plan;
     const { name = signed.kind } = signed.message as { readonly name?: string };
     const about = { name, id: () => messageIdOf(signed), view: () => this.#fieldsOf(signed)[this.protocol.core.words.view] };
     const copies = twins.flatMap((twin, copy) => (twin === to.id ? [replicas + copy] : []));
-    const program = to.role === "client" ? this.clients[to.id]?.program : undefined;
-    for (const target of to.role === "replica" ? [to.id, ...copies] : [this.clients[to.id]?.process ?? 0]) {
+    const program = client?.program;
+    for (const target of client === null ? [to.id, ...copies] : [client.process]) {
       const sentAt = this.scheduler.now;
       const arrive = () => {
         const replica = to.role === "replica" && from.role === "replica" ? cluster.members[target] : undefined;
         if (replica?.hasReplaced(from.id, sentAt)) return this.#tellFate(from, to, signed, "its connection was replaced");
         // A restarted client has new connections, so it gets no answers that were sent to its previous program.
-        if (program === undefined || program === this.clients[to.id]?.program) this.#deliver(target, from, to, signed, cluster);
+        if (program === client?.program) this.#deliver(target, from, to, signed, cluster);
       };
       const fate = this.network.send(process, target, signed.kind, arrive, about);
       if (typeof fate === "string") this.#tellFate(from, to, signed, fate);
@@ -277,7 +277,7 @@ export class World implements Surroundings {
     // Replicas that are down also count as faulty, because they might have lost their disks.
     let faulty = ended.members.filter((each) => each.isLying || each.status()?.abstaining !== null).length;
     return this.clusters.after(ended, succeeded, (id, cluster) => {
-      // A replica that doesn't wait for its cluster has no record on its disk. So it counts as faulty until it has joined.
+      // Most new replicas wait for their cluster (`waitIn`). Any other looks as if it had lost its disk, and counts as faulty.
       const waits = faulty >= cluster.faults || new Random(this.plan.seed, `new replica ${id} of ${cluster.id}`).chance(0.9);
       if (!waits) faulty += 1;
       return this.#recruit(id, cluster, waits, liar && falseCopy(liar.state(), succeeded, random));
@@ -325,7 +325,7 @@ const DEEDS: ByKind<Deed, [world: World], void> = {
   },
   // On several machines, a new replica would only wait, so the new key would change nothing.
   abandon({ replica }, { replicas, clusters, isSpread }) {
-    if (!isSpread) replicas[replica]?.disk.addKey(keyName(replica, clusters.latest.number + 1));
+    if (!isSpread) replicas[replica]?.disk.keyFiles.add(keyName(replica, clusters.latest.number + 1));
   },
   slow: ({ replica, inputMs }, { replicas }) => replicas[replica]?.slow(inputMs),
   behave({ replica, behaviour, accomplices }, world) {

@@ -78,9 +78,6 @@ describe("the systematic Twins scenarios", () => {
     ["a negative index", -1, 1, "with 1 rounds, the Twins scenarios have the numbers 0 to 63, got -1"],
     ["an index past the end", 1_024, 2, "with 2 rounds, the Twins scenarios have the numbers 0 to 1023, got 1024"],
     ["a fractional index", 1.5, 1, "with 1 rounds, the Twins scenarios have the numbers 0 to 63, got 1.5"],
-    ["0 rounds", 0, 0, "a Twins scenario must have 1 to 6 rounds, got 0"],
-    ["7 rounds", 0, 7, "a Twins scenario must have 1 to 6 rounds, got 7"],
-    ["a number of rounds that is NaN", 0, Number.NaN, "a Twins scenario must have 1 to 6 rounds, got NaN"],
   ] as const)
     it(`are not defined for ${what}`, () => {
       expect(() => twinsPlan(index, rounds)).to.throw(RangeError, message);

@@ -112,7 +112,8 @@ describe("the log on a simulated disk", () => {
 
 describe("a replica without its record", () => {
   it("starts even if its earlier log does not follow the state with which it is replayed", () => {
-    const disk = new SimDisk(false, "key");
+    const disk = new SimDisk(false);
+    disk.keyFiles.add("key");
     disk.carryOut({ kind: "create-log", name: "log-first-1" });
     disk.lose("record");
     disk.replayWith = () => {
