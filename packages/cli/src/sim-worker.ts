@@ -2,8 +2,7 @@ import { fileURLToPath } from "node:url";
 import { parentPort, workerData } from "node:worker_threads";
 import { drawPlan, simulate, whyDifferent } from "@bft/sim";
 import { watchProgramsWith } from "./command-line/own-code.js";
-import type { SeedOutcome } from "./sim/hunt.js";
-import type { WorkerSeed } from "./sim/pool.js";
+import type { SeedOutcome, WorkerSeed } from "./sim/hunt.js";
 import { type PinTexts, pinsOf } from "./sim/subject.js";
 
 /** A worker thread of `bft sim run`. */

@@ -14,7 +14,7 @@ import { livenessOf, stateLine, unlessLinksFail } from "./live.js";
 import { judgedNow } from "./suspects.js";
 import { checkTrace } from "./trace.js";
 
-/** After this time, the replicas' traces are up to date. */
+/** A replica writes each event to its trace within this time. */
 export const SETTLE_MS = 500;
 const POLL_MS = 100;
 
@@ -72,7 +72,7 @@ async function endLines(cluster: Cluster): Promise<readonly CheckLine[]> {
   const successor = proof.ok && proof.message.kind === "successor" ? proof.message : null;
   const system = protocolNamed(protocol).quorums(replicas.length, faults);
   const beginning = successor === null ? null : provenBeginning({ ports: { hash: sha256, verify }, system }, successor);
-  const signers = successor?.ends.map(({ signerId }) => replicaId(signerId)).sort((a, b) => a - b) ?? [];
+  const signers = successor?.ends.map(({ signerId }) => replicaId(signerId)) ?? [];
   const why = beginning === null ? `nothing proves how this cluster ended, because ${dir} is damaged` : null;
   const next = (await clustersIn(cluster)).find(({ config: { earlier } }) => earlier.at(-1) === config.clusterId)?.config.start;
   const isContinued = next?.seq === beginning?.seq && next?.stateDigest === beginning?.stateDigest;

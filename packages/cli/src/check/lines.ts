@@ -68,9 +68,8 @@ const WHY_LENGTH_MAX = 2_000;
 
 export function checkLines({ verdict, summary, liars, checks, since, before }: CheckReport, width: number): readonly Line[] {
   const nameWidth = Math.max(...checks.map(({ name }) => name.length));
-  const indent = nameWidth + VERDICT_WIDTH + 4;
   return [
-    ...checks.flatMap((each) => rows(each, nameWidth, indent, width)),
+    ...checks.flatMap((each) => rows(each, nameWidth, width)),
     ...(liars.length === 0 ? [] : [[span(`not judged, because of earlier lies: ${replicasNamed(liars)}`, "dim")]]),
     ...(since === null ? [] : paragraph(sinceText(since), width, "dim", span(""))),
     ...(before === null ? [] : paragraph(beforeText(before, "check"), width, "dim", span(""))),
@@ -83,13 +82,14 @@ function sinceText({ seq, time }: NonNullable<CheckReport["since"]>): string {
   return `judged from ${from} on, because older traces were deleted or are from before the machine was last started`;
 }
 
-function rows({ name, verdict, looked, why }: CheckLine, nameWidth: number, indent: number, width: number): readonly Line[] {
+function rows({ name, verdict, looked, why }: CheckLine, nameWidth: number, width: number): readonly Line[] {
   const head = [span(`${fit(name, nameWidth)}  `), span(fit(verdict, VERDICT_WIDTH), TONES[verdict]), span(`  ${looked}`, "dim")];
   if (why === null) return [head];
   const parts = cut(why, WHY_LENGTH_MAX).split("\n");
-  return [head, ...parts.flatMap((part) => paragraph(part, width, TONES[verdict], span(" ".repeat(indent))))];
+  const indent = span(" ".repeat(nameWidth + VERDICT_WIDTH + 4));
+  return [head, ...parts.flatMap((part) => paragraph(part, width, TONES[verdict], indent))];
 }
 
 export function checkExitCode({ verdict }: CheckReport): 0 | 1 | 2 {
-  return verdict === "holds" ? 0 : verdict === "violated" ? 1 : 2;
+  return ({ holds: 0, violated: 1, unknown: 2 } as const)[verdict];
 }

@@ -1,9 +1,9 @@
-import { viewName } from "@bft/core";
+import { groupBy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { type ClusterModel, isHonest, isLying, type Observation, type Reporter, votes } from "../cluster/model/model.js";
 import { coreOf } from "../cluster/model/quorum.js";
 import { stateConflict } from "../cluster/model/slots.js";
-import { replicasNamed, timeSpan } from "../terminal/text.js";
+import { idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
 import { type CheckLine, line, orUnknown, violated } from "./lines.js";
 
 const REPAIR = "some links are faulty; repair them with: bft heal";
@@ -21,13 +21,13 @@ export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: num
   const core = coreOf(now);
   const checked = core.length === 0 ? looked(voters, "are up") : looked(core, "take part");
   const late = (what: string, replicas = core) =>
-    violated(checked, `after ${timeSpan(waitedMs)}, ${what}`, { replicas: ids(replicas) });
+    violated(checked, `after ${timeSpan(waitedMs)}, ${what}`, { replicas: idsOf(replicas) });
   const stuck = waitingIn(core.length === 0 ? voters : core, first);
-  const isStuck = () => late(`requests are waiting at ${replicasNamed(ids(stuck))}, but nothing is executed`, stuck);
+  const isStuck = () => late(`requests are waiting at ${replicasNamed(stuck)}, but nothing is executed`, stuck);
   if (core.length === 0) return stuck.length > 0 ? isStuck() : orUnknown(checked, REPAIR);
   const inView = inOneView(core);
   const view = `${words.view} ${viewName(inView[0]?.status.machine.view ?? 0)}`;
-  if (inView.length < quorum) return late(`fewer than ${quorum} of ${replicasNamed(ids(core))} are in the same ${words.view}`);
+  if (inView.length < quorum) return late(`fewer than ${quorum} of ${replicasNamed(core)} are in the same ${words.view}`);
   if (trustsLeader(protocol)) {
     const liar = now.replicas.find((replica) => isLying(replica) && replica.status.machine.isPrimary);
     if (liar !== undefined) return orUnknown(checked, `the leader, replica ${liar.id}, lies, so nothing is guaranteed`);
@@ -48,7 +48,7 @@ export function unlessLinksFail(checked: CheckLine, { replicas, facts }: Cluster
 /** Replicas at the same checkpoint must have the same state (§4.3). */
 export function stateLine({ replicas }: ClusterModel, liars: readonly number[]): CheckLine {
   const judged = replicas.filter(isHonest).filter(({ id }) => !liars.includes(id));
-  const checked = line("state", `the last checkpoints of ${judged.length === 0 ? "no replica" : replicasNamed(ids(judged))}`);
+  const checked = line("state", `the last checkpoints of ${judged.length === 0 ? "no replica" : replicasNamed(judged)}`);
   const conflict = stateConflict(judged);
   if (conflict === null) return orUnknown(checked, judged.length > 1 ? null : "fewer than two replicas can be compared");
   const { seq, replicas: two } = conflict;
@@ -58,8 +58,8 @@ export function stateLine({ replicas }: ClusterModel, liars: readonly number[]):
 
 function inOneView(core: readonly Reporter[]): readonly Reporter[] {
   const settled = core.filter(({ status }) => status.machine.viewChange === null);
-  const groups = settled.map(({ status }) => settled.filter((other) => other.status.machine.view === status.machine.view));
-  return groups.reduce((a, b) => (b.length > a.length ? b : a), []);
+  const groups = [...groupBy(settled, ({ status }) => status.machine.view).values()];
+  return groups.reduce<readonly Reporter[]>((a, b) => (b.length > a.length ? b : a), []);
 }
 
 function waitingIn(core: readonly Reporter[], first: ClusterModel): readonly Reporter[] {
@@ -67,8 +67,4 @@ function waitingIn(core: readonly Reporter[], first: ClusterModel): readonly Rep
     const before = first.replicas[id]?.status?.machine.lastExecuted ?? Number.POSITIVE_INFINITY;
     return machine.queued > 0 && machine.lastExecuted <= before;
   });
-}
-
-function ids(replicas: readonly Observation[]): readonly number[] {
-  return replicas.map(({ id }) => id);
 }

@@ -9,8 +9,9 @@ function* groupsOf(ids: readonly number[], size: number): Generator<readonly num
 }
 
 /**
+ * Returns all groups of hosts that could lie, smallest first. Together with the `faulty` hosts, a group has at most f members.
  * A host can write anything into its own records. So on several machines, a rule counts as broken only if it stays broken
- * without the records of any group of possible liars. Returns these groups, smallest first. `faulty` hosts count towards f.
+ * whichever group's records are left out.
  */
 export function suspectsIn(replicas: number, faults: number, faulty: readonly number[]) {
   const ids = range(replicas);

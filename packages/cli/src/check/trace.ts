@@ -1,4 +1,4 @@
-import { distinct, groupBy, noOp, type ProtocolName, sum, type TraceEvent } from "@bft/core";
+import { distinct, getOrCreate, groupBy, noOp, type ProtocolName, sum, type TraceEvent } from "@bft/core";
 import { isHosted, trustsLeader } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
@@ -15,7 +15,7 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
   const checks = new Checks(factsOf(trace, config));
   const found: (Violation | null)[] = [];
   const history: TraceEvent[] = [];
-  /** Requests that no client history contains. If the machines have different clocks, their times cannot be compared. */
+  /** Requests that no client history contains. Their times come from other clocks, so they count as the earliest requests. */
   const timeless: TraceEvent[] = [];
   const recorded = trace.hasOneClock ? null : new Set(trace.histories.events);
   const order = new ExecutedOrder();
@@ -56,9 +56,7 @@ function isConfirmed(
   if (!isSpread(config)) return true;
   const names = requests.map(({ client, timestamp, operations }) => [client, timestamp, operations]);
   const digest = sha256(Buffer.from(JSON.stringify([seq, names])));
-  const reporters = reports.get(digest) ?? new Set();
-  reports.set(digest, reporters.add(replica));
-  return reporters.size > config.faults;
+  return getOrCreate(reports, digest, () => new Set()).add(replica).size > config.faults;
 }
 
 /** Looks for a group of hosts without whose records no rule is broken (suspects.ts). */
@@ -87,10 +85,9 @@ export function checkTrace(
   const honest = violations.length === 0 && unreadable === null ? null : judgedWithout(trace, config);
   const summaries = trace.summaries();
   const events = sum(summaries, (each) => each.events);
-  const named = replicasNamed(summaries.map(({ replica }) => replica));
   const later = trace.cutTraces().slice(0, config.faults);
   const only = later.map(({ replica, firstSeq }) => `, of replica ${replica} only since sequence number ${firstSeq ?? "?"}`);
-  const traced = line("trace", `${counted(events, "event")} of ${named}${only.join("")}`);
+  const traced = line("trace", `${counted(events, "event")} of ${replicasNamed(summaries)}${only.join("")}`);
   const strangers =
     trace.unknownRequests === 0
       ? null
@@ -102,26 +99,22 @@ export function checkTrace(
       : `, ${trace.requestsElsewhere} of them for programs with client files, which keep no history`;
   const silent = missing.map(({ replica }) => replica);
   const found = ruleLines(tally, violations, config.protocol, silent);
-  const certain = trace.hasOneClock
-    ? found
-    : found.map((each) => (COMPARES_TIMES.includes(each.name) ? doubted(each, CLOCKS_DIFFER) : each));
-  const rules = honest === null ? certain : certain.map((each) => unlessTheyLie(each, honest.hosts));
+  const rules = found.map((each) => {
+    // Only this rule compares the times of events at different replicas.
+    const timed = each.name === "lost-disk" && !trace.hasOneClock ? doubted(each, CLOCKS_DIFFER) : each;
+    const rule = honest === null ? timed : unlessTheyLie(timed, honest.hosts);
+    return rule.name === "validity" ? orUnknown({ ...rule, looked: rule.looked + elsewhere }, strangers) : rule;
+  });
+  const gaps = missing.length > 0 ? missingTexts(missing).join("; ") : missingIn(summaries, status);
   return {
-    lines: [
-      orUnknown(traced, unreadable ?? (missing.length > 0 ? missingTexts(missing).join("; ") : missingIn(summaries, status))),
-      ...rules.map((each) =>
-        each.name === "validity" ? orUnknown({ ...each, looked: `${each.looked}${elsewhere}` }, strangers) : each,
-      ),
-    ],
+    lines: [orUnknown(traced, unreadable ?? gaps), ...rules],
     history: (honest ?? all).history,
     order: (honest ?? all).order,
-    /** The trace without the records that contradict all others. */
+    /** If some hosts might have lied, this trace lacks their records. */
     trace: honest?.trace ?? trace,
   };
 }
 
-/** Only these rules compare the times of events at different replicas. */
-const COMPARES_TIMES = ["lost-disk"];
 const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";
 
 function factsOf(trace: ClusterTrace, config: ClusterConfig): ClusterFacts {
@@ -149,7 +142,7 @@ function missingIn(summaries: readonly TraceSummary[], { replicas }: ClusterMode
     if (said <= lastExecuted) return [];
     return `the trace of replica ${replica} ends at ${lastExecuted}, but the replica has executed ${said}; its log explains why`;
   });
-  const untraced = summaries.filter(({ traced }) => !traced).map(({ replica }) => replica);
+  const untraced = summaries.filter(({ traced }) => !traced);
   if (untraced.length > 0)
     return `${replicasNamed(untraced)} ran with --trace off, so some events are missing; record them from now on with: bft up --trace full`;
   return gaps.length === 0 ? null : gaps.join("; ");
@@ -191,13 +184,14 @@ function rulesOf(tally: TraceTally, protocol: ProtocolName): Readonly<Record<str
   };
   const both = `${votes}, ${views}`;
   const pbft = { equivocation: both, evidence: both, certificates: votes, "carry-over": both, "new-view": views };
+  const classic = trustsLeader(protocol) ? trusting : pbft;
   return {
     agreement: executions,
     validity: requests,
     "exactly-once": requests,
     order: executions,
     answered: `${counted(tally.of("replied"), "reply", "replies")}, ${count("answer", "answered")}`,
-    ...(isHosted(protocol) ? { "lost-disk": count("lost disk", "disk-lost") } : trustsLeader(protocol) ? trusting : pbft),
+    ...(isHosted(protocol) ? { "lost-disk": count("lost disk", "disk-lost") } : classic),
     monotone: `${count("start", "started")}, ${executions}`,
     "checkpoint-equality": count("checkpoint event", "checkpoint", "checkpoint-stable", "state-installed"),
     "bounded-memory": count("measurement", "retained"),
@@ -205,7 +199,7 @@ function rulesOf(tally: TraceTally, protocol: ProtocolName): Readonly<Record<str
   };
 }
 
-/** A rule that `rulesOf` does not list has a line only if it is broken. The newest records of `silent` replicas are missing. */
+/** Returns a line for each rule that is broken or in `rulesOf`. @param silent the replicas whose newest records are missing */
 export function ruleLines(
   tally: TraceTally,
   violations: readonly Violation[],

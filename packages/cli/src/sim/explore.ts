@@ -20,7 +20,7 @@ type Flags = {
   readonly replicas: number | undefined;
 } & Pick<PinFlags, "protocol" | "f">;
 
-/** docs/explore.md says why the search can merge these. */
+/** The last line of the output. docs/explore.md says why the search can merge these cases. */
 const MERGED =
   "merged: messages that nobody can tell apart, orders of votes that make no difference, and states that can do no more than earlier ones";
 
@@ -31,22 +31,24 @@ const FOR_EVERYTHING = 0.7;
 export async function exploreAll(flags: Flags, output: Output): Promise<number> {
   const { protocol, f, replicas, liars, budget, out, views, timeouts = views } = flags;
   const given = { f: 1, ...(await pinsOf(pinTextsOf({ protocol, f }))) };
-  // If the cluster is too small, the replicas expect fewer liars than there are.
+  // --replicas also lowers f to what the cluster can tolerate. So there can be more than f liars.
   const pins = replicas === undefined ? given : { ...given, replicas, f: faultsOf(given.protocol ?? DEFAULT_PROTOCOL, replicas) };
   const signals = catchSignals();
   const line = new ProgressLine();
   const began = performance.now();
   const elapsed = () => performance.now() - began;
-  /** The progress with the most complete views. */
+  /** The progress at the moment when the search last completed a view. */
   let reached: Progress = { views: 0, states: 0, replicaStates: 0, depth: 0, unconfirmed: 0, liars: [] };
-  let [found, randomRuns]: [Plan | null, number] = [null, 0];
+  let found: Plan | null = null;
+  let randomRuns = 0;
   try {
     const search = explore(pins, { views, liars, timeouts });
     let latest = reached;
     while (elapsed() < FOR_EVERYTHING * budget && !signals.stopped()) {
       const step = explaining("the search", () => search.next());
       if (step.done === true) {
-        [found, reached] = [step.value, latest];
+        found = step.value;
+        reached = latest;
         break;
       }
       latest = step.value;
@@ -89,7 +91,8 @@ export async function exploreAll(flags: Flags, output: Output): Promise<number> 
     : [span(interrupted ? "interrupted" : "the time was not enough", "warn"), span(`: no rule is broken ${tried}; ${size}`)];
   const doubts = `${counted(reached.unconfirmed, "run")} looked wrong, but the simulator could not repeat them`;
   output.lines([verdict, ...(reached.unconfirmed > 0 ? [[span(doubts, "warn")]] : []), [span(MERGED, "dim")]]);
-  return interrupted ? 130 : isComplete ? 0 : 2;
+  if (interrupted) return 130;
+  return isComplete ? 0 : 2;
 }
 
 function progressText({ views, replicaStates, states }: Progress): string {

@@ -1,11 +1,15 @@
 import { EventEmitter, once } from "node:events";
+import { Worker } from "node:worker_threads";
 import type { SimulationReport, Steering, Violation } from "@bft/sim";
+import { CliError, misuse, reasonOf } from "../command-line/errors.js";
+import { answerOf } from "../command-line/worker.js";
+import { type PinTexts, pinFlagsText, withLike } from "./subject.js";
 
 export interface SeedOutcome extends SimulationReport {
   readonly seed: number;
   /** The earlier seed from which this one copies most options, or null. */
   readonly like: number | null;
-  /** What a user's program did differently when the seed ran again. Only the first seed and those that fail run again. */
+  /** What a user's program did differently when the seed ran again. */
   readonly different: string | null;
 }
 
@@ -13,7 +17,7 @@ export interface SeedViolation extends Pick<SeedOutcome, "seed" | "like" | "plan
   readonly violation: Violation;
 }
 
-/** @param isRepeated run the seed again even if it passes */
+/** A seed that fails runs twice, to find out whether a user's program is deterministic. `isRepeated` forces the second run. */
 export type SeedRunner = (seed: number, like: number | null, isRepeated?: boolean) => Promise<SeedOutcome>;
 
 /** `undecided` is the number of seeds whose client history was too long to check. */
@@ -44,7 +48,9 @@ export interface HuntOptions {
 export async function hunt({ from, seeds, keepGoing, steering, runners, stop, onProgress }: HuntOptions): Promise<HuntProgress> {
   const waiting = new Map<number, SeedOutcome | Error>();
   const signals = new EventEmitter().setMaxListeners(0);
-  let [next, end, counted] = [from, from + seeds, from];
+  let next = from;
+  let counted = from;
+  let end = from + seeds;
   let stopped = false;
   const totals = { ...NOTHING };
   const violations: SeedViolation[] = [];
@@ -85,4 +91,28 @@ export async function hunt({ from, seeds, keepGoing, steering, runners, stop, on
   const finished = [...waiting.values()].flatMap((each) => (each instanceof Error ? [] : each));
   if (stopped) for (const outcome of finished.sort((a, b) => a.seed - b.seed)) count(outcome);
   return progress;
+}
+
+export type WorkerSeed = Pick<SeedOutcome, "seed" | "like"> & { readonly isRepeated: boolean };
+
+/** A thread runs one seed at a time, and ends at the first error. */
+export function startWorkers(file: string, jobs: number, pins: PinTexts) {
+  const workers = Array.from({ length: jobs }, () => new Worker(file, { workerData: pins }));
+  return {
+    runners: workers.map((worker) => runnerOf(worker, pins)),
+    close: () => Promise.all(workers.map((worker) => worker.terminate())),
+  };
+}
+
+function runnerOf(worker: Worker, pins: PinTexts): SeedRunner {
+  return async (seed, like, isRepeated = false) => {
+    try {
+      return await answerOf<SeedOutcome>(worker, { seed, like, isRepeated } satisfies WorkerSeed);
+    } catch (error) {
+      if (error instanceof RangeError) throw misuse(`seed ${seed}: ${error.message}`);
+      const replay = `bft sim replay --seed ${seed}${pinFlagsText(withLike(pins, like))}`;
+      const what = `seed ${seed} caused an error in the simulator: ${reasonOf(error)}`;
+      throw new CliError("simulator-failed", `${what}; to reproduce it: ${replay}`);
+    }
+  };
 }

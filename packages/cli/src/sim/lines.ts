@@ -1,4 +1,4 @@
-import { groupBy, isOwnModule, listed, viewName } from "@bft/core";
+import { groupBy, isOwnModule, listed, truthy, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { ANY, type OptionInfo, type Pins, type Plan, reasonIn, type SimulationStats, type Violation } from "@bft/sim";
 import { type Line, paragraph, span } from "../terminal/line.js";
@@ -32,21 +32,18 @@ export interface HuntCounts {
   readonly elapsedMs: number;
 }
 
-export function progressText({ done, seeds, totals, violations, elapsedMs }: HuntCounts): string {
+export function progressText(counts: HuntCounts): string {
+  const { done, seeds, violations } = counts;
   return [
     `${done} of ${counted(seeds, "seed")}`,
     violations === 0 ? "no violation" : counted(violations, "violation"),
-    `${perMinute(done, elapsedMs)} per minute`,
-    ...amounts(totals),
+    ...amounts(counts),
   ].join(" · ");
 }
 
-function perMinute(done: number, elapsedMs: number): string {
-  return compact(elapsedMs > 0 ? (done / elapsedMs) * 60_000 : 0);
-}
-
-function amounts({ simulatedMs, delivered, lies }: HuntCounts["totals"]): readonly string[] {
-  return [`${timeSpan(simulatedMs)} simulated`, `${compact(delivered)} messages`, `${compact(lies)} lies`];
+function amounts({ done, elapsedMs, totals: { simulatedMs, delivered, lies } }: HuntCounts): readonly string[] {
+  const speed = `${compact(elapsedMs > 0 ? (done / elapsedMs) * 60_000 : 0)} seeds per minute`;
+  return [speed, `${timeSpan(simulatedMs)} simulated`, `${compact(delivered)} messages`, `${compact(lies)} lies`];
 }
 
 export interface HuntEnd extends HuntCounts {
@@ -58,34 +55,32 @@ export interface HuntEnd extends HuntCounts {
   readonly missing: string | null;
 }
 
-/** `never` lists the reasons to refuse a message that did not occur. */
+/** Replicas have many reasons to refuse a message. `never` lists the reasons that no run of the search has reached. */
 export function coverageOf(situations: ReadonlySet<string>, protocol: string) {
   const seen = new Set([...situations].map(reasonIn));
   const reasons = Object.keys(protocolNamed(protocol).explanations.reasons);
   return { situations: situations.size, reasons: reasons.length, never: reasons.filter((reason) => !seen.has(reason)) };
 }
 
-/** Longer lists of reasons that never occurred are only in --json, because short searches miss most reasons. */
+/** Short searches miss most reasons. So if `never` has more entries than this, only --json lists them. */
 const NEVER_SHOWN = 5;
 
 export function huntLines(end: HuntEnd): readonly Line[] {
   const { from, done, seeds, violations, elapsedMs, interrupted, keepGoing, folder, totals, missing } = end;
-  const verdict =
-    violations > 0
-      ? span(counted(violations, "violation"), "bad")
-      : span(missing === null ? "no violation" : "unknown", interrupted || missing !== null ? "warn" : "good");
-  const range = done === 0 ? "no seed" : done === 1 ? `seed ${from}` : `seeds ${from} to ${from + done - 1}`;
+  const passed = missing === null ? span("no violation", interrupted ? "warn" : "good") : span("unknown", "warn");
+  const verdict = violations > 0 ? span(counted(violations, "violation"), "bad") : passed;
+  const some = done === 1 ? `seed ${from}` : `seeds ${from} to ${from + done - 1}`;
+  const range = done === 0 ? "no seed" : some;
   const next = `--from ${from + done}`;
   const rest = interrupted ? `; interrupted; to continue: ${next}` : `; to continue: --keep-going or ${next}`;
   const left = done < seeds && (interrupted || (!keepGoing && violations > 0)) ? rest : "";
   const { situations, reasons, never } = end.coverage;
   const refused = `replicas refused messages in ${compact(situations)} situations`;
   const unseen = never.length === 0 || never.length > NEVER_SHOWN ? "" : `, never for: ${never.join(", ")}`;
-  const speed = `${timeSpan(elapsedMs)}, ${perMinute(done, elapsedMs)} seeds per minute`;
   const undecided = `${counted(totals.undecided, "seed")} with a client history that was too long to check; all other checks were done`;
   return [
     [verdict, span(missing === null ? ` in ${range}${left}` : `: in ${range}, ${missing}${left}`)],
-    [span(`${[speed, ...amounts(totals)].join(", ")}; results: ${folder}`, "dim")],
+    [span(`${[timeSpan(elapsedMs), ...amounts(end)].join(", ")}; results: ${folder}`, "dim")],
     // Users' programs don't say why they ignore a message.
     ...(reasons === 0 ? [] : [[span(`${refused}, for ${reasons - never.length} of ${reasons} reasons${unseen}`, "dim")]]),
     ...(totals.undecided === 0 ? [] : [[span(undecided, "warn")]]),
@@ -141,7 +136,7 @@ export function verdictLine(violation: Violation | null, undecided = false, miss
   ];
 }
 
-/** What a user's program wrote before it ended. */
+/** After its first line, a violation's text has what a user's program wrote before it ended. */
 export function panicLines(violation: Violation | null): readonly Line[] {
   const [, ...lines] = violation?.what.split("\n") ?? [];
   return lines.map((line) => [span(`  ${printable(line)}`)]);
@@ -168,16 +163,16 @@ export function planLine(plan: Plan): Line {
 /** The simulator can't see the views and state transfers of a user's program. */
 export function statsLine(stats: SimulationStats, isOfProgram = false): Line {
   const { simulatedMs, delivered, executed, answered, view, crashes, transfers, lies } = stats;
-  const parts = [
+  const parts = truthy([
     `${timeSpan(simulatedMs)} simulated`,
     counted(delivered, "message"),
     `executed up to ${executed}`,
     counted(answered, "answer"),
-    ...(isOfProgram ? [] : [`view ${viewName(view)}`]),
+    !isOfProgram && `view ${viewName(view)}`,
     counted(crashes, "crash", "crashes"),
-    ...(isOfProgram ? [] : [counted(transfers, "state transfer")]),
+    !isOfProgram && counted(transfers, "state transfer"),
     counted(lies, "lie"),
-  ];
+  ]);
   return [span(parts.join(", "), "dim")];
 }
 

@@ -7,7 +7,7 @@ import { outputWidth } from "../../command-line/output.js";
 import { allowOwnCode } from "../../command-line/own-code.js";
 import { rangeOf, shardFlag } from "../../experiment/shard.js";
 import { outFlag, pinFlags } from "../../sim/flags.js";
-import { hunt, type SeedViolation } from "../../sim/hunt.js";
+import { hunt, type SeedViolation, startWorkers } from "../../sim/hunt.js";
 import {
   coverageOf,
   differenceLine,
@@ -19,7 +19,6 @@ import {
   progressText,
   violationLines,
 } from "../../sim/lines.js";
-import { startWorkers } from "../../sim/pool.js";
 import { ResultsFolder } from "../../sim/results.js";
 import { type PinTexts, pinFlagsText, pinsOf, pinTextsOf, planOf, withLike } from "../../sim/subject.js";
 
