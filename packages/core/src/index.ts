@@ -16,7 +16,7 @@ export { EMPTY_DIGEST, makeValue, noOp, readValue, type Value } from "./replicat
 export { Client } from "./replication/client.js";
 export type * from "./replication/client-types.js";
 export { type ReplicaConfig, windowOf } from "./replication/config.js";
-export { epochOf, joinerId, viewInEpoch, viewName, viewNamed } from "./replication/epochs.js";
+export { epochOf, joinerId, VIEWS_PER_EPOCH, viewInEpoch, viewName, viewNamed } from "./replication/epochs.js";
 export * from "./replication/explanations.js";
 export type { Claimed, ClientMessage, Command, Reply, Request } from "./replication/messages.js";
 export { clientCodec, WIRE_LIMITS } from "./replication/messages.js";

@@ -1,7 +1,7 @@
 export type { Checker, ClusterFacts, Violation } from "./checkers/checker.js";
 export { Checks } from "./checkers/checks.js";
-export { explore, type Progress } from "./explore/explore.js";
 export { planFor } from "./explore/plan.js";
+export { explore, type Progress } from "./explore/search.js";
 export { Walks } from "./explore/walk.js";
 export { checkHistory, type LinearizabilityVerdict, STEPS_MAX } from "./linearizability/check.js";
 export { type HistoryFile, parseHistory } from "./linearizability/file.js";

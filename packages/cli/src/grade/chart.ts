@@ -34,8 +34,9 @@ function inRows(events: readonly TraceEvent[]) {
   const rows: Row[] = [];
   const placed: Placed[] = [];
   const busy = new Set<string>();
-  /** The requests that are drawn, and the drawn messages that are still under way. */
-  const [asked, underWay] = [new Set<string>(), [] as string[]];
+  const asked = new Set<string>();
+  /** The drawn messages that have not arrived yet. */
+  const underWay: string[] = [];
 
   /** Things that happen at the same time to different processes share a row. */
   function place(event: TraceEvent): void {
@@ -59,7 +60,7 @@ function inRows(events: readonly TraceEvent[]) {
     const copy = underWay.indexOf(copyIn(event));
     if (copy >= 0) underWay.splice(copy, 1);
     if (isInGap || event.kind === "lost") {
-      // These events get no row of their own. Keep those that end a drawn message or request, and all crashes and starts.
+      // These events get no row of their own. The chart still needs crashes, starts, and the ends of drawn messages and requests.
       const ends = copy >= 0 || (event.kind === "answered" && asked.has(requestKey(event)));
       if (ends || event.kind === "crashed" || event.kind === "started") placed.push({ event, row: rows.length - 1 });
     } else if (event.kind !== "took" || copy >= 0 || asked.has(`${event.via}#${event.timestamp}`)) {

@@ -29,7 +29,8 @@ const BUILDS: Readonly<Record<string, (file: string, name: string) => readonly [
 /** Returns the shell command that runs this file. @throws CliError if it cannot be run */
 export function commandFor(file: string): string {
   const program = shellWord(path.resolve(file));
-  const [isExecutable, firstLine] = lookAt(file);
+  const firstLine = firstLineOf(file);
+  const isExecutable = canExecute(file);
   const isScript = isExecutable && firstLine.startsWith("#!");
   const isFromWindows = firstLine.endsWith("\r");
   if (isScript && !isFromWindows) return program;
@@ -61,13 +62,20 @@ function directPython(name: string): string {
 
 const FIRST_LINE_BYTES = 256;
 
-function lookAt(file: string): readonly [isExecutable: boolean, firstLine: string] {
+function firstLineOf(file: string): string {
   if (orNull(() => statSync(file))?.isDirectory()) throw misuse(`${file} is a folder; name the program in it`);
-  let firstLine: string;
   try {
-    [firstLine = ""] = textIn(file, 0, FIRST_LINE_BYTES).split("\n", 1);
+    return textIn(file, 0, FIRST_LINE_BYTES).split("\n", 1)[0] ?? "";
   } catch (error) {
     throw misuse(`${file} cannot be read: ${reasonOf(error)}`);
   }
-  return [orNull(() => accessSync(file, constants.X_OK)) !== null, firstLine];
+}
+
+function canExecute(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }

@@ -80,7 +80,7 @@ export class Grader {
     let [lies, answered, passed] = [0, 0, 0];
     for (let world = 1; world <= test.worlds.length; world++) {
       if ((only ?? world) !== world) continue;
-      // Let Node notice which programs have ended. It can't while a world runs.
+      // A world blocks the event loop. So pause between worlds, to let Node clean up the programs that have ended.
       await setImmediate();
       const plan = planOf(this.#protocol, test, world - 1, seed);
       const { failure, wasLiedTo, answered: count } = this.#judge(plan, test);

@@ -10,5 +10,8 @@ export const LIMITS = {
 /** Why the watchdog ended a program, or "" if it did not. */
 export const REASONS = ["", "time", "memory", "notes"] as const;
 
-/** Indexes in the memory that the main thread shares with the watchdog. `process` is 0 while no answer is due. `reason` indexes `REASONS`. */
+/**
+ * Indexes of the values that the main thread shares with the watchdog.
+ * `process` is the id of the program that must answer now, or 0. `reason` is an index into `REASONS`.
+ */
 export const PLACES = { process: 0, deadline: 1, reason: 2 } as const;

@@ -20,7 +20,8 @@ export function notesIn(file: string) {
 
 export function textIn(file: string, start: number, end: number): string {
   if (end <= start) return "";
-  const [bytes, opened] = [Buffer.alloc(end - start), openSync(file, "r")];
+  const bytes = Buffer.alloc(end - start);
+  const opened = openSync(file, "r");
   try {
     return bytes.toString("utf8", 0, readSync(opened, bytes, 0, bytes.length, start));
   } finally {

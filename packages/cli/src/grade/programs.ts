@@ -20,7 +20,7 @@ const ENDED_BY_WATCHDOG: Readonly<Record<Exclude<(typeof REASONS)[number], "time
 const STARTS_TOO_SLOWLY = `did not answer its first line within ${LIMITS.startMs / 1000} s`;
 
 /**
- * Kills all programs and deletes the folder when its input closes, which happens even if bft is killed.
+ * When its input closes, this script kills all programs and deletes the folder. The input closes even if bft is killed.
  * The folder has a file with each program's stderr, named after the process id.
  */
 const CLEANER = 'cat >/dev/null; cd "$1" && for each in [0-9]*; do kill -9 "-$each"; done 2>/dev/null; rm -rf "$1"';
@@ -81,7 +81,8 @@ export class Programs {
     const child = spawn("sh", starter, { detached: true, stdio: [input.read, output.write, "ignore"], env });
     child.unref();
     for (const unused of [input.read, input.peek, output.write]) closeSync(unused);
-    return running(child.pid ?? 0, { ...output, write: input.write }, this.#folder, this.#places, () => this.isTimeUp);
+    const ends = { write: input.write, read: output.read, peek: output.peek };
+    return running(child.pid ?? 0, ends, this.#folder, this.#places, () => this.isTimeUp);
   }
 
   #endSpare(): void {
@@ -161,7 +162,7 @@ function running(pid: number, pipe: Pipe, folder: string, places: BigInt64Array,
       const answer = bytes.toString("utf8");
       if (!isUtf8(bytes)) fail(NOT_UTF8);
       if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
-      // Return a line that is not JSON even if more has arrived, so that the error doesn't depend on timing.
+      // If the line is not JSON, the caller reports that. Whether a second line has arrived yet must not change the error.
       if (newline === part.length - 1 || !isJson(answer)) return answer;
       const more = part.toString("utf8", newline + 1);
       fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print what is for you to stderr`);
@@ -232,7 +233,7 @@ function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
   return { ran, waited };
 }
 
-/** Starting `mkfifo` takes much longer than making a pipe. */
+/** One call of `mkfifo` makes this many pipes, because starting that program is slow. */
 const MADE_AT_ONCE = 64;
 
 /** Unlike Node's pipes to child processes, these can be read and written synchronously. `peek` reads without waiting. */

@@ -15,7 +15,7 @@ const COLUMNS = 110;
 /** `name` is shown in reports, `typed` selects the program in a suggested `bft grade` command, and `command` runs the program. */
 export type Subject = Readonly<Record<"name" | "typed" | "command", string>>;
 
-/** Two files of the bundle, and where to draw the chosen world. */
+/** `watchdog` and `page` are files of bft itself. `svgTo` and `pageTo` say where to draw the chosen world. */
 export type Files = Readonly<{ watchdog: string; page: string; svgTo?: string | undefined; pageTo?: string | undefined }>;
 
 /** @param onProgress gets all grades so far, before the first test and after each one */

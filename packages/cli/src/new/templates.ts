@@ -1,5 +1,5 @@
 export interface Template {
-  /** The text of each file, by its name. For a protocol, `text` is that of the one to start from. */
+  /** Returns the content of each new file, by file name. `text` is the source code that a new protocol is copied from. */
   readonly files: (name: string, text: string) => Readonly<Record<string, string>>;
   /** Commands to try out the example. */
   readonly next: (name: string) => readonly string[];

@@ -13,7 +13,7 @@ export interface Epoch {
 
 export const FIRST_EPOCH: Epoch = { number: 0, start: 0 as SeqNum };
 
-const VIEWS_PER_EPOCH = 1_000_000;
+export const VIEWS_PER_EPOCH = 1_000_000;
 export const EPOCHS_MAX = Math.floor(INTEGER_MAX / VIEWS_PER_EPOCH) - 1;
 
 export function epochOf(view: number): number {

@@ -1,5 +1,5 @@
 import type { ClientEffect, ClientId, ClientInput, ReplicaId, Request, Signed, Timestamp } from "@bft/core";
-import { clientCodec, clientPrincipal, getOrCreate, sameItems, WIRE_LIMITS } from "@bft/core";
+import { clamp, clientCodec, clientPrincipal, getOrCreate, range, sameItems, WIRE_LIMITS } from "@bft/core";
 import { LatestMap } from "../collections.js";
 import { signAs } from "../world/keys.js";
 import { type BehaviourInfo, hasFired, type LiarContext, type Lies, replicaIds } from "./lie.js";
@@ -126,7 +126,7 @@ function withTimestamps(context: ClientLiarContext, odd: (truth: Request) => num
   return altering(({ message }) => signRequest(context, { ...message, timestamp: odd(message) as Timestamp }));
 }
 
-/** Sends each new request to all replicas. For a repeated request, `version` must choose the same message. */
+/** Sends each new request to all replicas, each in the `version` for that replica. `version` must give the same result each time. */
 function sendingVersions(
   { replicas }: ClientLiarContext,
   version: (truth: Signed<Request>, to: ReplicaId) => Signed<Request>,
@@ -143,12 +143,12 @@ function sendingVersions(
 }
 
 const TIMER = "lie: requests";
-/** The pause between requests is so short that every replica always has a waiting request. */
+/** The pause between two useless requests. It is so short that each replica always waits for one of them. */
 const TURN_MS = 240;
 /** The useless requests must end, because a replica might not catch up while the cluster is busy. */
 const REQUESTS_MAX = 400;
 
-/** A backup's timer runs only for its oldest request. While that request is useless, no timer protects the other clients. */
+/** A backup runs a timer only for its oldest request. So while a useless request is the oldest, the primary can ignore other clients. */
 function accomplice(context: ClientLiarContext): ClientBehaviour {
   const { random, replicas, window } = context;
   const floods = random.chance(0.5);
@@ -174,8 +174,9 @@ function accomplice(context: ClientLiarContext): ClientBehaviour {
     const model = first;
     if (model === null || !isTurn) return others;
     const oldest = Math.min(...outstanding, model.after + sent + 1) - model.after;
-    const room = Math.max(0, Math.min(oldest + window - 1, REQUESTS_MAX) - sent);
-    const requests = Array.from({ length: floods ? room : Math.min(1, room) }, () => next(model)).flat();
+    const last = Math.min(oldest + window - 1, REQUESTS_MAX);
+    const count = clamp(last - sent, 0, floods ? REQUESTS_MAX : 1);
+    const requests = range(count).flatMap(() => next(model));
     return [...others, ...requests, { kind: "start-timer", timer: TIMER, delayMs }];
   };
 }

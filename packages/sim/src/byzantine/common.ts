@@ -1,16 +1,20 @@
-import type { Effect, MessageBase, ReplicaId, Signed } from "@bft/core";
-import { fromHex, getOrCreate, mapFields, messageIdOf, without } from "@bft/core";
+import type { Claimed, Effect, End, MessageBase, ReplicaId, Signed, Successor } from "@bft/core";
+import { digestOfOrder, fromHex, getOrCreate, mapFields, messageIdOf, successorOf, without } from "@bft/core";
 import { LatestMap } from "../collections.js";
 import { fuzz } from "./fuzz.js";
-import { type Behaviour, type Effects, inGroup, isMessage, type Liar, type Lie, type Lies, withoutMessages } from "./lie.js";
-import { SUCCESSION_LIES } from "./succession.js";
+import type { Behaviour, Effects, Liar, Lie, Lies } from "./lie.js";
+import { inGroup, isMessage, startTimer, withoutMessages } from "./lie.js";
 import { twin } from "./twin.js";
 
 const RECORDS_BEFORE_AMNESIA_MAX = 32;
 const REPLAYABLE_MAX = 64;
 /** If every input caused a replay, two liars could keep each other busy forever. */
 const REPLAY_CHANCE = 0.4;
+const EARLIER_CHANCE = 0.3;
+const INVENTED_END_CHANCE = 0.01;
 const DELAY_IN_INPUTS = 4;
+/** For lies about the time when a new cluster replaces the old one (core/src/replication/succession.ts). */
+const NEW_MEMBERS = { needs: "new-members", share: 0 } as const;
 
 /** The answer to `cas` is "yes" or "no", so the opposite is a lie that a client could believe. */
 const OPPOSITES = new Map(Object.entries({ yes: "no", no: "yes" }));
@@ -38,7 +42,7 @@ export const COMMON_LIES = {
       let left = random.below(RECORDS_BEFORE_AMNESIA_MAX + 1);
       return (_input, honest) =>
         honest.filter((effect) => {
-          // A checkpoint would include the omitted records.
+          // A saved checkpoint would put the content of the omitted records on the disk after all.
           if (effect.kind === "checkpoint-stable") return left > 0;
           return effect.kind !== "persist" || left-- > 0;
         });
@@ -72,7 +76,7 @@ export const COMMON_LIES = {
           if (truth === null || places.length === 0) return effect;
           const payload = withBytesAt(truth.payload, random.pick(places), random.pick(EDGE_BYTES));
           const decoded = protocol.codec.decode(payload);
-          // Replicas read only the payload. If it can't be decoded, `message` doesn't matter.
+          // Replicas decode the payload themselves. So `message` can stay as it is if the payload is unreadable.
           const message = decoded.ok ? decoded.message : truth.message;
           const signed = { ...truth, kind: message.kind, message, payload, signature: ports.sign(payload) };
           return { ...effect, signed } as Effect<MessageBase>;
@@ -121,7 +125,28 @@ export const COMMON_LIES = {
       };
     },
   },
-  ...SUCCESSION_LIES,
+  "false-end": {
+    summary:
+      "says that its cluster ended with another state, number or order; its proofs have too few signatures, or repeat some",
+    occasion: NEW_MEMBERS,
+    create: falseEnd,
+  },
+  "earlier-cluster": {
+    summary: "repeats messages from before a change of the members, unchanged or signed again",
+    occasion: NEW_MEMBERS,
+    create(liar) {
+      const { random, others, context } = liar;
+      const { earlier = [] } = context;
+      return (_input, honest) => {
+        if (earlier.length === 0 || !random.chance(EARLIER_CHANCE)) return honest;
+        const old = random.pick(earlier);
+        // The signed messages inside `old` keep their signatures from before the change.
+        const isUnchanged = random.chance(0.3);
+        const signed = isUnchanged ? old : liar.sign(old.message, old.attachment);
+        return [...honest, ...liar.send([random.pick(others)], signed)];
+      };
+    },
+  },
 } satisfies Readonly<Record<string, Omit<Lies[string], "holds">>>;
 
 export function commonLies(holds: Partial<Record<keyof typeof COMMON_LIES, string>>) {
@@ -142,11 +167,11 @@ function toSome(liar: Liar, what: "proposals" | "votes", count: () => number): B
     if (isProposal !== (what === "proposals")) return null;
     // Remember the receivers, so that a replica can't get the message by asking for it again.
     const some = getOrCreate(told, messageIdOf(signed), () => liar.random.sample(liar.others, count()));
-    return to.flatMap((each) => (some.includes(each) ? liar.send([each], signed) : []));
+    return liar.sendWithin(some, to, signed);
   });
 }
 
-/** Delays each message by a part of one of the liar's own timeouts, because the other replicas probably have the same timeouts. */
+/** Delays each message by a share of one of the liar's running timeouts. The other replicas probably use the same timeouts. */
 function lastMoment(liar: Liar): Behaviour {
   const { random } = liar;
   const running = new Map<string, number>();
@@ -164,11 +189,40 @@ function lastMoment(liar: Liar): Behaviour {
       if (effect.kind === "reply" || liar.own(effect) === null || running.size === 0) return [effect];
       const timer = `lie: last moment ${count++ % 64}`;
       held.set(timer, effect);
-      const delayMs = Math.max(1, Math.floor(random.pick([0.5, 0.8, 0.95]) * random.pick([...running.values()])));
-      return [{ kind: "start-timer", timer, delayMs }];
+      const share = random.pick([0.5, 0.8, 0.95]);
+      return [startTimer(timer, share * random.pick([...running.values()]))];
     });
     return due === undefined ? effects : [due, ...effects];
   };
+}
+
+function falseEnd(liar: Liar): Behaviour {
+  const { random, config, ports } = liar;
+  const digest = () => ports.hash(Uint8Array.of(random.below(256)));
+  const falsified = (end: End): End => {
+    const lies = [{ seq: end.seq + 1 }, { seq: Math.max(1, end.seq - 1) }, { stateDigest: digest() }, { order: digest() }];
+    return { ...end, ...random.pick(lies) } as End;
+  };
+  const weakened = ({ ends, ...proof }: Successor): Successor => {
+    const [first, ...others] = ends as readonly [Claimed<End>];
+    return { ...proof, ends: random.chance(0.5) ? others : [first, ...others.map(() => first)] };
+  };
+  const lie = liar.replacing(({ message }, to) => {
+    const truth = liar.sign(message);
+    const deceived = to.filter(() => random.chance(0.5));
+    if (message.kind === "end") return liar.split(to, truth, deceived, liar.sign(falsified(message as End)));
+    return message.kind === "successor" ? liar.split(to, truth, deceived, liar.sign(weakened(message as Successor))) : null;
+  });
+  /** Claims that the cluster has ended, although nobody has ordered that. */
+  const invented = () => {
+    const stay = liar.others.filter(() => random.chance(0.8));
+    const order = JSON.stringify({ replicas: config.replicas, faults: config.faults, stay, about: "a lie" });
+    const seq = random.below(50);
+    const end = liar.sign({ kind: "end", seq, stateDigest: digest(), order: digestOfOrder(order, ports) } as End);
+    const signed = liar.sign<MessageBase>(successorOf(order, Array<Signed<End>>(liar.quorums.quorum).fill(end)));
+    return [...liar.send(liar.others, signed), { kind: "reply" as const, to: random.below(config.clients) as never, signed }];
+  };
+  return (input, honest) => [...lie(input, honest), ...(random.chance(INVENTED_END_CHANCE) ? invented() : [])];
 }
 
 type Place = Readonly<{ from: number; to: number }>;

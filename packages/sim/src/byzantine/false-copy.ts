@@ -1,7 +1,7 @@
 import { MerkleStore, type ReplicaConfig, type SavedState, type SeqNum, type Snapshot } from "@bft/core";
 import type { Random } from "../random.js";
 
-/** A liar changes the service's data (`s/`) or the client table (`c/`). */
+/** A liar changes the service's data (`s/`), or less often the client table (`c/`). */
 const FALSIFIED = ["s/", "s/", "c/"];
 
 /**

@@ -39,7 +39,7 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
     return { ...message, body: JSON.stringify(body) } as MessageBase;
   }
 
-  /** A tiny snapshot with the right digest, whose only entry is a nonsensical row of the client table. */
+  /** Puts a tiny state with a matching digest into the message. The state's only entry is a malformed row of the client table. */
   function withOtherState(message: MessageBase): MessageBase {
     const row = random.pick(["", "{}", "[null]", '["x",0]', "[1,0.5]"]);
     const state = treeOf([[`c/${random.below(config.clients)}${random.pick(["", "/1", "/0000000000000001"])}`, row]]);
@@ -82,7 +82,7 @@ function roundOf(message: MessageBase): string {
   return `${message.kind}/${first("view", "newView", "ballot", "term")}/${first("seq", "prevLogIndex", "index")}`;
 }
 
-/** The JSON fields of a message of a user's own protocol. */
+/** A user's own protocol keeps a message's fields as JSON in `body`. Returns null for other messages. */
 function ownFields(message: MessageBase): Record<string, unknown> | null {
   return message.kind === "own" && "body" in message ? JSON.parse(String(message.body)) : null;
 }

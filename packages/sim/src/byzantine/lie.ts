@@ -20,7 +20,7 @@ import { signAs } from "../world/keys.js";
 export type Effects<M extends MessageBase = MessageBase> = readonly Effect<M>[];
 type Ids = readonly ReplicaId[];
 
-/** Turns an honest replica's effects into a liar's effects. Each effect without a lie must stay the same object. */
+/** Turns an honest replica's effects into a liar's effects. It must return each truthful effect as the same object. */
 export type Behaviour<M extends MessageBase = MessageBase> = (input: Input<M>, honest: Effects<M>) => Effects<M>;
 
 /** A liar has only its own key, so it can't forge signatures. */
@@ -45,7 +45,7 @@ export class Liar<M extends MessageBase = MessageBase> {
   readonly random: Random;
   readonly quorums: QuorumSystem;
   readonly others: Ids;
-  /** The first half of `others` usually gets the truth, and the second half the lie. */
+  /** `others`, in two halves. Most lies tell the first half the truth, and deceive the second half. */
   readonly halves: readonly [Ids, Ids];
 
   constructor(protocol: Protocol<M>, context: LiarContext) {
@@ -68,6 +68,11 @@ export class Liar<M extends MessageBase = MessageBase> {
     return messages.flatMap((signed) => to.map((replica) => ({ kind: "send", to: replica, signed: signed as SignedOf<M> })));
   }
 
+  /** Sends the message to those replicas in `to` that belong to `group`. */
+  sendWithin(group: Ids, to: Ids, signed: Signed<M>): Effects<M> {
+    return to.flatMap((replica) => (group.includes(replica) ? this.send([replica], signed) : []));
+  }
+
   tell(to: Ids, message: M, attachment: Uint8Array | null = null): Effects<M> {
     return this.send(to, this.sign(message, attachment));
   }
@@ -79,8 +84,7 @@ export class Liar<M extends MessageBase = MessageBase> {
   /** Returns the liar's own message in the effect. A message that the liar only relays doesn't count. */
   own(effect: Effect<M>): SignedOf<M> | null {
     if (effect.kind !== "send" && effect.kind !== "broadcast" && effect.kind !== "reply") return null;
-    const { signer } = effect.signed;
-    return signer.role === "replica" && signer.id === this.config.self ? effect.signed : null;
+    return isFrom(this.config.self, effect.signed) ? effect.signed : null;
   }
 
   ownIn(effects: Effects<M>): readonly SignedOf<M>[] {
@@ -100,12 +104,13 @@ export class Liar<M extends MessageBase = MessageBase> {
     return effect.kind === "broadcast" ? this.others : [];
   }
 
-  /** Replaces the liar's own messages to other replicas, unless `replace` returns null. `toAll` is true for broadcasts. */
+  /** Replaces each message of the liar to other replicas. `replace` returns null to keep it. `toAll` is true for broadcasts. */
   replacing(replace: (signed: SignedOf<M>, to: Ids, toAll: boolean) => Effects<M> | null): Behaviour<M> {
     return (_input, honest) =>
       honest.flatMap((effect) => {
         const signed = effect.kind === "reply" ? null : this.own(effect);
-        return (signed === null ? null : replace(signed, this.receivers(effect), effect.kind === "broadcast")) ?? [effect];
+        if (signed === null) return [effect];
+        return replace(signed, this.receivers(effect), effect.kind === "broadcast") ?? [effect];
       });
   }
 
@@ -125,7 +130,7 @@ export function replicaIds(count: number): Ids {
   return range(count) as ReplicaId[];
 }
 
-/** The returned function adds the first and the latest request from its earlier calls, or returns null if there are none. */
+/** Returns a function that prepends two old requests to a list: the first and the latest one it has seen. Its first result is null. */
 export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] | null {
   let [first, last]: (T | undefined)[] = [];
   return (requests) => {
@@ -149,6 +154,14 @@ export function withoutMessages<M extends MessageBase>(effects: Effects<M>): Eff
   return effects.filter((effect) => !isMessage(effect));
 }
 
+export function isFrom(replica: number, { signer }: Signed): boolean {
+  return signer.role === "replica" && signer.id === replica;
+}
+
+export function startTimer(timer: string, ms: number) {
+  return { kind: "start-timer", timer, delayMs: Math.max(1, Math.floor(ms)) } as const;
+}
+
 export function hasFired(input: { readonly kind: string; readonly timer?: string }, timer: string): boolean {
   return input.kind === "timer-fired" && input.timer === timer;
 }
@@ -166,7 +179,10 @@ export interface Occasion {
   /** The best replica for this lie: the first leader (0) or the next one (1). */
   readonly seat: 0 | 1 | null;
   readonly onlyLeaders: boolean;
-  /** The share of random plans with this lie. Null: the usual share. 0: only if an option, a scene or `needs` asks for the lie. */
+  /**
+   * The share of random plans that use this lie, or null for the usual share.
+   * With 0, a plan uses the lie only if an option or a scene names it, or if the plan has what the lie `needs`.
+   */
   readonly share: number | null;
 }
 

@@ -32,11 +32,11 @@ export function ownLie<M extends MessageBase>(path: string): Lie<M> {
 
       const insteadOf = ({ message, payload }: SignedOf<M>, to: number | "client"): readonly M[] | null => {
         const { plain } = protocol;
-        // Pass a copy. The replica still needs the original.
+        // The lie gets a copy, because the replica still needs the original.
         const shown = structuredClone<MessageBase>(plain === undefined ? message : plain.read(message as M));
         const answer = explainingErrors(path, () => lie(shown as unknown as Message, to, self));
         if (answer === undefined) return null;
-        const told: readonly MessageBase[] = answer === null ? [] : Array.isArray(answer) ? answer : [answer];
+        const told: readonly MessageBase[] = answer === null ? [] : [answer].flat();
         const messages = (plain === undefined ? told : told.map((each) => plain.write(each, message as M))) as readonly M[];
         const encoded = explainingErrors(`${path} returned a message that cannot be sent`, () =>
           messages.map(protocol.codec.encode),

@@ -30,24 +30,26 @@ const TIMERS = "lie: twin ";
 export function twin(liar: Liar): Behaviour {
   const [first, second] = liar.halves;
   const other = secondReplica(liar, TIMERS);
-  /** The second replica gets this request after the next request or timer, so that it sees another order. */
+  /**
+   * A request that the second replica gets late: after the next request, or just before one of its own timers fires.
+   * So the second replica sees the requests in another order than the first one.
+   */
   let held: Input<MessageBase> | null = null;
 
   const reordered = (input: Input<MessageBase>): readonly Input<MessageBase>[] => {
     const isRequest = input.kind === "message" && input.signed.kind === "request";
     const isTimer = input.kind === "timer-fired" && input.timer.startsWith(TIMERS);
     if (!isRequest && !isTimer) return [input];
-    const before = held === null ? [] : [held];
-    held = isRequest && before.length === 0 ? input : null;
-    if (isTimer) return [...before, input];
-    return before.length === 0 ? [] : [input, ...before];
+    const earlier = held;
+    held = isRequest && earlier === null ? input : null;
+    if (earlier === null) return isTimer ? [input] : [];
+    return isTimer ? [earlier, input] : [input, earlier];
   };
 
   const toHalf = (effects: Effects, half: typeof first) =>
     effects.flatMap((effect) => {
       if (effect.kind !== "send" && effect.kind !== "broadcast") return [effect];
-      const to = liar.receivers(effect).filter((replica) => half.includes(replica));
-      return liar.send(to, effect.signed);
+      return liar.sendWithin(half, liar.receivers(effect), effect.signed);
     });
 
   return (input, honest) => [

@@ -6,7 +6,7 @@ const PROOFS: ReadonlySet<string> = new Set(["prepares", "commits", "checkpoints
 
 /**
  * The returned function writes any value as text, so that equal contents have equal texts. Signatures and encoded bytes don't count.
- * @param merges false if the signers of a certificate count
+ * @param merges true gives certificates the same text if they differ only in their signers
  */
 export function contentsOf({ plain, codec }: Protocol, merges = true): (value: unknown) => string {
   const known = new WeakMap<object, string>();
@@ -66,7 +66,7 @@ function signerOf(value: object): unknown {
 
 export type Vote = Claimed<MessageBase>;
 
-/** The votes of a quorum, or with `isQuorum` false, a message that only its signer can sign, such as a pre-prepare. */
+/** The votes of a quorum. If `isQuorum` is false, it is a single message whose signer matters, such as a pre-prepare. */
 export type Proof = { readonly votes: readonly Vote[]; readonly isQuorum: boolean };
 
 type Packed = Pick<PackedCertificate, "payloads" | "votes">;

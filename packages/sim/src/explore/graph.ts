@@ -1,10 +1,10 @@
 import { distinct, getOrCreate } from "@bft/core";
-import { type Choices, liesOf } from "./liar.js";
-import { isPublic, type Message, type Said } from "./messages.js";
+import type { Proof } from "./contents.js";
+import { isPublic, type Message, type Messages, type Said } from "./messages.js";
 import type { Cause } from "./processes.js";
 import type { Replicas, State, Step } from "./replicas.js";
 
-/** Holds if any of its `ways` does. A way needs some messages of correct replicas, as bits, and other conditions. */
+/** A condition holds if any of its `ways` holds. A way holds if the messages in its `bits` were sent, and all its `parts` hold. */
 interface Condition {
   readonly id: number;
   readonly ways: readonly { readonly bits: bigint; readonly parts: readonly Condition[] }[];
@@ -27,24 +27,24 @@ export interface Role {
   readonly bits: bigint;
 }
 
-/** The steps of the correct replicas for one choice of liars, with what each of them needs from other correct replicas. */
+/** For one choice of liars: the steps of the correct replicas, and the messages that each step needs. */
 export class Graph {
   readonly unborn: readonly State[];
   readonly moves = new Map<State, readonly Move[]>();
   readonly roles = new Map<State, Role>();
   readonly #correct: readonly number[];
-  readonly #lies: ReturnType<typeof liesOf>;
+  readonly #messages: Messages;
   /** The possible receivers of each message of a correct replica, as bits. */
   readonly #sent = new Map<Message, number>();
   /** Each message to a receiver gets a bit, if any step needs that message. */
-  #bits = new Map<string, bigint>();
-  #conditions = new Map<string, Condition>();
-  #ofLies = new Map<Message, Condition>();
+  readonly #bits = new Map<string, bigint>();
+  readonly #conditions = new Map<string, Condition>();
+  readonly #ofLies = new Map<Message, Condition>();
   readonly #missing = new Map<string, bigint>();
 
   constructor(replicas: Replicas, correct: readonly number[]) {
     this.#correct = correct;
-    this.#lies = liesOf(replicas);
+    this.#messages = replicas.messages;
     this.unborn = replicas.unborn.filter(({ replica }) => correct.includes(replica));
     const moveOf = ([step, needs]: readonly [Step, Condition]): Move => ({ step, needs, says: this.#bitsOf(step.said) });
     for (const [state, steps] of this.#possibleSteps()) this.moves.set(state, steps.map(moveOf));
@@ -54,7 +54,7 @@ export class Graph {
   /** Leaves out steps that need a message that no correct replica can send with these liars. */
   #possibleSteps(): ReadonlyMap<State, readonly (readonly [Step, Condition])[]> {
     for (;;) {
-      [this.#bits, this.#conditions, this.#ofLies] = [new Map(), new Map(), new Map()];
+      for (const known of [this.#bits, this.#conditions, this.#ofLies]) known.clear();
       const possible = new Map(this.unborn.map((state) => [state, [] as [Step, Condition][]]));
       let isGrowing = false;
       for (const [state, steps] of possible)
@@ -77,14 +77,9 @@ export class Graph {
     return causes.flatMap((cause) => ("content" in cause ? this.#conditionOf(cause as Message, receiver) : []));
   }
 
-  /** @param receiver null for a liar, which hears everything */
+  /** The condition that `receiver` can get the message. A `receiver` of null stands for a liar, which hears everything. */
   #conditionOf(message: Message, receiver: number | null): Condition {
-    if (!this.#correct.includes(message.signer))
-      return getOrCreate(this.#ofLies, message, () => {
-        const ofProof = (choices: Choices) =>
-          this.#anyOf(choices.map((votes) => votes.map((vote) => this.#conditionOf(vote, null))));
-        return this.#anyOf(this.#lies.partsOf(message).map((proofs) => proofs.map(ofProof)));
-      });
+    if (!this.#correct.includes(message.signer)) return getOrCreate(this.#ofLies, message, () => this.#conditionOfLie(message));
     const sent = this.#sent.get(message);
     if (sent === undefined || (receiver !== null && ((sent >> receiver) & 1) === 0)) return this.#anyOf([]);
     const name = nameOf(message, receiver);
@@ -93,6 +88,14 @@ export class Graph {
       this.#bits.set(name, bits);
       return { id: this.#conditions.size, ways: [{ bits, parts: [] }], bits };
     });
+  }
+
+  /** A liar can send a message if it has the votes for all proofs in one form of that message. */
+  #conditionOfLie({ content }: Message): Condition {
+    if (!content.isSent) return this.#anyOf([[]]);
+    const ofVotes = (votes: readonly Message[]) => votes.map((vote) => this.#conditionOf(vote, null));
+    const ofProof = (proof: Proof) => this.#anyOf(this.#messages.choicesFor(proof).map(ofVotes));
+    return this.#anyOf([...content.forms.values()].map(({ proofs }) => proofs.map(ofProof)));
   }
 
   /** The condition that all parts of one alternative hold. Equal conditions are the same object. */
@@ -140,7 +143,8 @@ export class Graph {
   }
 
   #roleOf(state: State, id: number): Role {
-    const [later, future] = [new Set([state]), new Set<Condition>()];
+    const later = new Set([state]);
+    const future = new Set<Condition>();
     for (const each of later)
       for (const { step, needs } of this.moves.get(each) ?? []) {
         later.add(step.after);

@@ -24,10 +24,17 @@ export interface Content {
   isSentToOne: boolean;
 }
 
-/** `receivers` is 0 for a message that only liars learn, because it is inside another one. */
+/** `receivers` is 0 for a message inside another message. Only liars can take it out and use it. */
 export type Said = { readonly message: Message; readonly receivers: number };
 
-/** Everything that any replica says in any run, with the signature of each replica. */
+/** The lists of votes from which a proof can be made. */
+type Choices = readonly (readonly Message[])[];
+
+/**
+ * Everything that any replica says in any run, with the signature of each replica.
+ * A liar hears everything, and can sign any of these messages. So it can vote for both sides, or show old certificates.
+ * It needs no state: a lie is possible once the other replicas have signed the votes in it.
+ */
 export class Messages {
   readonly all: Message[] = [];
   readonly contentOf: (value: unknown) => string;
@@ -35,6 +42,7 @@ export class Messages {
   changes = 0;
   readonly #processes: Processes;
   readonly #contents = new Map<string, Content>();
+  readonly #choices = new Map<Proof, Choices>();
 
   constructor(processes: Processes) {
     this.#processes = processes;
@@ -73,6 +81,20 @@ export class Messages {
     for (const each of [message, ...own]) each.isHonest = true;
     const hidden = own.filter((each) => !isPublic(each.content));
     return [{ message, receivers }, ...hidden.map((each) => ({ message: each, receivers: 0 }))];
+  }
+
+  /** In a quorum, any replica that would ever sign the same vote can replace the original signer. Call this after `findSteps`. */
+  choicesFor(proof: Proof): Choices {
+    return getOrCreate(this.#choices, proof, () => {
+      let choices: Choices = [[]];
+      for (const vote of proof.votes) {
+        const { bySigner } = this.contentIn(vote);
+        const alike = bySigner.filter(({ isHonest }, signer) => signer === vote.signerId || (proof.isQuorum && isHonest));
+        const isNew = (chosen: readonly Message[], { signer }: Message) => chosen.every((each) => each.signer !== signer);
+        choices = choices.flatMap((chosen) => alike.filter((each) => isNew(chosen, each)).map((each) => [...chosen, each]));
+      }
+      return choices;
+    });
   }
 }
 

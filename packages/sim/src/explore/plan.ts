@@ -1,4 +1,5 @@
 import { messageIdOf, range, type Signed, toHex, without } from "@bft/core";
+import { isFrom } from "../byzantine/lie.js";
 import { ask, at, kill, restart } from "../plan/deeds.js";
 import { drawPlan } from "../plan/draw.js";
 import type { Pins } from "../plan/option-list.js";
@@ -6,12 +7,12 @@ import { CALM } from "../plan/options.js";
 import type { Action, Deed, Plan } from "../plan/plan.js";
 import { HEALED_WITHIN_MS } from "../plan/random-plan.js";
 import { World } from "../world/world.js";
-import { type Cause, isFrom, START } from "./processes.js";
+import { type Cause, START } from "./processes.js";
 
 const OPERATIONS = ["set x a", "set x b"];
 /** Time between two actions. The whole script takes less time than any timer. */
 const STEP_MS = 1;
-/** What the seed still decides has no influence on these runs. */
+/** Any seed would do, because `planFor` sets everything that affects these runs. */
 const SEED = 1;
 
 /** A cluster in which messages arrive only if the script delivers them. Two clients submit one request each. */

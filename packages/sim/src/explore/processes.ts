@@ -1,5 +1,6 @@
 import type { Effect, Happening, Input, Machine, MessageBase, ReplicaId, SessionId, Signed } from "@bft/core";
 import { getOrCreate, NOTHING_SAVED, replicaPrincipal } from "@bft/core";
+import { isFrom } from "../byzantine/lie.js";
 import type { Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";
 import { simProtocolNamed } from "../protocols/registry.js";
@@ -31,7 +32,7 @@ export type Effects = readonly (Effect<MessageBase> | { readonly kind: "broke"; 
 
 export const [START, RESTART] = ["start", "restart"].map((name): Cause => ({ name, input: { kind: "start" } })) as [Cause, Cause];
 
-/** These messages only repeat or confirm other ones. No replica needs them if messages can arrive at any time. */
+/** These kinds only repeat or confirm other messages. The search leaves them out, because it can deliver any message again. */
 const BACKGROUND: ReadonlySet<string> = new Set(["status", "request", "checkpoint", "reply", "last-session"]);
 
 /** Runs single replicas without a network or a clock. */
@@ -81,7 +82,7 @@ export class Processes {
     }
   }
 
-  /** The replica's own message in an effect, unless the other replicas can do without it. */
+  /** Returns the replica's own message in an effect, unless that message belongs to the `BACKGROUND`. */
   saidIn(replica: number, effect: Effects[number]): Words | null {
     if (effect.kind !== "send" && effect.kind !== "broadcast") return null;
     const { signed } = effect;
@@ -123,10 +124,6 @@ export class Processes {
     const event = this.protocol.telling.ofEffect({ kind: "send", to, signed }, signed.signer.id as ReplicaId, replicas);
     return event === null ? [] : [event];
   }
-}
-
-export function isFrom(replica: number, { signer }: Signed): boolean {
-  return signer.role === "replica" && signer.id === replica;
 }
 
 export function signedBy(liar: number, signed: Omit<Signed, "signer" | "signature">): Signed {

@@ -23,7 +23,10 @@ export interface State {
   readonly steps: Map<string, Step>;
 }
 
-/** A replica starts, gets the requests in this order, and then some causes. Then it restarts until a restart changes nothing. */
+/**
+ * In one step, a replica starts, gets the `requests`, and then gets one sequence of `causes`.
+ * Afterwards, it restarts until a restart changes nothing.
+ */
 export interface Step {
   readonly before: State;
   readonly after: State;
@@ -102,7 +105,7 @@ export class Replicas extends Processes {
     return effects.some((effect) => lasts(effect) || this.saidIn(replica, effect) !== null);
   }
 
-  /** Whether the protocol's `accepts` refuses this lie. The answer is the same in every state. */
+  /** Whether the protocol's own check of messages (`accepts`) refuses this lie. The answer is the same in every state. */
   isRefused(state: State, lie: Message): boolean {
     return getOrCreate(this.#refused, `${state.replica} ${lie.id}`, () =>
       this.run(this.awake(state), lie).some((effect) => effect.kind === "dropped" && effect.reason === "refused"),
@@ -153,13 +156,15 @@ export class Replicas extends Processes {
   }
 
   /** Restarts the replica until a restart changes nothing. Null if the replica has left the bound without executing anything. */
-  #stepAfter(before: State, requests: readonly Cause[], ended: Live, history: History): Step | null {
+  #stepAfter(before: State, requests: readonly Cause[], live: Live, history: History): Step | null {
     const { replica } = before;
     const brokeIn = (effects: Effects) => effects.find((each) => each.kind === "broke")?.error ?? null;
-    let [live, restarts, memory] = [ended, 0, ""];
+    let restarts = 0;
+    let memory = "";
     while (brokeIn(effectsIn(history)) === null) {
       if (++restarts > RESTARTS_MAX) throw new RangeError(`${this.plan.protocol} does something new after each restart`);
-      const [{ records }, known] = [live, memory];
+      const { records } = live;
+      const known = memory;
       live = this.start(replica, records);
       history.push(...this.#history(live, [RESTART, ...requests]));
       memory = this.messages.contentOf(live.machine.memory?.());

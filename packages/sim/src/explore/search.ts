@@ -1,13 +1,25 @@
-import { getOrCreate, type Happening } from "@bft/core";
+import { getOrCreate, type Happening, range, type Signed } from "@bft/core";
+import { claimOf } from "@bft/core/pbft";
 import { Checks } from "../checkers/checks.js";
 import { factsOf } from "../plan/facts.js";
-import type { Plan } from "../plan/plan.js";
+import type { Pins } from "../plan/option-list.js";
+import type { Action, Plan } from "../plan/plan.js";
+import { simProtocolNamed } from "../protocols/registry.js";
 import { simulate } from "../run/simulate.js";
+import { proofsIn, withProofs } from "./contents.js";
 import { Graph, holds, type Role } from "./graph.js";
-import type { Replicas, State, Step } from "./replicas.js";
-import { scripted, type Taken } from "./script.js";
+import type { Message } from "./messages.js";
+import { begun, extend, planFor, withScript } from "./plan.js";
+import { arrivalOf, type Cause, RESTART, signedBy } from "./processes.js";
+import { type Bound, Replicas, type State, type Step } from "./replicas.js";
+import { findSteps } from "./steps.js";
 
-export interface Counts {
+/** `states` and `depth` count only the search with the latest number of views. */
+export interface Progress {
+  /** Everything within this many views has been tried. */
+  views: number;
+  replicaStates: number;
+  liars: readonly (readonly number[])[];
   states: number;
   /** The number of steps of the longest runs. */
   depth: number;
@@ -22,16 +34,17 @@ export interface Cluster {
   readonly from: { readonly cluster: Cluster; readonly step: Step } | null;
 }
 
-/** Each sampled state is this many times as far from the beginning as the previous one. */
+/** The simulator continues some states to check progress. It takes the next one when the count of states has grown by this factor. */
 const SAMPLED_EVERY = 1.5;
-/** The search ignores who signed a certificate, so checkers can raise false alarms. After this many, a finding is ignored. */
+/** Checkers can raise false alarms, because the search ignores signers. It skips a finding that was false this many times. */
 const REFUTATIONS_MAX = 5;
 
 /** Combines the steps of single replicas into runs of the cluster, shortest first. Returns a run that breaks a rule, or null. */
-export function* search<C extends Counts>(plan: Plan, replicas: Replicas, counts: C): Generator<C, Plan | null> {
+function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Progress, Plan | null> {
   const graph = new Graph(replicas, plan.heal.core);
   const judge = judgeOf(plan, replicas, graph);
-  let [count, nextSample] = [0, 1];
+  let count = 0;
+  let nextSample = 1;
   let found: Plan | null = null;
   for (const { cluster, depth, isNew } of clustersOf(graph)) {
     counts.depth = Math.max(counts.depth, depth);
@@ -47,13 +60,13 @@ export function* search<C extends Counts>(plan: Plan, replicas: Replicas, counts
       nextSample = count * SAMPLED_EVERY;
       found = judge.continued(cluster);
     }
-    // With too many liars, rules about votes break early. A run in which replicas execute different things shows more.
+    // With too many liars, rules about votes break early. The search goes on, because a real disagreement is a better example.
     if (found !== null && plan.liars.length <= plan.faults) break;
   }
   return found;
 }
 
-/** The ordinary simulator has the last word, because the search ignores who signed a certificate. */
+/** The ordinary simulator must confirm each finding, because the search ignores who signed a certificate. */
 function judgeOf(plan: Plan, replicas: Replicas, graph: Graph) {
   const checkedSteps = new Set<Step | undefined>();
   const refutations = new Map<string, number>();
@@ -64,13 +77,13 @@ function judgeOf(plan: Plan, replicas: Replicas, graph: Graph) {
     return failing(cluster, false) ?? failing(cluster, true);
   }
 
-  /** The run to this state, if the cluster then leaves clients unanswered, even without further faults. */
+  /** Continues the run to this state without faults. Returns the run if it then breaks a rule, for example if a client gets no answer. */
   function continued(cluster: Cluster): Plan | null {
     return failing(cluster, true) && confirmed(cluster);
   }
 
-  /** All checkers see one run to each step of a replica. */
-  function checked(cluster: Cluster, counts: Counts): Plan | null {
+  /** Shows the run to this state to all checkers, unless they have already seen a run that ends with the same step. */
+  function checked(cluster: Cluster, counts: Progress): Plan | null {
     if (checkedSteps.has(cluster.from?.step)) return null;
     checkedSteps.add(cluster.from?.step);
     const run = runTo(graph, cluster);
@@ -102,8 +115,8 @@ function judgeOf(plan: Plan, replicas: Replicas, graph: Graph) {
 }
 
 /**
- * Yields the result of each possible step, breadth first. A result is not new if an earlier one allows all the same steps:
- * the replicas had the same roles, and each message that was missing then is still missing.
+ * Yields the cluster after each possible step, breadth first. A cluster is not new if an earlier one allows all of its steps.
+ * That is so if the replicas have the same roles in both, and the cluster has none of the messages that the earlier one lacked.
  */
 export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: number; isNew: boolean }> {
   const { unborn } = graph;
@@ -144,4 +157,95 @@ export function runTo(graph: Graph, { from }: Cluster): readonly Taken[] {
 function disagree(states: readonly State[]): boolean {
   const isPrefix = (a: State, b: State) => b.executed.startsWith(a.executed);
   return states.some((a) => a.broke !== null || states.some((b) => !isPrefix(a, b) && !isPrefix(b, a)));
+}
+
+/**
+ * Tries everything that can happen within one view, then within two, and so on. Returns the first run that breaks a rule, or null.
+ * @throws RangeError if states of the protocol cannot be compared
+ */
+export function* explore(pins: Pins, bound: Bound): Generator<Readonly<Progress>, Plan | null> {
+  const honest = planFor(pins, []);
+  const progress: Progress = { views: 0, replicaStates: 0, liars: [], states: 0, depth: 0, unconfirmed: 0 };
+  for (let views = 1; views <= bound.views; views++) {
+    const replicas = new Replicas(honest, { ...bound, views });
+    Object.assign(progress, { liars: choicesOfLiars(honest, views, bound.liars), states: 0, depth: 0 });
+    for (const _ of findSteps(replicas)) yield Object.assign(progress, { replicaStates: replicas.states.length });
+    for (const liars of progress.liars) {
+      const found = yield* search(planFor(pins, liars), replicas, progress);
+      if (found !== null) return found;
+    }
+    yield Object.assign(progress, { views });
+  }
+  return null;
+}
+
+/** Each choice of `liars` replicas. Replicas that lead none of the views are interchangeable, if a view's number determines its leader. */
+function choicesOfLiars({ protocol, replicas }: Plan, views: number, liars: number): readonly (readonly number[])[] {
+  const { leaderOf } = simProtocolNamed(protocol).core;
+  const leaders = range(views).map((view) => leaderOf(view, replicas));
+  const choices = new Map<string, readonly number[]>();
+  for (let bits = 0; bits < 2 ** replicas; bits++) {
+    const chosen = range(replicas).filter((id) => (bits >> id) & 1);
+    const roles = chosen.map((id) => (leaders.includes(null) || leaders.includes(id) ? id : "follower"));
+    if (chosen.length === liars) getOrCreate(choices, roles.join(), () => chosen);
+  }
+  return [...choices.values()];
+}
+
+type Taken = { readonly step: Step; readonly causes: readonly Cause[] };
+
+/**
+ * Returns a plan that repeats a run of the search, or null if that is impossible. The search ignores who signed a certificate.
+ * So the script uses the messages that the replicas really send in this run, and the liars build their messages from those.
+ */
+export function scripted(plan: Plan, replicas: Replicas, run: readonly Taken[], hasRestarts: boolean): Plan | null {
+  const { messages, protocol } = replicas;
+  const sent = new Map<string, Signed>();
+  const onSent = ({ signed }: { readonly signed: Signed }) => {
+    sent.set(messages.contentOf(signed), signed);
+    for (const { signerId, ...vote } of proofsIn(protocol, signed.message).flatMap(({ votes }) => votes)) {
+      const inside = signedBy(signerId, { ...vote, kind: vote.message.kind, attachment: null });
+      if (!sent.has(messages.contentOf(inside))) sent.set(messages.contentOf(inside), inside);
+    }
+  };
+
+  /** The message with the signatures of this run. Null if it can't exist yet. */
+  function real(message: Message): Signed | null {
+    if (plan.heal.core.includes(message.signer)) return sent.get(messages.contentOf(message.signed)) ?? null;
+    if (!message.content.isSent) return message.signed;
+    const exist = (votes: readonly Message[]) => votes.every((vote) => real(vote) !== null);
+    for (const { signed, proofs } of message.content.forms.values()) {
+      const chosen = proofs.map((proof) => messages.choicesFor(proof).find(exist));
+      if (chosen.includes(undefined)) continue;
+      const nextProof = () => (chosen.shift() ?? []).map((vote) => claimOf(real(vote) as Signed));
+      const lie = withProofs(protocol, signed.message, nextProof);
+      return signedBy(message.signer, { ...signed, message: lie, payload: protocol.codec.encode(lie) });
+    }
+    return null;
+  }
+
+  const world = begun(plan, onSent);
+  const script: Action[] = [...plan.actions];
+  for (const { step, causes } of run)
+    for (const cause of hasRestarts ? withRestarts(step, causes) : withoutRestarts(step, causes, run)) {
+      const signed = "content" in cause ? real(cause as Message) : undefined;
+      if (signed === null) return null;
+      for (const action of extend(script, plan, step.before.replica, signed === undefined ? cause : arrivalOf(signed))) {
+        world.scheduler.runTo(action.at);
+        world.carryOut(action);
+      }
+    }
+  return withScript(plan, script);
+}
+
+function withRestarts({ requests, restarts }: Step, causes: readonly Cause[]): readonly Cause[] {
+  const restart = [RESTART, ...requests];
+  return [...restart, ...causes, ...Array.from({ length: restarts }, () => restart).flat()];
+}
+
+/** A replica gets the requests only once: at its start, in the order in which it later proposes them. */
+function withoutRestarts({ before }: Step, causes: readonly Cause[], run: readonly Taken[]): readonly Cause[] {
+  if (causes.length > 0) return causes;
+  const own = run.map(({ step }) => step).filter((step) => step.before.replica === before.replica);
+  return (own.find(({ said }) => said.some(({ message }) => message.isProposal)) ?? (own[0] as Step)).requests;
 }

@@ -4,8 +4,8 @@ import type { Cause } from "./processes.js";
 import type { Outcome, Replicas, State } from "./replicas.js";
 
 /**
- * Finds all states and steps of each replica on its own, as if every message of every run were always available.
- * Many of these steps are impossible in a cluster, but this way the real code runs only once for each step.
+ * Finds all states and steps of each single replica, as if it could get every message of every run at any time.
+ * Many of these steps are impossible in a cluster. But the search can then combine steps without running the real code again.
  */
 export function* findSteps(replicas: Replicas): Generator<void> {
   const updates = new Map<State, () => void>();
@@ -24,13 +24,13 @@ export function* findSteps(replicas: Replicas): Generator<void> {
 
 /** Each call of the returned function tries what new messages have made possible in this state. */
 function attemptsIn(replicas: Replicas, state: State): () => void {
-  /** For each sequence of messages, the timers that it starts. Null if no more messages can follow. */
+  /** For each sequence of messages, the timers that it starts. Null if the sequence has a visible effect, or a message is dropped. */
   const timersAfter = new Map<string, readonly string[] | null>();
   /** The results of the real code. Sequences that differ only in their signers can share one. */
   const outcomes = new Map<string, Outcome>();
   /** For each topic, how many messages there were when it was last tried. */
   const tried = new Map<string, number>();
-  /** After these messages, the replica asks for something but saves nothing. So an answer counts only right after them. */
+  /** Sequences after which the replica asks a question but saves nothing. A restart forgets the question, so the answer must follow at once. */
   const questions: (readonly Message[])[] = [];
   const hasTimers = state.view < replicas.firstView + replicas.bound.timeouts;
   if (hasTimers) for (const timer of replicas.awake(state).timers) outcomeOf([], timer);
@@ -67,7 +67,7 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
     return ((receivers >> state.replica) & 1) === 0;
   }
 
-  /** Whether votes with different contents can count together. If there are many contents, the signers take turns. */
+  /** Whether votes with different contents can have an effect together. If contents outnumber signers, tries one vote for each content. */
   function countTogether(votes: readonly Message[]): boolean {
     const contents = distinct(votes.map(({ content }) => content));
     const signers = distinct(votes.map(({ signer }) => signer));
@@ -76,13 +76,14 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
   }
 
   /**
-   * Tries each set of votes from different replicas whose subsets have no visible effect.
-   * Returns, for each content, the most equal votes that have no visible effect.
+   * Tries larger and larger sets of votes from different replicas. A set is not extended once it has a visible effect.
+   * Returns, for each content, the largest set of votes with that content that has no visible effect.
    */
   function combine(proposal: readonly Message[], votes: readonly Message[], canMix: boolean): readonly Message[] {
     const { quorum, bound } = replicas;
     const most = new Map<Content, readonly Message[]>();
-    let [silent, left]: [readonly (readonly Message[])[], readonly Message[]] = [[[]], votes];
+    let silent: readonly (readonly Message[])[] = [[]];
+    let left = votes;
     for (let size = 1; size <= quorum && silent.length > 0; size++) {
       const longer = silent.flatMap((heard) =>
         left.filter((vote) => heard.every((earlier) => canFollow(earlier, vote, canMix))).map((vote) => [...heard, vote]),
@@ -101,7 +102,10 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
     return [...most.values()].flat();
   }
 
-  /** Tries these messages, unless a subset has an effect, and then each timer that no subset starts. Returns whether more can follow. */
+  /**
+   * Tries these messages, unless a part of them already has a visible effect. Then fires each timer that needs all of them to start.
+   * Returns true if the messages have no visible effect, so that more messages can follow.
+   */
   function attempt(heard: readonly Message[]): boolean {
     const started = getOrCreate(timersAfter, keyOf(heard), () => {
       const earlier = heard.flatMap((_, i) => timersAfter.get(keyOf(heard.toSpliced(i, 1))));
@@ -116,7 +120,7 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
 
   function outcomeOf(heard: readonly Message[], timer: string | null): Outcome {
     const causes = timer === null ? heard : [...heard, replicas.timer(timer)];
-    // The host counts votes in the order of their arrival, whoever has signed them. PBFT sorts them by their signers.
+    // In protocols that `core/src/own/host` runs, signers don't affect the outcome. In PBFT they do, because it sorts votes by signer.
     const isAlike = heard.length > 1 && replicas.protocol.isHosted === true;
     const key = isAlike ? keyOf(heard.map(({ content }) => content.bySigner[0] as Message)) : keyOf(heard);
     const outcome = getOrCreate(outcomes, `${key} ${timer}`, () => replicas.attempt(state, causes));
@@ -124,9 +128,10 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
     return outcome;
   }
 
-  /** Whether all these votes together have a visible effect. If not, no part of them is tried. */
+  /** Whether all these votes together have a visible effect. If not, the caller need not try their subsets. */
   function causeAnything(votes: readonly Message[], proposal: readonly Message[] = []): boolean {
-    // The host keeps the latest vote of each replica, but PBFT keeps the first one. So in PBFT, each content must come first once.
+    // Hosted protocols keep each replica's latest vote. Votes with equal content follow each other, so one pass tries each content.
+    // PBFT keeps each replica's first vote. So it needs one pass for each content, in which that content comes first.
     const firsts = replicas.protocol.isHosted === true ? [null] : new Set(votes.map(({ content }) => content));
     return [...firsts].some((first) => {
       const live = replicas.awake(state);
@@ -143,7 +148,7 @@ function keyOf(heard: readonly Message[]): string {
   return heard.map(({ id }) => id).join();
 }
 
-/** Each set is tried in one order. */
+/** Votes must come in the order of their ids, so that the search tries each set only once. */
 function canFollow(earlier: Message, later: Message, canMix: boolean): boolean {
   return earlier.id < later.id && earlier.signer !== later.signer && (canMix || earlier.content === later.content);
 }

@@ -70,7 +70,10 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
   const actors: Actor[] = [];
   const known = new Map<string, Sent>();
   const said = new Set<Sent>();
-  /** A special replica for each view. With `hearsAll`, only the others miss votes. Without, only its own links lose messages. */
+  /**
+   * Each view has a special replica. If `hearsAll` is true, only the other replicas miss votes in that view.
+   * Otherwise, only messages from and to the special replica get lost.
+   */
   const special = new Map<number, { readonly replica: number; readonly hearsAll: boolean }>();
   const missed = new Map<string, boolean>();
   let round = 0;
@@ -78,7 +81,7 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
 
   const requests = signedRequests.map((signed) => sentAs(signed, 0));
   for (const { signed } of requests) observe({ ...signed.message, kind: "invoked" });
-  // Each leader can propose another request first.
+  // Each replica gets the requests in its own order, so different leaders propose different requests first.
   for (const id of plan.heal.core) add(id, null, random.sample(requests, requests.length));
   for (const { replica } of plan.liars) {
     add(replica, honest, requests);
@@ -139,8 +142,8 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
 
   function canHear(actor: Actor, sent: Sent): boolean {
     const { signer, message } = sent.signed;
-    const isForIt = (sent.receivers >> actor.id) & 1 && !actor.heard.has(sent) && !isMissed(actor, sent);
-    return Boolean(isForIt) && actor.live.machine.reasonToDrop(signer, message) === null;
+    const isForIt = ((sent.receivers >> actor.id) & 1) === 1 && !actor.heard.has(sent) && !isMissed(actor, sent);
+    return isForIt && actor.live.machine.reasonToDrop(signer, message) === null;
   }
 
   function isMissed(actor: Actor, { topic, view, isProposal, signed: { signer } }: Sent): boolean {

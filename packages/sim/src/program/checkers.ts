@@ -1,16 +1,16 @@
-import { getOrCreate, listed, range, requestText } from "@bft/core";
-import { type Checker, checkerOf, type EventOf, finding } from "../checkers/checker.js";
+import { getOrCreate, range, requestText } from "@bft/core";
+import { type Checker, checkerOf, type EventOf, finding, named } from "../checkers/checker.js";
 import type { Knowledge } from "../checkers/knowledge.js";
 
 /** Sets of replicas, as bits. */
 type Who = number;
 
 /**
- * In any protocol, no replica executes a request before a quorum can know of it, because the rest could decide otherwise (§4.2).
+ * A replica must not execute a request before a quorum has heard of it. Otherwise, the rest could decide differently (§4.2).
  * The checker can't read messages, so it assumes that each message carries everything that its sender had heard.
  */
 export function tooEarly(knowledge: Knowledge): Checker {
-  /** For each replica and request: the replicas that can know of the request, as far as that replica has heard. */
+  /** What each replica can know: for each request, which replicas have heard of that request. */
   const heard = new Map<number, Map<string, Who>>();
   /** What the sender of each message had heard. */
   const carried = new Map<string, ReadonlyMap<string, Who>>();
@@ -44,7 +44,7 @@ export function tooEarly(knowledge: Knowledge): Checker {
         const who = (of(replica).get(`client ${client}#${timestamp}`) ?? 0) | liars();
         const ids = range(knowledge.facts.replicas).filter((id) => (who >> id) & 1);
         if (ids.length >= knowledge.quorum) continue;
-        const known = ids.length === 0 ? "no replica" : `only ${ids.length === 1 ? "replica" : "replicas"} ${listed(ids)}`;
+        const known = ids.length === 0 ? "no replica" : `only ${named("replica", ids)}`;
         const did = `executed "${operations.join("; ")}" as its number ${seq} although, as far as it knew, ${known} had heard of this request. At least ${knowledge.quorum} must have heard of it, because the others could decide something else`;
         return finding(replica, did, seq);
       }
@@ -54,42 +54,38 @@ export function tooEarly(knowledge: Knowledge): Checker {
 }
 
 /** A single faulty replica must not delay an answer for longer than `withinMs`. */
-export function prompt(withinMs: number): () => Checker {
-  return () => {
-    const open = new Map<string, EventOf<"invoked">>();
-    const overdue = ({ at }: { readonly at: number }) => {
-      const [oldest] = open.values();
-      if (oldest === undefined || at - oldest.at <= withinMs) return null;
-      const what = `client ${oldest.client} has waited ${withinMs} ms for the answer to "${oldest.operations.join("; ")}", although only one replica is faulty. It must not be able to hold up the work.`;
-      return { what, replicas: [], seq: null };
-    };
-    return checkerOf("prompt", {
-      invoked(event) {
-        open.set(requestText(event), event);
-        return overdue(event);
-      },
-      answered: (event) => void open.delete(requestText(event)),
-      took: overdue,
-      "timer-fired": overdue,
-      healed: overdue,
-    });
+export function prompt(withinMs: number): Checker {
+  const open = new Map<string, EventOf<"invoked">>();
+  const overdue = ({ at }: { readonly at: number }) => {
+    const [oldest] = open.values();
+    if (oldest === undefined || at - oldest.at <= withinMs) return null;
+    const what = `client ${oldest.client} has waited ${withinMs} ms for the answer to "${oldest.operations.join("; ")}", although only one replica is faulty. It must not be able to hold up the work.`;
+    return { what, replicas: [], seq: null };
   };
+  return checkerOf("prompt", {
+    invoked(event) {
+      open.set(requestText(event), event);
+      return overdue(event);
+    },
+    answered: (event) => void open.delete(requestText(event)),
+    took: overdue,
+    "timer-fired": overdue,
+    healed: overdue,
+  });
 }
 
 /** The most messages in one run. In a stage with points, a correct program needs a few hundred. */
 export const FLOOD = { stages: 10_000, anywhere: 100_000 } as const;
 
 /** Without this limit, replicas that answer each message with several others would never stop. */
-export function flood(messagesMax: number): () => Checker {
-  return () => {
-    let count = 0;
-    return checkerOf("flood", {
-      took({ at }) {
-        count += 1;
-        if (count <= messagesMax) return null;
-        const what = `the replicas exchanged more than ${messagesMax} messages within ${Math.round(at)} ms. Do they answer each message with several others, or replace their leader again and again?`;
-        return { what, replicas: [], seq: null };
-      },
-    });
-  };
+export function flood(messagesMax: number): Checker {
+  let count = 0;
+  return checkerOf("flood", {
+    took({ at }) {
+      count += 1;
+      if (count <= messagesMax) return null;
+      const what = `the replicas exchanged more than ${messagesMax} messages within ${Math.round(at)} ms. Do they answer each message with several others, or replace their leader again and again?`;
+      return { what, replicas: [], seq: null };
+    },
+  });
 }

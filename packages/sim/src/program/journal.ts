@@ -1,12 +1,11 @@
 import { getOrCreate, type Protocol, type Signed } from "@bft/core";
 import { Random } from "../random.js";
 import { found } from "./lies/json.js";
-import { type Json, kindOf, type RequestLine } from "./lines.js";
-import type { Said } from "./messages.js";
+import { type Json, kindOf, type RequestLine, type Said } from "./lines.js";
 
 /** What the grader and the liars know about the programs of one run. */
 export class Journal {
-  /** Null if the programs have not declared what they tolerate. */
+  /** The run's seed. Programs get seeds only if they declare what they tolerate. Otherwise, this is null. */
   readonly seed: number | null;
   readonly quorums: Protocol["quorums"];
   /** If the run is repeated, the programs must give the same answers. */
@@ -23,7 +22,7 @@ export class Journal {
   readonly #fromLiars = new Map<number, Set<string>>();
   readonly #first = new Map<string, Signed<Said>>();
   readonly #requests = new Set<string>();
-  /** The ids of the requests that no replica has mentioned yet, by id and also by signature. */
+  /** The requests that no replica has mentioned yet. Both a request's id and its signature map to its id. */
   readonly #unmentioned = new Map<string, string>();
 
   constructor(seed: number | null, quorums: Protocol["quorums"]) {
@@ -49,7 +48,7 @@ export class Journal {
     this.#requests.add(id);
   }
 
-  /** We cannot read programs' messages. So we take the latest replica that has announced a new request for the leader. */
+  /** Guesses the view, because the grader can't read messages. A replica that mentions a request first counts as the leader. */
   spoke(replica: number, replicas: number, body: Json): void {
     if (this.#unmentioned.size === 0) return;
     const isNew = (part: Json): part is string => typeof part === "string" && this.#unmentioned.has(part);
@@ -64,7 +63,10 @@ export class Journal {
     getOrCreate(this.#fromLiars, listener, () => new Set()).add(id);
   }
 
-  /** Two copies of a replica lie by saying different things. So it also counts if two replicas each heard something that the other did not. */
+  /**
+   * A replica that runs twice lies without a false message: its two copies say different things.
+   * So it also counts as a lie if two replicas each heard something from the liars that the other one did not hear.
+   */
   get wasLiedTo(): boolean {
     const heard = [...this.#fromLiars.values()];
     const isMissing = (one: Set<string>, other: Set<string>) => [...one].some((id) => !other.has(id));

@@ -17,10 +17,10 @@ export interface Judgement {
   readonly answered: number;
 }
 
-/** The worlds of a test use successive seeds. */
+/** Each `seed` of `bft grade` stands for this many seeds of the simulator, one for each world of a test. */
 const SEEDS_PER_CLASS = 1_000;
 
-/** With its own `seed`, a class of students gets worlds that test the same rules with other details. */
+/** A teacher can give each school class its own `seed`. The worlds then test the same rules, but differ in their details. */
 export function planOf(protocol: ProgramProtocol, test: StageTest, world: number, seed: number): Plan {
   const own = seed * SEEDS_PER_CLASS + world;
   if (test.isRandom) return drawPlan(own, { protocol: protocol.core.name });
@@ -43,14 +43,15 @@ export function judge(
       protocol.journal().hearLiar(event.replica, event.id);
     onEvent(event);
   };
-  const rules = [...(isRandom ? [] : [flood(FLOOD.stages)]), ...(promptMs === undefined ? [] : [prompt(promptMs)])];
+  const rules = isRandom ? [] : [() => flood(FLOOD.stages)];
+  if (promptMs !== undefined) rules.push(() => prompt(promptMs));
   const { violation, stats } = simulate(plan, observe, rules);
   const failure = violation && { violation, because: explain(violation, events) };
   return { failure, wasLiedTo: protocol.journal().wasLiedTo, answered: stats.answered };
 }
 
 const measured = new WeakMap<ProgramProtocol, Map<string, number>>();
-/** Assumed for a program that executes nothing. Such a program fails anyway. */
+/** The grader assumes this many steps if a program executes nothing. Such a program fails anyway. */
 const STEPS_MAX = 20;
 /** The course asks for timeouts in this range. */
 const PATIENCE_MS_MIN = 200;
@@ -70,7 +71,7 @@ function paceOf(protocol: ProgramProtocol): Pace {
     steps: (faults) =>
       once(`steps ${faults}`, () => {
         const [first] = eventsIn("executed", { faults, endsAt: 300 });
-        return Math.min(STEPS_MAX, first ? Math.round(first.at / STEP_MS) : STEPS_MAX);
+        return first ? Math.min(STEPS_MAX, Math.round(first.at / STEP_MS)) : STEPS_MAX;
       }),
     patienceMs: () =>
       once("patience", () => {

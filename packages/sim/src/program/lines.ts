@@ -1,5 +1,15 @@
-import type { ClientId, Principal, ReplicaId, RequestName } from "@bft/core";
-import { clientPrincipal, mapFields, messageIdOf, replicaPrincipal } from "@bft/core";
+import type { ClientId, ClientMessage, Principal, Protocol, ReplicaId, RequestName, Signed, SignedOf } from "@bft/core";
+import {
+  clientCodec,
+  clientPrincipal,
+  getOrCreate,
+  HAND_OVER_TIMER,
+  isObject,
+  mapFields,
+  messageIdOf,
+  replicaPrincipal,
+  tellingOf,
+} from "@bft/core";
 import { simPorts } from "../world/keys.js";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
@@ -26,16 +36,12 @@ export function isSigned(value: Json): value is JsonObject & { readonly from: Js
   return isObject(value) && typeof value["sig"] === "string" && value["from"] !== undefined;
 }
 
-export function isObject(value: Json | undefined): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-/** In a value that a program could mistake for a line, only `withMarks` can set `valid`. So a liar can't fake that field. */
+/** True if a program could mistake the value for a line. `withMarks` removes `valid` from such values, so a liar can't fake it. */
 function looksLikeLine(value: JsonObject): boolean {
   return isSigned(value) || value["op"] !== undefined || value["body"] !== undefined;
 }
 
-/** Ignores the order of keys, because some languages sort them. Omits the `valid` that `withMarks` adds. */
+/** Writes JSON with sorted keys, because some languages change their order. Omits the `valid` that `withMarks` adds. */
 export function canonical(value: Json): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
   if (!isObject(value)) return JSON.stringify(value);
@@ -47,7 +53,7 @@ export function canonical(value: Json): string {
 
 const utf8 = new TextEncoder();
 
-export function signedBytes(line: JsonObject): Uint8Array {
+function signedBytes(line: JsonObject): Uint8Array {
   const { sig, valid, ...said } = line;
   return utf8.encode(canonical(said));
 }
@@ -99,7 +105,7 @@ function fieldsText(body: JsonObject, isNested = false): string {
 /** Shows the contents of a short list, because what a view change proves matters more than how many proofs it has. */
 function listText(value: Json): string {
   const isShort = Array.isArray(value) && value.length > 0 && value.length <= ELEMENTS_SHOWN && value.every(isObject);
-  return isShort ? `(${value.map((each) => fieldsText(each, true)).join("; ")})` : valueText(value);
+  return isShort ? `(${(value as JsonObject[]).map((each) => fieldsText(each, true)).join("; ")})` : valueText(value);
 }
 
 function hasOperation(value: Json): value is JsonObject & { readonly op: string } {
@@ -111,4 +117,65 @@ function valueText(value: Json): string {
   if (Array.isArray(value)) return `(${value.length})`;
   if (isObject(value)) return `(${Object.keys(value).length})`;
   return String(value).slice(0, 12);
+}
+
+/** What one program says to others. */
+export interface Said {
+  readonly kind: "message";
+  readonly from: number;
+  /** Undefined only if a liar has left it out. */
+  readonly body: Json;
+}
+export type ProgramMessage = ClientMessage | Said;
+
+const BRACE = "{".charCodeAt(0);
+const decoder = new TextDecoder();
+
+/** Programs' messages are JSON, and those of clients are CBOR. No CBOR array begins with a brace. */
+export const codec: Protocol<ProgramMessage>["codec"] = {
+  kinds: ["message", ...clientCodec.kinds],
+  kindOf: (payload) => (payload[0] === BRACE ? "message" : clientCodec.kindOf(payload)),
+  encode(message) {
+    if (message.kind !== "message") return clientCodec.encode(message);
+    return signedBytes({ type: "message", from: message.from, body: message.body });
+  },
+  decode(payload) {
+    if (payload[0] !== BRACE) return clientCodec.decode(payload);
+    const { from, body } = JSON.parse(decoder.decode(payload)) as MessageLine;
+    return { ok: true, message: { kind: "message", from, body } };
+  },
+};
+
+const toldOfAll = tellingOf<ProgramMessage>((message) => ({
+  kind: "other",
+  message: message.kind === "message" ? summaryOf(message.body) : message.kind,
+}));
+
+export const telling: typeof toldOfAll = {
+  ...toldOfAll,
+  ofInput(input, ...context) {
+    // Programs never get the timer that announces a stop.
+    const isUnheard = input.kind === "timer-fired" && input.timer === HAND_OVER_TIMER;
+    return isUnheard ? null : toldOfAll.ofInput(input, ...context);
+  },
+};
+
+/** A cache, because a message goes to several replicas. */
+const written = new WeakMap<Uint8Array, string>();
+
+export function lineOf(signed: SignedOf<ProgramMessage>): string {
+  return getOrCreate(written, signed.payload, () =>
+    JSON.stringify(signed.kind === "request" ? requestLine(signed) : sayingOf(signed as Signed<Said>, true)),
+  );
+}
+
+export function sayingOf(signed: Signed<Said>, withValid = false): MessageLine {
+  const { from, body } = signed.message;
+  return { type: "message", from, body: withValid ? withMarks(body) : body, sig: messageIdOf(signed) };
+}
+
+export function requestLine({ message }: Extract<SignedOf<ProgramMessage>, { readonly kind: "request" }>): RequestLine {
+  const { client, operations } = message;
+  const line = { type: "request", from: `c${client}`, id: idOf(message), op: operations.join("; ") } as const;
+  return { ...line, sig: signatureOf(line) ?? "" };
 }

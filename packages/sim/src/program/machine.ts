@@ -11,11 +11,9 @@ import {
   type View,
 } from "@bft/core";
 import { signAs } from "../world/keys.js";
-import { type Action, readActions } from "./actions.js";
 import type { Journal } from "./journal.js";
-import { idOf, type Json, type Line } from "./lines.js";
-import { codec, lineOf, type ProgramMessage, requestLine, type Said } from "./messages.js";
-import { type Program, ProgramError, shown } from "./program.js";
+import { codec, idOf, type Json, type Line, lineOf, type ProgramMessage, requestLine, type Said } from "./lines.js";
+import { type Action, type Program, ProgramError, readActions, shown } from "./program.js";
 
 const TURNS_MAX = 1_000;
 
@@ -35,7 +33,7 @@ const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
 
 /** Runs a user's program as a replica. The program only orders the requests. The machine executes and answers them. */
 export function programMachine(
-  program: Program,
+  ask: Program["ask"],
   journal: Journal,
   ...[{ self, replicas, faults }, ports, service, disk]: Parameters<Protocol["replica"]>
 ): Machine<ProgramMessage> {
@@ -62,14 +60,14 @@ export function programMachine(
 
   /** @throws ProgramError if the program breaks the rules */
   function step(input: Input<ProgramMessage>): readonly Effect<ProgramMessage>[] {
-    // Other timers belong to a liar.
+    // If the program has not set this timer, a lie has set it.
     if (input.kind === "timer-fired" && !timersEverSet.has(input.timer)) return [];
     effects = [];
     unread = [lineFor(input)];
     for (let turns = 0; unread.length > 0; turns++) {
       if (turns === TURNS_MAX) throw new ProgramError("sends messages to itself without end");
       const line = unread.shift() as string;
-      for (const action of readActions(program.ask(line), line, replicas)) carryOut(action);
+      for (const action of readActions(ask(line), line, replicas)) carryOut(action);
     }
     return effects;
   }

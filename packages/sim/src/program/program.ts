@@ -1,3 +1,6 @@
+import { distinct, isObject, range } from "@bft/core";
+import type { Json, JsonObject } from "./lines.js";
+
 /** A running copy of a user's program. It reads one line, and answers with one line. */
 export interface Program {
   /** @throws ProgramError that says what the program did instead of answering */
@@ -17,4 +20,89 @@ const SHOWN_LENGTH = 100;
 export function shown(text: string): string {
   const start = text.trim();
   return start.length > SHOWN_LENGTH ? `${start.slice(0, SHOWN_LENGTH)}…` : start || "an empty line";
+}
+
+/** What a program can do in answer to a line (docs/course/protocol.md). */
+export type Action = Readonly<
+  | { do: "send"; to: readonly number[]; body: Json }
+  | { do: "execute"; client: number; number: number; op: string }
+  | { do: "timer"; name: string; ms: number | null }
+  | { do: "save"; state: Json; sync: boolean }
+  | { do: "append"; entry: Json; sync: boolean }
+  | { do: "declare"; tolerates: "crashes" | "lies" }
+>;
+
+const EXAMPLES: Readonly<Record<Action["do"], string>> = {
+  send: '{"do":"send","to":"all","body":{"type":"hello"}}',
+  execute: '{"do":"execute","request":REQUEST}, where REQUEST is the whole line that you read',
+  timer: '{"do":"timer","name":"progress","ms":500}, or "ms":null to stop it',
+  save: '{"do":"save","state":{"view":1}}',
+  append: '{"do":"append","entry":{"view":1,"seq":7}}',
+  declare: '{"do":"declare","tolerates":"crashes"}',
+};
+
+const ONE_DAY_MS = 86_400_000;
+
+/** @throws ProgramError that says what is wrong, and how to write it */
+export function readActions(answer: string, line: string, replicas: number): readonly Action[] {
+  const wrong = (what: string) => new ProgramError(`answered ${shown(line)} with ${what}`);
+  let actions: Json;
+  try {
+    actions = JSON.parse(answer);
+  } catch {
+    // An answer that doesn't even begin like JSON probably comes from a debugging print.
+    const hint = /^\s*[[{]/.test(answer) ? "" : "; print what is for you to stderr";
+    throw wrong(`${shown(answer)}, which is not JSON${hint}`);
+  }
+  if (!Array.isArray(actions)) throw wrong(`${shown(answer)}; the answer must be a list of actions, such as []`);
+  return actions.map((action: Json) => {
+    const read = isObject(action) ? readAction(action, replicas) : "an action must be an object";
+    if (typeof read !== "string") return read;
+    throw wrong(`the action ${shown(JSON.stringify(action))}: ${read}`);
+  });
+}
+
+/** Returns the reason if the action is invalid. */
+function readAction(action: JsonObject, replicas: number): Action | string {
+  const invalid = (why: string) => `${why}; for example: ${EXAMPLES[action["do"] as Action["do"]]}`;
+  switch (action["do"]) {
+    case "send": {
+      const { to, body } = action;
+      const all = range(replicas);
+      const ids = to === "all" ? all : ([to].flat() as number[]);
+      if (!ids.every((id) => all.includes(id))) return invalid(`"to" must be "all", or ids from 0 to ${replicas - 1}`);
+      return body === undefined ? invalid('"body" is missing') : { do: "send", to: distinct(ids), body };
+    }
+    case "execute": {
+      const { request } = action;
+      if (!isObject(request)) return invalid('"request" must be a request');
+      const [, client, number] = /^c(\d{1,9})\.(\d{1,15})$/.exec(String(request["id"])) ?? [];
+      const { op } = request;
+      const wrong = typeof op === "string" ? "id" : "op";
+      if (client === undefined || typeof op !== "string")
+        return invalid(`"request" must be a request, but its "${wrong}" is missing or wrong`);
+      return { do: "execute", client: Number(client), number: Number(number), op };
+    }
+    case "timer": {
+      const { name, ms } = action;
+      if (typeof name !== "string") return invalid('"name" must be a text');
+      const isValid = ms === null || (typeof ms === "number" && ms >= 1 && ms <= ONE_DAY_MS);
+      return isValid ? { do: "timer", name, ms } : invalid(`"ms" must be a number from 1 to ${ONE_DAY_MS}, or null`);
+    }
+    case "save": {
+      const { state, sync = true } = action;
+      return state === undefined ? invalid('"state" is missing') : { do: "save", state, sync: sync !== false };
+    }
+    case "append": {
+      const { entry, sync = true } = action;
+      return entry === undefined ? invalid('"entry" is missing') : { do: "append", entry, sync: sync !== false };
+    }
+    case "declare": {
+      const { tolerates } = action;
+      if (tolerates !== "crashes" && tolerates !== "lies") return invalid('"tolerates" must be "crashes" or "lies"');
+      return { do: "declare", tolerates };
+    }
+    default:
+      return `"do" must be one of ${Object.keys(EXAMPLES).join(", ")}`;
+  }
 }

@@ -11,14 +11,12 @@ import type { Pins } from "../plan/option-list.js";
 import type { Action } from "../plan/plan.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import type { Random } from "../random.js";
-import { readActions } from "./actions.js";
 import { FLOOD, flood, tooEarly } from "./checkers.js";
 import { Journal } from "./journal.js";
 import { liesFor } from "./lies/index.js";
-import type { Line } from "./lines.js";
+import { codec, type Line, type ProgramMessage, telling } from "./lines.js";
 import { describeRecord, NOTHING_RETAINED, programMachine } from "./machine.js";
-import { codec, type ProgramMessage, telling } from "./messages.js";
-import { type Program, ProgramError, shown } from "./program.js";
+import { type Program, ProgramError, readActions, shown } from "./program.js";
 
 export const FIRST_LINE = JSON.stringify({ type: "init", id: 0, n: 1, f: 0, saved: null, executed: [] } satisfies Line);
 
@@ -65,12 +63,11 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
     const program = start();
     running.push(program);
     const { answers } = journal;
-    const ask = (line: string) => {
+    return (line: string) => {
       const answer = program.ask(line);
       answers.push({ line, answer });
       return answer;
     };
-    return { ask, end: () => program.end() };
   };
   const core: ProgramCore = {
     name,
@@ -98,7 +95,7 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
   const protocol = {
     core,
     lies: liesFor(launch, () => journal),
-    checkers: [tooEarly, flood(FLOOD.anywhere)],
+    checkers: [tooEarly, () => flood(FLOOD.anywhere)],
     bounds: () => NOTHING_RETAINED,
     pins: (random, pinned) => pinsFor(core, random, pinned),
     canStayBehind: true,
@@ -118,7 +115,6 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
       for (const program of running.splice(0)) program.end();
     },
   } satisfies SimProtocol<ProgramMessage>;
-  // The registry hides the types of all protocols' messages.
   return { ...(protocol as unknown as ProgramProtocol), journal: () => journal };
 }
 

@@ -9,10 +9,10 @@ import type { Random } from "../random.js";
 /** Facts about a protocol that only the simulator and the checkers need. */
 export interface SimProtocol<M extends MessageBase = MessageBase> {
   readonly core: Protocol<M>;
-  /** The default comes first. */
+  /** The first lie is the default. */
   readonly lies: readonly Lie<M>[];
   readonly checkers: readonly ((knowledge: Knowledge) => Checker)[];
-  /** What a correct replica keeps in memory at most, whatever others send, after at most `leadersMax` leaders. */
+  /** The most that a correct replica keeps in memory, whatever others send. The run has had at most `leadersMax` leaders. */
   readonly bounds: (facts: ClusterFacts, leadersMax: number) => Retained;
   /** Options of all random plans, unless the user has chosen other values. */
   readonly pins?: (random: Random, pinned: Pins) => Pins;
@@ -20,14 +20,14 @@ export interface SimProtocol<M extends MessageBase = MessageBase> {
   readonly canStayBehind?: true;
   /** True if the checkers need the detailed events, which are otherwise created only for people. */
   readonly needsDetail?: true;
-  /** With this, traces show each write to a disk, and what a crash destroys. */
+  /** If a protocol has this function, traces show each write to a disk, and the records that a crash destroys. */
   readonly describeRecord?: (record: Uint8Array) => Readonly<Record<"action" | "value", string>>;
   /** Replaces the usual text of an event in traces. Null leaves the event out. */
   readonly textOf?: (happening: Happening) => string | null;
-  /** False for faults without effect, which random plans then leave out. */
+  /** Returns false for a fault that can't affect this protocol. Random plans leave such faults out. */
   readonly canHappen?: (action: Action) => boolean;
   readonly begin?: (plan: Plan) => void;
-  /** Repeats the latest run, and returns what the replicas did differently. Deterministic replicas don't need this. */
+  /** Calls `repeat` to run the latest plan again, and says what the replicas did differently. Deterministic replicas don't need this. */
   readonly whyDifferent?: (repeat: () => void) => string | null;
   /** Ends the programs that the replicas of a run have started. */
   readonly end?: () => void;

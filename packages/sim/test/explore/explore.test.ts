@@ -5,8 +5,7 @@ import { inProject } from "../../../../test/support/project.js";
 import type { Batch, Replica } from "../../../core/src/own/interface.js";
 import { Graph } from "../../src/explore/graph.js";
 import { Replicas } from "../../src/explore/replicas.js";
-import { scripted } from "../../src/explore/script.js";
-import { type Cluster, clustersOf, runTo } from "../../src/explore/search.js";
+import { type Cluster, clustersOf, runTo, scripted } from "../../src/explore/search.js";
 import { findSteps } from "../../src/explore/steps.js";
 import { combinePlainly, rolesOf, searchPlainly } from "./plain.js";
 

@@ -1,7 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import { expect } from "chai";
 import { drawPlan } from "../../src/plan/draw.js";
-import { knowledgeBehind, liesIn } from "../../src/program/story.js";
+import { knowledgeBehind, liesIn } from "../../src/program/explain.js";
 
 describe("what a replica had heard before it executed something", () => {
   const took = (at: number, message: string, via: string) => ({ at, kind: "took", replica: 0, message, via }) as TraceEvent;

@@ -1,8 +1,8 @@
-import { type Effect, messageIdOf, type ReplicaId, type SignedOf } from "@bft/core";
+import { type Effect, isObject, messageIdOf, type ReplicaId, type SignedOf } from "@bft/core";
 import { type Behaviour, type Effects, Liar } from "../../byzantine/lie.js";
 import type { Journal } from "../journal.js";
-import { canonical, isObject, type Json, type MessageLine, type RequestLine } from "../lines.js";
-import { type ProgramMessage, requestLine, type Said, sayingOf } from "../messages.js";
+import type { Json, MessageLine, ProgramMessage, RequestLine, Said } from "../lines.js";
+import { canonical, requestLine, sayingOf } from "../lines.js";
 import type { Program } from "../program.js";
 import { found, hasEvidence, isRequest } from "./json.js";
 
@@ -20,14 +20,14 @@ const VALUES_KEPT = 20;
 /** A liar that runs the user's program, and changes what the program says. */
 export class Deceiver extends Liar<ProgramMessage> {
   readonly journal: Journal;
-  readonly launch: () => Program;
+  readonly launch: () => Program["ask"];
   /** All requests that the liar has seen, by signature. */
   readonly requests = new Map<string, RequestLine>();
   /** The latest values of each field in the messages of all replicas. */
   readonly heard = new Map<string, readonly Json[]>();
   hasSeenProof = false;
 
-  constructor({ protocol, context }: Liar<ProgramMessage>, journal: Journal, launch: () => Program) {
+  constructor({ protocol, context }: Liar<ProgramMessage>, journal: Journal, launch: () => Program["ask"]) {
     super(protocol, context);
     this.journal = journal;
     this.launch = launch;

@@ -1,5 +1,5 @@
-import { mapFields } from "@bft/core";
-import { canonical, isObject, isSigned, type Json, kindOf, type RequestLine } from "../lines.js";
+import { isObject, mapFields } from "@bft/core";
+import { canonical, isSigned, type Json, kindOf, type RequestLine } from "../lines.js";
 import { type Deceiver, type Edit, lie } from "./deceiver.js";
 import {
   bodyOf,
@@ -21,7 +21,7 @@ const OFTEN = 0.6;
 
 const GARBAGE: readonly Json[] = [null, -1, 1e15, "", "?", [], {}, true];
 
-/** Also contains strings, because programs can use numbers as the names of fields. */
+/** Swaps the numbers 1 and 2. It also swaps them as strings, because programs can use numbers as the names of fields. */
 const OTHER_NUMBER = new Map<Json, Json>([
   [1, 2],
   [2, 1],
@@ -59,9 +59,10 @@ export const EDITS = {
     return replaced(body, (part) => (isRequest(part) && part.sig === one.sig ? invented : undefined));
   }),
   "hide-certificates": editProof("has nothing to prove, whatever it should prove", withoutEvidence),
-  confide: edit("shows its proofs only to every second replica, and says nothing else that makes sense", (body, _, to) =>
-    !hasEvidence(body) ? {} : to % 2 === 0 ? null : withoutEvidence(body),
-  ),
+  confide: edit("shows its proofs only to every second replica, and says nothing else that makes sense", (body, _, to) => {
+    if (!hasEvidence(body)) return {};
+    return to % 2 === 0 ? null : withoutEvidence(body);
+  }),
   halfway: edit("asks for a view between the second and the third one", (body) => withNumbers(body, () => 1.5)),
   disguise: edit("puts a line of its own where a request should be", (body, liar) =>
     replaced(body, (part) => (isRequest(part) ? liar.line("this is no request") : undefined)),
@@ -73,8 +74,10 @@ export const EDITS = {
       const isProof = (part: Json) => hasEvidence(part) && !isEvidence(part);
       const proofs = placesIn(body).find(({ value, isSigned: inside }) => !inside && partsOf(value).filter(isProof).length > 1);
       const last = Object.entries(proofs?.value ?? {}).findLast(([, part]) => isProof(part));
-      const other = last === undefined ? null : aboutAnother(last[1], liar, false);
-      return other && changedAt(body, [...(proofs?.path ?? []), last?.[0] ?? ""], other);
+      if (proofs === undefined || last === undefined) return null;
+      const [name, proof] = last;
+      const other = aboutAnother(proof, liar, false);
+      return other && changedAt(body, [...proofs.path, name], other);
     },
   ),
   reword: editProof("shows real votes, but changes the words of the request that they name", (body, liar) => {
@@ -113,7 +116,7 @@ export const EDITS = {
 /** `undefined` removes the field or the whole body. In some languages, "%" breaks the formatting of a string. */
 const NONSENSE: readonly (Json | undefined)[] = [null, [null], {}, "%", undefined];
 
-/** Nonsense in place of the whole message, and in each of its places. `seen` keeps the kinds and places that have been tried. */
+/** Returns copies with nonsense in place of the whole message or of one part. `seen` collects what was tried, so nothing repeats. */
 export function withNonsense(body: Json, seen: Set<string>): readonly (Json | undefined)[] {
   const kind = kindOf(body);
   const instead = seen.has(kind) ? [] : NONSENSE;
@@ -141,12 +144,11 @@ export function withEachNumber(body: Json, instead: Json | undefined): readonly 
   return numbers.map(({ path }) => changedAt(body, path, instead));
 }
 
-/** Changes all numbers in the top-level fields of the message. */
 export function withNumbers(body: Json, change: (number: number) => number): Json {
   return isObject(body) ? mapFields(body, (value) => (typeof value === "number" ? change(value) : value)) : body;
 }
 
-/** The same meaning, but another signature: repeats the last element of the first list, or adds a field. */
+/** Changes the signature but not the meaning: repeats the last element of the first list, or adds a field. */
 function reworded(body: Json, times: number): Json {
   const list = placesIn(body).find(({ value }) => Array.isArray(value) && value.length > 0);
   if (list === undefined) return isObject(body) ? { ...body, copy: times } : body;
@@ -186,13 +188,15 @@ function exchanged(body: Json, one: RequestLine, other: RequestLine, everywhere:
     [other.id, one.id],
   ]);
   return replaced(body, (part) => {
-    if (isRequest(part)) return part.sig === one.sig ? { ...other } : part.sig === other.sig ? { ...one } : part;
-    return isEvidence(part) && !everywhere ? part : names.get(part);
+    if (!isRequest(part)) return isEvidence(part) && !everywhere ? part : names.get(part);
+    if (part.sig === one.sig) return { ...other };
+    return part.sig === other.sig ? { ...one } : part;
   });
 }
 
 /** Like `replaced`, but spares signed lines, and the top-level fields, which say what the message itself is about. */
 function replacedBelow(body: Json, replace: (part: Json) => Json | undefined): Json {
   const inside = (part: Json) => replaced(part, (each) => (isSigned(each) ? each : replace(each)));
-  return replaced(body, (part) => (part === body ? undefined : typeof part === "object" ? inside(part) : part));
+  const field = (part: Json) => (typeof part === "object" ? inside(part) : part);
+  return replaced(body, (part) => (part === body ? undefined : field(part)));
 }

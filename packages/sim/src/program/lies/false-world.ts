@@ -2,9 +2,8 @@ import { type Effect, type Input, type Protocol, type ReplicaId, replicaPrincipa
 import { type Effects, withoutMessages } from "../../byzantine/lie.js";
 import { secondReplica } from "../../byzantine/twin.js";
 import { Journal } from "../journal.js";
-import { type Json, kindOf, type MessageLine, signatureOf } from "../lines.js";
+import { type Json, kindOf, type MessageLine, type ProgramMessage, type Said, sayingOf, signatureOf } from "../lines.js";
 import { programMachine } from "../machine.js";
-import { type ProgramMessage, type Said, sayingOf } from "../messages.js";
 import { type Program, ProgramError } from "../program.js";
 import type { Deceiver, ProgramBehaviour } from "./deceiver.js";
 import { aboutAnother, withNumbers } from "./edits.js";
@@ -23,13 +22,14 @@ export interface FalseWorld {
   /** The liar's messages name the second view instead of the first one. */
   readonly isEarly?: true;
   /**
-   * The program hears messages without their proofs, so it believes that nothing was decided. Its own proofs then show:
+   * The program hears messages without their proofs, so it believes that nothing was decided.
+   * When the program shows other replicas' lines as its own proof, the liar sends these lines in their place:
    * - `believed`: the lines as the program heard them
    * - `genuine`: the real lines
    * - `own`, `repeated`: only its own line, once or in every place
    * - `chosen`: only lines without a proof
-   * - `forged`, `smuggled`, `appended`: also a forgery for another request, first, in between or last
-   * - `old`: each sender's first line of that kind
+   * - `forged`, `smuggled`, `appended`: the real lines, and a forgery for another request, which comes first, in between or last
+   * - `old`: each sender's first line of the same kind
    * - `other`: for senders that have a proof, their latest line of another kind
    */
   readonly proofs?: "believed" | "genuine" | "own" | "repeated" | "chosen" | "forged" | "smuggled" | "appended" | "old" | "other";
@@ -142,7 +142,7 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
     try {
       const said = second(heard(input));
       const echoes = said.flatMap(echoOf);
-      return [...withoutMessages(honest), ...[...said, ...(echoes.length === 0 ? [] : second(...echoes))].flatMap(spoken)];
+      return [...withoutMessages(honest), ...[...said, ...second(...echoes)].flatMap(spoken)];
     } catch (error) {
       if (!(error instanceof ProgramError)) throw error;
       // The liar falls silent. The program is not to blame, because its inputs contradict each other.
@@ -156,6 +156,7 @@ function hasProof(line: Json): boolean {
   return hasEvidence(bodyOf(line));
 }
 
-function gullible(program: Program): Program {
-  return { ask: (line) => program.ask(line.replaceAll('"valid":false', '"valid":true')), end: () => program.end() };
+/** The program takes every forged line for a genuine one. */
+function gullible(ask: Program["ask"]): Program["ask"] {
+  return (line) => ask(line.replaceAll('"valid":false', '"valid":true'));
 }

@@ -2,8 +2,7 @@ import { objectOf, type ReplicaConfig, type ReplicaId, range } from "@bft/core";
 import { commonLies } from "../../byzantine/common.js";
 import { type Effects, inGroup, type Lie, withoutMessages } from "../../byzantine/lie.js";
 import type { Journal } from "../journal.js";
-import { canonical, type Json } from "../lines.js";
-import type { ProgramMessage } from "../messages.js";
+import { canonical, type Json, type ProgramMessage } from "../lines.js";
 import type { Program } from "../program.js";
 import { Deceiver, lie, type ProgramBehaviour } from "./deceiver.js";
 import { aboutAnother, EDITS, FAR_AHEAD, farAhead, withEachNumber, withNonsense, withNumbers } from "./edits.js";
@@ -96,7 +95,7 @@ const LIES = inGroup<(liar: Deceiver) => ProgramBehaviour>("programs", {
   countless: repeating("says everything first with a number missing", (body) => withEachNumber(body, undefined)),
 });
 
-export function liesFor(launch: () => Program, currentJournal: () => Journal): readonly Lie<ProgramMessage>[] {
+export function liesFor(launch: () => Program["ask"], currentJournal: () => Journal): readonly Lie<ProgramMessage>[] {
   return LIES.map((each) => ({ ...each, create: (liar) => each.create(new Deceiver(liar, currentJournal(), launch)) }));
 }
 
@@ -106,7 +105,10 @@ function impatient(effects: Effects<ProgramMessage>): Effects<ProgramMessage> {
   );
 }
 
-/** Takes a message with a single signed line as an envelope. In it, the liar claims that every replica said what the liar says or hears. */
+/**
+ * If a message contains exactly one signed line, the liar reuses that message as an envelope for forged lines.
+ * For each message that the liar sends or hears, it forges a line from each replica with the same content.
+ */
 function courier(liar: Deceiver): ProgramBehaviour {
   /** The liar forges each message only once, because the other replicas might answer each forgery. */
   const forged = new Set<string>();

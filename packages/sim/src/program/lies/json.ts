@@ -1,4 +1,5 @@
-import { isObject, isSigned, type Json, type JsonObject, type RequestLine } from "../lines.js";
+import { isObject } from "@bft/core";
+import { isSigned, type Json, type JsonObject, type RequestLine } from "../lines.js";
 
 /** A line that a replica signed, inside another message: for example, a vote in a proof. */
 export function isEvidence(value: Json): value is JsonObject {
@@ -10,7 +11,7 @@ export function isRequest(value: Json): value is JsonObject & RequestLine {
 }
 
 export function partsOf(value: Json): readonly Json[] {
-  return Array.isArray(value) ? value : isObject(value) ? Object.values(value) : [];
+  return typeof value === "object" && value !== null ? Object.values(value) : [];
 }
 
 export function found<T extends Json>(value: Json, isWanted: (part: Json) => part is T): readonly T[] {
@@ -66,8 +67,8 @@ export type Place = Readonly<{ path: readonly (string | number)[]; value: Json; 
 export function placesIn(value: Json, path: Place["path"] = [], inside = false): readonly Place[] {
   const own = path.length === 0 ? [] : [{ path, value, isSigned: inside }];
   const within = inside || isSigned(value);
-  const names = Array.isArray(value) ? [...value.keys()] : isObject(value) ? Object.keys(value) : [];
-  return [...own, ...partsOf(value).flatMap((part, index) => placesIn(part, [...path, names[index] ?? ""], within))];
+  const names = isObject(value) ? Object.keys(value) : [];
+  return [...own, ...partsOf(value).flatMap((part, index) => placesIn(part, [...path, names[index] ?? index], within))];
 }
 
 /** Returns a copy with `instead` at this place. Undefined removes the place. */

@@ -31,7 +31,7 @@ export const ALL_COME_BACK = [
       world.has({ endsAt: 2_500, core: BACKUPS, network: IN_STEPS, clockRates: [1, 1, 1, HASTIER] });
       world.at(0, world.deafen([3]));
       world.at(50, ask(0, "set a 1"));
-      world.at(decided - 15, world.deafen([1, 2]));
+      world.missCommits(decided, [1, 2]);
       world.at(decided + 5, killAll(FOUR));
       world.at(decided + 20, MEND, FOUR.map(restart));
       world.at(decided + 30, ask(1, "set a 2"));
@@ -53,8 +53,8 @@ export const ALL_COME_BACK = [
       world.at(complained + 3, world.deafen(backups));
       world.at(complained + 7, MEND, cutClient(1, 0));
     }),
-    // Nobody can repeat a vote, and the backups are killed right after they have asked for the next view. When they are back, the
-    // next primary hears only the client whose request was not executed.
+    // Only the primary executes a request, and dies. The backups hear no more votes, ask for view 1, and restart at once.
+    // Afterwards, replica 1 hears only the client of another request, so it might give that request the same number.
     rule("A replica that comes back knows whether its view had begun.", (world) => {
       const decided = lastWords(world, 1, []);
       const asked = world.patience + 15;
@@ -63,18 +63,18 @@ export const ALL_COME_BACK = [
       world.at(asked + 20, BACKUPS.map(restart));
       world.has({ endsAt: asked + 1_500 });
     }),
-    // Only the witness learns that a request was prepared in view 1, of which replica 0 knows nothing. All backups are killed, and all but the
-    // witness restart. If they begin view 1 again, replica 0 alone executes another request in that view, and dies. Then the witness is back.
-    // Replica 2 leads view 2, and hears its own message first.
+    // Replica 0 misses view 1, in which only the witness learns that a request was prepared. All backups are killed.
+    // The two other backups restart. If they begin view 1 again, only replica 0 executes another request there, and dies.
+    // Then the witness restarts. Replica 2 leads view 2, and hears its own view change first.
     rules("A view that has begun does not begin again after a restart.", [2, 3], (world, witness) => {
       const rest = without(BACKUPS, witness);
       const unheard = [0, ...rest].map((id) => cutClient(1, id));
-      // `IN_STEPS` loses repeated messages, but replicas repeat a message when they ask for the same view again.
+      // This world must deliver repeated messages, because the replicas ask for the same view again after their restart.
       world.has({ network: STEADY, clockRates: [1, 1, HASTIER, 1], core: BACKUPS });
       world.at(0, part([0], BACKUPS), cutClient(1, 0));
       world.at(5, ask(1, "set a 1"));
       const decided = world.executes(witness);
-      world.at(decided - 25, world.deafen(rest));
+      world.missPrepares(decided, rest);
       world.at(decided - 5, MEND, unheard, killAll(BACKUPS));
       world.at(decided + 10, rest.map(restart));
       world.at(decided + 30, ask(0, "set a 2"));
@@ -83,8 +83,8 @@ export const ALL_COME_BACK = [
       // The replicas have been through several views, and one of the next views has a dead leader.
       world.has({ endsAt: executed + 100, withinMs: 10_000 + 20 * world.patience });
     }),
-    // Only replica 1 knows that view 1 has begun, until the rest have asked for view 2. The start of view 2 is late, too.
-    // Replicas 0 and 3 restart. Then both views begin, one after the other, each with a different request.
+    // Replica 1 begins view 1, but the others hear of that only after they have asked for view 2. The start of view 2 is late too.
+    // Meanwhile, replicas 0 and 3 restart. Then they hear both starts, one after the other, each with a different request.
     rule("A replica that comes back knows the last view that it has asked for.", (world) => {
       const begins = world.patience + 20;
       world.has({ endsAt: 4 * world.viewChanged, network: { ...IN_STEPS, reorder: true }, clockRates: [1, 0.1, 1, 1] });

@@ -86,7 +86,7 @@ export const ONE_LIES = [
       twoStories(world, 1, [late]);
       world.has({ core: [] });
     }),
-    // One copy of the primary gets a request decided without replica `late`. Then the other copy, unaware of that, proposes to all.
+    // The primary runs twice. Its first copy gets a request decided without replica `late`. Its second copy then reuses the number.
     rules("For each number, only the first proposal counts.", BACKUPS, (world, late) => {
       world.has({ twins: [0], core: [], endsAt: 900 });
       world.at(0, part([COPY], FOUR), part([late], without(FOUR, late)), cutClient(0, COPY));

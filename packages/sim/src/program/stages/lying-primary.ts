@@ -67,8 +67,9 @@ export const LYING_PRIMARY = [
       for (const time of [0, 60, 120, 180].map((later) => Math.round(replaced) + later))
         for (const client of FOUR) world.at(time, ask(client, `set a ${time + client}`));
     }),
-    // Nobody hears replica 0 until all ask for view 1. Replica 3 hears them before replica 1 does, and begins view 1 itself, but tells only
-    // replica 1. If replica 1 accepts that, it does not begin the view for the other replicas, and the clients must wait for view 2.
+    // Replica 0 is unheard until all replicas ask for view 1. The liar 3 gets a quorum for that view before replica 1 does.
+    // The liar begins view 1, but tells only replica 1.
+    // If replica 1 accepts that start, it sends no start of its own, and the clients must wait for view 2.
     rule("Only its primary begins a view.", (world) => {
       const { patience } = world;
       world.has({ ...lying(3, "usurper"), retryMs: 100, network: { ...STEADY, reorder: true } });
@@ -99,49 +100,50 @@ export const LYING_PRIMARY = [
       world.has({ ...lying(6, behaviour), faults: 2, clients: 3, requests: 9, endsAt: 400, core: without(SEVEN, 0, 6) });
       world.at(300, kill(0));
     }),
-    // Only replica 6 has a proof from the first view, and claims a later view for it. Replica 5 has heard nothing of what was decided since.
-    // Replica 2 is cut off, so its view decides nothing. If replica 5 asks what it has missed, nobody answers at first, and its slow
-    // clock keeps it from asking again.
+    // Only replica 6 gets a proof in view 0. View 1 decides another request while replicas 5 and 6 are away.
+    // Then replica 1 dies, and replica 6 claims that its proof is from a later view. View 2 fails, because replica 2 is cut off.
+    // Replica 5 must not learn the decision by asking: it is deaf at first, and its slow clock keeps it from asking again.
     rule("A proof is about the view in which the votes were cast.", (world) => {
       const { viewChanged } = world;
       const secondIsAway = [MEND, ...part([2], without(SEVEN, 2))];
       world.has({ faults: 2, endsAt: viewChanged + 4_000, core: [], clockRates: SEVEN.map((id) => (id === 5 ? 0.05 : 1)) });
       const decided = unknownRequest(world);
-      world.at(decided - 25, world.deafen(without(SEVEN, 6)));
+      world.missPrepares(decided, without(SEVEN, 6));
       world.at(decided, MEND, part([5, 6], without(SEVEN, 5, 6)), pause(5), pause(6));
       world.at(viewChanged, secondIsAway, kill(1), lie(6, "postdate"), world.deafen([5]), resume(5), resume(6));
       world.at(viewChanged + 60, secondIsAway);
       world.at(viewChanged + 100, ask(0, "get a"));
     }),
-    // Only the primary and replica 1 learn that a request can be decided. Every message arrives twice, so the primary might count a quorum.
-    // Then the primary is cut off, and replica 1 forgets everything.
+    // Only replicas 0 and 1 vote in the last round. Each vote arrives twice, so a wrong primary counts a quorum and executes.
+    // Then the primary is cut off, and replica 1 forgets everything. So the next view decides another request.
     rule("A replica counts once, also in the last round.", (world) => {
       const decided = unknownRequest(world);
       world.has({ endsAt: world.viewChanged, core: [], network: { ...IN_STEPS, duplicate: 1 } });
-      world.at(decided - 25, world.deafen([2, 3]));
+      world.missPrepares(decided, [2, 3]);
       world.at(decided + 5, MEND, part([0], BACKUPS), lie(1, "forgetful"));
     }),
     rule("A proof with one vote too few proves nothing.", (world) => twoVotes(world, "echoing")),
-    // Only the old primary executes the second request, and is cut off. Replica 2 leads view 2, but shows the messages that asked for view 1.
+    // Only replica 0 executes the request of view 1, and is cut off. The liar 2 begins view 2 with the messages that asked for view 1.
     rule("What a replica said when it asked for an earlier view does not count when this one begins.", (world) => {
       rivals(world);
       const decided = secretDecision(world, 0, [1, 2], part([0], BACKUPS), lie(2, "antiquary"));
       world.has({ endsAt: decided + 6_000, core: [] });
     }),
-    // In the third view, the first request is prepared again, now only at replica 1 and the liar 2. With the vote of replica 3 from the first
-    // view, replica 1 has three votes, but from different views. Then replica 1 is cut off, and the other replicas decide the second request.
+    // View 2 returns to the request of view 0. Only replica 1 and the liar 2 vote for it in the last round.
+    // Replica 1 also has the vote of replica 3 from view 0. If it counts all three votes, it executes the request.
+    // Then replica 1 is cut off, and the other replicas decide the request of view 1.
     rule("Votes of different views do not count together.", (world) => {
       rivals(world);
       thirdView(world);
       const third = world.executes(1);
-      world.at(third - 25, world.deafen([3]));
+      world.missPrepares(third, [3]);
       world.at(third + 5, MEND, part([0, 1], [2, 3]), lie(2, "forgetful"));
       world.at(third + world.viewChanged, MEND, part([1], [0, 2, 3]));
       world.has({ endsAt: third + world.viewChanged + 8_000, core: [] });
     }),
     rule("A view begins only once.", (world) => twoBeginnings(world, 1)),
-    // Only replica 2 executes the other request, and is cut off. Replica 3 asks for a view that is far ahead, and then forgets
-    // everything. The first primary is back. Its clock is slow, so it asks only now for the view that has already begun.
+    // In view 1, only replica 2 executes a request, and is cut off. The liar 3 asks for a view far ahead, and then forgets everything.
+    // Replica 0 comes back. Its clock is slow, so it asks for view 1 only now. Replica 1 must not begin that view a second time.
     rule("A primary does not begin its view again.", (world) => {
       world.has({ clockRates: [0.6, 1, 1, 1], retryMs: 100, core: [] });
       lonelyPrimary(world);
@@ -168,8 +170,8 @@ export const LYING_PRIMARY = [
       world.at(decided - 25, world.deafen([0, 1, 2]), lie(3, "confide"));
       world.has({ endsAt: decided, core: [0, 1, 2], clockRates: [1, 1, 1, HASTIER] });
     }),
-    // Replica 3 misses the start of the second view, so other replicas might pass signed lines on to it. Later, only replica 3 hears the
-    // primary, which passes on forged votes in the same kind of message.
+    // Replica 3 misses the start of view 1. Some programs help it by passing on signed lines, and the liar 1 learns how they do that.
+    // Later, only replica 3 hears the liar, which passes on forged votes in the same way.
     rule("A line that somebody passes on counts only if it is genuine.", (world) => {
       world.has({ ...lying(1, "courier"), endsAt: world.viewChanged + 300, core: [] });
       world.at(0, cutClient(0, 0), world.deafen([3]));
@@ -178,7 +180,8 @@ export const LYING_PRIMARY = [
       world.at(world.viewChanged, part([0, 2], [1, 3]), cutClient(1, 0), cutClient(1, 2));
       world.at(world.viewChanged + 10, ask(1, "set a 2"));
     }),
-    // The liar's second copy begins the view for replica 2. The liar gets replica 2's vote first, and shows it as a request for the view.
+    // The liar's second copy begins view 1 for replica 2, which then votes in that view.
+    // The first copy hears this vote early. It begins view 1 too, and shows the vote as if replica 2 had asked for the view with it.
     rule("A vote in a view does not count as asking for this view.", (world) => {
       const asked = world.patience + 15;
       const apart = [cutClient(1, 0), cut([COPY], [0, 3])];
@@ -189,8 +192,9 @@ export const LYING_PRIMARY = [
       world.at(asked + 5, lag([2], [1], 0));
       world.at(asked + 45, MEND, apart);
     }),
-    // Both copies propose a request to replicas 0 and 3 before the view's start arrives there. If they vote at once, and again after the start,
-    // each copy gets a proof for the same number. Replica 2 leads the third view, and hears the `slow` replica last.
+    // Each copy of replica 1 proposes another request. Both proposals reach replicas 0 and 3 before the start of view 1 does.
+    // A wrong program votes once before the start, and once after it. Then both copies get a proof for the same number.
+    // Replica 2 leads view 2, and hears the `slow` replica last.
     rules("Nobody votes in a view before it has begun.", [3, COPY], (world, slow) => {
       const begins = world.patience + 25;
       world.has({ ...TWICE, clients: 3, endsAt: begins + 200 + world.viewChanged });
@@ -204,8 +208,9 @@ export const LYING_PRIMARY = [
       world.at(begins + 50, ask(1, "set a 3"));
       world.at(begins + 200, MEND, clients, part([0, 1], [2, 3, COPY]), lag([slow], [2], 100));
     }),
-    // Only replica 1 learns that the second of two requests was prepared, so its view leaves the first number empty. Its copy begins the view for
-    // replica 3 without any numbers. If replica 3 confirms what the others vote for, it skips a number that the third view uses again.
+    // Only replica 1 learns that number 2 was prepared. So it begins view 1 with an empty number 1.
+    // Its copy begins view 1 for replica 3 without any numbers. So replica 3 has not accepted the empty number.
+    // If replica 3 still confirms the others' votes for that number, it skips the number. But view 2 uses it for a request.
     rule("A replica confirms only what it has accepted, even if the number is empty.", (world) => {
       const third = world.patience + 260;
       const clients = [cutClient(0, COPY), cutClient(1, COPY)];
@@ -251,15 +256,15 @@ function falseStart(world: Script, behaviour: string): void {
 }
 
 /**
- * The primary tells replica 1 about one request, and replicas 2 and 3 about another, which only replica 2 executes. In the next view, the old
- * primary shows two votes for the first request: its own and that of replica 1. But a proof needs three votes.
+ * The primary proposes one request to replica 1, and another one to replicas 2 and 3. Only replica 2 executes the second request.
+ * In view 1, the old primary shows two votes for the first request: its own and replica 1's. But a proof needs three votes.
  */
 function twoVotes(world: Script, behaviour: string): void {
   const decided = 10 + world.decisionMs;
   world.at(0, lie(0, behaviour));
   twoStories(world, 1, [1]);
   world.has({ endsAt: world.viewChanged, core: [], network: IN_STEPS });
-  world.at(decided - 15, world.deafen(without(world.all, 2)));
+  world.missCommits(decided, without(world.all, 2));
   world.at(decided + 5, kill(COPY), part([2], world.all));
   // Until now, nobody could tell replica 1 what it has missed.
   world.at(15 + world.patience, MEND, part([2], world.all), lag([3], [1], LATER_MS));
@@ -291,9 +296,9 @@ function twoBeginnings(world: Script, clockRate: number): void {
 }
 
 /**
- * The primary runs twice. Its first copy tells replicas 2 and 3 about one request. Only replica 3 learns that this request was prepared, and
- * replica 2 is killed after its vote. When replica 2 is back, the second copy proposes another request with the same number to replicas 1 and 2.
- * Replica 1 executes that request, and is cut off.
+ * The primary runs twice. Its first copy proposes a request to replicas 2 and 3. Only replica 3 learns that it was prepared.
+ * Replica 2 restarts after its vote. Then the second copy proposes another request with the same number to replicas 1 and 2.
+ * If replica 2 votes again, replica 1 executes the second request, and is cut off.
  */
 function forgottenVote(world: Script, clockRate: number): void {
   const voted = 50 + world.decisionMs - 2 * STEP_MS;
@@ -307,6 +312,6 @@ function forgottenVote(world: Script, clockRate: number): void {
   world.at(voted + 6, MEND, clients, part([0, 3], [1, 2, COPY]));
   world.at(voted + 8, restart(2));
   world.at(voted + 30, ask(1, "set a 2"));
-  world.at(decided - 15, world.deafen([2, COPY]));
+  world.missCommits(decided, [2, COPY]);
   world.at(decided + 5, MEND, part([1], world.all), kill(COPY));
 }

@@ -5,7 +5,7 @@ import { CROWD, lastWords, lonelyPrimary, rivals, secretDecision, thirdView, unk
 
 /** No client may wait longer (docs/course/protocol.md). */
 const WAIT_MS_MAX = 16_000;
-/** A timeout that correct replicas never reach after only one view change. */
+/** After a single view change, a correct replica's timeout is much shorter than this. */
 const MUCH_TOO_LONG = 14_000;
 
 export const PRIMARY_DIES = [
@@ -15,8 +15,8 @@ export const PRIMARY_DIES = [
       world.has({ requests: 2, network: { delayMsMin: 8, delayMsMax: 8 }, clockRates: FOUR.map(() => 40) });
       dies(world);
     }),
-    // A proposal is lost, and after a long quiet time, another one. If replicas have kept changing the view in between,
-    // their timeouts have doubled so often that they now wait much too long.
+    // One proposal is lost, and another one after a long quiet time. A wrong program keeps changing the view during that time.
+    // Each change doubles its timeout, so it then waits much too long for the second proposal.
     rule("A replica stops waiting when it has what it waited for.", (world) => {
       const { patience } = world;
       const changes = Math.ceil(Math.log2(MUCH_TOO_LONG / patience));
@@ -41,8 +41,8 @@ export const PRIMARY_DIES = [
       dies(world, 100);
       world.at(150, ask(0, "set a 1"), isAlone ? [] : ask(1, "set b 2"));
     }),
-    // After a view change, replica 3 hears nobody, and its clock is much too fast. If it goes from view to view, it is far ahead when replica 0
-    // dies. Replicas 1 and 2 can then do nothing, because they need replica 3.
+    // After a view change, replica 3 is cut off, and its clock is much too fast. A wrong program goes from view to view there.
+    // Then replica 0 dies. Replicas 1 and 2 need replica 3 for a quorum, but it is many views ahead.
     rule("A replica that nobody answers does not go from view to view alone.", (world) => {
       const alone = world.patience + 200;
       const back = alone + Math.max(3_000, 2 * world.patience);
@@ -82,19 +82,19 @@ export const PRIMARY_DIES = [
       world.at(32, MEND);
       world.at(40, ask(1, "set a 2"));
     }),
-    // Replica 3 hears nothing of the second view. Only replica 1 executes a request in that view, and replica 0 dies. The only client needs a
-    // second answer. Replica 1 waits for nothing, and replica 2 cannot begin a view alone.
+    // Replica 3 misses view 1, in which only replica 1 executes the request. Then replica 0 dies. The client needs a second answer.
+    // Replica 1 is done, so it asks for no new view, and replica 2 can't begin a view alone.
     rule("A replica that has missed the beginning of a view is not left waiting.", (world) => {
       world.has({ clients: 1, network: IN_STEPS, core: BACKUPS });
       world.at(0, world.deafen(FOUR, [0]), world.deafen([3]));
       world.at(5, ask(0, "set a 1"));
       world.at(world.patience, MEND, world.deafen([3]));
       const decided = world.executes(1);
-      world.at(decided - 15, world.deafen([0, 2]));
+      world.missCommits(decided, [0, 2]);
       world.has({ endsAt: decided + 5 });
     }),
     // Replica 1 begins view 1, but the others hear of that only after view 2 has begun.
-    // The network makes a second view fail, so the first test's limit for a client's wait would be unfair here.
+    // This world is not in the first test, because two failed views can take longer than that test lets a client wait.
     rule("Nobody goes back to an earlier view.", (world) => {
       const begins = world.patience + 20;
       world.has({ endsAt: 4 * world.viewChanged, network: { ...STEADY, reorder: true } });
@@ -122,18 +122,18 @@ export const PRIMARY_DIES = [
       world.at(200, MEND, kill(0));
       world.at(220, ask(1, "set a 2"));
     }),
-    // Only replica 3 learns that a request was prepared, and then it is cut off and paused. In the next view, the others decide another
-    // request. When their primary dies, replica 3 comes back with what it remembers.
+    // In view 0, only replica 3 learns that a request was prepared, and is cut off. View 1 decides another request for that number.
+    // Then replica 1 dies, and replica 3 comes back with its outdated proof.
     rule("Of two requests for one number, the one of the later view can have been executed.", (world) => {
       const decided = unknownRequest(world);
-      world.at(decided - 25, world.deafen([0, 1, 2]));
+      world.missPrepares(decided, [0, 1, 2]);
       world.at(decided, MEND, part([3], [0, 1, 2]), pause(3));
       world.at(world.viewChanged, MEND, resume(3), kill(1));
       world.at(world.viewChanged + 100, ask(0, "get a"));
       world.has({ endsAt: world.viewChanged + 200, core: [0, 2, 3] });
     }),
-    // The backups vote for a request of the first view, but the votes arrive only after the backups have asked for the next view. A replica
-    // that still counts these votes helps to decide something that the new primary does not know.
+    // The votes of view 0 arrive only after the backups have asked for view 1.
+    // If a replica still counts these votes, it helps to decide a request that the new primary does not know.
     rule("Whoever has asked for a view no longer votes in earlier ones.", (world) => {
       const voted = unknownRequest(world) - 2 * STEP_MS;
       world.has({ endsAt: 3_000, network: { ...IN_STEPS, reorder: true } });
@@ -156,20 +156,21 @@ export const PRIMARY_DIES = [
       const clockRates = FOUR.map(() => 4 * 2 ** world.random.below(5));
       world.has({ clients: 3, requests: 16, endsAt: 800, core: [], network: { delayMsMax: 25, reorder: true }, clockRates });
     }),
-    // Two requests were prepared with the same number. Only the old primary executes the second one, and dies with what it knows.
+    // Views 0 and 1 prepare different requests for one number. Only replica 0 executes the request of view 1, and then it dies.
     rules("The later view wins, whoever speaks first.", [HASTIER, 1 / HASTIER], (world, clockRate) => {
       rivals(world, clockRate);
       const decided = secretDecision(world, 0, [1, 2], kill(0));
       world.has({ endsAt: decided + 6_000, core: BACKUPS });
     }),
-    // Only replica 1 executes the other request, and dies. The first primary comes back with what it remembers.
+    // Only replica 1 executes the request of view 1, and dies. Replica 0 comes back with its proof for another request from view 0.
     rule("It also wins if the first primary remembers something else.", (world) => {
       lonelyPrimary(world);
       const decided = secretDecision(world, 1, [2, 3], kill(1));
       world.has({ endsAt: decided + 6_000, core: [0, 2, 3] });
     }),
-    // Only replica 6 learns that a request was prepared, and then it is cut off, like the first primary. In the next view, only replica 1 executes
-    // another request, and dies. Then replica 6 comes back. So few voted for the first request that repeating their votes changes nothing.
+    // In view 0, only replica 6 learns that a request was prepared. Replicas 0 and 6 are then cut off.
+    // In view 1, only replica 1 executes another request, and dies. Then replica 6 comes back with its outdated proof.
+    // Replicas 4 and 5 never heard the proposal of view 0, so the other backups can't get a quorum by repeating their votes for it.
     rule("It also wins if most replicas have heard nothing of the earlier one.", (world) => {
       world.has({ faults: 2, core: without(SEVEN, 0, 1) });
       const prepared = unknownRequest(world) - STEP_MS;
@@ -179,7 +180,8 @@ export const PRIMARY_DIES = [
       const decided = secretDecision(world, 1, [2, 3, 4, 5], part([0], without(SEVEN, 0)), resume(6), kill(1));
       world.has({ endsAt: decided + 6_000 });
     }),
-    // In the third view, only replica 1 executes the first request, and dies. Then its vote from the first view arrives, and the old primary is back.
+    // In view 2, only replica 1 executes the request of view 0, and dies. Only then does its vote from view 0 arrive.
+    // Replica 0 comes back with its proof for the request of view 1.
     rule("A late vote does not replace what a replica knows of a later view.", (world) => {
       const sent = rivals(world) - 25;
       world.has({ network: { ...IN_STEPS, reorder: true } });

@@ -46,14 +46,14 @@ export interface Pace {
 export const FOUR = range(4);
 export const SEVEN = range(7);
 export const BACKUPS = [1, 2, 3];
-/** If one of four replicas runs twice, this is its second copy. */
+/** A replica can lie by running twice with the same key. In a cluster of four, its second copy has this id. */
 export const COPY = 4;
 /** The speed of a clock that makes its replica lose patience a little earlier than the others. */
 export const HASTIER = 1.3;
 
 export const STEP_MS = 10;
 export const STEADY = { delayMsMin: STEP_MS, delayMsMax: STEP_MS } as const;
-/** Repeated messages are lost, because a program that retransmits would soon repair what a world has interrupted on purpose. */
+/** Each message takes one step, and the network drops repeated messages. Otherwise, a retransmission would undo a planned loss. */
 export const IN_STEPS = { ...STEADY, once: true } as const;
 
 /** Describes a world, one event after the other. Set `faults` first, because the measured times depend on the number of replicas. */
@@ -99,6 +99,16 @@ export class Script {
   executes(replica: number, besides: Trouble["happens"] = []): number {
     const { endsAt = this.viewChanged, happens = [] } = this.trouble;
     return this.pace.executes({ ...this.trouble, endsAt, happens: [...happens, ...besides] }, replica);
+  }
+
+  /** The replicas in `ids` go deaf just before the last two rounds of votes for the execution at time `decided`. */
+  missPrepares(decided: number, ids: readonly number[]): void {
+    this.at(decided - 2.5 * STEP_MS, this.deafen(ids));
+  }
+
+  /** Like `missPrepares`, but the replicas miss only the last round. */
+  missCommits(decided: number, ids: readonly number[]): void {
+    this.at(decided - 1.5 * STEP_MS, this.deafen(ids));
   }
 
   /** The replicas in `ids` hear none of the `speakers`, but can still send. */

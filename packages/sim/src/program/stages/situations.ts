@@ -6,7 +6,7 @@ import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
 export const LATER_MS = 15;
 export const CROWD = { clients: 4, requests: 16, endsAt: 400 };
 
-/** The primary hears only the second of two requests, and proposes that request. Returns the time at which it would be executed. */
+/** The backups hear two requests. The primary hears only the later one, and proposes it. Returns when it would be executed. */
 export function unknownRequest(world: Script): number {
   world.has({ network: IN_STEPS });
   // The primary hears no backup either, so it can't learn of the first request from them.
@@ -20,22 +20,21 @@ export function unknownRequest(world: Script): number {
 /** `replica` executes something, but the `deaf` replicas miss the last votes. Then the links work again. Returns the time of the execution. */
 export function secretDecision(world: Script, replica: number, deaf: readonly number[], ...then: Deeds): number {
   const decided = world.executes(replica);
-  world.at(decided - 15, world.deafen(deaf));
+  world.missCommits(decided, deaf);
   world.at(decided + 5, MEND, ...then);
   return decided;
 }
 
 /**
- * Only the primary executes a request, and by default it then dies. The backups have voted for that request, but had heard another request
- * first. The `deaf` replicas have heard nothing at all.
+ * Only the primary executes a request. Then the deeds in `then` happen: by default, the primary dies.
+ * The backups have voted for that request, but an older request is waiting too. The `deaf` replicas have heard nothing.
  */
 export function lastWords(world: Script, faults: number, deaf: readonly number[], then: Deeds = [kill(0)]): number {
   world.has({ faults, endsAt: 2_500 });
   const [decided, others] = [unknownRequest(world), without(world.all, 0)];
   world.has({ core: others });
   for (const time of [0, 42]) world.at(time, world.deafen(deaf));
-  // The last message before the decision reaches only the primary.
-  world.at(decided - 15, world.deafen(others));
+  world.missCommits(decided, others);
   world.at(decided + 5, MEND, ...then);
   return decided;
 }
@@ -43,18 +42,18 @@ export function lastWords(world: Script, faults: number, deaf: readonly number[]
 /** Only the first primary learns that its request was prepared, and then it is cut off. In the next view, the backups execute another request. */
 export function lonelyPrimary(world: Script): void {
   const decided = unknownRequest(world);
-  world.at(decided - 25, world.deafen(BACKUPS));
+  world.missPrepares(decided, BACKUPS);
   world.at(decided, MEND, cutClient(1, 0), part([0], BACKUPS));
 }
 
 /**
- * Only replica 3 learns that a request was prepared. The next primary and replica 3 cannot hear each other, so the next view decides another
- * request without replica 3. Returns when the first request would have been executed.
+ * In view 0, only replica 3 learns that a request was prepared. It has no link to replica 1, which leads view 1.
+ * So view 1 gives the same number to another request. Returns when view 0 would have executed its request.
  */
 export function rivals(world: Script, clockRate = HASTIER): number {
   const decided = unknownRequest(world);
   world.has({ clockRates: [1, 1, 1, clockRate] });
-  world.at(decided - 25, world.deafen([0, 1, 2]));
+  world.missPrepares(decided, [0, 1, 2]);
   // The vote of replica 3 still reaches replica 1.
   world.at(decided - 15, mendLink(3, 1));
   world.at(decided, MEND, cutClient(1, 0), world.deafen([3]), cut([3], [1]));
@@ -62,10 +61,13 @@ export function rivals(world: Script, clockRate = HASTIER): number {
   return decided;
 }
 
-/** After `rivals`: only the old primary learns that the second request was prepared, and is cut off. The third view takes the first request. */
+/**
+ * Continues `rivals`. Only replica 0 learns that view 1 has prepared its request, and is then cut off.
+ * So view 2 returns to the request of view 0.
+ */
 export function thirdView(world: Script): void {
   const second = world.executes(0);
-  world.at(second - 25, world.deafen([1, 2]));
+  world.missPrepares(second, [1, 2]);
   world.at(second + 5, MEND, part([0], BACKUPS));
   world.has({ endsAt: second + world.viewChanged });
 }

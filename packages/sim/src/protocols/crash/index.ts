@@ -8,8 +8,7 @@ import { lostDisk } from "../../checkers/lost-disk.js";
 import type { SimProtocol } from "../sim-protocol.js";
 import { leaderCompleteness, logMatching, majority, oneLeader, oneValue, promises } from "./checkers.js";
 import { ELECTIONS, FOLLOWER } from "./lies/elections.js";
-import { equivocate } from "./lies/equivocate.js";
-import { leaderLies } from "./lies/leader.js";
+import { equivocate, leaderLies } from "./lies/leader.js";
 import { CrashLiar, type CrashMessages } from "./lies/messages.js";
 
 export function crashProtocol<M extends MessageBase>(name: string, messages: CrashMessages<M>): SimProtocol {
@@ -18,14 +17,14 @@ export function crashProtocol<M extends MessageBase>(name: string, messages: Cra
 }
 
 export function crashBounds({ replicas, clients, checkpointInterval, clientWindow }: ClusterFacts, leadersMax: number): Retained {
-  // For other replicas, a replica keeps 16 checkpoint intervals before its snapshot (KEPT in crash/state.ts).
+  // A replica keeps 16 checkpoint intervals before its snapshot, to help replicas that are behind (KEPT in crash/state.ts).
   // After the snapshot, a Raft follower accepts 8 intervals, and one no-op per leader, up to 1,024 (raft/replication.ts).
   const slots = 24 * checkpointInterval + Math.min(leadersMax, 1_024);
   return {
     slots,
     votes: replicas * slots,
     requests: (clients * clientWindow + replicas) * replicas,
-    // More are kept while another replica fetches the state (KEPT_AFTER_FETCH).
+    // A replica keeps more batches while another replica fetches its state (KEPT_AFTER_FETCH).
     batches: slots + 512 * checkpointInterval,
     viewChanges: replicas,
     checkpointVotes: 0,

@@ -22,7 +22,7 @@ class Tally {
   }
 }
 
-/** How many more correct replicas must vote to complete a quorum, if `correct` ones have voted and all liars vote too. */
+/** How many votes a quorum lacks, if `correct` correct replicas and all liars have voted. */
 function missing(knowledge: Knowledge, view: number, correct: number): number {
   return knowledge.clusterIn(view).quorum - knowledge.liars.size - correct;
 }
@@ -39,7 +39,7 @@ function voteText({ viewWord }: Knowledge, { view, seq, digest }: Vote): string 
 export function contradictions(knowledge: Knowledge): Checker {
   const said = new Map<string, LatestMap<string, string>>();
   return checkerOf("contradictions", {
-    // Too few replicas heard these messages to decide anything with them, so the sender starts as a new replica (docs/adr/0024).
+    // Too few replicas heard this replica before it lost its disk to decide anything. So it starts as a new one (docs/adr/0024).
     "never-heard-of"({ replica }) {
       for (const key of said.keys()) if (key.startsWith(`${replica} `)) said.delete(key);
     },
@@ -57,8 +57,8 @@ export function contradictions(knowledge: Knowledge): Checker {
 }
 
 /**
- * In a later view of the same epoch (docs/adr/0024), no quorum votes for another batch than the decided one.
- * A quorum that the liars could complete also counts, because a longer run could execute that batch.
+ * Once a batch is decided, no quorum votes for another one in a later view of the same epoch (docs/adr/0024).
+ * It is enough that the liars could complete such a quorum, because a longer run could then execute the other batch.
  */
 export function finality(knowledge: Knowledge): Checker {
   const [firstRound, secondRound] = [new Tally(), new Tally()];
@@ -94,7 +94,10 @@ export function finality(knowledge: Knowledge): Checker {
   });
 }
 
-/** A quorum of second-round votes decides a batch within its epoch (docs/adr/0024), even if no replica has executed it yet. */
+/**
+ * If a protocol has two rounds of votes, a quorum in the second round decides a batch, even before any replica executes it.
+ * A replica executes only decided batches, and each epoch decides at most one batch per number (docs/adr/0024).
+ */
 export function decisions(knowledge: Knowledge): Checker {
   const { viewWord } = knowledge;
   const votes = new Tally();
@@ -135,7 +138,10 @@ export function decisions(knowledge: Knowledge): Checker {
   });
 }
 
-/** A second-round vote says that a quorum has agreed in the first round. Breaking this rule only rarely leads to a disagreement. */
+/**
+ * If a protocol has two rounds of votes, a replica votes in the second round only after a quorum has agreed in the first.
+ * This rule has its own checker, because breaking it only rarely leads to a disagreement.
+ */
 export function agreements(knowledge: Knowledge): Checker {
   if (!knowledge.knowsWhatCameBefore) return checkerOf("agreements", {});
   /** The correct replicas that have proposed a batch or voted for it in the first round. */
@@ -143,7 +149,7 @@ export function agreements(knowledge: Knowledge): Checker {
   return deferred(knowledge, "agreements", {
     sent({ replica, statement }) {
       if (knowledge.lies(replica) || !is(statement, "pre-prepare", "prepare", "commit")) return null;
-      // A commit counts as support too: a replica can crash before its first vote leaves, and still count that vote after the restart.
+      // A commit also counts as a first-round vote. The replica might have saved that vote, and crashed before sending it.
       const { view, seq, digest, signers } = supporters.add(statement, replica);
       const more = missing(knowledge, view, signers.size);
       if (statement.kind !== "commit" || more <= 0) return null;
@@ -155,7 +161,7 @@ export function agreements(knowledge: Knowledge): Checker {
 
 /**
  * Tendermint, L28: a replica that has precommitted batch A prevotes batch B only if a quorum has prevoted B since then.
- * Breaking this rule only rarely leads to a disagreement.
+ * This rule has its own checker, because breaking it only rarely leads to a disagreement.
  */
 export function locks(knowledge: Knowledge): Checker {
   if (!knowledge.knowsWhatCameBefore) return checkerOf("locks", {});
@@ -168,7 +174,10 @@ export function locks(knowledge: Knowledge): Checker {
       const { kind, view, seq, digest } = statement;
       const locks = getOrCreate(precommits, seq, () => new Map<number, Vote>());
       const lock = locks.get(replica);
-      if (kind === "commit") return lock && lock.view >= view ? null : void locks.set(replica, statement);
+      if (kind === "commit") {
+        if (lock === undefined || lock.view < view) locks.set(replica, statement);
+        return null;
+      }
       prevotes.add(statement, replica);
       if (lock === undefined || lock.digest === digest || !isEarlier(lock.view, view)) return null;
       const since = prevotes.at(seq).filter((each) => each.digest === digest && each.view >= lock.view && each.view < view);

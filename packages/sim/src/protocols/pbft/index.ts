@@ -10,11 +10,10 @@ import { carryOver, carryOverInViewChanges, certificates, proof } from "./checke
 import { equivocation } from "./checkers/equivocation.js";
 import { newView } from "./checkers/new-view.js";
 import { slowPrimary } from "./checkers/slow-primary.js";
-import { BACKUP } from "./lies/backup.js";
+import { BACKUP, MACS } from "./lies/backup.js";
 import { CHECKPOINT } from "./lies/checkpoint.js";
 import { collude, equivocate } from "./lies/equivocate.js";
 import { justInTime } from "./lies/just-in-time.js";
-import { MACS } from "./lies/macs.js";
 import { PRIMARY, wrongDigest } from "./lies/primary.js";
 import { REPLIES } from "./lies/replies.js";
 import { PbftLiar } from "./lies/tools.js";
@@ -32,11 +31,12 @@ const LIES: readonly Lie<PbftMessage>[] = [
     ...commonLies({ silent: "the others continue without it; a view change replaces it as the primary" }),
     "wrong-digest": wrongDigest,
   }),
-  ...inGroup("replies", {
-    ...commonLies({
+  ...inGroup(
+    "replies",
+    commonLies({
       "wrong-reply": "the client waits for f+1 matching replies, so it gets the right result and sees which replica lied",
     }),
-  }),
+  ),
   ...inGroup("primary", PRIMARY, { seat: 0, onlyLeaders: true }),
   ...inGroup("backup", BACKUP),
   ...inGroup("primary", { collude, "just-in-time": justInTime }),
@@ -44,15 +44,16 @@ const LIES: readonly Lie<PbftMessage>[] = [
   ...inGroup("view change", VIEW_CHANGE, { needs: "view-change", seat: 1 }),
   ...inGroup("replies", REPLIES),
   ...inGroup("clusters with MACs", MACS, { needs: "macs", share: 0 }),
-  ...inGroup("edges and fuzz", {
-    ...commonLies({
+  ...inGroup(
+    "edges and fuzz",
+    commonLies({
       "edge-values": "each value is refused or taken literally; no replica crashes, stalls, or exceeds its memory bound",
       "fuzz-small": "up to f such replicas cannot make correct ones disagree",
       "fuzz-any": "invalid messages are refused with a reason, and no replica stops",
       "false-end": "the next cluster follows from equal signatures of a quorum, which contains correct replicas",
       "earlier-cluster": "signatures cover the cluster, so the others refuse all that was signed for another one",
     }),
-  }),
+  ),
 ].map((lie) => ({ ...lie, create: ({ context }) => lie.create(new PbftLiar(PBFT, context)) }));
 
 export const SIM_PBFT: SimProtocol<PbftMessage> = {
@@ -66,7 +67,7 @@ export const SIM_PBFT: SimProtocol<PbftMessage> = {
       slots,
       // Each replica has one prepare and one commit per slot, because only its first votes count (log.ts).
       votes: 2 * replicas * slots,
-      // Each client has a quota for direct requests, and one for each replica that relays them (request-pool.ts).
+      // A client has one quota for its direct requests, and another quota for each replica that relays its requests (request-pool.ts).
       // A replica that lost its disk also sends a request.
       requests: (clients * clientWindow + replicas) * replicas,
       // A slot has the batches of its certificate, of the last view and of this one (log.ts), and at most one per view-change
@@ -76,7 +77,7 @@ export const SIM_PBFT: SimProtocol<PbftMessage> = {
       viewChanges: replicas,
       // Each replica has one vote at each of the two checkpoints in (h, h + 2K] (checkpoint.ts).
       checkpointVotes: 2 * replicas,
-      // The stable checkpoint, four older ones (SNAPSHOTS_KEPT in checkpoint.ts), two between h and H,
+      // A replica keeps the stable checkpoint, four older ones (SNAPSHOTS_KEPT in checkpoint.ts), two between h and H,
       // and one for each other replica that fetches a state (state-transfer.ts).
       snapshots: 7 + replicas - 1,
     };

@@ -1,7 +1,7 @@
 import { type ClientId, makeValue, type SeqNum, type Timestamp, type Value } from "@bft/core";
 import { expect } from "chai";
 import { ANY_ORDER } from "../../../../core/test/support/session.js";
-import { OtherValues } from "../../../src/protocols/crash/lies/equivocate.js";
+import { OtherValues } from "../../../src/protocols/crash/lies/leader.js";
 import { contextOf } from "../support.js";
 import { configOf } from "./config.js";
 

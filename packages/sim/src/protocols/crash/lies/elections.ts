@@ -9,7 +9,7 @@ export const FOLLOWER: CrashLies = {
     holds:
       "agreement: it can be the only replica in both majorities, so a chosen value is lost; in PBFT two quorums share a correct replica",
     occasion: { needs: "view-change" },
-    /** Until the liar forgets, it must not lead. As leader, it would propose the accepted values again and do no harm. */
+    /** The liar must not lead before it has forgotten its values. As leader, it would propose them again, and so do no harm. */
     create(liar) {
       const { messages } = liar;
       let forgetful: ReturnType<typeof secondReplica> | null = null;
@@ -113,7 +113,10 @@ function requestingVotes(liar: CrashLiar, above: (view: number) => number): Beha
   };
 }
 
-/** Answers honestly if `answersTo` returns null. The liar never asks for votes, because that would depose the deceived leaders. */
+/**
+ * Sends what `answersTo` returns instead of the honest answer. Null keeps the honest answer.
+ * The liar never asks for votes, because an election would depose the leaders that it deceives.
+ */
 function answering(liar: CrashLiar, answersTo: (message: MessageBase) => readonly MessageBase[] | null): Behaviour {
   return (input, honest) => {
     const received = replicaMessage(input);

@@ -1,9 +1,9 @@
-import type { Command, ReplicaId, Reply, Request, SeqNum, View } from "@bft/core";
-import { getOrCreate, makeValue, requestText } from "@bft/core";
+import type { Command, Ports, ReplicaId, Reply, Request, SeqNum, Value, View } from "@bft/core";
+import { getOrCreate, makeValue, requestText, without } from "@bft/core";
 import { type Behaviour, type Effects, hasFired, type Liar, withOldRequests, withoutMessages } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import { modelOf } from "../../../linearizability/model.js";
-import { type CrashInput, type CrashLiar, type CrashLies, clientRequest, replicaMessage } from "./messages.js";
+import { type Content, type CrashInput, type CrashLiar, type CrashLies, replicaMessage } from "./messages.js";
 
 const TIMER = "lie: lead on";
 
@@ -46,8 +46,8 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         });
       },
     },
-    // A leader that compares acknowledgements still needs a majority for its true proposal, so it can deceive only half
-    // of the others. Then `repeatRequest` would have the same effect as `equivocate`.
+    // If the leader compares acknowledgements, the liar needs a majority for its true proposal, so it can deceive only half
+    // of the followers. `repeatRequest` would then break agreement, just like `equivocate`.
     ...(leaderCompares ? {} : { "repeat-request": repeatRequest }),
     "commit-early": {
       summary:
@@ -56,15 +56,14 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         "linearizability: an answered write is lost with the leader; in PBFT a client waits for f+1 replies, and each replica for a quorum of commits",
       create(liar) {
         const leadership = new Leadership(liar);
-        const answers = answering(liar);
         const early = liar.replacing(({ message, attachment }, to) => {
           const declaration = liar.messages.declaringChosen(message);
           return declaration && liar.tell(to, declaration, attachment);
         });
         return (input, honest) => {
           leadership.observe(input, honest);
-          answers.follow(honest);
-          const given = leadership.isDeposed ? [] : answers.give(clientRequest(input), leadership.view);
+          leadership.follow(honest);
+          const given = leadership.isDeposed ? [] : leadership.answer(input);
           return [...early(input, honest), ...given];
         };
       },
@@ -76,15 +75,13 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
       occasion: { needs: "view-change" },
       create(liar) {
         const leadership = new Leadership(liar);
-        const answers = answering(liar);
         return (input, honest) => {
           leadership.observe(input, honest);
           if (!leadership.isDeposed) {
-            answers.follow(honest);
+            leadership.follow(honest);
             return honest;
           }
-          const given = answers.give(clientRequest(input), leadership.view);
-          return [...withoutMessages(honest), ...given, ...leadership.resendPeriodically(input)];
+          return [...withoutMessages(honest), ...leadership.answer(input), ...leadership.resendPeriodically(input)];
         };
       },
     },
@@ -100,8 +97,8 @@ const repeatRequest: CrashLies[string] = {
   },
 };
 
-/** This is more than a window holds, so a value that is sent again gets the same replacement. */
-export const VALUES_MAX = 2048;
+/** The liar remembers more replacements than a window has values. So a value that it sends again gets the same replacement. */
+const VALUES_MAX = 2048;
 
 /** To tell the truth about a proposal, `replacing` returns the same array. */
 function replacingCommands(liar: CrashLiar, replacing: (commands: readonly Command[]) => readonly Command[]): Behaviour {
@@ -116,8 +113,11 @@ function replacingCommands(liar: CrashLiar, replacing: (commands: readonly Comma
   });
 }
 
+/** Follows the views that the liar leads. It can answer clients from its own copy of the state, without other replicas. */
 class Leadership {
   readonly #liar: CrashLiar;
+  readonly #execute: ReturnType<typeof executing>;
+  #lastExecuted = 0;
   /** The latest ballot or term that the liar has led. */
   view: View | null = null;
   #highest = 0;
@@ -126,6 +126,7 @@ class Leadership {
 
   constructor(liar: CrashLiar) {
     this.#liar = liar;
+    this.#execute = executing(liar);
   }
 
   get isDeposed(): boolean {
@@ -144,6 +145,26 @@ class Leadership {
     }
   }
 
+  follow(effects: Effects): void {
+    for (const { seq, requests } of effects.filter((each) => each.kind === "executed")) {
+      this.#lastExecuted = Math.max(this.#lastExecuted, seq);
+      for (const request of requests) this.#execute(request, seq);
+    }
+  }
+
+  /** Answers a client as if its request were ordered next. */
+  answer(input: CrashInput): Effects {
+    const { view } = this;
+    const request = clientRequest(input);
+    if (request === null || view === null) return [];
+    const seq = Math.min(this.#lastExecuted + 1, Number.MAX_SAFE_INTEGER) as SeqNum;
+    const results = this.#execute(request, seq);
+    if (results === null) return [];
+    const { client, session, timestamp } = request;
+    const reply: Reply = { kind: "reply", view, client, session, timestamp, seq, ordered: true, results };
+    return [{ kind: "reply", to: client, signed: this.#liar.sign(reply) }];
+  }
+
   resendPeriodically(input: CrashInput): Effects {
     const again = hasFired(input, TIMER) ? this.#latest.values() : [];
     return [...again, { kind: "start-timer", timer: TIMER, delayMs: this.#liar.config.statusIntervalMs }];
@@ -151,14 +172,14 @@ class Leadership {
 }
 
 /** All clients together usually have fewer outstanding requests than this. */
-export const REQUESTS_MAX = 4096;
+const REQUESTS_MAX = 4096;
 
-export function placeOf(seq: number, digest: string): string {
+function placeOf(seq: number, digest: string): string {
   return `${seq}/${digest}`;
 }
 
 /** The returned function executes a request on the liar's own copy of the state. It returns null for a repeated request. */
-export function executing({ context }: Liar) {
+function executing({ context }: Liar) {
   const model = modelOf(context.service);
   const executed = new LatestMap<string, true>(REQUESTS_MAX);
   let { state } = context;
@@ -171,26 +192,178 @@ export function executing({ context }: Liar) {
   };
 }
 
-/** Answers clients from the liar's own copy of the state, without asking other replicas. */
-function answering(liar: Liar) {
+const SWAP_TIMER = "lie: wait for another command";
+
+/** The second half of the followers gets no snapshots, because those would contain the first half's state. */
+export const equivocate: CrashLies[string] = {
+  summary:
+    "as leader orders commands one way for half of the others and another way for the rest, and tells each client that it came first",
+  holds:
+    "agreement: each half forms a majority with the liar and executes its own order; in PBFT two quorums share a correct replica, which votes once",
+  create(liar) {
+    const { messages } = liar;
+    const values = new OtherValues(liar.ports);
+    const results = otherResults(liar, values);
+    const [, second] = liar.halves;
+    /** A message for the second half that waits until its replacement values are known. */
+    let held: Content | null = null;
+    let lied = false;
+
+    /** Returns the message for the second half. Null means the true message. "open" means that a replacement isn't known yet. */
+    const otherwise = (content: Content): Content | "open" | null => {
+      let isOpen = false;
+      const lie = liar.replaceValues(content, (value, seq) => {
+        isOpen ||= values.isOpen(seq, value.digest);
+        return values.insteadOf(seq, value.digest) ?? value;
+      });
+      return isOpen ? "open" : lie;
+    };
+
+    const splitHalves = liar.replacing((signed, to) => {
+      const deceived = to.filter((id) => second.includes(id));
+      if (deceived.length === 0) return null;
+      const rest = liar.send(without(to, ...second), signed);
+      if (messages.isSnapshot(signed.message)) return lied ? rest : null;
+      const lie = otherwise(signed);
+      if (lie === null) return null;
+      lied = true;
+      if (lie !== "open") return [...rest, ...liar.tell(deceived, lie.message, lie.attachment)];
+      held ??= signed;
+      return rest;
+    });
+
+    const release = (): Effects => {
+      const lie = held && otherwise(held);
+      if (lie === "open") return [];
+      held = null;
+      return lie === null ? [] : liar.tell(second, lie.message, lie.attachment);
+    };
+
+    return (input, honest) => {
+      const before = values.open;
+      if (hasFired(input, SWAP_TIMER)) values.giveUp();
+      for (const own of liar.ownIn(honest))
+        if (messages.isLeaders(own.message))
+          liar.replaceValues(own, (value, seq) => {
+            values.note(seq, value);
+            return value;
+          });
+      results.follow(honest);
+      const command = clientRequest(input);
+      if (command !== null && !results.hasExecuted(command)) values.offer(command);
+      const effects = splitHalves(input, liar.changeReplies(honest, results.favour));
+      const first = release();
+      if (values.open === null || values.open === before) return [...first, ...effects];
+      return [...first, ...effects, { kind: "start-timer", timer: SWAP_TIMER, delayMs: liar.config.viewChangeTimeoutMs }];
+    };
+  },
+};
+
+/** Makes the second half's order by swapping neighbouring commands. That order contains only real client commands, each of them once. */
+export class OtherValues {
+  readonly #ports: Ports;
+  /** The replacements, by the place of the original value: its sequence number and digest. */
+  readonly #others = new LatestMap<string, Value>(VALUES_MAX);
+  /** A value with a single command, which waits to swap places with the next value. */
+  #waiting: { readonly place: string; readonly value: Value } | null = null;
+  /** The other order already contains `command`. When the honest order reaches that command, the other order gets `instead`. */
+  #swapped: { readonly command: string; readonly instead: Command } | null = null;
+  /** Commands that waited in vain for a swap. The other order appends them to the next value. */
+  #late: readonly Command[] = [];
+
+  constructor(ports: Ports) {
+    this.#ports = ports;
+  }
+
+  /** The place of the value that still waits for a replacement. */
+  get open(): string | null {
+    return this.#waiting?.place ?? null;
+  }
+
+  note(seq: number, value: Value): void {
+    const place = placeOf(seq, value.digest);
+    const [waiting, swapped] = [this.#waiting, this.#swapped];
+    if (value.commands.length === 0 || this.#others.has(place) || waiting?.place === place) return;
+    if (swapped !== null && value.commands.some((command) => requestText(command) === swapped.command)) {
+      const others = value.commands.map((command) => (requestText(command) === swapped.command ? swapped.instead : command));
+      this.#replace(place, others);
+      this.#swapped = null;
+    } else if (waiting !== null) {
+      this.#others.set(waiting.place, value);
+      this.#others.set(place, waiting.value);
+      this.#waiting = null;
+    } else if (value.commands.length > 1 || this.#late.length > 0) {
+      this.#replace(place, [...value.commands.toReversed(), ...this.#late]);
+      this.#late = [];
+    } else this.#waiting = { place, value };
+  }
+
+  /** A client's new command swaps places with the waiting command. */
+  offer(command: Command): void {
+    const waiting = this.#waiting;
+    const [instead] = waiting?.value.commands ?? [];
+    if (waiting === null || instead === undefined || this.#swapped !== null || requestText(command) === requestText(instead))
+      return;
+    this.#replace(waiting.place, [command]);
+    this.#swapped = { command: requestText(command), instead };
+    this.#waiting = null;
+  }
+
+  isOpen(seq: number, digest: string): boolean {
+    return this.open === placeOf(seq, digest);
+  }
+
+  insteadOf(seq: number, digest: string): Value | null {
+    return this.#others.get(placeOf(seq, digest)) ?? null;
+  }
+
+  /** Leaves the open place empty, because no other command arrived in time. */
+  giveUp(): void {
+    if (this.#waiting === null) return;
+    this.#replace(this.#waiting.place, []);
+    this.#late = this.#waiting.value.commands;
+    this.#waiting = null;
+  }
+
+  #replace(place: string, commands: readonly Command[]): void {
+    this.#others.set(place, makeValue(commands, this.#ports));
+  }
+}
+
+function otherResults(liar: CrashLiar, values: OtherValues) {
   const execute = executing(liar);
-  let last = 0;
+  /** The position of each request in the honest replica's order. */
+  const ranks = new LatestMap<string, number>(REQUESTS_MAX);
+  const others = new LatestMap<string, { readonly rank: number } & Pick<Reply, "seq" | "results">>(REQUESTS_MAX);
+  /** Batches that the liar has executed in the honest order, but not yet in the other order. */
+  const ahead: Extract<Effects[number], { readonly kind: "executed" }>[] = [];
+  let rank = 0;
+  let otherRank = 0;
   return {
     follow(effects: Effects): void {
-      for (const { seq, requests } of effects.filter((each) => each.kind === "executed")) {
-        last = Math.max(last, seq);
-        for (const request of requests) execute(request, seq);
+      for (const effect of effects.filter((each) => each.kind === "executed")) {
+        for (const request of effect.requests) ranks.set(requestText(request), rank++);
+        ahead.push(effect);
       }
+      const open = ahead.findIndex(({ seq, digest }) => values.isOpen(seq, digest));
+      for (const { seq, digest, requests } of ahead.splice(0, open === -1 ? ahead.length : open))
+        for (const command of values.insteadOf(seq, digest)?.commands ?? requests) {
+          const results = execute(command, seq);
+          if (results !== null) others.set(requestText(command), { rank: otherRank++, seq, results });
+        }
     },
-    /** Answers a client as if its request were ordered next. */
-    give(request: Request | null, view: View | null): Effects {
-      if (request === null || view === null) return [];
-      const seq = Math.min(last + 1, Number.MAX_SAFE_INTEGER) as SeqNum;
-      const results = execute(request, seq);
-      if (results === null) return [];
-      const { client, session, timestamp } = request;
-      const reply: Reply = { kind: "reply", view, client, session, timestamp, seq, ordered: true, results };
-      return [{ kind: "reply", to: client, signed: liar.sign(reply) }];
+    hasExecuted: (request: Command) => ranks.has(requestText(request)),
+    /** Of the two orders, chooses the one that executes the client's request earlier, and answers from that order. */
+    favour(reply: Reply): Reply {
+      const other = others.get(requestText(reply));
+      const isEarlier = other !== undefined && other.rank < (ranks.get(requestText(reply)) ?? 0);
+      return isEarlier ? { ...reply, seq: other.seq, results: other.results } : reply;
     },
   };
+}
+
+/** Returns null for a request that another replica has relayed. */
+function clientRequest(input: CrashInput): Request | null {
+  if (input.kind !== "message" || input.via.role !== "client" || input.signed.kind !== "request") return null;
+  return input.signed.message as Request;
 }

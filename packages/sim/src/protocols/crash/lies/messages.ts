@@ -1,4 +1,4 @@
-import type { Input, MessageBase, ReplicaConfig, ReplicaId, Request, Signed, Value } from "@bft/core";
+import type { Input, MessageBase, ReplicaConfig, ReplicaId, Signed, Value } from "@bft/core";
 import { readValue } from "@bft/core";
 import { type Behaviour, Liar, type Lies } from "../../../byzantine/lie.js";
 
@@ -15,14 +15,14 @@ export interface CrashMessages<M extends MessageBase = MessageBase> {
   /** True if the message asks for votes or promises. */
   isCandidacy(message: M): boolean;
   isSnapshot(message: M): boolean;
-  /** `change` gets each encoded value with its instance or index, and returns null if the bytes are no value. */
+  /** Calls `change` with each encoded value in the message and its sequence number. `change` returns null for unreadable bytes. */
   replaceValues(content: Content<M>, change: (bytes: Uint8Array, seq: number) => Value | null): Content<M> | null;
   /** Makes a leader's message say that its values are chosen. Null if it has no values. */
   declaringChosen(message: M): M | null;
   /** Turns a leader's message into a heartbeat, if possible. */
   withoutValues(message: M): M | null;
   acknowledgements(message: M): readonly M[];
-  /** If the message asks for a vote, returns one that says that the liar has never accepted anything. */
+  /** If the message asks for a vote, returns a vote that claims that the liar has never accepted anything. */
   voteFor(message: M): M | null;
   /** A request for votes from a candidate with an empty log. Null if no higher view is left. */
   candidacyAbove(view: number, config: ReplicaConfig): M | null;
@@ -56,10 +56,4 @@ export function replicaMessage(input: CrashInput): { readonly message: MessageBa
   if (input.kind !== "message") return null;
   const { message, signer } = input.signed;
   return signer.role === "replica" ? { message, from: signer.id } : null;
-}
-
-/** A request that comes directly from a client. */
-export function clientRequest(input: CrashInput): Request | null {
-  if (input.kind !== "message" || input.via.role !== "client" || input.signed.kind !== "request") return null;
-  return input.signed.message as Request;
 }

@@ -1,10 +1,10 @@
-import { getOrCreate, objectOf, type ReplicaId, without } from "@bft/core";
+import { getOrCreate, objectOf, type ReplicaId, range, without } from "@bft/core";
 import { makeBatch } from "@bft/core/pbft";
 import { type Behaviour, inGroup, type Liar, type Lies } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
-import { hasty } from "./hasty.js";
 import { forgetting, otherProof, proofFor, withPadding } from "./proofs.js";
-import { batchOf, Certificate, type Deceit, fieldsWith, isHash, numbersIn, type Said, say, sayTo, withFields } from "./said.js";
+import type { Deceit, Said } from "./said.js";
+import { batchOf, Certificate, fieldsWith, isHash, listsIn, numbersIn, say, sayTo, withFields } from "./said.js";
 import { Speaker } from "./speaker.js";
 
 /** If all messages of a liar were false, the other replicas would soon ignore it. */
@@ -76,18 +76,20 @@ const DECEITS: ContentLies = {
     create(liar, speaker) {
       const divide = twoFaced(liar);
       const leader = hasty(liar, speaker);
+      const falsified: Deceit = (truth, toAll) => {
+        // The liar can show a hidden certificate much later.
+        const hides = speaker.provesVotes(truth) && liar.random.chance(0.7);
+        const claim = speaker.isReport(truth) ? speaker.changed(truth, otherProof(liar, speaker, truth)) : null;
+        const said = speaker.supporting(truth) ?? claim;
+        if (said !== null) return say(said);
+        return hides ? say() : divide(truth, toAll);
+      };
       return (truth, toAll) => {
-        if (!speaker.isProposal(truth, toAll)) {
-          const proposals = leader.ahead(truth);
-          const vote = speaker.supporting(truth);
-          // A hidden certificate can be shown much later.
-          const hides = speaker.provesVotes(truth) && liar.random.chance(0.7);
-          const claim = speaker.isReport(truth) ? speaker.changed(truth, otherProof(liar, speaker, truth)) : null;
-          const said = vote ?? claim;
-          const instead = said ? say(said) : hides ? say() : divide(truth, toAll);
-          return proposals.length === 0 ? instead : (to) => [...proposals, ...(instead?.(to) ?? [truth])];
-        }
-        return say(leader.instead(truth) ?? speaker.withOtherRequests(truth, otherProof(liar, speaker, truth)));
+        if (speaker.isProposal(truth, toAll))
+          return say(leader.instead(truth) ?? speaker.withOtherRequests(truth, otherProof(liar, speaker, truth)));
+        const proposals = leader.ahead(truth);
+        const instead = falsified(truth, toAll);
+        return proposals.length === 0 ? instead : (to) => [...proposals, ...(instead?.(to) ?? [truth])];
       };
     },
   },
@@ -287,10 +289,15 @@ function forgetful(liar: Liar, speaker: Speaker, create: ContentLies[string]["cr
 
 function firstTimeCheck(): (value: unknown) => boolean {
   const known = new LatestMap<string, true>(256);
-  return (value) => !known.has(JSON.stringify(value)) && Boolean(known.set(JSON.stringify(value), true));
+  return (value) => {
+    const text = JSON.stringify(value);
+    if (known.has(text)) return false;
+    known.set(text, true);
+    return true;
+  };
 }
 
-/** The present values of these numeric fields: as in `truth`, or else the highest so far. */
+/** Takes each named field from `truth`. If `truth` lacks a field, uses the highest value that the liar has heard for it. */
 function presentNumbers(speaker: Speaker, truth: Said, names: readonly string[]) {
   return objectOf(names, (name) => truth.fields[name] ?? speaker.highestOfField.get(name));
 }
@@ -306,7 +313,67 @@ function twoFaced(liar: Liar): Deceit {
 
 const forNothing = (said: Said) => withFields(said, fieldsWith(said, isHash), () => null);
 
-/** For example, a message that only says that its sender gives up on a view. */
+/** True for a message without hashes or proofs, such as one that only gives up on a view. */
 function saysOnlyNumbers({ fields }: Said): boolean {
   return !Object.values(fields).some((value) => isHash(value) || (typeof value === "object" && value !== null));
+}
+
+/**
+ * Proposes for the next views in advance, whatever is locked. So a proposal arrives in time even if the liar enters its view late.
+ * The liar doesn't check which of those views it leads, because replicas refuse its proposals for the others.
+ */
+function hasty(liar: Liar, speaker: Speaker) {
+  const { random, config } = liar;
+  const [view, seq] = [speaker.word("view"), speaker.word("seq")];
+  const planned = new LatestMap<string, { readonly proposal: Said; readonly newest: Certificate | undefined }>(256);
+  const latest = { view: 0, seq: 0 };
+  /** True if only view and number together identify a proposal: the views restart with each number, or a view has several numbers. */
+  let areApart = false;
+  const keyOf = (number: unknown, inView: unknown) => (areApart ? `${number} ${inView}` : `${inView}`);
+
+  function plan(number: number, inView: number): Said {
+    const earlier = speaker.heardOf(speaker.proposalName);
+    // If the liar repeats an old proposal with its certificate, the batch looks as if a replica had locked it.
+    const isOld = random.chance(0.4);
+    const moved = (proposal: Said) => ({ ...proposal, fields: { ...proposal.fields, [seq]: number, [view]: inView } });
+    if (!isOld) {
+      const about = moved(earlier.at(-1) as Said);
+      return speaker.withOtherRequests(about, otherProof(liar, speaker, about));
+    }
+    const rivals = earlier.filter(({ fields }) => fields[seq] === number);
+    const old = random.pick(rivals.length > 0 && random.chance(0.6) ? rivals : earlier);
+    return speaker.changed(moved(old), proofFor(speaker, old));
+  }
+
+  /** In some protocols, a leader must first prove that its view begins. Sometimes relabels an earlier proof for `inView`. */
+  function opening(inView: number): readonly Said[] {
+    const isOpening = (said: Said) => listsIn(said).length === 0 && speaker.isReport(said);
+    const earlier = [...speaker.heard.values()].flat().findLast(isOpening);
+    return earlier === undefined || random.chance(0.5) ? [] : [speaker.changed(earlier, { [view]: inView })];
+  }
+
+  return {
+    ahead({ fields }: Said): readonly Said[] {
+      const [now, number] = [fields[view], fields[seq]];
+      if (typeof now !== "number" || typeof number !== "number" || !speaker.heard.has(speaker.proposalName)) return [];
+      areApart ||= (now < latest.view && number > latest.seq) || (now === latest.view && number !== latest.seq);
+      Object.assign(latest, { view: now, seq: number });
+      return range(config.replicas, now + 1).flatMap((each) => {
+        const key = keyOf(number, each);
+        const known = planned.get(key);
+        const newest = speaker.certificates.at(-1);
+        // The liar sometimes repeats its proposal, for replicas that have restarted. After a new certificate, it might plan a better one.
+        if (known !== undefined && (known.newest === newest || random.chance(0.5)))
+          return random.chance(0.3) ? [known.proposal] : [];
+        const proposal = plan(number, each);
+        planned.set(key, { proposal, newest });
+        return [...opening(each), proposal];
+      });
+    },
+    /** Returns what the liar has proposed in advance for the view of `truth`. From now on, the liar votes for that proposal. */
+    instead(truth: Said): Said | null {
+      const { proposal } = planned.get(keyOf(truth.fields[seq], truth.fields[view])) ?? {};
+      return proposal === undefined ? null : speaker.insisting(truth, proposal);
+    },
+  };
 }

@@ -1,9 +1,9 @@
-import { ascending, getOrCreate, isObject, mapFields } from "@bft/core";
+import { ascending, groupBy, isObject, mapFields, range, truthy } from "@bft/core";
 import type { Liar } from "../../../byzantine/lie.js";
 import { Certificate, type Fields, isHash, listsIn, type Said } from "./said.js";
 import type { Speaker } from "./speaker.js";
 
-/** The report of a replica that knows less: with empty lists, and with certificates from other signers. */
+/** Hides what the liar knows from the next leader: empties the message's lists, and chooses other signers for its certificates. */
 export function forgetting(speaker: Speaker, truth: Said): Said {
   const forget = (value: unknown) => {
     if (Array.isArray(value)) return [];
@@ -12,7 +12,7 @@ export function forgetting(speaker: Speaker, truth: Said): Said {
   return { ...truth, fields: mapFields(truth.fields, forget) };
 }
 
-/** The latest certificate that is about the same batch as this message. */
+/** Finds the latest certificate about the same batch as this message, and returns it as a field for the message. */
 export function proofFor(speaker: Speaker, { fields }: Said): Fields {
   const hashes = new Set(Object.values(fields).filter(isHash));
   const proof = speaker.certificates.findLast(
@@ -22,8 +22,9 @@ export function proofFor(speaker: Speaker, { fields }: Said): Fields {
 }
 
 /**
- * Chooses other known certificates for a message, or none. In a chain of blocks, the height follows from the certificate.
- * So the message's number usually keeps its distance from the certificate's number, to stay plausible.
+ * Returns changed fields, in which each certificate of the message is another known one, or null.
+ * In a chain of blocks, a block's number is higher than its certificate's number by a fixed `distance`.
+ * So the liar usually changes the message's number too, to keep the message plausible.
  */
 export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: Said): Fields {
   const { name, fields } = said;
@@ -41,7 +42,7 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: S
     const distance = random.chance(0.9) ? distances.at(-1) : undefined;
     const all = speaker.certificates.filter(({ proof }) => proof.name === place);
     const known = distance === 0 ? all.filter(({ common }) => common[seq] === fields[seq]) : all;
-    // These can contradict the present certificate.
+    // Certificates for the same number as the present one can contradict it.
     const rivals = known.filter(({ common }) => common[seq] === numberIn(fields[place], seq));
     const present = fields[place];
     const isReported = present instanceof Certificate && present.proof.payloads.length > 1;
@@ -57,7 +58,7 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: S
   return changes;
 }
 
-/** A false list of proofs, as if the liar had heard less: for each number, any known certificate, or none. */
+/** Makes a false list of proofs. For each number, the list has a random known certificate, or nothing. */
 function otherProofs(random: Liar["random"], speaker: Speaker, { name, fields }: Said, list: string): readonly unknown[] {
   const seq = speaker.word("seq");
   const like = speaker
@@ -67,16 +68,14 @@ function otherProofs(random: Liar["random"], speaker: Speaker, { name, fields }:
   const place = Object.keys(like ?? {}).find((field) => like?.[field] instanceof Certificate);
   if (like === undefined || place === undefined || random.chance(0.2)) return [];
   const low = Math.max(0, ...Object.values(fields).map((value) => numberIn(value, seq) ?? 0));
-  const known = new Map<number, Certificate[]>();
-  for (const each of speaker.certificates) {
-    const number = each.proof.name === place ? numberIn(each, seq) : null;
-    if (number !== null && number > low) getOrCreate(known, number, () => []).push(each);
-  }
+  const above = speaker.certificates.filter((each) => each.proof.name === place && (numberIn(each, seq) ?? 0) > low);
+  const known = groupBy(above, (each) => numberIn(each, seq) ?? 0);
   const share = random.pick([0.5, 1, 1]);
   const numbers = ascending([...known.keys()].filter(() => random.chance(share)));
-  const [hasBatches, areTrue] = [random.chance(0.8), random.chance(0.7)];
+  const hasBatches = random.chance(0.8);
+  const areTrue = random.chance(0.7);
   return numbers.map((number) => {
-    const proof = random.pick(known.get(number) ?? []);
+    const proof = random.pick<Certificate>(known.get(number) ?? []);
     const batch = hasBatches ? speaker.batchIn(proof) : null;
     return { ...like, [place]: proof, ...("batch" in like && { batch: areTrue ? batch : speaker.otherBatch(batch) }) };
   });
@@ -88,11 +87,10 @@ function numberIn(certificate: unknown, seq: string): number | null {
 }
 
 export function withPadding(liar: Liar, { proof, common }: Certificate): Certificate {
-  const { quorum } = liar.quorums;
   const [payload] = proof.payloads;
   const isOwn = payload !== undefined && liar.random.chance(0.5);
-  const votes = Array.from({ length: quorum }, (_, signer) =>
+  const votes = range(liar.quorums.quorum).map((signer) =>
     isOwn ? { signer, payload: 0, signature: liar.ports.sign(payload) } : proof.votes[signer % (liar.config.faults + 1)],
   );
-  return new Certificate({ ...proof, votes: votes.filter((vote) => vote !== undefined) }, common);
+  return new Certificate({ ...proof, votes: truthy(votes) }, common);
 }

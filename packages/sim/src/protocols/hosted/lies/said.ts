@@ -10,7 +10,7 @@ export type Said = Readonly<{ name: string; fields: Fields }>;
 /** What to say to each replica instead of a message. Undefined stands for the truth. */
 export type Instead = (to: ReplicaId) => readonly Said[] | undefined;
 
-/** Null tells everybody the truth. */
+/** Chooses a lie for one message. It returns null to tell all replicas the truth. */
 export type Deceit = (truth: Said, toAll: boolean) => Instead | null;
 
 export function say(...said: readonly Said[]): Instead {
@@ -43,7 +43,7 @@ export function read(own: Own, { plain, codec }: Protocol, ports: Ports): Said {
     const digest = ports.hash(bytes);
     batches.set(digest, readBatch(bytes, digest));
   }
-  // The protocol doesn't declare the certificates of checkpoints. All their votes have the same payload.
+  // Protocols don't declare the common fields of a checkpoint's certificate. Its votes are all equal, so the first one has them.
   const checkpointIn = ({ payloads: [payload] }: PackedCertificate): Fields => {
     const vote = payload && codec.decode(payload);
     return vote?.ok ? { ...vote.message } : {};

@@ -25,13 +25,13 @@ export class Speaker extends Liar {
   readonly heard = new Map<string, Said[]>();
   readonly leaders: number[] = [];
   readonly highestOfField = new Map<string, number>();
-  /** Certificates with different topics: the latest, and some old ones. */
+  /** Known certificates, oldest first, and at most one for each topic. */
   readonly certificates: Certificate[] = [];
   /** For each topic of a certificate, the latest vote of each replica. */
   readonly #ballots = new LatestMap<string, Map<number, Vote>>(128);
   readonly #batches = new LatestMap<string, Batch>(64);
   readonly #requests = new LatestMap<string, Claimed<Request>>(16);
-  /** The fields that each hash covers. */
+  /** For each field that contains a hash: the fields from which the hash is computed. */
   readonly #covered = new Map<string, readonly string[]>();
   readonly #guesses = new Map<string, number>();
   /** The fields that contain the digest of the batch in the same message. */
@@ -67,7 +67,10 @@ export class Speaker extends Liar {
     return toAll && (said.name === this.proposalName || batchOf(said) !== null);
   }
 
-  /** A report tells the next leader what a replica knows. It has a list or a certificate, but no direct proof of votes. */
+  /**
+   * A report tells the next leader what a replica knows. The liar takes any message with a list or a certificate for a report,
+   * unless `provesVotes` is true for that message.
+   */
   isReport(said: Said): boolean {
     const hasProofs = Object.values(said.fields).some((value) => Array.isArray(value) || value instanceof Certificate);
     return hasProofs && !this.provesVotes(said);
@@ -102,7 +105,7 @@ export class Speaker extends Liar {
     };
   }
 
-  /** Asks for the latest decisions, to learn what their proofs look like, or to get a batch that the liar proposed as a lie. */
+  /** Asks for the latest decisions. They show the liar what proofs look like, and let it catch up if its false proposal was decided. */
   #ask(): Effects {
     const next = this.others[this.#questions++ % this.others.length] as ReplicaId;
     const question = { kind: "fetch-decisions", after: Math.max(0, (this.highestOfField.get(this.word("seq")) ?? 0) - 4) };
@@ -111,10 +114,8 @@ export class Speaker extends Liar {
 
   /** Messages that prove a decision, and contain its batch. */
   get decisions(): readonly Said[] {
-    return [...this.heard].flatMap(([name, same]) => {
-      const isDecision = (said: Said) => batchOf(said) !== null && this.provesVotes(said);
-      return name === this.proposalName ? [] : same.filter(isDecision);
-    });
+    const all = [...this.heard.values()].flat();
+    return all.filter((said) => said.name !== this.proposalName && batchOf(said) !== null && this.provesVotes(said));
   }
 
   #signed(said: Said, truth: Own): Signed {
@@ -148,18 +149,21 @@ export class Speaker extends Liar {
       if (this.leaders.length > HEARD_MAX) this.leaders.shift();
     }
     const same = getOrCreate(this.heard, said.name, () => []);
-    same.push(said);
-    // Drop a random message instead of the oldest, so that some old messages stay.
-    if (same.length > HEARD_MAX) same.splice(this.random.below(HEARD_MAX), 1);
+    this.#addTo(same, said, HEARD_MAX);
   }
 
   #remember(certificate: Certificate): void {
-    if (this.certificates.some(({ topic }) => topic === certificate.topic)) return;
-    this.certificates.push(certificate);
-    if (this.certificates.length > CERTIFICATES_MAX) this.certificates.splice(this.random.below(CERTIFICATES_MAX), 1);
+    const isKnown = this.certificates.some(({ topic }) => topic === certificate.topic);
+    if (!isKnown) this.#addTo(this.certificates, certificate, CERTIFICATES_MAX);
   }
 
-  /** Makes a certificate once there are enough votes. The liar adds its own vote to the first one on each topic. */
+  /** A full list drops a random item instead of the oldest one, so that some old items stay. */
+  #addTo<T>(list: T[], item: T, max: number): void {
+    list.push(item);
+    if (list.length > max) list.splice(this.random.below(max), 1);
+  }
+
+  /** Makes a certificate once a topic has enough votes. The liar signs the first vote on each topic too, which adds its own vote. */
   #count({ name, fields }: Said, { signer, payload, signature }: Signed): void {
     const { ports, config } = this;
     for (const [place, { of, same }] of Object.entries(this.#rules)) {
@@ -180,7 +184,10 @@ export class Speaker extends Liar {
     return votesNeeded(this.#rules[place] ?? {}, this.quorums);
   }
 
-  /** A certificate on the same topic from random signers. If votes say what their senders know, it can prove something else. */
+  /**
+   * Makes a certificate on the same topic from the votes of random signers.
+   * Some votes also report what their senders know, so other signers can prove something else.
+   */
   recounted({ proof: { name }, common, topic }: Certificate): Certificate | null {
     const votes = this.#ballots.get(topic);
     const needed = this.#neededFor(name);
@@ -224,7 +231,7 @@ export class Speaker extends Liar {
 
   /** Makes `said` agree with the liar's earlier lies. Null if it has none of the hashes that they replaced. */
   supporting(said: Said): Said | null {
-    // A replica gets a copy of the true proposal only if it has asked for one.
+    // A message with a batch answers a replica that has asked for the true proposal. So that message stays true.
     if ("batch" in said.fields) return null;
     const names = fieldsWith(said, (value) => isHash(value) && this.#falsified.has(value));
     return names.length === 0 ? null : withFields(said, names, (name) => this.#falsified.get(String(said.fields[name])));
@@ -254,7 +261,7 @@ export class Speaker extends Liar {
     return (isHash(digest) && this.#batches.get(digest)) || null;
   }
 
-  /** The votes of all rounds for a proposal, modelled on the latest vote of each round from any replica. */
+  /** Makes a vote for the proposal in each round. It copies the latest vote of that round, and inserts the proposal's fields. */
   votesFor({ fields }: Said): readonly Said[] {
     return this.protocol.words.phases.slice(1).flatMap(({ name }): readonly Said[] => {
       const like = this.heard.get(name)?.at(-1);

@@ -18,7 +18,7 @@ export function carryOver(knowledge: Knowledge): Checker {
   const judge = (vote: VoteStatement, replica: number) => {
     if (knowledge.votes.views(vote.seq).size < 2) return null;
     const committed = committedAt(knowledge, vote.seq);
-    // A late commit can complete a certificate that contradicts a vote in a later view.
+    // This commit might complete a certificate only now, after replicas have voted for another digest in a later view.
     const own = committed.find(({ view, digest }) => view === vote.view && digest === vote.digest);
     const later = vote.kind === "commit" && own ? contraryLaterVote(knowledge, own, vote.seq) : null;
     if (later !== null) return later;
@@ -82,7 +82,8 @@ export function carryOverInViewChanges(knowledge: Knowledge): Checker {
 function preparedTwice(knowledge: Knowledge, { view, seq, digest }: VoteStatement): Finding | null {
   const ballots = knowledge.votes.ballots("prepare", view, seq);
   const prepared = ballots.length < 2 ? [] : ballots.flatMap((ballot) => preparedBy(knowledge, view, seq, ballot.digest) ?? []);
-  const [own, other] = [prepared.find((each) => each.digest === digest), prepared.find((each) => each.digest !== digest)];
+  const own = prepared.find((each) => each.digest === digest);
+  const other = prepared.find((each) => each.digest !== digest);
   return own && other ? conflict(knowledge, "prepared", other, own, seq) : null;
 }
 
@@ -119,8 +120,9 @@ function conflict(knowledge: Knowledge, phase: string, one: Certificate, other: 
 }
 
 /**
- * A correct replica needs a quorum to commit a batch, to execute it (§4.2), and to accept a state (§4.3). The trace might lack some
- * votes. So liars count as signers, and so does each replica that executed the same batch or accepted the same state.
+ * A correct replica needs a quorum to commit a batch, to execute it (§4.2), and to accept a state (§4.3).
+ * The trace might lack some votes. So the checker assumes that all liars have voted.
+ * It assumes the same for each replica that has executed the same batch or accepted the same state.
  */
 export function proof(knowledge: Knowledge): Checker {
   /** The replicas that executed each batch, and those that signed each state, by sequence number and digest. */

@@ -6,14 +6,15 @@ import { LatestMap } from "../../../collections.js";
 
 /**
  * In each view, a correct replica votes at most once per slot and phase, and sends at most one view-change and one new-view.
- * It never goes back to an old view (§4.2, §4.4). After it loses its disk, only the rule for votes still holds (docs/adr/0024).
+ * It never goes back to an old view (§4.2, §4.4).
+ * After it loses its disk, it can contradict its earlier view-changes and new-views, but not its votes (docs/adr/0024).
  */
 export function equivocation(knowledge: Knowledge): Checker {
   const highestViews = new Map<number, number>();
   /** The latest view-changes and new-views, by kind and replica, then by view. */
   const announced = new Map<string, LatestMap<number, Statement>>();
   const forgetful = new Set<number>();
-  /** If the order of events is approximate, evidence is judged at the end, because the accused might turn out to be a liar. */
+  /** In a live trace, evidence can come before the event that makes the accused a liar. So the checker judges it only at the end. */
   let accusation: EventOf<"evidence"> | null = null;
 
   function sent({ replica, statement }: EventOf<"sent">) {

@@ -5,7 +5,7 @@ import { LatestMap } from "../../../collections.js";
 import { isSame } from "./equivocation.js";
 
 const VIEWS_KEPT = 1_000;
-/** A liar's view-change can contain any sequence number. If O would be longer than a real window, we don't compute it (§4.4). */
+/** A liar's view-change can contain any sequence number. So the checker refuses to compute an O that is longer than this (§4.4). */
 const PLAN_LENGTH_MAX = 100_000;
 
 /** A new-view contains a quorum of view-changes (V) that were really sent. Its pre-prepares (O) follow from V (§4.4). */
@@ -98,5 +98,5 @@ export function orderFrom<D>(
   const latest = new Map<number, (typeof prepared)[number]>();
   for (const each of prepared) if (each.view > (latest.get(each.seq)?.view ?? -1)) latest.set(each.seq, each);
   const high = prepared.reduce((most, { seq }) => Math.max(most, seq), low);
-  return range(high - low).map((index) => ({ seq: low + 1 + index, digest: latest.get(low + 1 + index)?.digest ?? nullDigest }));
+  return range(high - low, low + 1).map((seq) => ({ seq, digest: latest.get(seq)?.digest ?? nullDigest }));
 }

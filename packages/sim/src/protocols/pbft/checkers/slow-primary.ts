@@ -5,7 +5,7 @@ import type { Knowledge } from "../../../checkers/knowledge.js";
 /** A backup judges its primary after this many requests. Each view change can double the number. */
 const REQUESTS_JUDGED = 16;
 
-/** If a primary is slow to serve clients but isn't busy, it is replaced, even if no request times out (docs/maintainers/patience.md). */
+/** Backups replace a primary that is slow but not busy, even if no request times out (docs/maintainers/patience.md). */
 export function slowPrimary(knowledge: Knowledge): Checker {
   const { timing, replicas } = knowledge.facts;
   if (timing === null) return checkerOf("slow-primary", {});
@@ -15,7 +15,7 @@ export function slowPrimary(knowledge: Knowledge): Checker {
   const viewChanges = new Map<number, number>();
   let highest = 0;
   let lastExecutionAt = 0;
-  /** Consecutive requests in this view that waited while the primary had nothing else to do, and the largest batch of them. */
+  /** How many requests in a row have waited in this view while the primary had nothing else to do. */
   let late = 0;
   let largestBatch = 0;
   let lateView = 0;

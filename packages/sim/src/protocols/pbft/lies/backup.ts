@@ -1,4 +1,4 @@
-import { getOrCreate, type SeqNum } from "@bft/core";
+import { getOrCreate, type SeqNum, type Signed } from "@bft/core";
 import { type Claimed, type Commit, claimOf, makeBatch, type PbftMessage, type PbftSigned, type Vote } from "@bft/core/pbft";
 import { commonLies } from "../../../byzantine/common.js";
 import { LatestMap } from "../../../collections.js";
@@ -41,7 +41,7 @@ export const BACKUP: PbftLies = {
       const receiver = liar.random.pick(liar.others);
       return liar.replacing((signed, to) => {
         if (signed.kind !== "prepare" && signed.kind !== "commit") return null;
-        return to.includes(receiver) ? liar.send([receiver], signed) : [];
+        return liar.sendWithin([receiver], to, signed);
       });
     },
   },
@@ -74,7 +74,8 @@ export const BACKUP: PbftLies = {
           const commits = [...each.values()];
           const message = commits[0]?.message;
           const bytes = batches.get(message?.digest ?? "");
-          return message?.seq === seq || bytes === undefined || commits.length < liar.quorums.quorum ? [] : { commits, bytes };
+          const isOtherProof = message?.seq !== seq && commits.length >= liar.quorums.quorum;
+          return isOtherProof && bytes !== undefined ? { commits, bytes } : [];
         });
         return committed.length > 0 && liar.random.chance(0.5) ? liar.random.pick(committed) : null;
       };
@@ -96,16 +97,14 @@ export const BACKUP: PbftLies = {
     summary: "as backup proposes batches in the current view, for the same or the next sequence number",
     holds: "only the primary of the view may propose, so the others refuse its pre-prepares",
     create(liar) {
-      const { replicas, self } = liar.config;
       const answered = new LatestMap<string, true>(64);
       const second = new SecondBatches();
       return (input, honest) => {
-        if (input.kind !== "message" || input.signed.kind !== "pre-prepare") return honest;
-        const { signer, message } = input.signed;
-        const primary = message.view % replicas;
+        const proposal = liar.received(input, "pre-prepare");
         // If two liars answered each other's proposals, they would never stop.
-        if (signer.role !== "replica" || signer.id !== primary || primary === self) return honest;
-        const batch = batchOf(input.signed);
+        if (proposal === null || !liar.isFromPrimary(proposal) || liar.leads(proposal.message.view)) return honest;
+        const { message } = proposal;
+        const batch = batchOf(proposal);
         if (batch === null || answered.has(slotName(message))) return honest;
         answered.set(slotName(message), true);
         const { digest, bytes } = makeBatch(second.of(batch), liar.ports);
@@ -115,3 +114,33 @@ export const BACKUP: PbftLies = {
     },
   },
 };
+
+/** Lies that matter in clusters with MACs (docs/adr/0078). */
+export const MACS: PbftLies = {
+  "split-macs": {
+    summary: "sends each commit with a valid MAC to some replicas, and with an invalid one to the others",
+    holds: "whoever gets an invalid MAC or signature drops the message, as if it were lost",
+    create: (liar) =>
+      liar.replacing((signed, to) => {
+        if (signed.kind !== "commit") return null;
+        return to.flatMap((replica) => liar.send([replica], liar.random.chance(0.5) ? signed : forged(signed)));
+      }),
+  },
+  "false-history": {
+    summary: "tells replicas that are behind that all batches were empty, and sends them such batches",
+    holds:
+      "f+1 replicas must say the same about a batch, so at least one of them is correct; without MACs, a quorum's signatures must prove it",
+    create(liar) {
+      const { digest, bytes } = makeBatch([], liar.ports);
+      return liar.replacing(({ message }, to) => {
+        if (message.kind === "committed") return liar.tell(to, message, bytes);
+        if (message.kind !== "decided") return null;
+        return liar.tell(to, { ...message, batches: message.batches.map(({ view }) => ({ view, digest })) });
+      });
+    },
+  },
+};
+
+function forged(signed: Signed<PbftMessage>): Signed<PbftMessage> {
+  return { ...signed, signature: signed.signature.with(-1, 1 ^ (signed.signature.at(-1) ?? 0)) };
+}

@@ -11,7 +11,6 @@ export const CHECKPOINT: PbftLies = {
   "wrong-checkpoint": {
     summary: "signs checkpoints with the digest of a state that nobody has",
     holds: "a checkpoint is stable only when a quorum signed the same digest, so the right one becomes stable without it",
-    // All liars sign the same wrong state.
     create: (liar) => liar.rewriting({ checkpoint: (truth) => ({ ...truth, stateDigest: otherDigest(truth.stateDigest) }) }),
   },
   "far-checkpoint": {

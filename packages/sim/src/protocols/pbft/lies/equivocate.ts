@@ -1,6 +1,6 @@
 import { type Digest, type ReplicaId, type Reply, type Signed, without } from "@bft/core";
 import { type Batch, type Claimed, claimOf, type PrePrepare, type Request, type Vote } from "@bft/core/pbft";
-import { hasFired, inHalves } from "../../../byzantine/lie.js";
+import { hasFired, inHalves, startTimer } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import { modelOf } from "../../../linearizability/model.js";
 import { batchOf, otherDigest, type PbftBehaviour, type PbftEffects, type PbftLiar, type PbftLie, slotName } from "./tools.js";
@@ -36,7 +36,6 @@ export const collude: PbftLie = {
     "sends one batch to half of the correct replicas and another to the rest; its accomplices vote for both, and confirm both to clients",
   holds: "up to f accomplices cannot make two correct replicas execute different batches; f+1 can",
   create(liar) {
-    const { replicas } = liar.config;
     const accomplices = liar.others.filter((id) => liar.context.accomplices.includes(id));
     const halves = inHalves(without(liar.others, ...accomplices));
     const victims = halves.flat();
@@ -58,7 +57,7 @@ export const collude: PbftLie = {
       answers.set(digest, { kind: "reply", view, client, session, timestamp, seq, ordered: true, results });
     };
 
-    /** A correct replica that commits will soon answer. The liar sends the same answer, because the client believes f+1 equal ones. */
+    /** A correct replica that commits will soon answer. The liar sends the same answer, to help it reach the f+1 that a client needs. */
     const confirm = ({ message: { digest }, signer }: Signed<Vote>): PbftEffects => {
       const reply = answers.get(digest);
       if (reply === undefined || !victims.some((id) => id === signer.id)) return [];
@@ -105,7 +104,7 @@ export const collude: PbftLie = {
     const receive = (proposal: Signed<PrePrepare>): PbftEffects => {
       const { message, signer } = proposal;
       const known = digests.get(slotName(message)) ?? [];
-      const isAccomplices = signer.role === "replica" && accomplices.includes(signer.id) && signer.id === message.view % replicas;
+      const isAccomplices = liar.isFromPrimary(proposal) && accomplices.some((id) => id === signer.id);
       if (!isAccomplices || known.length === 2 || known.includes(message.digest)) return [];
       digests.set(slotName(message), [...known, message.digest].sort());
       foresee(proposal);
@@ -114,11 +113,13 @@ export const collude: PbftLie = {
 
     const replaceAll = awaitingAnother(liar, second, replaceOwn);
     return (input, honest) => {
-      const signed = input.kind === "message" ? input.signed : null;
-      const more = signed?.kind === "pre-prepare" ? receive(signed) : signed?.kind === "commit" ? confirm(signed) : [];
+      const proposal = liar.received(input, "pre-prepare");
+      const commit = liar.received(input, "commit");
+      const votes = proposal === null ? [] : receive(proposal);
+      const replies = commit === null ? [] : confirm(commit);
       for (const { seq, requests } of honest.filter((effect) => effect.kind === "executed"))
         for (const { client, operations } of requests) state = model.run(state, { client, operations, seq }).state;
-      return [...replaceAll(input, honest), ...more];
+      return [...replaceAll(input, honest), ...votes, ...replies];
     };
   },
 };
@@ -155,10 +156,10 @@ export class SecondBatches {
 }
 
 const TIMER = "lie: wait for another request";
+const WAIT_IN_TIMEOUTS = 0.02;
 
 /** Briefly holds back a proposal with a single request. If another request arrives, each half can get a different one. */
 function awaitingAnother(liar: PbftLiar, batches: SecondBatches, lie: PbftBehaviour): PbftBehaviour {
-  const delayMs = Math.max(1, Math.floor(0.02 * liar.config.viewChangeTimeoutMs));
   let held: { readonly effect: PbftEffects[number]; readonly batch: Batch } | null = null;
   return (input, honest) => {
     if (input.kind === "message" && input.signed.kind === "request" && input.via.role === "client")
@@ -176,7 +177,7 @@ function awaitingAnother(liar: PbftLiar, batches: SecondBatches, lie: PbftBehavi
       else {
         release();
         held = { effect, batch };
-        effects.push({ kind: "start-timer", timer: TIMER, delayMs });
+        effects.push(startTimer(TIMER, WAIT_IN_TIMEOUTS * liar.config.viewChangeTimeoutMs));
       }
     }
     return effects;

@@ -5,37 +5,32 @@ import { LatestMap } from "../../../collections.js";
 import type { Random } from "../../../random.js";
 import { batchOf, type PbftBehaviour, type PbftEffects, type PbftInput, type PbftLiar, type PbftLie } from "./tools.js";
 
-export interface Tactics {
-  readonly victim: number | null;
-  /** The reaction to a new request from any client but the victim. */
-  readonly onArrival: "order it" | "wait";
-  /** The reactions shortly before a backup's timer fires for a request of the victim, or of another client. */
-  readonly onVictimsExpiry: Reaction;
-  readonly onExpiry: Reaction;
-  /** How long before that timer the primary reacts, as a fraction of the timeout. */
-  readonly lead: number;
-  /** The content of batches that the primary orders just to look busy. */
-  readonly filler: "empty batches" | "old requests" | "waiting requests";
-  /** The pause between fillers, in status intervals. With null, the primary orders them only when it leaves out a backup. */
-  readonly fillsEvery: number | null;
-  /** The primary orders a request before the client's previous one, so the replicas skip the later request. */
-  readonly ordersTooEarly: boolean;
-}
+export type Tactics = Readonly<ReturnType<typeof drawTactics>>;
 
-/** A left-out backup gets no batches until its timer has fired. It is then behind, so it blames no primary (docs/maintainers/patience.md). */
+/**
+ * "leave it out" sends the backup no batches until its timer has fired.
+ * The backup is then behind, so it doesn't blame the primary (docs/maintainers/patience.md).
+ */
 type Reaction = "order the request" | "order everything" | "leave it out" | "nothing";
 
-function drawTactics(random: Random): Tactics {
+function drawTactics(random: Random) {
   const hasVictim = random.chance(0.7);
   const leavesOutEachInTurn = hasVictim && random.chance(0.5);
+  const reaction = (inTurn: Reaction, others: readonly Reaction[]) => (leavesOutEachInTurn ? inTurn : random.pick(others));
   return {
     victim: hasVictim ? 0 : null,
-    onArrival: leavesOutEachInTurn ? "wait" : random.pick(["order it", "wait"]),
-    onVictimsExpiry: leavesOutEachInTurn ? "leave it out" : random.pick(["leave it out", "order the request", "nothing"]),
-    onExpiry: leavesOutEachInTurn ? "order the request" : random.pick(["order the request", "order everything", "leave it out"]),
+    /** The reaction to a new request from any client but the victim. */
+    onArrival: leavesOutEachInTurn ? "wait" : random.pick(["order it", "wait"] as const),
+    /** The reactions shortly before a backup's timer fires for a request of the victim, or of another client. */
+    onVictimsExpiry: reaction("leave it out", ["leave it out", "order the request", "nothing"]),
+    onExpiry: reaction("order the request", ["order the request", "order everything", "leave it out"]),
+    /** How long before that timer the primary reacts, as a fraction of the timeout. */
     lead: random.pick([0.04, 0.1, 0.2]),
-    filler: random.pick(["empty batches", "old requests", "waiting requests"]),
+    /** The content of batches that the primary orders just to look busy. */
+    filler: random.pick(["empty batches", "old requests", "waiting requests"] as const),
+    /** The pause between fillers, in status intervals. With null, the primary orders them only when it leaves out a backup. */
     fillsEvery: random.pick([null, 0.4, 0.8]),
+    /** If true, the primary orders a request before the same client's previous one. The replicas then skip the request. */
     ordersTooEarly: random.chance(0.3),
   };
 }
@@ -143,6 +138,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   let nextFiller = 0;
   let fillers = 0;
 
+  // `requestText` begins each name with the client and a colon.
   const isVictims = (name: string) => tactics.victim !== null && name.startsWith(`${tactics.victim}:`);
   const waiting = () => [...held.keys()].filter((name) => !isVictims(name));
   const present = (replicas: readonly ReplicaId[]) => replicas.filter((replica) => !leftOut.has(replica));
@@ -222,7 +218,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
           // If the liar left out more than f backups, there would be no quorum.
           if (leftOut.size >= faults) return [];
           leftOut.set(backup, at);
-          // Pass a checkpoint, so that the left-out backup counts as behind.
+          // Order fillers until the other replicas have passed a checkpoint. Then the left-out backup knows that it is behind.
           return Array.from({ length: primary?.acrossCheckpoint() ?? 0 }, fill).flat();
         default:
           return [];

@@ -7,7 +7,7 @@ import type { Random } from "../../../random.js";
 import { equivocate } from "./equivocate.js";
 import { batchOf, type PbftLie } from "./tools.js";
 
-/** For each kind of message: enough for four replicas and twelve slots. */
+/** The liar keeps this many messages of each kind. That is enough for four replicas and twelve slots. */
 const CLAIMS_MAX = 48;
 /** The kinds of messages in certificates and in V. */
 const CLAIMED: ReadonlySet<string> = new Set(["pre-prepare", "prepare", "commit", "checkpoint", "view-change"]);
@@ -34,7 +34,7 @@ class SeenVotes {
   }
 }
 
-/** Genuine votes of `size` replicas, of which at least one is not for `place`. Null if there are too few. */
+/** Chooses genuine votes of `size` replicas. At least one vote differs from `place` in some field. Null if there are too few votes. */
 export function misplaced<V extends MessageBase, F extends keyof V>(
   votes: readonly Claimed<V>[],
   place: Pick<V, F>,
@@ -137,7 +137,7 @@ export const misplacedVotes: PbftLie = {
         const prepared = truth.prepared.filter(({ prePrepare }) => prePrepare.message.seq > stableSeq);
         return { ...truth, stableSeq, checkpoints: falseCheckpoints(truth.stableSeq) ?? truth.checkpoints, prepared };
       }
-      // In each prepared slot that the liar proposed itself, it can also claim a null request, with the prepares of the true proposal.
+      // If the liar proposed a prepared batch itself, it can sign a null request for that slot, and show the true prepares with it.
       const own = truth.prepared
         .map(({ prePrepare }) => prePrepare.message)
         .filter(({ view }) => liar.leads(view))
@@ -155,7 +155,7 @@ export const misplacedVotes: PbftLie = {
       return { ...truth, prepared: prepared.sort((a, b) => a.prePrepare.message.seq - b.prePrepare.message.seq) };
     }
 
-    /** Fills a missing prepare with the primary's own. It must not count, because the pre-prepare is the primary's vote (§4.2). */
+    /** Adds the liar's prepare for its own proposal. Replicas must not count it, because the pre-prepare is the primary's vote (§4.2). */
     function withOwnPrepare({ message }: Claimed<PrePrepare>, prepares: readonly Claimed<Prepare>[]) {
       if (!liar.leads(message.view) || random.chance(0.5)) return null;
       const right = prepares.filter(({ message: vote }) => vote.view === message.view && vote.digest === message.digest);

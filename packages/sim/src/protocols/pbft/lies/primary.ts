@@ -1,9 +1,11 @@
 import { type ClientId, INTEGER_MAX, type ReplicaId, range, type Signed, type Timestamp, type View } from "@bft/core";
 import { type Claimed, makeBatch, type PrePrepare, pbftCodec, type Request, type Vote } from "@bft/core/pbft";
-import { withOldRequests } from "../../../byzantine/lie.js";
+import { startTimer, withOldRequests } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import { SecondBatches } from "./equivocate.js";
 import { batchOf, later, otherDigest, type PbftEffects, type PbftLiar, type PbftLie, type PbftLies, slotName } from "./tools.js";
+
+const DELAY_IN_TIMEOUTS = 0.8;
 
 export const wrongDigest: PbftLie = {
   summary: "signs pre-prepares, prepares, commits and checkpoints with wrong digests",
@@ -95,7 +97,7 @@ export const PRIMARY: PbftLies = {
   "invent-operation": {
     summary: "as primary proposes operations that no client signed",
     holds: "backups check each request's signature, so replicas execute only real requests",
-    /** Sometimes one backup gets the true proposal. Its vote must not count for the lie, which the liar supports with a commit. */
+    /** The liar also commits its lie. Sometimes one backup gets the true proposal, and its vote must not count for the lie. */
     create(liar) {
       const { random } = liar;
       const propose = proposing(liar, (truth) => {
@@ -155,7 +157,6 @@ export const PRIMARY: PbftLies = {
     holds: "results are late but correct; after many late requests the backups replace it, even if none waited too long",
     create(liar) {
       const held = new LatestMap<string, PbftEffects[number]>(64);
-      const delayMs = Math.max(1, Math.floor(0.8 * liar.config.viewChangeTimeoutMs));
       return (input, honest) => {
         const effects = honest.flatMap((effect): PbftEffects => {
           const signed = liar.own(effect);
@@ -164,7 +165,7 @@ export const PRIMARY: PbftLies = {
           // A retransmission must not deliver a delayed proposal early.
           if (effect.kind === "send") return held.has(timer) ? [] : [effect];
           held.set(timer, effect);
-          return [{ kind: "start-timer", timer, delayMs }];
+          return [startTimer(timer, DELAY_IN_TIMEOUTS * liar.config.viewChangeTimeoutMs)];
         });
         const due = input.kind === "timer-fired" ? held.get(input.timer) : undefined;
         if (input.kind !== "timer-fired" || due === undefined) return effects;

@@ -30,13 +30,13 @@ export const REPLIES: PbftLies = {
     create(liar) {
       const states = new EarlierStates(liar.context.service);
       const staggered = staggering(liar);
-      /** For ordered reads, so that a repeated request gets the same stale results. */
+      /** The stale results of ordered reads. A repeated request must get the same results again. */
       const staleResults = new LatestMap<string, readonly OperationResult[]>(256);
 
       return (input, honest) => {
         const request = liar.received(input, "request")?.message;
         const fastRead = request?.readOnly === true ? request : null;
-        // The replies to a batch come before its `executed` effect.
+        // Compute the stale results first, because the replies to a batch come before its `executed` effect.
         for (const effect of honest) {
           if (effect.kind === "checkpoint-stable") states.install(effect.seq, effect.state);
           if (effect.kind !== "executed") continue;
@@ -63,15 +63,15 @@ export const REPLIES: PbftLies = {
 /** Backups rarely catch up after a read, so that their states stay different for several reads. */
 const STEP_CHANCE = 0.2;
 
-/** Keeps the correct replicas in different states: f get commits late, and f others get pre-prepares and commits late. */
+type HeldSlot = Readonly<{ seq: number; effects: PbftEffects[number][] }>;
+
+/** Keeps the correct replicas in different states. The f in `middle` get commits late. The f in `lower` also get pre-prepares late. */
 function staggering(liar: PbftLiar) {
   const { faults } = liar.config;
   const correct = liar.others.filter((replica) => !liar.context.accomplices.includes(replica));
-  const heldFrom = (backups: readonly ReplicaId[]) =>
-    new Map<ReplicaId, { readonly seq: number; readonly effects: PbftEffects[number][] }[]>(
-      backups.map((backup) => [backup, []]),
-    );
-  const [middle, lower] = [heldFrom(correct.slice(0, faults)), heldFrom(correct.slice(-faults))];
+  const heldFrom = (backups: readonly ReplicaId[]) => new Map(backups.map((backup) => [backup, [] as HeldSlot[]]));
+  const middle = heldFrom(correct.slice(0, faults));
+  const lower = heldFrom(correct.slice(-faults));
   return {
     hold: (effects: PbftEffects): PbftEffects =>
       effects.flatMap((effect) => {

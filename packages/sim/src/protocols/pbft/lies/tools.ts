@@ -1,7 +1,7 @@
 import { type Digest, INTEGER_MAX, type Input, noOp, type SeqNum, type Signed, type View } from "@bft/core";
 import type { Batch, Claimed, NewView, PbftMessage, PrePrepare, Request, ViewChange, Vote } from "@bft/core/pbft";
 import { claimOf, makeBatch, readBatch } from "@bft/core/pbft";
-import { type Behaviour, type Effects, Liar, type Lies } from "../../../byzantine/lie.js";
+import { type Behaviour, type Effects, isFrom, Liar, type Lies } from "../../../byzantine/lie.js";
 import { orderFrom } from "../checkers/new-view.js";
 
 export type PbftBehaviour = Behaviour<PbftMessage>;
@@ -23,13 +23,16 @@ export class PbftLiar extends Liar<PbftMessage> {
     return view % this.config.replicas === this.config.self;
   }
 
+  isFromPrimary(proposal: Signed<PrePrepare>): boolean {
+    return isFrom(proposal.message.view % this.config.replicas, proposal);
+  }
+
   statusOfOther(input: PbftInput) {
     if (input.kind !== "message" || input.signed.kind !== "status") return null;
     const { via, signed } = input;
     return via.role === "replica" && via.id !== this.config.self ? { ...signed.message, from: via.id } : null;
   }
 
-  /** Replaces the liar's own messages to other replicas. */
   rewriting(lies: ByKind): PbftBehaviour {
     return this.replacing(({ message, attachment }, to) => {
       const lie = (lies[message.kind] as ((truth: PbftMessage) => Instead) | undefined)?.(message) ?? null;

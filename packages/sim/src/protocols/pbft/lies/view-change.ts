@@ -1,4 +1,4 @@
-import { epochOf, range, type SeqNum, type View } from "@bft/core";
+import { epochOf, range, type SeqNum, VIEWS_PER_EPOCH, type View } from "@bft/core";
 import { type Claimed, claimOf, type NewView, type PrePrepare, type ViewChange } from "@bft/core/pbft";
 import { replicaIds } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
@@ -7,14 +7,9 @@ import { later, otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } 
 
 type Proposals = readonly Claimed<PrePrepare>[];
 
+const WRONG_ORDER_IS_REFUSED =
+  "each backup computes the right batches from the view-changes and refuses the new-view; the next view begins";
 const ENORMOUS = [2 ** 32, 2 ** 40, Number.MAX_SAFE_INTEGER];
-
-/** The last view that can follow `view` without a new epoch (docs/adr/0024). */
-function lastOfEpoch(view: View): number {
-  let [last, step] = [view as number, 2 ** 30];
-  for (; step >= 1; step /= 2) if (epochOf(last + step) === epochOf(view)) last += step;
-  return last;
-}
 
 export const VIEW_CHANGE: PbftLies = {
   "hide-certificates": {
@@ -70,19 +65,21 @@ export const VIEW_CHANGE: PbftLies = {
   "thin-certificates": {
     summary: "sends view-changes whose certificates have too few votes, so proposed batches look prepared",
     holds: "a certificate needs a quorum, so the others refuse the view-change and continue without it",
-    /** The liar's own pre-prepare gets no prepare at all (§4.4). */
+    /** A false certificate has only the liar's vote: its prepare, or its pre-prepare if it led that view (§4.4). */
     create: (liar) =>
       claimingPrepared(liar, (truth, own, proposals) => {
-        const [claimed, signers] = own.length > 0 ? [own, []] : [proposals, [liar.config.self]];
-        return { ...truth, prepared: claimed.map((each) => certificate(liar, each, signers)) };
+        if (own.length > 0) return { ...truth, prepared: own.map((each) => certificate(liar, each, [])) };
+        return { ...truth, prepared: proposals.map((each) => certificate(liar, each, [liar.config.self])) };
       }),
   },
   "huge-view": {
     summary: "asks again and again for a view with an enormous number, and never starts a view itself",
     holds: "a correct replica follows only f+1 others, and only to the smallest view that they ask for",
-    // The best liar is the primary of the last view, which can be any replica.
+    // The lie is strongest if the liar leads the enormous view. That can be any replica.
     occasion: { seat: null },
     create(liar) {
+      // No later view can follow without a new epoch (docs/adr/0024).
+      const lastOfEpoch = (view: View) => (epochOf(view) + 1) * VIEWS_PER_EPOCH - 1;
       const huge = (view: View) => (liar.random.chance(0.5) ? lastOfEpoch(view) : liar.random.pick(ENORMOUS));
       const ask = askingFor(liar, (view) => Math.max(view, huge(view)));
       return withoutNewViews(liar, ask);
@@ -103,8 +100,7 @@ export const VIEW_CHANGE: PbftLies = {
   },
   "new-view-altered": {
     summary: "as primary of a new view replaces a prepared batch with another one",
-    holds: "each backup computes the right batches from the view-changes and refuses the new-view; the next view begins",
-    /** Replaces a prepared batch with a null request, or a null request with a batch that no replica has (§4.4). */
+    holds: WRONG_ORDER_IS_REFUSED,
     create: (liar) =>
       withFalseOrder(liar, ({ view, prePrepares }) => {
         const index = liar.random.below(prePrepares.length);
@@ -117,7 +113,7 @@ export const VIEW_CHANGE: PbftLies = {
   },
   "new-view-dropped": {
     summary: "as primary of a new view omits one of the prepared batches",
-    holds: "each backup computes the right batches from the view-changes and refuses the new-view; the next view begins",
+    holds: WRONG_ORDER_IS_REFUSED,
     create: (liar) =>
       withFalseOrder(liar, ({ prePrepares }) => {
         const victim = liar.random.below(prePrepares.length);
@@ -126,8 +122,7 @@ export const VIEW_CHANGE: PbftLies = {
   },
   "new-view-extra": {
     summary: "as primary of a new view adds a batch that never prepared",
-    holds: "each backup computes the right batches from the view-changes and refuses the new-view; the next view begins",
-    /** The extra slot holds a null request, or a batch that no replica has (§4.4). */
+    holds: WRONG_ORDER_IS_REFUSED,
     create: (liar) =>
       withFalseOrder(liar, ({ view, viewChanges, prePrepares }) => {
         const last = prePrepares.at(-1)?.message.seq ?? Math.max(0, ...viewChanges.map(({ message }) => message.stableSeq));
@@ -151,7 +146,7 @@ export const VIEW_CHANGE: PbftLies = {
   "new-view-forged": {
     summary: "as primary of a new view starts it alone, with copies of its own view-change in place of a quorum",
     holds: "a new-view needs the signed view-changes of a quorum, so the view begins only when they really ask",
-    /** The copies in V have one name or different names, and their P can be empty (§4.4). */
+    /** The copies in V all name the liar as their signer, or each names another replica. Sometimes their P is empty (§4.4). */
     create(liar) {
       const { random, config } = liar;
       return liar.rewriting({
@@ -211,7 +206,7 @@ function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour
     });
 }
 
-/** Lies in view-changes, and as a new primary also in V, from which O follows (§4.4). `falsify` returns null to tell the truth. */
+/** Falsifies the liar's view-changes, also inside its new-views (V in §4.4). `falsify` returns null to tell the truth. */
 function falsifying(liar: PbftLiar, falsify: (truth: ViewChange, proposals: Proposals) => ViewChange | null): PbftBehaviour {
   const received = new LatestMap<number, Claimed<PrePrepare>>(2 * liar.config.checkpointInterval);
   const lieAbout = (truth: ViewChange): ViewChange | null => {
@@ -232,8 +227,8 @@ function falsifying(liar: PbftLiar, falsify: (truth: ViewChange, proposals: Prop
 }
 
 /**
- * In half of the runs, the liar never starts its views. Then no correct replica has certificates from those views,
- * so the false certificates would win if they were accepted (§4.4, case 1 for O).
+ * In half of the runs, the liar never starts the views that it leads. Then no correct replica has certificates from those views.
+ * So a false certificate from such a view would be the latest one, and would determine O if it were accepted (§4.4, case 1).
  */
 function claimingPrepared(liar: PbftLiar, claim: (truth: ViewChange, own: Proposals, received: Proposals) => ViewChange) {
   const lie = falsifying(liar, (truth, received) =>
@@ -256,7 +251,7 @@ function ownProposals(liar: PbftLiar, truth: ViewChange): Proposals {
 /** The prepared sequence numbers, or else the first `count` numbers after the stable checkpoint. */
 function seqsIn({ stableSeq, prepared }: ViewChange, count: number): readonly SeqNum[] {
   if (prepared.length > 0) return prepared.map(({ prePrepare }) => prePrepare.message.seq);
-  return range(count).map((index) => (stableSeq + 1 + index) as SeqNum);
+  return range(count, stableSeq + 1) as SeqNum[];
 }
 
 /** Copies the liar's own prepare under the name of each signer. */
