@@ -25,7 +25,8 @@ function lifeIn(request: ReplayWish) {
 
 /** Returns the JSON of `bft replay --list`. If `from` is null, lists the latest inputs. */
 export function listInputs(request: ReplayWish, from: number | null, count: number) {
-  const { replica, protocol } = identityOf(request);
+  const identity = identityOf(request);
+  const { replica, protocol } = identity;
   const { codec } = protocolNamed(protocol);
   const { life, recorded, sinceStartMs } = lifeIn(request);
   const first = from ?? Math.max(1, (recorded?.last ?? 0) - count + 1);
@@ -35,38 +36,34 @@ export function listInputs(request: ReplayWish, from: number | null, count: numb
     if (inputs.length === count) break;
     const { at, input: raw, marks } = part.recorded;
     const input = inputOf(raw, { codec });
-    const what = "code" in input ? DAMAGED : { kind: input.kind, text: inputText(input, identityOf(request)) };
+    const what = "code" in input ? { kind: "damaged", text: null } : { kind: input.kind, text: inputText(input, identity) };
     inputs.push({ number: part.number, sinceStartMs: sinceStartMs(at), ...what, effects: marks.map(markKind) });
   }
   return { replica, protocol, life, recorded, inputs };
 }
 
-const DAMAGED = { kind: "damaged", text: null } as const;
-
-/** Replays up to input `number`, or to the first difference. Returns the JSON of `bft replay --to`. */
-export function replayTo(request: ReplayWish, number: number) {
+/** Returns the JSON of `bft replay --to`. Stops earlier if an input differs from the recording. `status` is then null. */
+export function replayTo(request: ReplayWish, upTo: number) {
   const identity = identityOf(request);
   const { life, recorded, sinceStartMs } = lifeIn(request);
-  const replay = replayReplica({ ...request, life });
-  const name = `input ${number} of run ${life}`;
-  const restart = `bft restart ${request.replica}${dirFlag(request.dir)}`;
-  const not = (why: string) => new CliError("not-replayable", `${name} cannot be replayed: ${why}`, 2);
-  for (const event of replay.events()) {
-    if (event.kind === "life" && event.notDone !== null) throw not(notDoneText(event.notDone, event.inputsBefore, restart));
-    if (event.kind === "skipped")
-      throw not(`input ${event.number} is damaged${event.because === null ? "" : ` (${event.because})`}`);
-    if (event.kind !== "input" || (event.number !== number && event.divergence === null)) continue;
+  const [run] = replayReplica({ ...request, life, upTo }).lives;
+  const last = run?.lastDone;
+  if (last && (last.number === upTo || last.divergence !== null))
     return {
       replica: identity.replica,
       protocol: identity.protocol,
       life,
-      number: event.number,
-      sinceStartMs: sinceStartMs(event.at),
-      input: { kind: event.input.kind, text: inputText(event.input, identity) },
-      effects: event.effects.map((effect) => ({ kind: effect.kind, text: effectText(effect, identity) })),
-      divergence: event.divergence && { ...event.divergence, recordedKinds: event.recorded },
-      status: replay.status(),
+      number: last.number,
+      sinceStartMs: sinceStartMs(last.at),
+      input: { kind: last.input.kind, text: inputText(last.input, identity) },
+      effects: last.effects.map((effect) => ({ kind: effect.kind, text: effectText(effect, identity) })),
+      divergence: last.divergence && { ...last.divergence, recordedKinds: last.recorded },
+      status: run.reached,
     };
+  const name = `input ${upTo} of run ${life}`;
+  if (run?.reached === null) {
+    const why = notDoneText(run, request.replica, dirFlag(request.dir));
+    throw new CliError("not-replayable", `${name} cannot be replayed: ${why}`, 2);
   }
   const range = recorded === null ? "no input is recorded" : `only ${recorded.first} to ${recorded.last} are recorded`;
   throw new CliError("no-such-input", `there is no ${name}; ${range}`, 2);

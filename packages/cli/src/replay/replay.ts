@@ -1,26 +1,18 @@
-import type { Effect, Input, MachineStatus, MessageBase } from "@bft/core";
-import { happeningText, replicaId, runsOf, sum, viewName } from "@bft/core";
+import { type Effect, happeningText, type Input, type MessageBase, replicaId, runsOf, sum, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import type { NotDone, ReplayEvent, ReplayWish } from "@bft/replica";
+import type { ReplayedLife, ReplayReport, ReplayWish } from "@bft/replica";
 import { calendarTime, dirFlag, hasEnded, replayReplica, replicaProcess } from "@bft/replica";
 import { isHere } from "../cluster/cluster.js";
 import { CliError } from "../command-line/errors.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { clockTime, counted, printable, timeSpan } from "../terminal/text.js";
 
-type EventOf<Kind extends ReplayEvent["kind"]> = Extract<ReplayEvent, { kind: Kind }>;
-
-export type ReplayedLife = ReturnType<typeof lifeOf>;
-export type DivergedInput = EventOf<"input"> & { readonly divergence: object };
-
-export type ReplayReport = ReturnType<typeof reportOf>;
-
 /** @throws CliError if nothing is recorded, ClusterError if the replica's key or service cannot be used */
 export function replayAll(request: ReplayWish, onLife: (life: number) => void) {
   const { dir, cluster, replica } = request;
   const isOurs = isHere({ dir, config: cluster }, replica);
   const running = isOurs ? replicaProcess(dir, replica)?.state === "running" : null;
-  const report = reportOf(replayReplica(request).events(), onLife);
+  const report = replayReplica(request, onLife);
   if (report.lives.length === 0 && report.unreadable === 0) throw nothingRecorded(request);
   const { until = null, boot = null } = report.lives.findLast((life) => life.until !== null) ?? {};
   const facts = {
@@ -30,7 +22,7 @@ export function replayAll(request: ReplayWish, onLife: (life: number) => void) {
     running,
     /** Signatures are compared only if the replica's key is on this machine. */
     signatures: isOurs && !hasEnded(dir),
-    dirFlag: dirFlag(request.dir),
+    dirFlag: dirFlag(dir),
   };
   return { report, facts };
 }
@@ -40,81 +32,17 @@ export type ReplayFacts = ReturnType<typeof replayAll>["facts"];
 export function nothingRecorded({ dir, cluster, replica, life }: ReplayWish): CliError {
   const at = dirFlag(dir);
   const what = life === null ? "nothing" : `no run ${life}`;
-  const why =
-    cluster.trace === "off"
-      ? `; the cluster runs with --trace off; to record from now on: bft down${at}, then bft up --trace full${at}`
-      : life === null
-        ? `; to begin a recording: bft restart ${replica}${at}`
-        : `; to see all recorded runs: bft replay ${replica}${at}`;
-  return new CliError("nothing-recorded", `${what} of replica ${replica} is recorded${why}`, 2);
+  const error = (hint: string) => new CliError("nothing-recorded", `${what} of replica ${replica} is recorded; ${hint}${at}`, 2);
+  if (cluster.trace === "off")
+    return error(`the cluster runs with --trace off; to record from now on: bft down${at}, then bft up --trace full`);
+  if (life === null) return error(`to begin a recording: bft restart ${replica}`);
+  return error(`to see all recorded runs: bft replay ${replica}`);
 }
 
 type ReplicaIdentity = ReturnType<typeof identityOf>;
 
 export function identityOf({ cluster, replica }: ReplayWish) {
   return { protocol: cluster.protocol, replica, replicas: cluster.replicas.length };
-}
-
-export function reportOf(events: Iterable<ReplayEvent>, onLife: (life: number) => void) {
-  const lives: ReplayedLife[] = [];
-  let unreadable = 0;
-  for (const event of events) {
-    const current = lives.at(-1);
-    if (event.kind === "unreadable") unreadable += 1;
-    else if (event.kind === "life") {
-      onLife(event.life);
-      lives.push(lifeOf(event));
-    } else if (current !== undefined) addTo(current, event);
-  }
-  return { lives, unreadable };
-}
-
-function lifeOf({ life, notDone, inputsBefore, boot }: EventOf<"life">) {
-  return {
-    life,
-    notDone,
-    inputsGone: inputsBefore,
-    inputs: 0,
-    inputsDone: 0,
-    /** Counts only the effects that match the recording. */
-    effects: 0,
-    viewsEntered: 0,
-    statesInstalled: 0,
-    /** The time of the last input, on the trace's clock. */
-    until: null as number | null,
-    boot,
-    tornBytes: 0,
-    /** The final state, if the run was replayed to its end. */
-    reached: null as Pick<MachineStatus, "view" | "lastExecuted" | "lowWaterMark"> | null,
-    diverged: null as DivergedInput | null,
-  };
-}
-
-function addTo(life: ReplayedLife, event: EventOf<"input" | "skipped" | "torn" | "ended">): void {
-  if (event.kind === "ended") life.reached = event.status;
-  else if (event.kind === "torn") {
-    // A killed process leaves only one incomplete part, at the end.
-    if (life.tornBytes > 0) life.notDone ??= { kind: "damaged", detail: "a part of it is missing" };
-    life.tornBytes += event.bytes;
-  } else {
-    life.inputs += 1;
-    life.until = event.at;
-    if (event.kind === "input") addInput(life, event);
-    else life.notDone ??= { kind: "damaged", detail: event.because };
-  }
-}
-
-function addInput(life: ReplayedLife, event: EventOf<"input">): void {
-  const { effects, divergence } = event;
-  life.inputsDone += 1;
-  life.effects += divergence?.index ?? effects.length;
-  if (divergence === null) {
-    life.viewsEntered += effects.filter(({ kind }) => kind === "view-entered").length;
-    life.statesInstalled += effects.filter(({ kind }) => kind === "state-installed").length;
-  } else {
-    life.notDone = { kind: "diverged", detail: null };
-    life.diverged = { ...event, divergence };
-  }
 }
 
 /** A running replica records several inputs per second. After this long without one, its recording has stopped. */
@@ -128,15 +56,19 @@ export function replayLines(report: ReplayReport, facts: ReplayFacts, width: num
     ...paragraph(headText(report, facts), width),
     ...lives.flatMap((life) => lifeLines(life, facts, width)),
     ...(unreadable === 0 ? [] : paragraph(unread, width, "warn")),
-    ...lives.flatMap(({ diverged }) => (diverged === null ? [] : divergenceLines(diverged, facts, width))),
+    ...lives.flatMap((life) => divergenceLines(life, facts, width)),
     ...(facts.signatures ? [] : paragraph(keyless, width, "dim")),
     verdictLine(report),
   ];
 }
 
 export function replayVerdict({ lives, unreadable }: ReplayReport): "same" | "diverged" | "unknown" {
-  if (lives.some(({ diverged }) => diverged !== null)) return "diverged";
+  if (lives.some(hasDiverged)) return "diverged";
   return unreadable > 0 || lives.some(({ notDone }) => notDone !== null) ? "unknown" : "same";
+}
+
+function hasDiverged({ notDone }: ReplayedLife): boolean {
+  return notDone?.kind === "diverged";
 }
 
 export function replayExitCode(report: ReplayReport): 0 | 1 | 2 {
@@ -153,7 +85,7 @@ function headText({ lives }: ReplayReport, { protocol, replica, untilMs, nowMs, 
 }
 
 function lifeLines(life: ReplayedLife, facts: ReplayFacts, width: number): readonly Line[] {
-  const { notDone, inputsGone, inputs, inputsDone, effects, viewsEntered, statesInstalled, tornBytes, reached } = life;
+  const { notDone, inputs, inputsDone, effects, viewsEntered, statesInstalled, tornBytes, reached } = life;
   const words = wordsOf(facts.protocol);
   const rows: Line[] = [];
   const add = (text: string, tone: Tone) => {
@@ -171,9 +103,9 @@ function lifeLines(life: ReplayedLife, facts: ReplayFacts, width: number): reado
     }
     add(parts.join(", "), "plain");
   }
-  if (notDone !== null && notDone.kind !== "diverged") {
+  if (notDone !== null && !hasDiverged(life)) {
     const what = inputsDone > 0 ? "the rest cannot be replayed" : `${counted(inputs, "input")} cannot be replayed`;
-    add(`${what}: ${notDoneText(notDone, inputsGone, `bft restart ${facts.replica}${facts.dirFlag}`)}`, "warn");
+    add(`${what}: ${notDoneText(life, facts.replica, facts.dirFlag)}`, "warn");
   }
   if (inputs === 0 && notDone === null) add("no recorded inputs", "plain");
   if (tornBytes > 0 && notDone === null)
@@ -181,18 +113,19 @@ function lifeLines(life: ReplayedLife, facts: ReplayFacts, width: number): reado
   return rows;
 }
 
-function divergenceLines(diverged: DivergedInput, facts: ReplayFacts, width: number): readonly Line[] {
-  const { life, number, input, recorded: recordedKinds, effects, divergence } = diverged;
+function divergenceLines({ life, lastDone }: ReplayedLife, facts: ReplayFacts, width: number): readonly Line[] {
+  if (!lastDone?.divergence) return [];
+  const { number, input, recorded: recordedKinds, effects, divergence } = lastDone;
   const { index, recorded, now, thrown } = divergence;
   const { replica, dirFlag } = facts;
   const effect = effects[index];
   const difference = `effect ${index + 1}: recorded ${recorded ?? "none"}, now ${now ?? "none"}`;
-  const details = `${effect === undefined ? "" : ` (${effectText(effect, facts)})`}${recorded === now ? ", with different content" : ""}`;
-  const texts = [
-    `recorded: ${kindsText(recordedKinds)}`,
-    `now:      ${thrown === null ? kindsText(effects.map(({ kind }) => kind)) : `it throws: ${printable(thrown)}`}`,
-    ...(thrown === null ? [difference + details] : []),
-  ];
+  const details = effect === undefined ? "" : ` (${effectText(effect, facts)})`;
+  const texts = [`recorded: ${kindsText(recordedKinds)}`];
+  if (thrown === null) {
+    texts.push(`now:      ${kindsText(effects.map(({ kind }) => kind))}`);
+    texts.push(`${difference}${details}${recorded === now ? ", with different content" : ""}`);
+  } else texts.push(`now:      it throws: ${thrown}`);
   return [
     [],
     ...paragraph(`differs: run ${life}, input ${number}: ${inputText(input, facts)}`, width, "bad"),
@@ -208,7 +141,7 @@ function divergenceLines(diverged: DivergedInput, facts: ReplayFacts, width: num
 function verdictLine(report: ReplayReport): Line {
   const { lives } = report;
   const [inputs, effects] = [sum(lives, (life) => life.inputsDone), sum(lives, (life) => life.effects)];
-  const differing = lives.filter(({ diverged }) => diverged !== null).length;
+  const differing = lives.filter(hasDiverged).length;
   const done = `${counted(inputs, "input")}, ${counted(effects, "equal effect")}, ${counted(differing, "difference")}`;
   const verdict = replayVerdict(report);
   if (verdict === "same") return [span(`the same: ${done}`, "good")];
@@ -228,17 +161,19 @@ export function replayJson(report: ReplayReport, facts: ReplayFacts) {
     verdict: replayVerdict(report),
     until: untilMs === null ? null : new Date(untilMs).toISOString(),
     unreadable: report.unreadable,
-    lives: report.lives.map(({ diverged, until: _, boot: __, reached, ...life }) => ({
+    lives: report.lives.map(({ lastDone, until: _, boot: __, reached, ...life }) => ({
       ...life,
       reached: reached && { view: reached.view, lastExecuted: reached.lastExecuted, lowWaterMark: reached.lowWaterMark },
-      divergence: diverged && {
-        number: diverged.number,
-        input: inputText(diverged.input, facts),
-        index: diverged.divergence.index,
-        recorded: diverged.recorded,
-        now: diverged.effects.map(({ kind }) => kind),
-        thrown: diverged.divergence.thrown,
-      },
+      divergence: lastDone?.divergence
+        ? {
+            number: lastDone.number,
+            input: inputText(lastDone.input, facts),
+            index: lastDone.divergence.index,
+            recorded: lastDone.recorded,
+            now: lastDone.effects.map(({ kind }) => kind),
+            thrown: lastDone.divergence.thrown,
+          }
+        : null,
     })),
   };
 }
@@ -261,11 +196,13 @@ export function kindsText(kinds: readonly string[]): string {
   return runs.map((run) => (run.length === 1 ? run[0] : `${run[0]} x ${run.length}`)).join(", ") || "nothing";
 }
 
-export function notDoneText({ kind, detail }: NotDone, inputsGone: number, restart: string): string {
-  const more = detail === null ? "" : ` (${printable(detail)})`;
+/** Says why a run that has not diverged can't be replayed to its end. `at` is the --dir flag. */
+export function notDoneText({ notDone, inputsGone, inputs, inputsDone }: ReplayedLife, replica: number, at: string): string {
+  const { kind, detail } = notDone ?? {};
   if (kind === "beginning-gone")
-    return `its first ${counted(inputsGone, "input")} were deleted to save space, and a run can be replayed only from its beginning; to begin a new run: ${restart}`;
+    return `its first ${counted(inputsGone, "input")} were deleted to save space, and a run can be replayed only from its beginning; to begin a new run: bft restart ${replica}${at}`;
   if (kind === "base-too-large") return "its initial state was too large to record";
   if (kind === "unknown-protocol") return "this version of bft does not know its protocol";
-  return kind === "damaged" ? `its recording is damaged${more}` : "after a difference, the states no longer match";
+  const where = inputsDone > 0 && inputsDone < inputs ? ` after input ${inputsDone}` : "";
+  return `its recording is damaged${where}${detail ? ` (${printable(detail)})` : ""}`;
 }

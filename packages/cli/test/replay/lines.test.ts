@@ -1,17 +1,7 @@
-import type { Effect, MessageBase } from "@bft/core";
-import type { NotDone } from "@bft/replica";
+import type { Effect, MachineStatus, MessageBase } from "@bft/core";
+import type { NotDone, ReplayedInput, ReplayedLife, ReplayReport } from "@bft/replica";
 import { expect } from "chai";
-import {
-  type DivergedInput,
-  kindsText,
-  type ReplayedLife,
-  type ReplayFacts,
-  type ReplayReport,
-  replayExitCode,
-  replayJson,
-  replayLines,
-  replayVerdict,
-} from "../../src/replay/replay.js";
+import { kindsText, type ReplayFacts, replayExitCode, replayJson, replayLines, replayVerdict } from "../../src/replay/replay.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 
 const facts: ReplayFacts = {
@@ -36,22 +26,22 @@ const whole: ReplayedLife = {
   until: 5,
   boot: "b",
   tornBytes: 0,
-  reached: { view: 1, lastExecuted: 12, lowWaterMark: 8 },
-  diverged: null,
+  reached: { view: 1, lastExecuted: 12, lowWaterMark: 8 } as MachineStatus,
+  lastDone: null,
 };
-const diverged: DivergedInput = {
-  kind: "input",
-  life: 0,
+const divergence = { index: 1, recorded: "persist", now: "start-timer", thrown: null };
+const lastDone: ReplayedInput = {
   number: 17,
   at: 5,
   input: { kind: "timer-fired", timer: "view-change" },
-  divergence: { index: 1, recorded: "persist", now: "start-timer", thrown: null },
+  divergence,
   recorded: ["cancel-timer", "persist", "broadcast"],
   effects: [
     { kind: "cancel-timer", timer: "status" },
     { kind: "start-timer", timer: "status", delayMs: 250 },
   ] as Effect<MessageBase>[],
 };
+const diverged = { lastDone, notDone: { kind: "diverged", detail: null } } as const;
 
 function report(...lives: readonly Partial<ReplayedLife>[]): ReplayReport {
   return { lives: lives.map((each, index) => ({ ...whole, life: index, ...each })), unreadable: 0 };
@@ -79,7 +69,7 @@ describe("the output of `bft replay`", () => {
   });
 
   it("asks the user to report a bug if the replay differs from the recording", () => {
-    const differs = report({ diverged, notDone: { kind: "diverged", detail: null }, inputsDone: 17, reached: null });
+    const differs = report({ ...diverged, inputsDone: 17, reached: null });
     const lines = text(differs);
     expect(lines).to.contain("differs: run 0, input 17: the view-change timer fires");
     expect(lines).to.contain("recorded: cancel-timer, persist, broadcast");
@@ -90,7 +80,7 @@ describe("the output of `bft replay`", () => {
     expect(lines).to.match(/\ndifferent: 17 inputs, 90 equal effects, 1 difference$/);
     expect([replayVerdict(differs), replayExitCode(differs)]).to.deep.equal(["diverged", 1]);
     const thrown = report({
-      diverged: { ...diverged, effects: [], divergence: { ...diverged.divergence, thrown: "a slot without a batch", now: null } },
+      lastDone: { ...lastDone, effects: [], divergence: { ...divergence, thrown: "a slot without a batch", now: null } },
     });
     expect(text(thrown)).to.contain("it throws: a slot without a batch");
   });
@@ -116,7 +106,7 @@ describe("the output of `bft replay`", () => {
   it("says which parts of a recording cannot be replayed", () => {
     const rest = report({ notDone: { kind: "damaged", detail: null }, inputsDone: 30 });
     expect(text(rest)).to.contain("30 of 40 inputs and 90 effects replayed");
-    expect(text(rest)).to.contain("the rest cannot be replayed: its recording is damaged");
+    expect(text(rest)).to.contain("the rest cannot be replayed: its recording is damaged after input 30");
     expect(text(report({ tornBytes: 7 }))).to.contain("its last 7 bytes are incomplete");
     const unreadable = { ...report({}), unreadable: 2 };
     expect(text(unreadable)).to.contain("2 files of the recording cannot be read at all");
@@ -130,12 +120,12 @@ describe("the output of `bft replay`", () => {
   });
 
   it("fits the available width", () => {
-    const lines = replayLines(report({ diverged }, notDone("beginning-gone")), facts, 80);
+    const lines = replayLines(report(diverged, notDone("beginning-gone")), facts, 80);
     for (const line of lines) expect(lineWidth(line), lineText(line)).to.be.at.most(80);
   });
 
   it("has a JSON form with the same facts", () => {
-    const json = replayJson(report({ diverged }, {}), facts);
+    const json = replayJson(report(diverged, {}), facts);
     expect(json).to.deep.include({ replica: 1, protocol: "pbft", verdict: "diverged", until: "1970-01-01T00:00:10.000Z" });
     expect(json.lives[0]?.divergence).to.deep.equal({
       number: 17,

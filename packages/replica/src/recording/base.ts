@@ -1,8 +1,8 @@
-import { type Entry, type ReplicaConfig, type SavedState, type SeqNum, type SessionId, treeOf } from "@bft/core";
+import { type Entry, type ReplicaConfig, type SavedState, treeOf } from "@bft/core";
 import * as v from "valibot";
 import { entryGroups, isLonger } from "../disk/state-file.js";
 import { natural, readJson } from "../text.js";
-import { encodeItem, ITEM, itemAt, jsonItem } from "./format.js";
+import { encodeItem, ITEM, type Item, jsonItem } from "./format.js";
 
 /** What a replica started with: its configuration, and what it read from its disk. */
 export type RecordedBase = Readonly<{ config: ReplicaConfig; saved: SavedState }>;
@@ -14,14 +14,14 @@ const headSchema = v.object({
   powerFailed: v.optional(v.boolean(), false),
   /** Missing in recordings of earlier releases. */
   session: v.optional(natural),
-  /** The checkpoint whose state follows. Null for the initial state. */
+  /** The sequence number of the state in the next items. Null for the initial state. */
   stateSeq: v.nullable(natural),
 });
 const entriesSchema = v.array(v.tuple([v.string(), v.string()]));
 
 /** Returns null if the base needs more than `bytesMax` bytes. */
 export function encodeBase(base: RecordedBase, bytesMax: number): Buffer[] | null {
-  // Encoding a state that is too large would take a while.
+  // Check the size first, because encoding a large state is slow.
   if (isLonger(base.saved.state?.root ?? null, bytesMax)) return null;
   const items: Buffer[] = [];
   let bytes = 0;
@@ -41,24 +41,18 @@ function* itemsOf({ config, saved: { state, records, lost, powerFailed, session 
 }
 
 /** Returns null if the base is incomplete or damaged. */
-export function readBase(bytes: Buffer, from: number): { readonly base: RecordedBase; readonly next: number } | null {
-  const first = itemAt(bytes, from);
+export function readBase([first, ...items]: readonly Item[]): RecordedBase | null {
   const head = first?.kind === ITEM.base ? readJson(headSchema, first.body.toString()) : null;
-  if (first === null || head === null) return null;
-  const entries: Entry[] = [];
+  if (head === null || items.pop()?.kind !== ITEM.baseEnd) return null;
+  const groups: Entry[][] = [];
   const records: Uint8Array[] = [];
-  for (let item = itemAt(bytes, first.next); item !== null; item = itemAt(bytes, item.next)) {
-    if (item.kind === ITEM.record) records.push(item.body);
-    else if (item.kind === ITEM.baseEnd) {
-      const { config, stateSeq, session, ...losses } = head;
-      const state = stateSeq === null ? null : { seq: stateSeq as SeqNum, root: treeOf(entries) };
-      const saved = { state, records, ...losses, ...(session !== undefined && { session: session as SessionId }) };
-      return { base: { config: config as unknown as ReplicaConfig, saved }, next: item.next };
-    } else {
-      const read = item.kind === ITEM.entries ? readJson(entriesSchema, item.body.toString()) : null;
-      if (read === null) return null;
-      for (const each of read) entries.push(each);
-    }
+  for (const { kind, body } of items) {
+    const entries = kind === ITEM.entries ? readJson(entriesSchema, body.toString()) : null;
+    if (entries !== null) groups.push(entries);
+    else if (kind === ITEM.record) records.push(body);
+    else return null;
   }
-  return null;
+  const { config, stateSeq, ...saved } = head;
+  const state = stateSeq === null ? null : { seq: stateSeq, root: treeOf(groups.flat()) };
+  return { config, saved: { ...saved, state, records } } as unknown as RecordedBase;
 }

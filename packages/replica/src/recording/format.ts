@@ -22,7 +22,7 @@ export const headerSchema = v.object({
   boot: v.nullable(v.string()),
   /** Identifies a run of the process by the number of its first segment. */
   life: natural,
-  /** Which segment has the run's base (base.ts). A base that is too large is not recorded. */
+  /** Which segment has the base, which is what the replica started with. A base that is too large is not recorded. */
   base: v.picklist(["here", "earlier", "too-large"]),
   /** Number of this run's inputs in earlier segments. */
   inputsBefore: natural,
@@ -39,7 +39,7 @@ const INPUT = { start: 0, "timer-fired": 1, message: 2 } as const;
 export interface RecordedInput {
   readonly at: number;
   readonly input: RawInput;
-  /** One mark for each effect, before a lie changed the effects. */
+  /** One mark for each effect. If the replica lied, these are the effects that it would have had without lying. */
   readonly marks: readonly EffectMark[];
 }
 
@@ -48,7 +48,7 @@ export type RawInput =
   | { readonly kind: "timer-fired"; readonly timer: string }
   | ({ readonly kind: "message" } & RecordedMessage);
 
-/** Not decoded yet, but with a valid signature. */
+/** The payload is not decoded yet. The replica has checked the signature. */
 export type RecordedMessage = Envelope & { readonly via: Principal };
 
 export function encodeItem(kind: number, body: Uint8Array): Buffer {
@@ -67,7 +67,7 @@ export function inputBytesMax(input: Input<MessageBase>, effects: readonly Effec
   return FRAME_BYTES + 64 + contentBytes(input) + 5 * effects.length;
 }
 
-function contentBytes(input: Input<MessageBase>): number {
+export function contentBytes(input: Input<MessageBase>): number {
   if (input.kind === "start") return 0;
   if (input.kind === "timer-fired") return 4 * input.timer.length;
   return SIGNATURE_BYTES + input.signed.payload.length + (input.signed.attachment?.length ?? 0);
@@ -118,15 +118,20 @@ function frame(item: Buffer): void {
   item.writeUInt32BE(crc32(body), 4);
 }
 
-/** Returns null at the end of the segment, or if the item is incomplete or damaged. */
-export function itemAt(bytes: Buffer, at: number): Readonly<{ kind: number; body: Buffer; next: number }> | null {
-  if (at + FRAME_BYTES + 1 > bytes.length) return null;
-  const length = bytes.readUInt32BE(at);
-  const next = at + FRAME_BYTES + length;
-  if (length === 0 || length > ITEM_BYTES_MAX || next > bytes.length) return null;
-  const body = bytes.subarray(at + FRAME_BYTES, next);
-  if (crc32(body) !== bytes.readUInt32BE(at + 4)) return null;
-  return { kind: body[0] ?? 0, body: body.subarray(1), next };
+/** `end` is the position after the item in its segment. */
+export type Item = Readonly<{ kind: number; body: Buffer; end: number }>;
+
+/** Stops at the first item that is incomplete or damaged. */
+export function* itemsIn(segment: Buffer): Generator<Item> {
+  for (let at = 0; at + FRAME_BYTES < segment.length; ) {
+    const length = segment.readUInt32BE(at);
+    const end = at + FRAME_BYTES + length;
+    if (length === 0 || length > ITEM_BYTES_MAX || end > segment.length) return;
+    const content = segment.subarray(at + FRAME_BYTES, end);
+    if (crc32(content) !== segment.readUInt32BE(at + 4)) return;
+    yield { kind: content.readUInt8(), body: content.subarray(1), end };
+    at = end;
+  }
 }
 
 export function decodeInput(body: Buffer): RecordedInput | null {
@@ -183,24 +188,21 @@ const CODES: Readonly<Record<Effect<MessageBase>["kind"], number>> = {
   ended: 16,
   succeeded: 17,
 };
+const KINDS = Object.keys(CODES);
 
 /** Identifies an effect by its kind and a CRC-32 of its content. */
 export type EffectMark = Readonly<{ code: number; sum: number }>;
 
-export function effectMark(effect: Effect<MessageBase>): EffectMark {
-  return { code: CODES[effect.kind], sum: checksum(effect) };
-}
-
-/** A later release can record kinds that are `unknown` here. */
+/** Returns "unknown" for a kind that a later release has added. */
 export function markKind({ code }: EffectMark): string {
-  return Object.keys(CODES)[code] ?? "unknown";
+  return KINDS[code] ?? "unknown";
 }
 
 /**
- * A signature stands for its message, and is the same in every replay.
- * The results of an execution are left out, because other results would also change replies and checkpoints.
+ * For a message, the checksum covers the signature instead of the payload. Equal payloads get equal signatures.
+ * For an execution, it omits the results, because a different result would also show in replies and checkpoints.
  */
-function checksum(effect: Effect<MessageBase>): number {
+export function checksum(effect: Effect<MessageBase>): number {
   switch (effect.kind) {
     case "persist":
       return crc32(effect.record);

@@ -4,12 +4,12 @@ import { orNull } from "../errors.js";
 import { readJson } from "../text.js";
 import { type RecordedBase, readBase } from "./base.js";
 import type { RecordedInput, RecordedMessage, RecordingHeader } from "./format.js";
-import { decodeInput, headerSchema, ITEM, itemAt, RECORDING_BOUNDS } from "./format.js";
+import { decodeInput, headerSchema, ITEM, itemsIn, RECORDING_BOUNDS } from "./format.js";
 
 export type RecordingOf = Readonly<{ folder: string; clusterId: string; replica: number }>;
 
 export type RecordingPart =
-  /** A run of the process begins. `base` can be the reason why the run can't be replayed. */
+  /** A run of the process begins. */
   | { readonly kind: "life"; readonly life: number; readonly header: RecordingHeader; readonly base: RecordedBase | NoBase }
   /** `number` starts at 1 in each run. */
   | { readonly kind: "input"; readonly life: number; readonly number: number; readonly recorded: RecordedInput }
@@ -18,57 +18,48 @@ export type RecordingPart =
   /** The header is damaged, so the segment's run is unknown. */
   | { readonly kind: "unreadable" };
 
-export type NoBase = "beginning-gone" | "base-too-large" | "damaged";
+/** Why a run lacks its base, by the `base` field of the run's first header. */
+const NO_BASE = { here: "damaged", earlier: "beginning-gone", "too-large": "base-too-large" } as const;
+export type NoBase = (typeof NO_BASE)[RecordingHeader["base"]];
 
-/** Skips the rest of a damaged run, and continues with the next run. */
+/** If inputs are missing, skips the rest of their run. A run without a base keeps its inputs, which can serve as evidence. */
 export function* readRecording({ folder, clusterId, replica }: RecordingOf): Generator<RecordingPart> {
   let life: number | null = null;
   /** The number of inputs in this run so far. Null after a gap. */
   let inputs: number | null = null;
   for (const { path } of ringSegments(folder)) {
-    // One invalid byte stands for a file that is too large.
+    // Replace a file that is too large with one invalid byte, so that it counts as unreadable.
     const bytes = orNull(() => (statSync(path).size > RECORDING_BOUNDS.totalBytesMax ? Buffer.from([0]) : readFileSync(path)));
     // The segment has just been deleted, or is still empty.
     if (bytes === null || bytes.length === 0) continue;
-    const first = itemAt(bytes, 0);
+    const [first, ...items] = itemsIn(bytes);
     const header = first?.kind === ITEM.header ? readJson(headerSchema, first.body.toString()) : null;
-    if (first === null || header === null) {
+    if (first === undefined || header === null) {
       yield { kind: "unreadable" };
       continue;
     }
     if (header.clusterId !== clusterId || header.replica !== replica) continue;
-    let at = first.next;
+    const firstInput = items.findIndex(({ kind }) => kind === ITEM.input);
+    const baseItems = items.splice(0, firstInput < 0 ? items.length : firstInput);
+    let { end } = baseItems.at(-1) ?? first;
     if (header.life !== life) {
       life = header.life;
-      const { base, next } = baseOf(header, bytes, at);
-      at = next;
       inputs = header.inputsBefore;
-      yield { kind: "life", life, header, base };
+      yield { kind: "life", life, header, base: readBase(baseItems) ?? NO_BASE[header.base] };
     }
     if (inputs !== header.inputsBefore) inputs = null;
-    for (let item = itemAt(bytes, at); item !== null && inputs !== null; item = itemAt(bytes, at)) {
+    for (const item of items) {
       const recorded = item.kind === ITEM.input ? decodeInput(item.body) : null;
-      if (recorded === null) break;
-      at = item.next;
+      if (recorded === null || inputs === null) break;
+      end = item.end;
       inputs += 1;
       yield { kind: "input", life, number: inputs, recorded };
     }
-    if (at < bytes.length) yield { kind: "torn", life, bytes: bytes.length - at };
+    if (end < bytes.length) yield { kind: "torn", life, bytes: bytes.length - end };
   }
 }
 
-/** The replica has already checked the signatures. */
 export function* recordedMessages(of: RecordingOf): Generator<RecordedMessage & { readonly at: number }> {
   for (const part of readRecording(of))
     if (part.kind === "input" && part.recorded.input.kind === "message") yield { at: part.recorded.at, ...part.recorded.input };
-}
-
-function baseOf(header: RecordingHeader, bytes: Buffer, from: number): Readonly<{ base: RecordedBase | NoBase; next: number }> {
-  if (header.base !== "here") return { base: header.base === "earlier" ? "beginning-gone" : "base-too-large", next: from };
-  const read = readBase(bytes, from);
-  if (read !== null) return read;
-  // Skip the damaged base, because the messages after it are still useful as evidence.
-  let next = from;
-  for (let item = itemAt(bytes, next); item !== null && item.kind !== ITEM.input; item = itemAt(bytes, next)) next = item.next;
-  return { base: "damaged", next };
 }

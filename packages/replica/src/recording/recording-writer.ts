@@ -37,7 +37,7 @@ export class RecordingWriter extends RingWriter {
       header: (segment, isFirst) => {
         if (isFirst) run.life = segment;
         const items = unwritten === null ? [] : encodeBase(unwritten, bounds.totalBytesMax * BASE_SHARE);
-        // Don't keep the old state in memory.
+        // Release the base, or the replica's first state would stay in memory.
         unwritten = null;
         if (items === null) run.isBaseTooLarge = true;
         const header: RecordingHeader = {
@@ -57,7 +57,7 @@ export class RecordingWriter extends RingWriter {
     this.#run = run;
   }
 
-  /** Call this for every input, in order. */
+  /** Call this for every input, in order. `honest` has the machine's effects, before any lie changes them. */
   add(input: Input<MessageBase>, honest: readonly Effect<MessageBase>[]): void {
     const now = traceNow();
     const bytesMax = inputBytesMax(input, honest);

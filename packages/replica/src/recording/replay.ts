@@ -10,7 +10,7 @@ import { bootId, traceNow } from "../disk/machine-clock.js";
 import { ClusterError, orNull, reasonOf } from "../errors.js";
 import { measuredClock } from "../trace/replica-clock.js";
 import type { RecordedBase } from "./base.js";
-import { type EffectMark, effectMark, markKind, type RawInput, type RecordedInput, type RecordingHeader } from "./format.js";
+import { checksum, type EffectMark, markKind, type RawInput, type RecordedInput, type RecordingHeader } from "./format.js";
 import { type NoBase, type RecordingPart, readRecording } from "./recording-reader.js";
 
 /** The first effect that differs from the recording. `recorded` and `now` are kinds of effects, or null if there is no effect. */
@@ -22,57 +22,71 @@ export interface NotDone {
   readonly detail: string | null;
 }
 
-type Replayed =
-  | {
-      readonly kind: "input";
-      readonly input: Input<MessageBase>;
-      readonly effects: readonly Effect<MessageBase>[];
-      readonly recorded: readonly string[];
-      readonly divergence: Divergence | null;
-    }
-  /** If the replay stopped at this input, `because` says why. */
-  | { readonly kind: "skipped"; readonly because: string | null };
+export interface ReplayedInput {
+  readonly number: number;
+  readonly at: number;
+  readonly input: Input<MessageBase>;
+  readonly effects: readonly Effect<MessageBase>[];
+  /** The kinds of the recorded effects. */
+  readonly recorded: readonly string[];
+  readonly divergence: Divergence | null;
+}
 
-export type ReplayEvent =
-  /** A run of the process begins. */
-  | ({ readonly kind: "life"; readonly notDone: NotDone | null } & Pick<RecordingHeader, "life" | "inputsBefore" | "boot">)
-  | (Replayed & Readonly<Record<"life" | "number" | "at", number>>)
-  | Extract<RecordingPart, { kind: "torn" | "unreadable" }>
-  /** `status` is null if the replay stopped earlier. */
-  | { readonly kind: "ended"; readonly life: number; readonly status: MachineStatus | null };
+export type ReplayedLife = ReturnType<typeof lifeOf>;
+
+/** A life is one run of the replica's process. */
+function lifeOf({ life, inputsBefore, boot }: RecordingHeader) {
+  return {
+    life,
+    notDone: null as NotDone | null,
+    inputsGone: inputsBefore,
+    inputs: 0,
+    inputsDone: 0,
+    /** Counts only the effects that match the recording. */
+    effects: 0,
+    viewsEntered: 0,
+    statesInstalled: 0,
+    /** The time of the last input, on the trace's clock. */
+    until: null as number | null,
+    boot,
+    tornBytes: 0,
+    /** The final state, if the run was replayed to its end. */
+    reached: null as MachineStatus | null,
+    lastDone: null as ReplayedInput | null,
+  };
+}
 
 interface ReplayWith {
   readonly ports: Ports;
   readonly service: Service;
+  readonly onLife?: ((life: number) => void) | undefined;
   /** Tests pass a modified protocol, so that the replay differs. */
   readonly protocolOf?: (name: string) => Protocol;
 }
 
-/** The core is pure, so the same inputs must have the same effects. After a difference, the rest of the run is skipped. */
-export function replayOf(recording: Iterable<RecordingPart>, { ports, service, protocolOf = protocolNamed }: ReplayWith) {
+export type ReplayReport = ReturnType<typeof replayOf>;
+
+/** A machine is pure, so the same inputs must have the same effects. After a difference, the rest of the run is skipped. */
+export function replayOf(recording: Iterable<RecordingPart>, { ports, service, onLife, protocolOf = protocolNamed }: ReplayWith) {
+  const lives: ReplayedLife[] = [];
+  let unreadable = 0;
   /** Null if the rest of the current run can't be replayed. */
   let replica: { readonly machine: Machine<MessageBase>; readonly protocol: Protocol } | null = null;
-  const status = () => replica?.machine.inspect() ?? null;
-  return { events, status };
-
-  function* events(): Generator<ReplayEvent> {
-    let current: number | null = null;
-    for (const part of recording) {
-      if (part.kind === "life") {
-        if (current !== null) yield { kind: "ended", life: current, status: status() };
-        current = part.life;
-        const { inputsBefore, boot, protocol } = part.header;
-        yield { kind: "life", life: part.life, notDone: begin(protocol, part.base), inputsBefore, boot };
-      } else if (part.kind === "input") {
-        const { life, number, recorded } = part;
-        yield { life, number, at: recorded.at, ...replayInput(recorded) };
-      } else yield part;
+  for (const part of recording) {
+    const life = lives.at(-1);
+    if (part.kind === "unreadable") unreadable += 1;
+    if (part.kind === "input" && life !== undefined) addInput(life, part.number, part.recorded);
+    if (part.kind === "torn" && life !== undefined) addTorn(life, part.bytes);
+    if (part.kind === "life") {
+      end();
+      onLife?.(part.life);
+      lives.push({ ...lifeOf(part.header), notDone: begin(part.header.protocol, part.base) });
     }
-    if (current !== null) yield { kind: "ended", life: current, status: status() };
   }
+  end();
+  return { lives, unreadable };
 
   function begin(name: string, base: RecordedBase | NoBase): NotDone | null {
-    replica = null;
     if (typeof base === "string") return { kind: base, detail: null };
     const protocol = orNull(() => protocolOf(name));
     if (protocol === null) return { kind: "unknown-protocol", detail: null };
@@ -85,27 +99,40 @@ export function replayOf(recording: Iterable<RecordingPart>, { ports, service, p
     }
   }
 
-  function replayInput({ input: raw, marks }: RecordedInput): Replayed {
-    if (replica === null) return { kind: "skipped", because: null };
-    const { machine, protocol } = replica;
-    const input = inputOf(raw, protocol);
-    if ("code" in input) {
-      replica = null;
-      return { kind: "skipped", because: `${input.code}: ${input.detail}` };
-    }
-    const recorded = marks.map(markKind);
-    let effects: readonly Effect<MessageBase>[] = [];
-    let divergence: Divergence | null;
-    try {
-      effects = machine.step(input);
-      divergence = firstDifference(marks, effects);
-    } catch (error) {
-      const thrown = error instanceof Error ? error.message : String(error);
-      divergence = { index: 0, recorded: recorded[0] ?? null, now: null, thrown };
-    }
-    if (divergence !== null) replica = null;
-    return { kind: "input", input, effects, recorded, divergence };
+  function end(): void {
+    const life = lives.at(-1);
+    if (life !== undefined && replica !== null) life.reached = replica.machine.inspect();
+    replica = null;
   }
+
+  function addInput(life: ReplayedLife, number: number, { at, input: raw, marks }: RecordedInput): void {
+    life.inputs += 1;
+    life.until = at;
+    if (replica === null) return;
+    const input = inputOf(raw, replica.protocol);
+    if ("code" in input) {
+      life.notDone ??= { kind: "damaged", detail: `${input.code}: ${input.detail}` };
+      replica = null;
+      return;
+    }
+    const { effects, divergence } = step(replica.machine, input, marks);
+    life.lastDone = { number, at, input, effects, recorded: marks.map(markKind), divergence };
+    life.inputsDone += 1;
+    life.effects += divergence?.index ?? effects.length;
+    if (divergence === null) {
+      life.viewsEntered += effects.filter(({ kind }) => kind === "view-entered").length;
+      life.statesInstalled += effects.filter(({ kind }) => kind === "state-installed").length;
+    } else {
+      life.notDone = { kind: "diverged", detail: null };
+      replica = null;
+    }
+  }
+}
+
+function addTorn(life: ReplayedLife, bytes: number): void {
+  // A killed process leaves only one incomplete part, so a second one means damage.
+  if (life.tornBytes > 0) life.notDone ??= { kind: "damaged", detail: "a part of it is missing" };
+  life.tornBytes += bytes;
 }
 
 export function inputOf(raw: RawInput, { codec }: Pick<Protocol, "codec">): Input<MessageBase> | DecodeError {
@@ -117,40 +144,53 @@ export function inputOf(raw: RawInput, { codec }: Pick<Protocol, "codec">): Inpu
   return { kind: "message", via, signed: { kind: message.kind, signer, message, payload, signature, attachment } };
 }
 
-function firstDifference(recorded: readonly EffectMark[], effects: readonly Effect<MessageBase>[]): Divergence | null {
-  const now = effects.map(effectMark);
-  const length = Math.max(recorded.length, now.length);
-  const index = Array.from({ length }).findIndex((_, i) => {
-    const [one, other, effect] = [recorded[i], now[i], effects[i]];
-    return one?.code !== other?.code || (one?.sum !== other?.sum && !(effect && lacksSignature(effect)));
-  });
-  if (index < 0) return null;
-  const kindOf = (mark: EffectMark | undefined) => (mark === undefined ? null : markKind(mark));
-  return { index, recorded: kindOf(recorded[index]), now: kindOf(now[index]), thrown: null };
+function step(machine: Machine<MessageBase>, input: Input<MessageBase>, marks: readonly EffectMark[]) {
+  let effects: readonly Effect<MessageBase>[] = [];
+  let thrown: string | null = null;
+  try {
+    effects = machine.step(input);
+  } catch (error) {
+    thrown = reasonOf(error);
+  }
+  let index = 0;
+  while (isSame(marks[index], effects[index])) index += 1;
+  const mark = marks[index];
+  const recorded = mark === undefined ? null : markKind(mark);
+  const now = effects[index]?.kind ?? null;
+  const differs = recorded !== null || now !== null || thrown !== null;
+  return { effects, divergence: differs ? { index, recorded, now, thrown } : null };
 }
 
-/** Selects one run of a replica, or all runs if `life` is null. */
-export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null }>;
+function isSame(mark: EffectMark | undefined, effect: Effect<MessageBase> | undefined): boolean {
+  if (mark === undefined || effect === undefined || markKind(mark) !== effect.kind) return false;
+  return mark.sum === checksum(effect) || lacksSignature(effect);
+}
+
+/** Selects one run of a replica, or all runs if `life` is null. The selection ends after the input with the number `upTo`. */
+export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null; upTo?: number }>;
 
 /** Uses the replica's service, and its key if the key is here. @throws ClusterError if either can't be used */
-export function replayReplica(wish: ReplayWish) {
+export function replayReplica(wish: ReplayWish, onLife?: ReplayWith["onLife"]): ReplayReport {
   const { dir, cluster, replica } = wish;
   const service = serviceOf(dir, cluster);
   const hasKey = accessTo(dir, cluster, replica) === "here" && !hasEnded(dir);
-  return replayOf(recordedParts(wish), { service, ports: hasKey ? portsOf(keyringOf(wish)) : portsWithoutKey(wish) });
+  return replayOf(recordedParts(wish), { service, onLife, ports: hasKey ? portsOf(keyringOf(wish)) : portsWithoutKey(wish) });
 }
 
-export function* recordedParts({ dir, cluster, replica, life }: ReplayWish): Generator<RecordingPart> {
+export function* recordedParts({ dir, cluster, replica, life, upTo }: ReplayWish): Generator<RecordingPart> {
   const folder = new ClusterPaths(dir).recording(replica);
   /** Ignores limits and timeouts, because they can change between runs. */
-  const fits = ({ config }: RecordedBase) =>
+  const fitsCluster = ({ config }: RecordedBase) =>
     config.self === replica &&
     config.replicas === cluster.replicas.length &&
     config.faults === cluster.faults &&
     config.clients === cluster.clients.length;
-  for (const part of readRecording({ folder, clusterId: cluster.clusterId, replica }))
-    if (life === null || part.kind === "unreadable" || part.life === life)
-      yield part.kind === "life" && typeof part.base !== "string" && !fits(part.base) ? { ...part, base: "damaged" } : part;
+  for (const part of readRecording({ folder, clusterId: cluster.clusterId, replica })) {
+    if (life !== null && part.kind !== "unreadable" && part.life !== life) continue;
+    const hasBase = part.kind === "life" && typeof part.base === "object";
+    yield hasBase && !fitsCluster(part.base) ? { ...part, base: "damaged" } : part;
+    if (part.kind === "input" && part.number === upTo) return;
+  }
 }
 
 /** Converts a recorded time to milliseconds since 1970. Returns null if the replica's machine has restarted since. */

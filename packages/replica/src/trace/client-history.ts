@@ -9,11 +9,11 @@ import { beginningOf, bytesIn, packParts } from "./packing.js";
 
 /** Limit on the total size of a cluster's histories. */
 const HISTORY_BYTES_MAX = 64 << 20;
-/** A client begins a new file only if its current file has this share of the limit. */
+/** A client begins a new file only if its current file has reached this share of `HISTORY_BYTES_MAX`. */
 const FILE_PART_MIN = 1 / 1024;
-/** Other processes write histories, too. So measure the folder again after using this share of the free space. */
+/** Other processes write histories, too. So a process measures the folder again after it has used this share of the free space. */
 const FREE_PART = 1 / 16;
-/** Answers are written after this delay. If the process ends earlier, the operation counts as indeterminate. */
+/** Answers are written after this delay. If the process dies first, checkers treat the operation as unanswered. */
 const FLUSH_MS = 100;
 const HEADER_BYTES_MAX = 512;
 const NEWLINE = 10;
@@ -22,7 +22,7 @@ interface ClientHistoryOptions {
   readonly folder: string;
   readonly clusterId: string;
   readonly client: number;
-  /** Null for an honest client. About a liar, only this name is recorded. */
+  /** The client's lie, or null if it is honest. A liar's history contains only the name of its lie. */
   readonly behaviour: string | null;
   readonly bytesMax?: number;
 }
@@ -63,13 +63,13 @@ export class ClientHistory {
     });
   }
 
-  /** Call this before the request is sent, with the signed values. */
+  /** Call this before the request is sent. Pass the values that the client has signed. */
   invoked(timestamp: number, { operations, readOnly }: Readonly<{ operations: readonly string[]; readOnly: boolean }>): void {
     this.#put({ kind: "invoked", client: this.#header.client, timestamp, operations, readOnly });
     this.#flush();
   }
 
-  /** Call this when the request is sent again, in the same turn of the event loop. */
+  /** Request `from` gets a new timestamp. Call this in the same turn of the event loop that sends the new request. */
   fellBack(from: number, timestamp: number): void {
     this.#put({ kind: "fell-back", client: this.#header.client, from, timestamp });
     this.#flush();
@@ -101,15 +101,15 @@ export class ClientHistory {
     if (this.#fd === null) return;
     const bytes = Buffer.byteLength(text);
     const allowance = allowances.get(this.#folder) ?? 0;
-    allowances.set(this.#folder, (bytes > allowance ? this.#measure(this.#fd, bytes) : allowance) - bytes);
+    allowances.set(this.#folder, bytes > allowance ? this.#measure(this.#fd, bytes) : allowance - bytes);
     appendFileSync(this.#fd, text);
   }
 
-  /** Makes room for `bytes`, and returns the new allowance. */
+  /** Makes room for `bytes`, and returns the allowance that is left after them. */
   #measure(fd: number, bytes: number): number {
     const free = this.#bytesMax - bytesIn(this.#folder) - bytes;
     if (free < 0 && !this.#isPacking) this.#beginFile(fd);
-    return bytes + Math.max(FILE_PART_MIN * this.#bytesMax, FREE_PART * free);
+    return Math.max(FILE_PART_MIN * this.#bytesMax, FREE_PART * free);
   }
 
   #beginFile(full: number): void {

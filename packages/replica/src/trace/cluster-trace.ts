@@ -13,12 +13,15 @@ import { TraceReader, type TraceSummary } from "./trace-reader.js";
 
 type JudgedCluster = Pick<ClusterConfig, "clusterId" | "replicas" | "faults" | "start" | "earlier">;
 
-/** The replicas' traces and the clients' histories. Read the events only once. All counts are incomplete until then. */
+/**
+ * The replicas' traces and the clients' histories. Read the events only once.
+ * The counts, `liars`, `beginning` and the summaries are incomplete until all events have been read.
+ */
 export class ClusterTrace {
   readonly histories: ReadHistories;
-  /** Executed requests that are missing from the histories for no known reason. */
+  /** Executed requests that are missing from the histories for no known reason. Only `events` changes the two counts. */
   unknownRequests = 0;
-  /** Executed requests of programs with a client file, which keep no history. */
+  /** Executed requests of programs with a client file. Such programs keep no history. */
   requestsElsewhere = 0;
   /** False if the processes ran on several machines. The replicas' times are then only estimates. */
   readonly hasOneClock: boolean;
@@ -50,7 +53,7 @@ export class ClusterTrace {
     this.hasOneClock = traces.every(({ boot, shiftMs }) => boot === traces[0]?.boot && shiftMs === 0);
     const boot = this.hasOneClock ? (traces[0]?.boot ?? null) : bootId();
     this.#isOfThisBoot = boot === bootId();
-    // The clock starts again at each boot, and all events of an earlier boot came before `end`.
+    // Times from an earlier boot can't be compared with `end`, but all such events came before it.
     const until = this.#isOfThisBoot ? end : Number.POSITIVE_INFINITY;
     const options = { folder: paths.history, clusterId, boot, until, before };
     const from = window.kind === "judged" ? judgedFrom(cluster, traces, historiesSince(options)) : beginningOf(cluster, traces);
@@ -64,7 +67,7 @@ export class ClusterTrace {
     return this.summaries().flatMap(({ lied, replica }) => (lied || this.#omitted.includes(replica) ? [replica] : []));
   }
 
-  /** True if every client's history is complete, and all but `cutMax` traces begin with the cluster's creation. */
+  /** True if every client's history is complete, and at most `cutMax` traces have lost their beginning. */
   isWhole(cutMax = 0): boolean {
     const { ended, earlier, damage, since } = this.histories;
     const areComplete = !ended && since === null && earlier.size === 0 && damage.length === 0;
@@ -72,7 +75,7 @@ export class ClusterTrace {
   }
 
   /**
-   * Where the judged part begins, or null if no events are gone. Up to f traces can begin later.
+   * The first moment that the histories and all but f traces still cover. Null if they all cover the whole run.
    * `at` is a wall-clock time, or null if the machine has restarted since.
    */
   get beginning(): { readonly seq: number; readonly at: number | null } | null {
@@ -84,7 +87,7 @@ export class ClusterTrace {
     return { seq: (first ?? cut[0])?.firstSeq ?? 1, at };
   }
 
-  /** The traces without a beginning, latest first. */
+  /** The traces that have lost their beginning. The one that begins latest comes first. */
   cutTraces(): readonly TraceSummary[] {
     return this.summaries()
       .filter(({ since, traced, fromTheBeginning }) => since !== null && traced && !fromTheBeginning)
@@ -109,7 +112,7 @@ export class ClusterTrace {
     return withUnknown(merged, this.histories, this.#clientsElsewhere, this);
   }
 
-  /** Each message is sent before it is received. The events of each replica in `down` end with a crash. */
+  /** In this order, each message is sent before it is received. The events of each replica in `down` end with a crash. */
   causalEvents(down: ReadonlySet<number>): Generator<TraceEvent> {
     const clients = groupBy(this.histories.events, (event) => ("client" in event ? event.client : -1));
     const replicas = this.#readers.map((reader, id) => withEnds(reader.events(), id, down.has(id)));
@@ -125,7 +128,7 @@ export class ClusterTrace {
   }
 }
 
-/** No process records its own crash, so each `crashed` event gets the time of the event before it. */
+/** No process records the time of its own crash, so each `crashed` event gets the time of the event before it. */
 function* withEnds(events: Iterable<TraceEvent>, replica: number, down: boolean): Generator<TraceEvent> {
   let at: number | null = null;
   for (const event of events) {
@@ -154,7 +157,8 @@ function beginningOf({ clusterId }: JudgedCluster, traces: readonly TraceFolder[
 /** Traces begin at different times. Returns the earliest time that the histories and all but f traces cover. */
 function judgedFrom({ clusterId, faults }: JudgedCluster, traces: readonly TraceFolder[], histories: number | null): number {
   const starts = traces.map((trace) => startOf(clusterId, trace, true));
-  const cuts = starts.flatMap(({ at, isWhole }) => (isWhole ? [] : (at ?? []))).sort((a, b) => b - a);
+  const cuts = starts.filter(({ isWhole }) => !isWhole).flatMap(({ at }) => at ?? []);
+  cuts.sort((a, b) => b - a);
   return Math.max(histories ?? Number.NEGATIVE_INFINITY, cuts[faults] ?? Number.NEGATIVE_INFINITY);
 }
 
@@ -181,14 +185,14 @@ export function* withUnknown(
     for (const { client, timestamp, operations } of event.kind === "executed" ? event.requests : []) {
       const request = requestText({ client, timestamp });
       if (known.has(request)) continue;
-      // If a complete part of the history lacks the request, the client never sent it.
+      // If a complete part of the history lacks the request, the client never sent it. Add nothing, so that the checkers notice.
       if (covered.some((range) => range.client === client && range.first <= timestamp && timestamp <= range.last)) continue;
       known.add(request);
-      const isOlder = since !== null && event.at < since + OPEN_MS_MAX;
+      const isBeforeHistories = since !== null && event.at < since + OPEN_MS_MAX;
       // A new replica on another machine submits a no-op to say that it is ready, and keeps no history.
       const asksNothing = operations.every((operation) => operation === NO_OPERATION);
       if (elsewhere.has(client)) counts.requestsElsewhere += 1;
-      else if (!isOlder && !asksNothing && !earlier.has(request) && !liars.has(client)) counts.unknownRequests += 1;
+      else if (!isBeforeHistories && !asksNothing && !earlier.has(request) && !liars.has(client)) counts.unknownRequests += 1;
       yield { at: event.at, kind: "invoked", client, timestamp, operations, readOnly: false };
     }
     yield event;

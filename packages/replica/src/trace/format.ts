@@ -25,9 +25,9 @@ const segmentHeaderSchema = v.object({
   begins: v.boolean(),
   /** False with `--trace off`. The trace then shows little more than when the replica started and lied. */
   traced: v.boolean(),
-  /** What ran the user's code (`ENGINE`). Missing without such code, and in earlier releases. */
+  /** The JavaScript engine that ran the user's code. Missing if there is no such code, and in earlier releases. */
   engine: v.optional(v.string()),
-  /** The replica's state at this point, for readers that start here. */
+  /** The replica's state when the segment began, for readers that skip the earlier segments. */
   standing: v.object({
     view: natural,
     lastExecuted: natural,
@@ -57,10 +57,10 @@ export const historyHeaderSchema = v.object({
 });
 export type HistoryHeader = v.InferOutput<typeof historyHeaderSchema>;
 
-/** Not an event. Counts the dropped messages since the process started, by reason. */
+/** A line that is not an event. It counts the dropped messages since the process started, by reason. */
 export const droppedSchema = v.object({ dropped: v.record(v.string(), natural) });
 
-/** Not an event. The client records nothing after this time, but can still send requests. */
+/** A line from an earlier release: the client recorded nothing after this time, but might have sent more requests. */
 export const endedSchema = v.object({ ended: v.number() });
 
 export function firstTimeIn(text: string): number | null {
@@ -68,7 +68,7 @@ export function firstTimeIn(text: string): number | null {
   return at === undefined ? null : Number(at);
 }
 
-/** Returns null if `value` isn't an event from `author`. Doesn't check list items. */
+/** Returns null if `value` isn't an event from `author`. Doesn't check the items of lists in the event. */
 export function eventOf(value: unknown, author: Readonly<Record<string, number>> = {}): TraceEvent | null {
   if (!isTraceEvent(value)) return null;
   for (const role in author) if (value[role as keyof TraceEvent] !== author[role]) return null;

@@ -39,8 +39,9 @@ function historyFiles(folder: string) {
 export const OPEN_MS_MAX = 60_000;
 
 interface HistoryOptions extends Omit<TraceReaderOptions, "replica"> {
+  /** Files that ended long before this time are not read. */
   readonly from?: number;
-  /** Each change of the members begins a new cluster. The histories of these earlier clusters are in the same files. */
+  /** The ids of the clusters before each change of the members. Their histories are in the same files. */
   readonly before?: readonly string[];
 }
 
@@ -59,7 +60,7 @@ export function readHistories(options: HistoryOptions) {
   const ends = present.flatMap(({ ended }) => ended ?? []);
   const last = Math.min(until, ...ends);
   return {
-    /** In chronological order, up to the time at which a history `ended`. */
+    /** In chronological order. If a history has `ended`, all events after that time are left out. */
     events: present
       .flatMap(({ events }) => events)
       .filter(({ at }) => at <= last)
@@ -94,7 +95,7 @@ export function requestOf(event: TraceEvent): readonly string[] {
   return event.kind === "invoked" || event.kind === "fell-back" ? [requestText(event)] : [];
 }
 
-/** Within a microsecond, answers come last. So operations that end and start in that microsecond count as concurrent. */
+/** Among events with the same time, answers come last. So if one operation ends as another begins, they count as concurrent. */
 function rank({ kind }: TraceEvent): number {
   return kind === "answered" ? 1 : 0;
 }

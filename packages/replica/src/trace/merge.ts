@@ -2,21 +2,16 @@ import type { TraceEvent } from "@bft/core";
 
 /** Each stream must be in chronological order. Equal times keep the order of the streams. */
 export function* mergedByTime<Item extends { readonly at: number }>(streams: readonly Iterable<Item>[]): Generator<Item> {
-  const heads = streams.map((stream) => {
-    const iterator = stream[Symbol.iterator]();
-    return { iterator, next: iterator.next() };
-  });
+  const iterators = streams.map((stream) => stream[Symbol.iterator]());
+  const heads = iterators.map((iterator): Item | undefined => iterator.next().value);
+  const timeOf = (stream: number) => heads[stream]?.at ?? Number.POSITIVE_INFINITY;
   for (;;) {
-    let earliest: (typeof heads)[number] | null = null;
-    let at = Number.POSITIVE_INFINITY;
-    for (const head of heads) {
-      if (head.next.done === true || head.next.value.at >= at) continue;
-      earliest = head;
-      at = head.next.value.at;
-    }
-    if (earliest === null || earliest.next.done === true) return;
-    yield earliest.next.value;
-    earliest.next = earliest.iterator.next();
+    let earliest = 0;
+    for (let stream = 1; stream < heads.length; stream++) if (timeOf(stream) < timeOf(earliest)) earliest = stream;
+    const item = heads[earliest];
+    if (item === undefined) return;
+    yield item;
+    heads[earliest] = iterators[earliest]?.next().value;
   }
 }
 
@@ -24,7 +19,7 @@ export function* mergedByTime<Item extends { readonly at: number }>(streams: rea
 const AHEAD = 4096;
 const REMEMBERED = 1 << 16;
 
-/** Merges events by time, but each message is sent before it is received or dropped. */
+/** Merges events by time, but an arrival waits for its sending. This works only if the sending is at most `ahead` events away. */
 export function* mergedCausally(streams: readonly Iterable<TraceEvent>[], ahead = AHEAD): Generator<TraceEvent> {
   const processes = streams.map((stream) => new Process(stream, ahead));
   const sent = new RecentNames();
@@ -45,7 +40,7 @@ export function* mergedCausally(streams: readonly Iterable<TraceEvent>[], ahead 
     return processes.find((other) => other !== process && other.willSend(name)) ?? null;
   }
 
-  /** A liar's trace can make processes wait for each other in a cycle. */
+  /** Returns processes that wait for each other. Only a liar's trace can cause such a cycle. */
   function cycleOf(waiting: readonly Process[]): readonly Process[] {
     const path: Process[] = [];
     let process = waiting[0] ?? null;
@@ -74,10 +69,10 @@ class Process {
   readonly #events: Iterator<TraceEvent>;
   readonly #ahead: number;
   readonly #read: TraceEvent[] = [];
-  /** How many of the waiting events send each message. */
+  /** For each message: how many events in `#read` send it. */
   readonly #sends = new Map<string, number>();
   #hasCrashed = false;
-  /** A waiting event that restarts the process after a crash. */
+  /** The event in `#read` that restarts the process after a crash. */
   #restart: TraceEvent | null = null;
 
   constructor(events: Iterable<TraceEvent>, ahead: number) {

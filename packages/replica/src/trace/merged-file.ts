@@ -24,7 +24,7 @@ export function mergedHeaderLine({ protocol, replicas, faults }: MergedHeader): 
 
 interface MergedTrace {
   readonly header: MergedHeader;
-  /** Each call starts again. At the first line that isn't an event, it calls `onDamage` and stops. */
+  /** Each call reads the file from its beginning. At the first line that isn't an event, it calls `onDamage` and stops. */
   events(onDamage: (what: string) => void): Generator<TraceEvent>;
 }
 
@@ -36,7 +36,7 @@ export function readMerged(path: string): MergedTrace | { readonly problem: stri
     if (header === null) return { problem: `its first line is not a trace header of version ${TRACE_VERSION}` };
     return { header, events: (onDamage) => eventsOf(path, onDamage) };
   } catch (error) {
-    return { problem: error instanceof Error ? error.message : String(error) };
+    return { problem: (error as Error).message };
   }
 }
 
@@ -59,18 +59,15 @@ function* eventsOf(path: string, onDamage: (what: string) => void): Generator<Tr
 /** Skips empty lines, and stops at a line that is longer than any event. */
 function* linesOf(path: string): Generator<{ readonly number: number; readonly text: string }> {
   using file = openFile(path);
+  const piece = Buffer.alloc(PIECE_BYTES);
+  const lines = new LineDecoder();
   let number = 0;
-  function* numbered(lines: readonly string[]) {
-    for (const text of lines) {
+  for (let isLast = false; !isLast; ) {
+    const count = lines.restBytes > LINE_BYTES_MAX ? 0 : readSync(file.fd, piece);
+    isLast = count === 0;
+    for (const text of isLast ? lines.end() : lines.add(piece.subarray(0, count))) {
       number += 1;
       if (text.trim() !== "") yield { number, text };
     }
   }
-  const piece = Buffer.alloc(PIECE_BYTES);
-  const lines = new LineDecoder();
-  for (let count = 1; count > 0 && lines.restBytes <= LINE_BYTES_MAX; ) {
-    count = readSync(file.fd, piece);
-    yield* numbered(lines.add(piece.subarray(0, count)));
-  }
-  yield* numbered(lines.end());
 }

@@ -4,6 +4,7 @@ import { open, readdir, rename, rm, stat, utimes } from "node:fs/promises";
 import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createGzip, gunzipSync } from "node:zlib";
+import { sum } from "@bft/core";
 import { openFile, readIfThere } from "../text.js";
 
 const PACKED = ".gz";
@@ -61,7 +62,7 @@ async function* piecesOf(path: string): AsyncGenerator<Buffer> {
   }
 }
 
-/** Moves the remaining lines to the front of `lines`. */
+/** Moves the lines that don't match `omitted` to the front of the buffer, and returns that part. */
 function without(omitted: RegExp, lines: Buffer): Buffer {
   let kept = 0;
   for (let at = 0; at < lines.length; ) {
@@ -77,7 +78,7 @@ function without(omitted: RegExp, lines: Buffer): Buffer {
 
 const UNFINISHED_MS = 60_000;
 
-/** Deletes what killed processes left behind. */
+/** Deletes the files that killed processes were still packing. */
 export async function removeUnfinished(folder: string): Promise<void> {
   for (const name of await readdir(folder)) {
     if (!name.endsWith(UNFINISHED)) continue;
@@ -108,9 +109,7 @@ export function beginningOf(path: string, length: number): string {
 }
 
 export function bytesIn(folder: string): number {
-  let sum = 0;
-  for (const name of readdirSync(folder)) sum += statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0;
-  return sum;
+  return sum(readdirSync(folder), (name) => statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0);
 }
 
 let packing: Promise<void> = Promise.resolve();

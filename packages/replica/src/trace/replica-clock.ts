@@ -8,13 +8,13 @@ import { readJson, textIfThere } from "../text.js";
 export interface TraceClock {
   /** Events from another boot are left out. */
   readonly boot: string | null;
-  /** Converts the trace's times to the clock of this machine. */
+  /** Add this to a time in the trace to get a time on the clock of this machine. */
   readonly shiftMs: number;
 }
 
 const measuredSchema = v.object({
   boot: v.nullable(v.string()),
-  /** How far the trace's clock is ahead of this machine's wall clock, which a reboot doesn't reset. */
+  /** How far the trace's clock is ahead of this machine's wall clock. Unlike `traceNow`, the wall clock survives a reboot. */
   aheadMs: v.pipe(v.number(), v.finite()),
 });
 export type MeasuredClock = v.InferOutput<typeof measuredSchema>;

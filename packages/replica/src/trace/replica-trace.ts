@@ -1,7 +1,18 @@
-import type { Effect, Input, Machine, MessageBase, Principal, Protocol, ReplicaConfig, ReplicaHappening } from "@bft/core";
-import { messageIdOf, principalName, type ReplicaId } from "@bft/core";
+import type {
+  Effect,
+  Input,
+  Machine,
+  MessageBase,
+  Principal,
+  Protocol,
+  ReplicaConfig,
+  ReplicaHappening,
+  ReplicaId,
+} from "@bft/core";
+import { getOrCreate, messageIdOf, principalName } from "@bft/core";
 import { afterwards, type DurableLog, systemClock, tokenBucket } from "@bft/net";
 import { bootId } from "../disk/machine-clock.js";
+import { contentBytes } from "../recording/format.js";
 import { TraceWriter, type TraceWriterOptions } from "./trace-writer.js";
 
 /** The rate limit for each peer's `dropped` and `refused` events. Two or three late votes per batch are normal. */
@@ -55,7 +66,7 @@ export class ReplicaTrace {
   /** Call this with each input, before `note` gets the input's effects. */
   take(input: Input<MessageBase>): void {
     this.#input = input;
-    this.#writer.addLater(bytesOf(input), () => this.#eventOfInput(input));
+    this.#writer.addLater(contentBytes(input), () => this.#eventOfInput(input));
   }
 
   #eventOfInput(input: Input<MessageBase>): ReplicaHappening | null {
@@ -102,7 +113,7 @@ export class ReplicaTrace {
     });
   }
 
-  /** Counts the message. Returns true if the trace gets an event for it. */
+  /** Counts a dropped message. Returns true if the trace gets an event for it. */
   #recordsDrop(from: string, message: string, reason: string): boolean {
     if (message === STATUS) return false;
     this.#dropped.set(reason, (this.#dropped.get(reason) ?? 0) + 1);
@@ -110,9 +121,8 @@ export class ReplicaTrace {
   }
 
   #isWithinLimit(peer: string): boolean {
-    const limit = this.#rateLimits.get(peer) ?? tokenBucket(systemClock, EVENTS_PER_SECOND, EVENTS_AT_ONCE);
-    this.#rateLimits.set(peer, limit);
-    return limit() === 0;
+    const waitMs = getOrCreate(this.#rateLimits, peer, () => tokenBucket(systemClock, EVENTS_PER_SECOND, EVENTS_AT_ONCE));
+    return waitMs() === 0;
   }
 
   #isNewMessage({ to, statement: said }: Extract<ReplicaHappening, { kind: "sent" }>): boolean {
@@ -121,7 +131,7 @@ export class ReplicaTrace {
     return said.kind !== "other" || said.message !== STATUS;
   }
 
-  /** An idle leader sends several heartbeats per second. Record them and their answers only if they change. */
+  /** An idle leader sends several heartbeats per second. The trace gets a heartbeat or its answer only if the content has changed. */
   #isNew(key: string, content: string): boolean {
     const isNew = this.#latest.get(key) !== content;
     this.#latest.set(key, content);
@@ -151,8 +161,4 @@ export class ReplicaTrace {
     const { retained } = this.#options.machine.inspect();
     if (this.#isNew("retained", JSON.stringify(retained))) this.#writer.add({ kind: "retained", replica: this.#self, retained });
   }
-}
-
-function bytesOf(input: Input<MessageBase>): number {
-  return input.kind === "message" ? input.signed.payload.length + (input.signed.attachment?.length ?? 0) : 0;
 }

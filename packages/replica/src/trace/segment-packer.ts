@@ -1,7 +1,7 @@
 import { linkSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import type { SavedState, Snapshot } from "@bft/core";
+import { type SavedState, type Snapshot, sum } from "@bft/core";
 import { ringSegments } from "../disk/ring.js";
 import { isLonger, readState, writeState } from "../disk/state-file.js";
 import { orNull } from "../errors.js";
@@ -9,7 +9,7 @@ import { namesIn, numbersIn } from "../text.js";
 import { UNJUDGED } from "./format.js";
 import { isPacked, pack, removeUnfinished } from "./packing.js";
 
-/** To save processor time, rest this many times as long as the packing took. */
+/** After each segment, the packer rests this many times as long as it has worked. This saves processor time. */
 const REST = 10;
 /** If the kept states together exceed this limit, every second state is deleted. */
 export const STATES_BYTES_MAX = 32 << 20;
@@ -37,7 +37,7 @@ export class SegmentPacker {
   async run(): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
-    // Some file systems have no hard links.
+    // This fails on file systems without hard links.
     orNull(() => keepState(this.#folder, this.#state));
     try {
       await removeUnfinished(this.#folder);
@@ -69,7 +69,7 @@ export class SegmentPacker {
   }
 }
 
-/** Links the latest saved state under the number of the segment that begins now. */
+/** Keeps the state at `path` as a hard link. The link's name has the number of the segment that begins now. */
 function keepState(folder: string, path: string): void {
   const segments = ringSegments(folder);
   const first = segments[0]?.number ?? 0;
@@ -78,7 +78,7 @@ function keepState(folder: string, path: string): void {
   if (saved === undefined || saved.size > STATES_BYTES_MAX / 4) return;
   const before = statesIn(folder).map((state) => ({ ...state, ...statSync(state.path) }));
   if (saved.mtimeMs < (before.at(-1)?.mtimeMs ?? 0) + BETWEEN_STATES_MS) return;
-  const bytes = before.reduce((sum, { size }) => sum + size, saved.size);
+  const bytes = saved.size + sum(before, ({ size }) => size);
   if (bytes > STATES_BYTES_MAX) for (const [i, state] of before.entries()) if (i % 2 === 1) rmSync(state.path);
   linkSync(path, nextState(folder));
 }

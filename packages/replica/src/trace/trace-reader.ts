@@ -30,7 +30,7 @@ function emptySummary(replica: number, segments: readonly Segment[], fromTheBegi
     fromTheBeginning,
     /** False if one of the replica's processes ran with `--trace off`. */
     traced: segments.every(({ header }) => header?.traced !== false),
-    /** The latest engine that differs from our `ENGINE`. The user's code can give other results there. */
+    /** The latest JavaScript engine that ran the user's code and is not ours. It can have given other results. */
     otherEngine: segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
     lastExecuted: 0,
     lied,
@@ -61,7 +61,7 @@ export class TraceReader {
     this.#summary = emptySummary(replica, this.#segments, !isCut && isWhole && isTraced, lied);
   }
 
-  /** Adds a `started` event where segments are missing, and a `crashed` event before each later start. */
+  /** Where segments are missing, adds a `started` event. Before every start except the first, adds a `crashed` event. */
   *events(): Generator<TraceEvent> {
     const { clusterId, replica } = this.#options;
     let before: SegmentHeader | null = null;
@@ -71,7 +71,7 @@ export class TraceReader {
       if (this.#length > LENGTH_MAX) this.#summary.damage = "it is longer than a trace can be";
       if (this.#summary.damage !== null) return;
       if (text === null || header === null || header.clusterId !== clusterId || header.replica !== replica) continue;
-      let isGap = header.begins || header.segment !== (before?.segment ?? -2) + 1;
+      let isGap = header.begins || before?.segment !== header.segment - 1;
       for (const event of this.#eventsIn(basename(path), linesIn(this.#window, text))) {
         if (isGap) yield* this.#transition(event, before, header);
         isGap = false;

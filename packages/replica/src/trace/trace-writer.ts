@@ -10,7 +10,7 @@ export interface TraceWriterOptions {
   readonly folder: string;
   readonly clusterId: string;
   readonly replica: number;
-  /** Each change of the members begins a new cluster. These are the earlier clusters of this replica. */
+  /** This replica's clusters before each change of the members. Other clusters in the folder had another replica with this id. */
   readonly before?: readonly string[];
   /** The file with the replica's latest saved state. */
   readonly state?: string;
@@ -58,7 +58,7 @@ export class TraceWriter extends RingWriter {
     this.#write(traceNow(), event);
   }
 
-  /** Calls `tell` a little later, and adds the event that it returns. Until then, `tell` keeps `bytes` bytes in memory. */
+  /** Calls `tell` a little later, and adds the event that it returns. `bytes` is the memory that `tell` holds until then. */
   addLater(bytes: number, tell: () => ReplicaHappening | null): void {
     const at = traceNow();
     this.later(bytes, () => {
@@ -72,6 +72,7 @@ export class TraceWriter extends RingWriter {
     advance(this.#standing, event);
   }
 
+  /** Use `add` for events, because they also update the next header. */
   writeLine(value: object): void {
     const line = lineOf(value);
     this.write(UTF8_BYTES_MAX * line.length, (buffer, at) => at + buffer.write(line, at));
@@ -82,8 +83,8 @@ export class TraceWriter extends RingWriter {
 const UTF8_BYTES_MAX = 3;
 
 /**
- * The latest header says whether the replica had lied before, and each later lie has an event.
- * Text in a JSON string can't match the pattern, because its quotes are escaped.
+ * The latest header says whether the replica lied before that header. Each lie after it has a `behaves` event.
+ * A client's text can't match the pattern, because JSON escapes its quotes.
  */
 function everLied(folder: string, clusters: readonly string[]): boolean {
   for (const { path } of ringSegments(folder).toReversed()) {
