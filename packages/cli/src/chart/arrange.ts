@@ -1,4 +1,4 @@
-import { groupBy, type TraceEvent } from "@bft/core";
+import { getOrCreate, groupBy, type TraceEvent } from "@bft/core";
 import { type Band, PHASES, type Phase } from "@bft/play";
 import { isOfView, phaseName } from "./chart.js";
 import { type EventOf, requestKey, topicOf } from "./selection.js";
@@ -7,8 +7,9 @@ export type Placed = { readonly event: TraceEvent; readonly row: number };
 
 interface Item {
   readonly event: TraceEvent;
+  /** The place of the event's phase, in the order of the papers: by view, then by slot, then by phase. */
   readonly rank: number;
-  /** Grows before and after each group of faults, so that no event moves past a fault. */
+  /** A new era begins before and after each group of faults. Eras keep their order, so no event moves past a fault. */
   readonly era: number;
   /** The event shares a row with the previous event of its process. */
   readonly attached: boolean;
@@ -27,7 +28,7 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
   const placed: Placed[] = [];
   const losses = events.filter(({ kind }) => kind === "lost");
   const rowOfSending = new Map<string, number>();
-  /** The highest rank so far in each round. */
+  /** The stage of a round is the highest rank that has a row so far. */
   const stages = new Map<number, number>();
   const stageOf = (rank: number) => Math.max(rank, stages.get(roundOf(rank)) ?? 0);
   for (let row = 0; ; row++) {
@@ -43,7 +44,8 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
     for (const { queue, head } of [first, ...heads.filter((each) => each !== first)]) {
       // An event whose phase is already over does not need a row of its own.
       const isLate = head.rank < stageOf(head.rank);
-      if (!isReady(head) || head.era !== era || !(head.rank === rank || head.rank === stage || isLate)) continue;
+      const fits = head.era === era && (head.rank === rank || head.rank === stage || isLate);
+      if (!fits || !isReady(head)) continue;
       const next = queue.findIndex(({ attached }, index) => index > 0 && !attached);
       for (const item of queue.splice(0, next < 0 ? queue.length : next)) {
         placed.push({ event: item.event, row });
@@ -65,18 +67,17 @@ function queuesOf(events: readonly TraceEvent[], { rankOf }: ReturnType<typeof r
   const replied = events.filter((event) => event.kind === "replied");
   const replies = groupBy(replied, requestKey);
   const sent = new Set<string>();
-  let [now, era] = [0, 0];
+  let highestRank = 0;
+  let era = 0;
   for (const event of events) {
     // Odd eras contain only faults.
     if (FAULT.test(event.kind) !== (era % 2 === 1)) era += 1;
     // A loss needs no row, because no process notices it.
     if (event.kind === "lost") continue;
     const own = rankOf(event);
-    now = Math.max(now, own ?? 0);
-    const rank = own ?? now;
-    const process = processOf(event);
-    const queue = queues.get(process) ?? [];
-    queues.set(process, queue);
+    highestRank = Math.max(highestRank, own ?? 0);
+    const rank = own ?? highestRank;
+    const queue = getOrCreate(queues, processOf(event), (): Item[] => []);
     const last = queue.at(-1);
     const continues = event.kind === "sent" && last?.event.kind === "sent" && last.rank === rank;
     // Wait only for messages that the trace shows as sent, or the wait would never end.
@@ -99,7 +100,7 @@ export function processOf(event: TraceEvent): string {
   return event.kind === "delivered" ? event.to : "the world";
 }
 
-/** Several replicas can send copies of a message. So each copy has a shared name, and a name with its sender. */
+/** Each copy of a message gets two names, with and without its sender, because only some arrivals name the sender. */
 function sentNames(event: TraceEvent): readonly string[] {
   if (event.kind === "sent" || event.kind === "relayed")
     return event.to.flatMap((to) => [`${event.id} to ${to}`, `${event.id} from replica ${event.replica} to ${to}`]);
@@ -116,7 +117,7 @@ function requiredNames(event: TraceEvent, replies: ReadonlyMap<string, readonly 
   return [isFromClient ? `${event.signer}#${event.timestamp}` : `${event.id} from ${event.via} to ${event.replica}`];
 }
 
-/** A slot in a view or, if `seq` is null, the change to that view. */
+/** A round is one slot in one view. If `seq` is null, it is the change to that view. */
 type Round = { readonly view: number; readonly seq: number | null };
 
 function roundOf(rank: number): number {
@@ -127,26 +128,19 @@ function rankAt(round: number, phase: Phase): number {
   return round * PHASES.length + PHASES.indexOf(phase);
 }
 
-function nameOf({ view, seq }: Round): string {
-  return `${view} ${seq}`;
-}
-
-/** Ranks events as in the papers: by view, then by slot, then by phase. */
 function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
   const rounds = roundsIn(events, seqs);
-  const indexes = new Map(rounds.map((round, index) => [nameOf(round), index]));
   /** The indexes of each slot's rounds, in ascending order. */
   const ofSeq = groupBy(rounds.keys(), (index) => rounds[index]?.seq ?? null);
-  /** The ranks of requests, answers and messages. */
-  const known = new Map<string, number>();
+  const ranks = new Map<string, number>();
   for (const event of events)
     if (event.kind === "executed")
-      for (const request of event.requests) known.set(requestKey(request), rankAt(ofSeq.get(event.seq)?.[0] ?? 0, "request"));
+      for (const request of event.requests) ranks.set(requestKey(request), rankAt(ofSeq.get(event.seq)?.[0] ?? 0, "request"));
 
   /** Returns null if the event has no phase. Call it in causal order: an arrival gets the rank of its `sent` event. */
   function rankOf(event: TraceEvent): number | null {
-    if (event.kind === "invoked" || event.kind === "fell-back") return known.get(requestKey(event)) ?? rankAt(0, "request");
-    if (event.kind === "answered") return known.get(`answer ${requestKey(event)}`) ?? null;
+    if (event.kind === "invoked" || event.kind === "fell-back") return ranks.get(requestKey(event)) ?? rankAt(0, "request");
+    if (event.kind === "answered") return ranks.get(`answer ${requestKey(event)}`) ?? null;
     if (event.kind === "sent") return ofSent(event);
     if (event.kind === "replied") {
       const rank = rankAt(lastRound(event.seq, event.view), "reply");
@@ -154,8 +148,8 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
       return remember(event.id, rank);
     }
     if (event.kind === "took" && event.timestamp !== null)
-      return remember(event.id, known.get(`${event.signer}#${event.timestamp}`) ?? rankAt(0, "request"));
-    return "id" in event ? (known.get(event.id ?? "") ?? null) : null;
+      return remember(event.id, ranks.get(`${event.signer}#${event.timestamp}`) ?? rankAt(0, "request"));
+    return "id" in event ? (ranks.get(event.id ?? "") ?? null) : null;
   }
 
   function placeOf(rank: number): Pick<Band, "phase" | "seq"> {
@@ -170,8 +164,8 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
     const upTo = statement.kind === "chosen" ? statement.upTo : 0;
     const covered = [...ofSeq.keys()].flatMap((seq) => (seq !== null && seq <= upTo ? seq : []));
     if (covered.length > 0) return remember(id, rankAt(lastRound(Math.max(...covered), view), phase));
-    const names = seqs.length === 0 ? [nameOf({ view, seq: null })] : seqs.map((seq) => nameOf({ view, seq }));
-    return remember(id, rankAt(names.flatMap((name) => indexes.get(name) ?? [])[0] ?? 0, phase));
+    const ofAnyView = (seqs.length === 0 ? [null] : seqs).flatMap((seq) => ofSeq.get(seq) ?? []);
+    return remember(id, rankAt(ofAnyView.find((index) => rounds[index]?.view === view) ?? 0, phase));
   }
 
   function lastRound(seq: number, view: number): number {
@@ -180,7 +174,7 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
   }
 
   function remember(name: string, rank: number): number {
-    known.set(name, rank);
+    ranks.set(name, rank);
     return rank;
   }
 
@@ -189,7 +183,7 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
 
 function roundsIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>): readonly Round[] {
   const found = new Map<string, Round>();
-  const add = (round: Round) => found.set(nameOf(round), round);
+  const add = (round: Round) => found.set(`${round.view} ${round.seq}`, round);
   for (const event of events) {
     if (event.kind === "executed" && seqs.has(event.seq)) add({ view: event.view, seq: event.seq });
     const topic = event.kind === "sent" ? topicOf(event.statement) : null;

@@ -1,20 +1,21 @@
-import { EMPTY_DIGEST, type TraceEvent } from "@bft/core";
+import { EMPTY_DIGEST, range, type TraceEvent } from "@bft/core";
 import { operationsText } from "../cluster/operation-text.js";
 import { isOfView } from "./chart.js";
 import { type EventOf, type Replay, requestKey, type Scope, topicOf } from "./selection.js";
 import { isBackgroundTimer, type ReplicaSnapshot, snapshotAfter, UNKNOWN } from "./states.js";
 
-/** `between`: the event belongs in the chart only if a charted event follows it. */
+/** Whether an event belongs in the chart. `between` means: only if an event that surely belongs follows it. */
 type Belongs = boolean | "between";
 
 export const EVENTS_MAX = 20_000;
 const BETWEEN_MAX = 200;
+/** A liar can propose the batch of another slot. So the chart remembers the batches of slots that are this near. */
 const NEAR = 100;
 
 /** Collects a chart's events in bounded memory, during the second pass over the trace. */
 export function collect({ requests, seqs, view }: Scope, replicas: number, replay: Replay) {
   const events: TraceEvent[] = [];
-  const ids = new Set<string>();
+  const chartedIds = new Set<string>();
   /** The view-change messages in the chart, by id and sender. */
   const viewMessages = new Set<string>();
   /** For each link, the highest slot that a `chosen` or `accepted` message has covered. */
@@ -24,12 +25,11 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   const invoked = new Set<string>();
   const repeatFilter = new RepeatFilter();
   let between: TraceEvent[] = [];
-  const snapshots: ReplicaSnapshot[] = Array.from({ length: replicas }, () => UNKNOWN);
+  const snapshots: ReplicaSnapshot[] = range(replicas).map(() => UNKNOWN);
   let before: readonly ReplicaSnapshot[] | null = null;
   let proposed = 0;
   const proposedAtCrash = new Map<TraceEvent, number>();
-  let isOver = false;
-  /** Operations by digest. Includes nearby slots, because a liar can propose their batches for a charted slot. */
+  let isViewChangeOver = false;
   const batches = new Map<string, string>([[EMPTY_DIGEST, "nothing"]]);
 
   function keep(event: TraceEvent): void {
@@ -51,22 +51,22 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (between.length > BETWEEN_MAX) between.shift();
   }
 
-  /** Replicas whose crash is still in `between` count as running. */
+  /** If a crash is in `between`, the chart can still show it. So that replica must begin as a running one. */
   function statesNow(): readonly ReplicaSnapshot[] {
     const crashes = new Set(between.flatMap((event) => (event.kind === "crashed" ? [event.replica as number] : [])));
     return snapshots.map((snapshot, id) => (crashes.has(id) ? { ...snapshot, up: true } : snapshot));
   }
 
   /**
-   * A batch was executed, so the events in `between` probably did not cause the view change.
-   * A crash still counts if the executed batch was proposed before that crash.
+   * The cluster has executed a batch, so the events in `between` probably did not cause the view change. Discards them.
+   * Keeps a crash if the batch was proposed before it, because such a batch can finish without the crashed leader.
    */
   function forget(executed: number): void {
     between = between.filter((event) => executed <= (proposedAtCrash.get(event) ?? -1));
     before = null;
   }
 
-  /** Omits each arrival whose `sent` or `relayed` event was discarded. */
+  /** Returns the events in `between`, except for arrivals whose sending is not in the chart. */
   function kept(): readonly TraceEvent[] {
     for (const event of between)
       if (event.kind === "sent" || event.kind === "relayed") viewMessages.add(`${event.id} replica ${event.replica}`);
@@ -77,23 +77,23 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     const place = classify(event);
     if (place !== "between") return place;
     // Only the chart of a view change begins with the events that led to the change.
-    if (events.length === 0) return view !== null && place;
-    isOver ||= view !== null && snapshots.every((replica) => !replica.up || (replica.view ?? 0) >= view);
+    if (events.length === 0) return view === null ? false : "between";
+    isViewChangeOver ||= view !== null && snapshots.every((replica) => !replica.up || (replica.view ?? 0) >= view);
     // A replica that was down can still join the view after its restart.
-    return (!isOver || event.kind === "crashed" || event.kind === "started") && place;
+    if (event.kind === "crashed" || event.kind === "started") return "between";
+    return isViewChangeOver ? false : "between";
   }
 
   function classify(event: TraceEvent): Belongs {
     if (event.kind === "refused" || event.kind === "retained") return false;
-    if (event.kind === "invoked" || event.kind === "fell-back" || event.kind === "answered")
+    if (event.kind === "invoked" || event.kind === "fell-back" || event.kind === "answered" || event.kind === "replied")
       return requests.has(requestKey(event));
-    if (event.kind === "replied") return requests.has(requestKey(event)) && follow(event.id);
     if (event.kind === "sent") return ofSent(event);
     if (event.kind === "took") return ofTook(event);
-    if (event.kind === "relayed") return ids.has(event.id) || (view === null && isOfView(event.message) && "between");
-    if (event.kind === "dropped" || event.kind === "lost") return event.id !== null && ids.has(event.id);
+    if (event.kind === "relayed") return chartedIds.has(event.id) || (view === null && isOfView(event.message) && "between");
+    if (event.kind === "dropped" || event.kind === "lost") return event.id !== null && chartedIds.has(event.id);
     // An arrival at a replica has its own `took` event.
-    if (event.kind === "delivered") return event.to.startsWith("client ") && ids.has(event.id);
+    if (event.kind === "delivered") return event.to.startsWith("client ") && chartedIds.has(event.id);
     if (event.kind === "executed" && view !== null && events.length === 0) forget(event.seq);
     if (event.kind === "executed" || event.kind === "checkpoint-stable") return seqs.has(event.seq);
     if (event.kind === "view-change-started" || event.kind === "view-entered")
@@ -101,29 +101,30 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     return (event.kind !== "timer-fired" || !isBackgroundTimer(event.timer)) && "between";
   }
 
-  function ofSent(event: EventOf<"sent">): Belongs {
-    const { id, replica, to, statement } = event;
+  function ofSent({ replica, to, statement }: EventOf<"sent">): Belongs {
     const topic = topicOf(statement);
     if (topic === null) return false;
     if (view === null) {
       if (isOfView(topic.phase)) return "between";
-      const upTo = statement.kind === "chosen" ? statement.upTo : statement.kind === "accepted" ? statement.seq : 0;
+      let upTo = 0;
+      if (statement.kind === "chosen") upTo = statement.upTo;
+      if (statement.kind === "accepted") upTo = statement.seq;
       // `covers` also records what a receiver knows, so every receiver needs the call.
       const covering = upTo === 0 ? [] : to.filter((each) => covers(`${statement.kind} ${replica} ${each}`, upTo));
-      return (covering.length > 0 || topic.seqs.some((seq) => seqs.has(seq))) && follow(id);
+      return covering.length > 0 || topic.seqs.some((seq) => seqs.has(seq));
     }
     if (topic.view !== view) return false;
-    if (isOfView(topic.phase)) return follow(id);
+    if (isOfView(topic.phase)) return true;
     // A new leader announces itself with its first message to each replica.
     if (topic.phase !== "accept" && topic.phase !== "chosen") return false;
     const newReceivers = to.filter((each) => isNew(announced, `${replica} ${each}`));
-    return newReceivers.length > 0 && follow(id);
+    return newReceivers.length > 0;
   }
 
   function ofTook(event: EventOf<"took">): Belongs {
     const { id, signer, message, seq, timestamp } = event;
-    if (timestamp !== null) return requests.has(`${signer}#${timestamp}`) && follow(id);
-    if (ids.has(id)) return true;
+    if (timestamp !== null) return requests.has(`${signer}#${timestamp}`);
+    if (chartedIds.has(id)) return true;
     if (view !== null) return isOfView(message) && event.view === view;
     if (isOfView(message)) return "between";
     return seq !== null && seqs.has(seq) && message !== "checkpoint" && message !== "chosen";
@@ -136,19 +137,16 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     return [...seqs].some((seq) => known < seq && seq <= upTo);
   }
 
-  function follow(id: string): true {
-    ids.add(id);
-    return true;
-  }
-
   const last = Math.max(...seqs);
   replay((event) => {
     if (event.kind === "sent") proposed = Math.max(proposed, ...(topicOf(event.statement)?.seqs ?? []));
     if (event.kind === "crashed") proposedAtCrash.set(event, proposed);
-    // Skip batches that seem empty: the event omits requests that were executed before.
+    // An event without requests can still have a full batch, because it omits requests that were executed before.
     if (event.kind === "executed" && event.requests.length > 0 && Math.abs(event.seq - last) <= NEAR)
       batches.set(event.digest, operationsText(event.requests.flatMap(({ operations }) => operations)));
     const place = belongs(event);
+    const namesMessage = event.kind === "sent" || event.kind === "replied" || (event.kind === "took" && event.timestamp !== null);
+    if (place === true && namesMessage) chartedIds.add(event.id);
     const newPart = place === false ? null : repeatFilter.newPartOf(event);
     if (newPart !== null && place === true) keep(newPart);
     if (newPart !== null && place === "between") keepBetween(newPart);
@@ -165,7 +163,7 @@ export type Collected = ReturnType<typeof collect>;
 
 /** A chart shows only the first copy of a message from each sender to each receiver. */
 class RepeatFilter {
-  /** How many more `dropped` events to show, by message and receiver. Starts at 1, because no trace shows a client's copy. */
+  /** By message and receiver: how many more drops to show. Each sent copy allows one, and so does a client's untraced copy. */
   readonly #dropsLeft = new Map<string, number>();
   readonly #seen = new Set<string>();
   /** Messages whose latest arrival is not in the chart, by id and replica. */

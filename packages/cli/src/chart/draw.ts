@@ -1,4 +1,5 @@
-import { ascending, groupBy, happeningText, type ProtocolWords, readTraceEvent, type TraceEvent, viewName } from "@bft/core";
+import type { ProtocolWords, TraceEvent } from "@bft/core";
+import { ascending, groupBy, happeningText, readTraceEvent, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/play";
 import { operationsText, operationText } from "../cluster/operation-text.js";
@@ -43,7 +44,7 @@ type Arranged = Pick<Scope, "seqs" | "requests"> &
   Pick<Chart, "rows" | "bands"> &
   Readonly<{ events: readonly TraceEvent[]; placed: readonly Placed[] }>;
 
-/** Builds a chart from events that already have rows. `own` replaces some of the usual marks. */
+/** Builds a chart from events that already have rows. Entries in `own` replace those in `MARKS`. */
 export function chartOfRows(
   { protocol, replicas, faults }: ChartFacts,
   title: string,
@@ -72,7 +73,9 @@ export function chartOfRows(
     marks: placed.flatMap(({ event, row }) => {
       const isElsewhere = event.kind === "sent" && "seq" in event.statement && !seqs.has(event.statement.seq);
       const mark = isElsewhere ? null : markOf(event, table, wordsOf(protocol));
-      return mark === null ? [] : { row, lane: laneIndexes.get(processOf(event)) ?? null, kind: mark[0], text: mark[1] };
+      if (mark === null) return [];
+      const [kind, text] = mark;
+      return { row, lane: laneIndexes.get(processOf(event)) ?? null, kind, text };
     }),
     bands,
     executions: placed.flatMap(({ event, row }) => {
@@ -110,7 +113,7 @@ function lanesOf({ requests, events, before, placed }: Arranged): readonly Lane[
   return [...ascending(clients).map((id) => lane("client", id)), ...before.map((_, id) => lane("replica", id))];
 }
 
-/** Clients do not record the arrival of replies, so a reply is never missing. */
+/** True if the traces should show the message's arrival, but don't. Clients never record the arrival of a reply. */
 function isMissing({ fate, phase }: ChartMessage): boolean {
   return fate === "unknown" && phase !== "reply";
 }
@@ -165,12 +168,11 @@ function markOf(event: TraceEvent, table: Marks, words: ProtocolWords): ReturnTy
 
 function notesOf({ notDrawn }: Scope, { cut, repeats }: Collected, messages: readonly ChartMessage[]): readonly string[] {
   const isReplyUnknown = messages.some(({ fate, phase }) => fate === "unknown" && phase === "reply");
-  const notes = [
+  return truthy([
     notDrawn > 0 && `${counted(notDrawn, "more request in these batches is", "more requests in these batches are")} not drawn.`,
     repeats > 0 && `${counted(repeats, "repeated message is", "repeated messages are")} not drawn.`,
     isReplyUnknown && "Clients record only their final answers, not which replies they received.",
     messages.some(isMissing) && "The traces do not show what happened to some messages.",
     cut && `The chart ends after ${EVENTS_MAX} events; draw fewer slots to see more.`,
-  ];
-  return notes.filter((note) => note !== false);
+  ]);
 }

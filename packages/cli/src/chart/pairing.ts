@@ -1,4 +1,4 @@
-import { groupBy, type OperationResult, type Statement, type TraceEvent } from "@bft/core";
+import { getOrCreate, groupBy, type OperationResult, type Statement, type TraceEvent } from "@bft/core";
 import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bft/play";
 import { operationsText } from "../cluster/operation-text.js";
 import type { Placed } from "./arrange.js";
@@ -33,8 +33,7 @@ export function pairMessages(
     if (event.kind === "took") onTook(event, row);
     if (event.kind === "dropped") onDropped(event, row);
     if (event.kind === "delivered") arrive(nextCopy(event.id, event.to, row), row, "taken");
-    if (event.kind === "lost")
-      Object.assign(nextCopy(event.id, event.to, row + 1) ?? {}, { fate: "lost", because: event.because });
+    if (event.kind === "lost") onLost(event, row);
     if (event.kind === "answered") onAnswered(requestKey(event), row);
   }
   return { messages, topics };
@@ -63,7 +62,7 @@ export function pairMessages(
   function onTook({ id, replica, via, signer, timestamp, message, view, seq }: EventOf<"took">, row: number): void {
     const to = `replica ${replica}`;
     const from = lanes.get(via);
-    // `onDropped` guesses whose copy was dropped. If the replica takes that copy later, the guess was wrong.
+    // A `dropped` event doesn't say which sender's copy it means, so `onDropped` guesses. This arrival can correct the guess.
     const guessed = () => copiesBefore(row, id, to).find((each) => each.from === from && each.fate === "dropped");
     const sent = nextCopy(id, to, row, from) ?? guessed();
     if (sent !== undefined) return arrive(sent, row, "taken");
@@ -91,6 +90,11 @@ export function pairMessages(
     }
   }
 
+  function onLost({ id, to, because }: EventOf<"lost">, row: number): void {
+    const message = nextCopy(id, to, row + 1);
+    if (message !== undefined) Object.assign(message, { fate: "lost", because });
+  }
+
   /** A client does not record where it sends a request, so the chart adds the message on arrival. */
   function onRequest(id: string, request: string, from: string, to: string, row: number, fate: Fate, because?: string) {
     const rowBefore = Math.max(0, row - 1);
@@ -108,8 +112,7 @@ export function pairMessages(
 
   function send(replica: number, to: string, row: number, about: About): void {
     const message = add(`replica ${replica}`, to, row, about);
-    const key = `${about.id} ${lanes.get(to)}`;
-    if (message !== undefined) copies.set(key, [...(copies.get(key) ?? []), message]);
+    if (message !== undefined) getOrCreate(copies, `${about.id} ${message.to}`, () => []).push(message);
   }
 
   function add(sender: string, receiver: string, sentRow: number, about: About) {
@@ -142,7 +145,7 @@ function aboutTopic(id: string, { phase, view, seqs, digest, detail }: Topic, ch
   return { id, phase, view, seq: seqs.find((each) => charted.has(each)) ?? seqs[0] ?? null, detail, digest };
 }
 
-/** Describes a message from a user's program. Its first word is its name. */
+/** Describes a message from a user's program. The first word of the message becomes the label. */
 export function inOwnWords(id: string, statement: Statement): About & { readonly label: string } {
   const [label = "", ...words] = (statement.kind === "other" ? statement.message : statement.kind).split(" ");
   return { id, label, phase: phaseOf(label) ?? "other", view: null, seq: null, detail: words.join(" ") || null, digest: null };
@@ -165,7 +168,7 @@ export function markLies(
   batches: Collected["batches"],
 ): void {
   const liars = new Set(lanes.flatMap(({ role, behaviour, name }) => (role === "replica" && behaviour !== null ? name : [])));
-  /** The digest of each slot in a view, and the result of each request. */
+  /** What correct processes have settled on: the digest of each slot in a view, and the result of each request. */
   const agreed = new Map<string | undefined, string>();
   for (const event of events) {
     if (event.kind === "executed" && !liars.has(`replica ${event.replica}`))
@@ -178,8 +181,8 @@ export function markLies(
     const contradictsItself = new Set(group.map(({ digest }) => digest)).size > 1;
     for (const message of group) {
       const { phase, view, seq, digest, request } = message;
-      const expected = phase === "accept" ? undefined : agreed.get(phase === "reply" ? request : `${view} ${seq}`);
-      message.lying = contradictsItself || (expected !== undefined && digest !== expected);
+      const expected = agreed.get(phase === "reply" ? request : `${view} ${seq}`) ?? digest;
+      message.lying = contradictsItself || (phase !== "accept" && digest !== expected);
       if (message.lying && phase !== "reply") message.detail ??= batches.get(digest ?? "") ?? "another batch";
     }
   }

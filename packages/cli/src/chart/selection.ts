@@ -1,4 +1,4 @@
-import { ascending, EMPTY_DIGEST, type ExecutedRequest, type Statement, type TraceEvent } from "@bft/core";
+import { ascending, EMPTY_DIGEST, type ExecutedRequest, getOrCreate, type Statement, sum, type TraceEvent } from "@bft/core";
 import type { Chart, Phase } from "@bft/play";
 
 export type Selection =
@@ -12,7 +12,7 @@ export const SLOTS_MAX = 100;
 /** A chart draws this many requests of each slot, and only counts the rest. */
 const REQUESTS_DRAWN = 3;
 const VIEWS_KEPT = 1000;
-/** Skip up to this many empty slots at the end, because in HotStuff empty batches follow each request. */
+/** A chart of the last slots skips up to this many empty ones, because in HotStuff empty batches follow each request. */
 const EMPTY_MAX = 8;
 
 export type EventOf<Kind extends TraceEvent["kind"]> = Extract<TraceEvent, { kind: Kind }>;
@@ -34,19 +34,19 @@ export function findScope(selection: Selection, replay: Replay) {
   const slots = new Map<number, { drawn: readonly ExecutedRequest[]; count: number; isEmpty: boolean }>();
   const views = new Set<number>();
   const lying = new Set<number>();
-  let [first, last, viewIsTraced] = [Number.POSITIVE_INFINITY, 0, false];
+  let [first, last] = [Number.POSITIVE_INFINITY, 0];
+  let viewIsTraced = false;
 
   /** `requests` is null unless the event is an execution. */
   function onSeq(seq: number, digest: string | null, requests: readonly ExecutedRequest[] | null): void {
     if (seq === 0) return;
     [first, last] = [Math.min(first, seq), Math.max(last, seq)];
     if (selection.kind === "view" || (selection.kind === "seq" && selection.seq !== seq)) return;
-    const slot = slots.get(seq) ?? { drawn: [], count: 0, isEmpty: true };
-    slots.set(seq, slot);
+    const slot = getOrCreate(slots, seq, () => ({ drawn: [], count: 0, isEmpty: true }));
     if (requests !== null) Object.assign(slot, { drawn: requests.slice(0, REQUESTS_DRAWN), count: requests.length });
     if (digest !== EMPTY_DIGEST) slot.isEmpty = false;
     if (selection.kind !== "last" || slots.size <= 2 * selection.count + 16) return;
-    for (const old of [...slots.keys()].sort((a, b) => b - a).slice(selection.count + EMPTY_MAX)) slots.delete(old);
+    for (const old of ascending(slots.keys()).slice(0, -selection.count - EMPTY_MAX)) slots.delete(old);
   }
 
   function onView(view: number): void {
@@ -59,7 +59,7 @@ export function findScope(selection: Selection, replay: Replay) {
       if (event.behaviour === null) lying.delete(event.replica);
       else lying.add(event.replica);
     } else if (event.kind === "view-change-started" || event.kind === "view-entered") onView(event.view);
-    // Liars can send messages about any slot or view.
+    // Ignore liars, because they can make up slots and views.
     else if ("replica" in event && lying.has(event.replica)) return;
     else if (event.kind === "executed") onSeq(event.seq, event.digest, event.requests);
     else if (event.kind === "sent") {
@@ -80,19 +80,20 @@ export function findScope(selection: Selection, replay: Replay) {
     /** Null unless the chart shows a view change. */
     view: selection.kind === "view" ? selection.view : null,
     requests,
-    notDrawn: shown.reduce((sum, [, { count }]) => sum + count, 0) - requests.size,
+    notDrawn: sum(shown, ([, { count }]) => count) - requests.size,
   };
   return { known, scope };
 }
 
 export type TraceContents = ReturnType<typeof findScope>["known"];
 
+/** What a message between replicas is about. */
 export interface Topic {
   readonly phase: Phase;
   readonly view: number;
   /** Empty if the message is about a whole view, or about all slots up to some number. */
   readonly seqs: readonly number[];
-  /** What all correct replicas must agree on. */
+  /** Identifies what the message proposes or votes for. */
   readonly digest: string | null;
   readonly detail: string | null;
 }

@@ -1,4 +1,4 @@
-import type { TraceEvent } from "@bft/core";
+import { ascending, type TraceEvent } from "@bft/core";
 import type { ReplicaState, SlotState, StateChange } from "@bft/play";
 import type { Placed } from "./arrange.js";
 import type { Scope, Topic } from "./selection.js";
@@ -46,7 +46,7 @@ export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): Repli
   return { ...before, links };
 }
 
-/** Digests by voter. Null matches every digest. */
+/** What each replica voted for. Null is a vote without a digest, which counts for whichever batch the slot has. */
 type Votes = Map<number, string | null>;
 
 interface Slot {
@@ -59,7 +59,7 @@ interface Slot {
 
 const SLOTS_LISTED = 8;
 
-/** `topics` has the content of each message, by id. */
+/** `topics` has the content of each message, by id. `afterRow` gets the replicas' states at the end of each row. */
 export function trackStates(
   { seqs, before, placed }: Readonly<{ seqs: Scope["seqs"]; before: readonly ReplicaSnapshot[]; placed: readonly Placed[] }>,
   topics: ReadonlyMap<string, Topic>,
@@ -85,11 +85,11 @@ export function trackStates(
 
   function onMessage(replica: number, id: string, sender: number): void {
     const topic = topics.get(id);
-    for (const seq of topic?.seqs ?? [])
-      if (topic !== undefined && seqs.has(seq)) count(slotAt(replica, seq, topic.view), sender, replica, topic);
+    if (topic === undefined) return;
+    for (const seq of topic.seqs) if (seqs.has(seq)) count(slotAt(replica, seq, topic.view), sender, replica, topic);
   }
 
-  /** A later `view` resets the slot, unless the replica has executed it. */
+  /** If `view` is higher than the slot's view, the slot begins again, unless the replica has executed it. */
   function slotAt(replica: number, seq: number, view: number): Slot {
     const known = slots[replica]?.get(seq);
     if (known !== undefined && (view <= known.view || known.phase === "executed")) return known;
@@ -129,9 +129,7 @@ function count(slot: Slot, sender: number, replica: number, { phase, view, diges
 }
 
 function slotState(seq: number, { phase, digest: accepted, prepares, commits }: Slot): SlotState {
-  const voters = (votes: Votes) =>
-    [...votes]
-      .flatMap(([id, digest]) => (digest === null || accepted === null || digest === accepted ? id : []))
-      .sort((a, b) => a - b);
+  const matches = (digest: string | null) => digest === null || accepted === null || digest === accepted;
+  const voters = (votes: Votes) => ascending([...votes].flatMap(([id, digest]) => (matches(digest) ? id : [])));
   return { seq, phase, prepares: voters(prepares), commits: voters(commits) };
 }

@@ -38,7 +38,6 @@ export function formatOf(named: ChartFormat | null, file: string | null): ChartF
   return EXTENSIONS[extension] ?? CHART_FORMATS.find((format) => extension === `.${format}`) ?? null;
 }
 
-/** Writes to stdout if `file` is null. */
 export async function writeChart(chart: Chart, format: ChartFormat, file: string | null, setting: Setting, output: Output) {
   if (file === null && output.json) return output.object(chart);
   if (file === null && format === "text") return output.lines(chartLines(chart, outputWidth(COLUMNS)));

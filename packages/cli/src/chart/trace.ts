@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { listed, type TraceEvent, viewName } from "@bft/core";
+import { listed, type TraceEvent, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart } from "@bft/play";
 import { ClusterPaths, ClusterTrace, type MergedHeader, readMerged, shellWord, type TraceWindow, traceNow } from "@bft/replica";
@@ -31,7 +31,7 @@ const COLLECT_MS = 3_000;
 export async function chartOf(cluster: Cluster, selection: Selection): Promise<Chart> {
   const missing = await collectFiles(cluster, { wanted: ["events"], timeoutMs: COLLECT_MS });
   const source = clusterSource(selection.kind === "seq" ? await clusterAt(cluster, selection.seq) : cluster);
-  const chart = await chartInAny(cluster, source, selection);
+  const chart = await chartFrom(source, selection, cluster);
   return { ...chart, notes: [...chart.notes, ...missing] };
 }
 
@@ -45,20 +45,16 @@ function drawFrom(source: TraceSource, selection: Selection) {
   return result.ok ? result : draw(null);
 }
 
-export function chartFrom(source: TraceSource, selection: Selection, result = drawFrom(source, selection)): Chart {
-  if (result.ok) return result.chart;
-  const why = missingMessage(selection, result.known, source.header.protocol);
-  throw new CliError("not-traced", [why, source.silence ?? [], source.damage()].flat().join("; "));
-}
-
-/** Like `chartFrom`, but also searches the clusters from before a change of the members. */
-export async function chartInAny(cluster: Cluster, source: TraceSource, selection: Selection): Promise<Chart> {
+/** If the source lacks the selection, also searches the `cluster`'s traces from before each change of the members. */
+export async function chartFrom(source: TraceSource, selection: Selection, cluster: Cluster | null = null): Promise<Chart> {
   const own = drawFrom(source, selection);
-  for (const other of own.ok || selection.kind === "seq" ? [] : await clustersIn(cluster)) {
-    const result = other.dir === cluster.dir ? own : drawFrom(clusterSource(other), selection);
+  if (own.ok) return own.chart;
+  for (const other of cluster === null || selection.kind === "seq" ? [] : await clustersIn(cluster)) {
+    const result = other.dir === cluster?.dir ? own : drawFrom(clusterSource(other), selection);
     if (result.ok) return result.chart;
   }
-  return chartFrom(source, selection, own);
+  const why = missingMessage(selection, own.known, source.header.protocol);
+  throw new CliError("not-traced", truthy([why, source.silence, ...source.damage()]).join("; "));
 }
 
 /** If a replica is down, but `bft down` did not stop it, it counts as crashed after its last event. */

@@ -2,7 +2,7 @@ import { isOwnModule } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
 import { shellWord } from "@bft/replica";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
-import { chartFrom, chartInAny, clusterSource, fileSource } from "../chart/trace.js";
+import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
 import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../chart/trace-output.js";
 import { beforeOf, beforeText, clusterAt } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
@@ -67,7 +67,7 @@ export default folderCommand({
       const one: Selection = view === undefined ? { kind: "last", count } : { kind: "view", view };
       const selection: Selection = seq === undefined ? one : { kind: "seq", seq };
       const setting = { root, widthMm: flags.width };
-      const chart = cluster === null ? chartFrom(source, selection) : await chartInAny(cluster, source, selection);
+      const chart = await chartFrom(source, selection, cluster);
       await writeChart(chart, format, file, setting, output);
       // Do not load the module, because anybody can write a module's path into a trace file.
       if (isOwnModule(chart.protocol) && !isProtocol(chart.protocol))

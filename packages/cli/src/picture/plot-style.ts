@@ -52,7 +52,7 @@ export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
   legend: { labelFontSize: FONT, labelColor: INK, orient: "top", direction: "horizontal", symbolType: "stroke", offset: 5 },
 };
 
-/** Returns the channels that give each series its colour and dashes. Both also get the properties `others`. */
+/** Returns the channels that give each series its colour and dashes. `others` has more properties for both channels. */
 export function seriesLooks(series: readonly string[], others: object = {}) {
   const channel = (look: "colour" | "dashes") => {
     const range = series.map((_, index) => LOOKS[index % LOOKS.length]?.[look]);
@@ -67,7 +67,7 @@ export const NUMBER = "format(datum.value, datum.value < 10000 ? ',~f' : '~s')";
 const LOGARITHMIC_FROM = 20;
 const POWERS = Array.from({ length: 10 }, (_, power) => 10 ** (power - 2));
 
-/** A logarithmic axis has no zero, so it cuts off confidence intervals that reach far below all values. */
+/** `intervals` has the ends of the confidence intervals. A logarithmic axis cuts off those that reach far below all values. */
 export function axisFor(title: string, values: readonly number[], intervals = values) {
   const type = "quantitative";
   const [lowest, highest] = [Math.min(...values), Math.max(...values)];
@@ -119,7 +119,8 @@ const LABEL_HEIGHT = 9.5;
 /** Shows faults in a plot over time. Each fault is a dashed line, with its name above the first panel. */
 export function faultsOverTime(faults: readonly Marked[], end: number, width: number) {
   const time = { type: "quantitative", scale: { domain: [0, end], nice: false } };
-  const [data, x] = [{ name: "faults" }, { field: "at", ...time }];
+  const data = { name: "faults" };
+  const x = { field: "at", ...time };
   const rule = { data, mark: { type: "rule", color: INK, strokeWidth: 0.6, strokeDash: [2, 1.5] }, encoding: { x } };
   const above = (points: number) => ({ value: { expr: `-${points} - ${LABEL_HEIGHT} * datum.row` } });
   const names = ["left", "right"].map((align) => ({
@@ -134,13 +135,14 @@ export function faultsOverTime(faults: readonly Marked[], end: number, width: nu
 
 type Marked = Readonly<{ text: string; at: number }>;
 
-/** Gives each label the lowest row in which it covers neither a later label nor that label's line. */
+/** Gives each label the lowest row in which it covers neither the label nor the line of a later fault. */
 function placedFaults(faults: readonly Marked[], end: number, width: number) {
   const taken: { readonly row: number; readonly x: number; readonly from: number; readonly to: number }[] = [];
   const placed = faults
     .toSorted((a, b) => b.at - a.at)
     .map(({ text, at }) => {
-      const [x, length] = [(at / end) * width, LETTER * FONT * text.length + 5];
+      const x = (at / end) * width;
+      const length = LETTER * FONT * text.length + 5;
       const align = x + length > width && x > width / 2 ? "right" : "left";
       const [from, to] = align === "left" ? [x, x + length] : [x - length, x];
       let row = 0;

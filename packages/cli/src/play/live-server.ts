@@ -93,8 +93,7 @@ export async function startLiveServer(given: Cluster, pageFile: string, port: nu
   }
 }
 
-/** How many sequence numbers the page shows. */
-const SHOWN = 3;
+const SEQS_SHOWN = 3;
 
 /** `seen` is the highest sequence number that the page already shows. */
 async function liveState(cluster: Cluster, seen: number): Promise<LiveState> {
@@ -127,14 +126,14 @@ function executedBy({ status }: Observation): number {
   return status?.machine.lastExecuted ?? 0;
 }
 
-/** True if the chart shows the execution of `last` at every honest replica that has come so far. */
+/** True if the chart shows the execution of `last` at every honest replica that reports having executed it. */
 export function isComplete({ executions }: Pick<Chart, "executions">, last: number, replicas: readonly Observation[]): boolean {
   const expected = replicas.filter((replica) => isHonest(replica) && executedBy(replica) >= last);
   return expected.every(({ id }) => executions.some(({ replica, seq }) => replica === id && seq === last));
 }
 
 function latestChart(cluster: Cluster): Promise<Chart | null> {
-  return chartOf(cluster, { kind: "last", count: SHOWN }).catch((error: unknown) => {
+  return chartOf(cluster, { kind: "last", count: SEQS_SHOWN }).catch((error: unknown) => {
     if (error instanceof CliError && error.code === "not-traced") return null;
     throw error;
   });

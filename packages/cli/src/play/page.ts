@@ -62,7 +62,7 @@ globalThis.bftModules = { protocols: {${loaded(protocol)}}, lies: {${loaded(lie)
   return pageWith(pageFile, `<script>${script}</script>`).replace("script-src ", () => `script-src 'sha256-${digest}' `);
 }
 
-/** The page can send requests only to its own server. */
+/** Changes the page's security policy, so that it can send requests to its own server. */
 export function livePage(pageFile: string): string {
   return pageWith(pageFile, '<meta id="live">').replace("default-src 'none'", "default-src 'none'; connect-src 'self'");
 }

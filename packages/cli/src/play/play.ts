@@ -51,11 +51,13 @@ export async function playLive(cluster: Cluster, port: number, { pageFile, isOpe
   }
 }
 
+const OPENERS: Readonly<Record<string, readonly string[]>> = { darwin: ["open"], win32: ["cmd", "/c", "start", ""] };
+
 async function openInBrowser(target: string): Promise<boolean> {
   const { platform, env } = process;
   const hasScreen = platform !== "linux" || env["DISPLAY"] !== undefined || env["WAYLAND_DISPLAY"] !== undefined;
-  const [command, ...args] = platform === "darwin" ? ["open"] : platform === "win32" ? ["cmd", "/c", "start", ""] : ["xdg-open"];
-  if (!hasScreen || command === undefined) return false;
+  if (!hasScreen) return false;
+  const [command = "xdg-open", ...args] = OPENERS[platform] ?? [];
   const child = spawn(command, [...args, target], { detached: true, stdio: "ignore" });
   child.unref();
   return (await once(child, "spawn").catch(() => null)) !== null;

@@ -46,20 +46,21 @@ describe("a chart drawn from a trace file", () => {
     ],
   ];
   for (const [title, path, selection, sentence] of missing)
-    it(`cannot show ${title}, and the error message explains why`, () => {
-      expect(() => chartFrom(fileSource(path), selection)).to.throw(sentence);
+    it(`cannot show ${title}, and the error message explains why`, async () => {
+      expect(await chartFrom(fileSource(path), selection).catch((error: Error) => error.message)).to.match(sentence);
     });
 
-  it("is the same after the trace has been saved and read again", () => {
+  it("is the same after the trace has been saved and read again", async () => {
     const source = fileSource(normal);
     const again = written("again.jsonl", { facts: source.header, events: [] });
     writeEvents(source, again);
-    expect(chartFrom(fileSource(again), { kind: "seq", seq: 1 })).to.deep.equal(chartFrom(source, { kind: "seq", seq: 1 }));
+    const selection = { kind: "seq", seq: 1 } as const;
+    expect(await chartFrom(fileSource(again), selection)).to.deep.equal(await chartFrom(source, selection));
   });
 
-  it("shows everything before the damaged part of a file, and reports the damage", () => {
+  it("shows everything before the damaged part of a file, and reports the damage", async () => {
     const source = fileSource(written("damaged.jsonl", simRun(), "nonsense"));
-    expect(chartFrom(source, { kind: "seq", seq: 1 }).messages.length).to.be.above(20);
+    expect((await chartFrom(source, { kind: "seq", seq: 1 })).messages.length).to.be.above(20);
     expect(source.damage()).to.have.length(1);
     expect(source.damage()[0]).to.match(/damaged\.jsonl ends early, because line \d+ is not an event$/);
   });
