@@ -78,7 +78,7 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** At a question, there is one button for each answer. */
+  /** The buttons that continue the story. At a question, there is one for each answer. */
   get moves(): readonly Move[] {
     const { lesson, player } = this;
     const { chapter, next } = lesson;
@@ -133,7 +133,7 @@ export class Lab extends PageState {
     return true;
   }
 
-  /** A name must be one word of the operation, so no-break spaces join its parts. */
+  /** Spaces separate the arguments of an operation, so the parts of a name are joined with no-break spaces. */
   override bookingIn(draft: string): string | null {
     const words = draft.trim().split(/\s+/);
     return words.length > 1 && OPERATIONS.includes(words[0]) ? null : bookingFor(words.join("\u00a0"));

@@ -10,7 +10,7 @@ export class Lesson {
   readonly player: Player;
   chapter: Chapter | null;
   #guesses = new Map<Step, Guess>();
-  /** The latest page that the reader has turned to, and the moment that it belongs to. */
+  /** The reader's place in `pages`. It is valid only for this run and this time. */
   #read = { run: null as Run | null, t: 0, page: 0 };
 
   constructor(setup: Setup, chapter: Chapter | null) {
@@ -30,8 +30,9 @@ export class Lesson {
     const { chapter } = this;
     const { done } = this.progress;
     const guesses = this.#guesses;
-    const before = done > 0 ? chapter : (CHAPTERS[chapter === null ? -1 : CHAPTERS.indexOf(chapter) - 1] ?? null);
-    if (before === null) return;
+    if (chapter === null) return;
+    const before = done > 0 ? chapter : CHAPTERS[CHAPTERS.indexOf(chapter) - 1];
+    if (before === undefined) return;
     this.open(before);
     for (const step of before.steps.slice(0, done > 0 ? done - 1 : undefined)) {
       this.take(step, guesses.get(step));
@@ -40,7 +41,7 @@ export class Lesson {
     this.turnPage(this.pages.length);
   }
 
-  /** Offset 0 is the next step. Returns undefined while a step is being played. */
+  /** Offset 0 is the next step. Returns undefined while a step is playing, or if the reader has left the story. */
   #stepAt(offset: number): Step | undefined {
     const { done, isOnPath } = this.progress;
     return isOnPath && this.player.isAtRest ? this.chapter?.steps[done + offset] : undefined;

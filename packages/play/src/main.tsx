@@ -1,11 +1,12 @@
+import { useMemo } from "preact/hooks";
 import { Lab } from "./lab.js";
 import { Live } from "./live.js";
 import { Playback } from "./playback.js";
-import { type Recording, runOf } from "./run/recording.js";
+import { type Recording, runOf, timesOf } from "./run/recording.js";
 import { show } from "./screen.js";
+import { capital } from "./text/names.js";
 import { LabPage } from "./view/LabPage.js";
-import { LivePage } from "./view/LivePage.js";
-import { RecordPage } from "./view/RecordPage.js";
+import { Page } from "./view/Page.js";
 
 const recorded = document.getElementById("recording")?.textContent;
 if (recorded != null) {
@@ -22,4 +23,71 @@ if (recorded != null) {
   addEventListener("hashchange", follow);
   follow();
   show(lab, () => <LabPage lab={lab} />);
+}
+
+function RecordPage({ playback, recording }: { readonly playback: Playback; readonly recording: Recording }) {
+  const { run, t } = playback;
+  const { chart, violation } = recording;
+  const timeOf = useMemo(() => timesOf(chart), [chart]);
+  const marks = chart.marks.filter(({ kind }) => kind !== "timer");
+  return (
+    <Page
+      playback={playback}
+      title="bft trace"
+      header={`${run.facts.title}: ${chart.title}`}
+      story={
+        <section class="story" aria-label="What happened">
+          {violation !== null && (
+            <>
+              <h1>What went wrong</h1>
+              <p class="alarm">{capital(run.contents.inWords(violation))}</p>
+            </>
+          )}
+          <h1>What they wrote down</h1>
+          <ul class="log">
+            {marks.map(({ row, lane, text }) => (
+              <li class={timeOf(row) <= t ? "row" : "row muted"}>
+                <button type="button" onClick={() => playback.seek(timeOf(row) + 1)}>
+                  <b class="muted">{chart.lanes[lane ?? -1]?.name ?? "network"}</b> {text}
+                </button>
+              </li>
+            ))}
+          </ul>
+          <p class="hint">{chart.notes.join(" ")}</p>
+        </section>
+      }
+    />
+  );
+}
+
+function LivePage({ live }: { readonly live: Live }) {
+  const { playback, state, opened } = live;
+  if (playback === null || state === null) return <p class="caption">{opened.notice}</p>;
+  const { title, replicas } = playback.run.facts;
+  return (
+    <Page
+      playback={playback}
+      state={live}
+      title="bft play --live"
+      header={`${title}, ${replicas} replicas`}
+      story={
+        <section class="story" aria-label="Story">
+          <h1>A real cluster</h1>
+          <p>
+            These are {replicas} running replicas. The picture shows their latest requests in slow motion, from what they wrote
+            down. Whatever you do here really happens to them.
+          </p>
+          <ul class="summary">
+            {state.replicas.map(({ id, up, lie, lastExecuted }) => (
+              <li>
+                Replica {id}: {up ? `executed ${lastExecuted}` : "down"}
+                {lie === null ? "" : `, lies (${lie})`}
+              </li>
+            ))}
+          </ul>
+          <p class="hint">The command line does the same: bft kill 0, bft byzantine 1, bft partition 0,1, bft heal.</p>
+        </section>
+      }
+    />
+  );
 }

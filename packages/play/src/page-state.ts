@@ -4,6 +4,7 @@ import type { Playback } from "./playback.js";
 import { draw } from "./screen.js";
 
 interface Opened {
+  /** The replica whose menu is open. */
   readonly chosen: number | null;
   readonly isCutting: boolean;
   readonly draft: string;
@@ -37,7 +38,7 @@ export abstract class PageState {
     this.order({ kind: "partition", groups: [group] });
   }
 
-  /** Returns the operation that books the seat. Null if the form contains an operation instead of a name. */
+  /** If the reader has typed a name, returns the operation that books the seat for that person. Otherwise returns null. */
   bookingIn(_draft: string): string | null {
     return null;
   }

@@ -3,7 +3,7 @@ import type { Message, Run } from "./run/run.js";
 import { LINGER_MS } from "./run/simulation.js";
 import { captionAt, turningPoints } from "./text/caption.js";
 
-/** Milliseconds of story time (`StoryClock`) per real millisecond. A message is visible for a second. */
+/** Milliseconds of story time (`StoryClock`) per real millisecond. At this pace, a message flies for one second. */
 const PACE = 0.1;
 /** Messages that arrive within this time of each other count as simultaneous. */
 const MOMENT_MS = 22;
@@ -41,7 +41,8 @@ export class Playback {
   }
 
   get end(): number {
-    return this.clock.end + LINGER_MS;
+    const lastChanges = this.run.states.map((states) => states.at(-1)?.at ?? 0);
+    return Math.max(this.clock.end, ...lastChanges) + LINGER_MS;
   }
 
   /** The reader can't drag the time past this moment. */
@@ -119,8 +120,7 @@ export class Playback {
 
   /** Simultaneous arrivals count once. */
   #arrivals(): readonly number[] {
-    const all = this.run.messages.flatMap(({ lost, arrives }) => (lost || arrives <= this.start ? [] : [arrives]));
-    all.sort((a, b) => a - b);
+    const all = ascending(this.run.messages.flatMap(({ lost, arrives }) => (lost || arrives <= this.start ? [] : arrives)));
     return all.filter((arrives, i) => (all[i + 1] ?? Number.POSITIVE_INFINITY) - arrives > MOMENT_MS);
   }
 }
@@ -138,7 +138,7 @@ interface Busy {
 
 /** Converts simulated time to story time and back. Story time shortens long waits, but not the time that messages take. */
 export class StoryClock {
-  /** The start, and the periods when messages are in transit. */
+  /** The periods when messages are in transit. The first period begins at the start, and can be empty. */
   readonly #busy: readonly Busy[];
   readonly end: number;
 

@@ -48,7 +48,7 @@ export class Player extends Playback {
 
   open({ setup, orders, t }: Link): void {
     this.restart(setup, orders);
-    // A link contains a rounded time.
+    // A link contains a rounded time, so a time just before the end means the end.
     this.moveTo(t + 1 > this.end ? this.end : t);
     this.isPlaying = false;
   }
@@ -56,7 +56,7 @@ export class Player extends Playback {
   act(orders: readonly Order[], pauseMs = 0): void {
     const { t } = this;
     if (!this.isAtRest) this.#begin(this.orders.filter(({ at }) => at <= t));
-    // A replay could swap an order and a timer that are due together. Most timers fire at whole milliseconds, so add a half.
+    // If an order and a timer are due together, a replay could swap them. So orders avoid whole milliseconds, when most timers fire.
     const first = Math.floor(Math.max(t, ...this.simulations.map(({ cluster }) => cluster.now)) + 0.5) + 0.5;
     this.#obey(orders.map((order, index) => ({ at: first + index * pauseMs, order })));
     this.#playFrom(first);
@@ -94,7 +94,10 @@ export class Player extends Playback {
   #playFrom(t: number): void {
     this.#end = this.orders.length === 0 ? START : Math.max(...this.simulations.map((each) => each.playOut()));
     this.clock = new StoryClock(START, messagesIn(this.runs));
-    [this.#endings, this.#comparison] = [null, null];
-    [this.t, this.shown, this.isPlaying] = [t, t, true];
+    this.#endings = null;
+    this.#comparison = null;
+    this.t = t;
+    this.shown = t;
+    this.isPlaying = true;
   }
 }

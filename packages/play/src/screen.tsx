@@ -80,25 +80,17 @@ function onKeyDown(event: KeyboardEvent): void {
   draw();
 }
 
+/** Returns false if the key does nothing. Presenters' remote controls send Page Down and Page Up. */
 function control(key: string): boolean {
-  if (key === "p") {
-    screen.project();
-    return true;
-  }
   const { playback } = page;
-  if (playback === null) return false;
-  const act = new Map([
-    [" ", () => playback.toggle()],
-    ["ArrowRight", () => playback.step(1)],
-    ["ArrowLeft", () => playback.step(-1)],
-    // Presenters' remote controls send these keys.
-    ["PageDown", () => playback.step(1)],
-    ["PageUp", () => playback.step(-1)],
-    ["Home", () => playback.seek(playback.start)],
-    ["End", () => playback.finish()],
-    ["+", () => playback.changeSpeed(1)],
-    ["-", () => playback.changeSpeed(-1)],
-  ]).get(key);
-  act?.();
-  return act !== undefined;
+  if (key === "p") screen.project();
+  else if (playback === null) return false;
+  else if (key === " ") playback.toggle();
+  else if (key === "ArrowRight" || key === "PageDown") playback.step(1);
+  else if (key === "ArrowLeft" || key === "PageUp") playback.step(-1);
+  else if (key === "Home") playback.seek(playback.start);
+  else if (key === "End") playback.finish();
+  else if (key === "+" || key === "-") playback.changeSpeed(key === "+" ? 1 : -1);
+  else return false;
+  return true;
 }

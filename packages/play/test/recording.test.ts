@@ -1,4 +1,5 @@
 import { expect } from "chai";
+import { Playback } from "../src/playback.js";
 import type { Chart } from "../src/run/chart.js";
 import { runOf } from "../src/run/recording.js";
 import { factsOf } from "../src/run/run.js";
@@ -11,6 +12,7 @@ describe("a recorded run", () => {
     const chart = {
       title: "change to view 1",
       lanes: [0, 1, 2, 3].map((id) => ({ role: "replica", id, behaviour: null })),
+      rows: [{}, {}, {}, {}],
       messages: [
         { ...vote, from: 1, to: 2, sentRow: 1, arrivedRow: 2, fate: "taken", lying: false },
         { ...vote, phase: "new-view", from: 1, to: 2, sentRow: 2, arrivedRow: 3, fate: "taken", lying: false },
@@ -36,6 +38,7 @@ describe("a recorded run", () => {
     const chart = {
       title: "What happened",
       lanes: [0, 1, 2, 3].map((id) => ({ role: "replica", id, behaviour: null })),
+      rows: [{}, {}, {}, {}],
       messages: [
         { ...said, id: "a", label: "hello", detail: "number 1", from: 0, to: 1, sentRow: 0, arrivedRow: 1 },
         { ...said, id: "b", label: "thanks", detail: null, from: 1, to: 0, sentRow: 2, arrivedRow: 3 },
@@ -62,6 +65,7 @@ describe("a recorded run", () => {
       chart: {
         title: "",
         lanes: [],
+        rows: [{}],
         messages: [],
         marks: [],
         bands: [{ from: 0, to: 0 }],
@@ -92,6 +96,7 @@ describe("a recorded run", () => {
     const chart = {
       title: "",
       lanes: [0, 1, 2, 3].map((id) => ({ role: "replica", id, behaviour: null })),
+      rows: [{}, {}, {}, {}],
       messages: [{ ...proposal, ...sent, to: 3 }],
       marks: [],
       bands: [{ from: 0, to: 1 }],
@@ -101,5 +106,24 @@ describe("a recorded run", () => {
     } as unknown as Chart;
     const run = runOf({ facts: factsOf("pbft", 1), chart });
     expect(captionAt(run, 1_000, true).text).to.contain("3 of 4 replicas must agree, but only 2 are running.");
+  });
+});
+
+describe("the marks of a recorded run", () => {
+  const state = (up: boolean) => ({ up, viewChange: null, lastExecuted: 0, behaviour: null, slots: [] });
+  const chart = {
+    lanes: [{ role: "client", id: 1, behaviour: "replay" }],
+    rows: Array.from({ length: 30 }, () => ({})),
+    messages: [],
+    marks: [{ row: 0, lane: 0, kind: "lies", text: "starts to lie: replay" }],
+    bands: [{ from: 0, to: 29 }],
+    executions: [],
+    states: [-1, 1, 29].map((row) => ({ row, replica: 0, state: state(row !== 1) })),
+  } as unknown as Chart;
+
+  it("show a crash and a restart, and don't blame a replica for the lie of a client", () => {
+    const { run, end } = new Playback([runOf({ facts: factsOf("pbft", 1), chart })]);
+    expect(run.marks.map(({ replica, kind }) => `${replica} ${kind}`)).to.deep.equal(["0 crashed", "0 started"]);
+    expect(captionAt(run, end, true).text).to.equal("Replica 0 runs again.");
   });
 });

@@ -19,7 +19,7 @@ const ALIKE: readonly (readonly string[])[] = [
   ["collude", "equivocate"],
 ];
 
-/** Yields after every event, to keep the page responsive. */
+/** Carries out the orders with each protocol. Yields after every simulated step, so that the page stays responsive. */
 export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols: readonly string[]) {
   const endings: Ending[] = [];
   for (const protocol of protocols) {
@@ -62,7 +62,7 @@ function equivalent(order: Order, protocol: string, replicas: number): Order | n
   const alike = ALIKE.find((lies) => lies.includes(order.behaviour ?? "")) ?? [];
   const behaviour = [order.behaviour, ...alike].find((lie) => knows(protocol, lie));
   if (behaviour === undefined) return null;
-  // Keep only the first liar. If replicas trust their leader, one liar can do as much harm as several.
+  // A protocol without `collude` trusts its leader, so one liar does as much harm as several. Keep only the first.
   const isLone = order.behaviour === "collude" && behaviour !== "collude";
   return { ...order, replicas: isLone ? ids.slice(0, 1) : ids, behaviour };
 }

@@ -16,14 +16,14 @@ export class Contents {
   readonly #names = new Map<string, string>([[EMPTY_DIGEST, ""]]);
   readonly #coloured: string[] = [];
 
-  /** `key` is a digest or the name of a request. Only its first definition counts. */
+  /** Names `key` after its operations. A key is the digest of a batch, or identifies a request or an answer. */
   define(key: string, operations: readonly string[]): void {
     // A liar can propose the same request twice.
     const counted = [...groupBy(operations, nameOf)].map(([name, { length }]) => (length === 1 ? name : `${length}×${name}`));
     this.call(key, counted.join(", "), operations.some(isWrite));
   }
 
-  /** Equal names share a colour, so the answer `Alice` looks like Alice's booking. */
+  /** A key keeps its first name. Equal names share a colour, so the answer `Alice` looks like Alice's booking. */
   call(key: string, name: string, isColoured = !PLAIN_ANSWERS.has(name)): void {
     if (this.#names.has(key)) return;
     this.#names.set(key, name);
@@ -70,9 +70,10 @@ export function nameOf(operation: string): string {
   return word === "get" ? `${key}?` : operation;
 }
 
-/** Returns the message's key in `Contents`. Null if it contains only a sequence number or a view. */
+/** Returns the message's key in `Contents`. Null if the message names no batch, request or answer. */
 export function keyOf({ phase, id, detail, digest }: ChartMessage): string | null {
-  return phase === "request" ? `request ${id}` : phase === "reply" ? `answer ${detail}` : digest;
+  if (phase === "request") return `request ${id}`;
+  return phase === "reply" ? `answer ${detail}` : digest;
 }
 
 export function contentsOf({ executions, messages }: Chart): Contents {
@@ -80,7 +81,8 @@ export function contentsOf({ executions, messages }: Chart): Contents {
   // An execution omits operations that were executed before, so prefer an execution that lists some.
   for (const { digest, operations } of executions) if (operations.length > 0) contents.define(digest, operations);
   for (const message of messages) {
-    const [{ phase, detail, lying }, key] = [message, keyOf(message) ?? ""];
+    const { phase, detail, lying } = message;
+    const key = keyOf(message) ?? "";
     if (phase === "reply") contents.call(key, detail ?? "nothing");
     else if (detail !== null && (phase === "request" || lying)) contents.define(key, detail.split("; "));
   }

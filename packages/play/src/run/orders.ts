@@ -28,16 +28,15 @@ export function orderText(order: Order): string {
 
 function readOrder(text: string, { protocol, faults }: Setup): Order | null {
   const [, client, operation] = /^submit (\d) (\S.*)$/.exec(text) ?? [];
-  if (client !== undefined && operation !== undefined)
-    return Number(client) < CLIENTS && operation.length <= OPERATION_MAX
-      ? { kind: "submit", client: Number(client), operations: [operation] }
-      : null;
+  if (operation !== undefined && Number(client) < CLIENTS && operation.length <= OPERATION_MAX)
+    return { kind: "submit", client: Number(client), operations: [operation] };
   const parsed = parseFault(text);
   if (!parsed.ok) return null;
   const fault = parsed.value;
   // The page cannot show these faults.
   if (fault.kind === "pause" || fault.kind === "resume" || fault.kind === "link") return null;
-  const named = "replicas" in fault ? fault.replicas : fault.kind === "partition" ? fault.groups.flat() : [];
+  if (fault.kind === "heal") return fault;
+  const named = fault.kind === "partition" ? fault.groups.flat() : fault.replicas;
   if (named.some((id) => id >= protocolNamed(protocol).replicasFor(faults)) || new Set(named).size < named.length) return null;
   return fault.kind === "byzantine" && fault.behaviour !== null && !knows(protocol, fault.behaviour) ? null : fault;
 }

@@ -1,4 +1,4 @@
-import { ascending, groupBy, range, type SlotStatus } from "@bft/core";
+import { ascending, groupBy, range, runsOf, type SlotStatus } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Chart } from "./chart.js";
 import { Contents, tookEffect } from "./contents.js";
@@ -14,11 +14,14 @@ export function factsOf(protocol: string, faults: number, replicas = protocolNam
 
 export type Facts = Readonly<ReturnType<typeof factsOf>>;
 
-/** `prepare` means "I was told this", and `commit` "enough were told the same". `word` is any message of a user's program. */
 const RARE = ["proof", "lead", "vote", "elect", "catch-up"] as const;
 const USUAL = ["reply", "request", "word", "propose", "prepare", "commit"] as const;
 /** If several phases begin at almost the same time, the caption is about the first one in this list. */
 export const BY_IMPORTANCE = [...RARE, ...USUAL];
+/**
+ * The page has the same phases for all protocols. `prepare` means "I was told this", and `commit` "enough were told the same".
+ * A `proof` is a proposal that another replica passes on. A `word` is any message of a user's program.
+ */
 export type Phase = (typeof BY_IMPORTANCE)[number];
 
 /** Messages of other kinds are drawn only if they help a replica to catch up. */
@@ -37,6 +40,9 @@ export const PHASES: Readonly<Record<string, Phase>> = {
   "new-view": "lead",
 };
 
+/** A message takes at least this long, so that people can watch it move. */
+export const HOP_MS = 100;
+
 /** Times are in simulated milliseconds. */
 export interface Message {
   /** The ids of replicas, or -1, -2, … for clients (`clientAt`). */
@@ -44,8 +50,10 @@ export interface Message {
   readonly to: number;
   readonly phase: Phase;
   readonly seq: number | null;
-  /** A key of `Contents`. */
+  /** What the message says, as a key of `Contents`. */
   readonly says: string | null;
+  /** The result, if the message is a reply. */
+  readonly value?: string | null;
   readonly sent: number;
   readonly arrives: number;
   readonly lost: boolean;
@@ -60,6 +68,8 @@ export interface Execution {
   readonly says: string;
   /** False if the operation had no effect, for example because the seat was taken. */
   readonly took: boolean;
+  /** The results, as JSON. */
+  readonly results: string;
 }
 
 type Executed = Omit<Chart["executions"][number], "row"> & { readonly at: number };
@@ -72,7 +82,7 @@ export interface ReplicaState {
   readonly election: readonly number[] | null;
   readonly lastExecuted: number;
   readonly lie: string | null;
-  /** The votes for the latest sequence number that the replica knows. */
+  /** The replica's latest sequence number, and the votes that it has for that number. */
   readonly slot: Slot | null;
 }
 
@@ -95,6 +105,8 @@ export function answerAt({ answer }: Request, t: number): Request["answer"] {
 export function latest<Item extends { readonly at: number }>(items: readonly Item[] | undefined, t: number): Item | undefined {
   return items?.findLast(({ at }) => at <= t);
 }
+
+export type Disagreement = Readonly<{ at: number; seq: number; replicas: readonly [number, number] }>;
 
 export interface Mark {
   readonly at: number;
@@ -134,7 +146,7 @@ export class Run {
   readonly lied = new Map<number, number>();
   readonly requests: Request[] = [];
   /** The first two correct replicas that executed different operations at the same sequence number. */
-  disagreement: { readonly at: number; readonly seq: number; readonly replicas: readonly [number, number] } | null = null;
+  disagreement: Disagreement | null = null;
   /** When a client first got a wrong answer. */
   misledAt = Number.POSITIVE_INFINITY;
   /** True if the clients' answers contradict each other. False if they only differ from what was executed. */
@@ -144,7 +156,7 @@ export class Run {
   /** `groups` is null when the network is whole. */
   readonly partitions: { readonly at: number; readonly groups: readonly (readonly number[])[] | null }[] = [];
   readonly states: readonly ReplicaState[][];
-  /** The page's numbering skips these sequence numbers, whose batches are empty or from before the story. */
+  /** The page counts from 1, and skips these sequence numbers. Their batches are empty, or only prepare the story. */
   readonly unnumbered = new Set<number>();
   #bursts: { readonly known: number; readonly all: readonly Burst[] } = { known: 0, all: [] };
 
@@ -159,13 +171,31 @@ export class Run {
   }
 
   execute({ at, replica, seq, digest, operations, results }: Executed): void {
-    this.executions.push({ at, replica, seq, says: digest, took: tookEffect(operations, results) });
-    // A replica that disagrees can execute a request where another executed nothing.
+    const took = tookEffect(operations, results);
+    const execution = { at, replica, seq, says: digest, took, results: JSON.stringify(results) };
+    this.executions.push(execution);
+    const first = this.executions.find((each) => each.seq === seq && this.#isCorrect(each)) ?? execution;
+    const differs = first.says !== digest || first.results !== execution.results;
+    if (differs && this.#isCorrect(execution)) this.disagreement ??= { at, seq, replicas: [first.replica, replica] };
+    // A number that seemed empty gets its place back if a disagreeing replica executes a request there.
     if (this.isEmpty(seq)) this.unnumbered.add(seq);
     else this.unnumbered.delete(seq);
   }
 
-  /** True if no replica has executed a request at this sequence number. */
+  /** A replica that has ever lied no longer counts as correct. */
+  #isCorrect({ replica, at }: Execution): boolean {
+    return !this.states[replica]?.some((state) => state.lie !== null && state.at <= at);
+  }
+
+  /** Adds the replica's next state. Also adds a mark if the replica has crashed, started, or changed how it lies. */
+  change(replica: number, state: ReplicaState): void {
+    const { at, up, lie } = state;
+    const before = this.states[replica]?.at(-1) ?? state;
+    if (before.up !== up) this.marks.push({ at, replica, kind: up ? "started" : "crashed" });
+    else if (before.lie !== lie) this.marks.push({ at, replica, kind: lie === null ? "honest" : "lies" });
+    this.states[replica]?.push(state);
+  }
+
   isEmpty(seq: number | null): boolean {
     return this.executions.every((each) => each.seq !== seq || this.contents.nameOf(each.says) === "");
   }
@@ -178,7 +208,7 @@ export class Run {
     return this.stateAt(replica, t).lie === null;
   }
 
-  /** Returns the replica's votes for the sequence number in focus. */
+  /** Returns the votes that the replica has for the sequence number from `focusAt`. */
   slotAt(replica: number, t: number): Slot | null {
     const seq = this.focusAt(t);
     if (seq === null) return null;
@@ -186,7 +216,7 @@ export class Run {
     return state?.slot?.seq === seq ? state.slot : null;
   }
 
-  /** The latest execution with an effect gives the replica its colour. */
+  /** Returns the replica's latest execution that had an effect. It gives the replica its colour. */
   lastChange(replica: number, t: number): Execution | null {
     const last = this.executions.findLast((each) => each.replica === replica && each.at <= t && each.took);
     return last === undefined || this.unnumbered.has(last.seq) ? null : last;
@@ -200,24 +230,14 @@ export class Run {
     return !lost && (to < 0 || this.stateAt(to, arrives).up);
   }
 
-  /** In the order of their first messages. */
   get bursts(): readonly Burst[] {
     if (this.#bursts.known === this.messages.length) return this.#bursts.all;
-    const groups: [Message, ...Message[]][] = [];
-    const open = new Map<string, Message[]>();
-    for (const message of this.messages) {
-      const key = `${message.phase} ${message.phase === "word" ? message.read().kind : message.seq}`;
-      const group = open.get(key);
-      if (group !== undefined && message.sent - (group.at(-1)?.sent ?? 0) < TOGETHER_MS) group.push(message);
-      else {
-        const begun: [Message] = [message];
-        open.set(key, begun);
-        groups.push(begun);
-      }
-    }
+    const alike = groupBy(this.messages, ({ phase, seq, read }) => `${phase} ${phase === "word" ? read().kind : seq}`);
+    const follows = (burst: readonly Message[], { sent }: Message) => sent - (burst.at(-1)?.sent ?? 0) < TOGETHER_MS;
+    const groups = [...alike.values()].flatMap((messages) => runsOf(messages, follows));
     const all = groups.map((messages): Burst => {
-      const [first, middle] = [messages[0], messages[messages.length >> 1] as Message];
-      return { phase: first.phase, seq: first.seq, messages, at: middle.sent };
+      const { phase, seq, sent } = messages[messages.length >> 1] as Message;
+      return { phase, seq, messages, at: sent };
     });
     this.#bursts = { known: this.messages.length, all };
     return all;
@@ -260,7 +280,7 @@ export class Run {
     return focus;
   }
 
-  /** Groups the honest receivers by what their first message says. */
+  /** A story is one version of what a leader says. Groups the honest receivers by the story in their first message. */
   storiesIn(messages: readonly Message[], t: number): readonly { readonly says: string; readonly to: readonly number[] }[] {
     const firsts = [...groupBy(messages, ({ to }) => to).values()].map(([first]) => first);
     const honest = firsts.filter(({ to }) => this.isHonest(to, t));
@@ -285,7 +305,7 @@ export class Run {
     );
   }
 
-  /** What `replica` has received about the sequence number in focus. Without phases, all that it has received. */
+  /** What `replica` has received about the sequence number in focus. In a run without phases, returns all messages to it. */
   heardBy(replica: number, t: number): readonly Message[] {
     const messages = this.hasPhases ? this.about(this.focusAt(t), t) : this.messages;
     return messages.filter(({ to, arrives, lost }) => to === replica && arrives <= t && !lost);

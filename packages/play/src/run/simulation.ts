@@ -1,13 +1,11 @@
-import { clientId, clientPrincipal, EMPTY_DIGEST, type Protocol, principalName, type TraceEvent, toHex } from "@bft/core";
+import type { Protocol, TraceEvent } from "@bft/core";
+import { ascending, clientId, clientPrincipal, EMPTY_DIGEST, principalName, toHex } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { allGroups } from "@bft/sim/faults";
 import type { Flight, Order, Violation } from "@bft/sim/interactive";
 import { quietPlan, SimulatedCluster, simPorts, simulate, tracedRun, writeTranscript } from "@bft/sim/interactive";
 import { CLIENTS, type Setup } from "./orders.js";
-import { clientAt, factsOf, type Message, PHASES, type ReplicaState, Run } from "./run.js";
-
-/** A message takes at least this long, so that people can watch it move. */
-const HOP_MS = 100;
+import { clientAt, factsOf, HOP_MS, type Message, PHASES, type ReplicaState, Run } from "./run.js";
 
 /** A run continues this long after its last message, so that the reader sees the effect. */
 export const LINGER_MS = 40;
@@ -38,7 +36,7 @@ export function isMisleading({ checker }: Violation): boolean {
   return checker === "linearizability" || checker === "answered";
 }
 
-interface Said extends Pick<Message, "phase" | "seq" | "says"> {
+interface Said extends Pick<Message, "phase" | "seq" | "says" | "value"> {
   /** Two messages between the same processes have the same topic only if one repeats the other. */
   readonly topic: string;
 }
@@ -48,11 +46,13 @@ export class Simulation {
   readonly run: Run;
   readonly cluster: SimulatedCluster;
   readonly #protocol: Protocol;
-  /** Receivers by time of arrival. An arrival can change the receiver's state. */
+  /** The receiver of each message under way, by time of arrival. */
   readonly #arrivals = new Map<number, number>();
+  /** The replicas whose state must be read again. */
   readonly #changed = new Set<number>();
   /** The drawn messages, by sender, receiver and topic. The value is true if a copy arrives. */
   readonly #drawn = new Map<string, boolean>();
+  /** By receiver: the highest sequence number that a drawn message has called decided. */
   readonly #decided = new Map<number, number>();
   readonly #lies = new Map<number, string | null>();
 
@@ -63,7 +63,6 @@ export class Simulation {
     this.cluster = new SimulatedCluster(planOf(setup), {
       happened: (event) => this.#follow(event),
       sent: (flight) => this.#draw(flight),
-      violated: (violation) => this.#accuse(violation),
     });
     this.#look();
     this.cluster.at(1_200, { kind: "submit", client: 0, operations: ["set seat free"] });
@@ -102,19 +101,26 @@ export class Simulation {
   playOut(): number {
     const { run, cluster } = this;
     const begun = cluster.now;
-    let [lastArrival, known] = [begun, 0];
-    let [progress, progressedAt] = ["", begun];
-    while (cluster.now - progressedAt < STUCK_MS && cluster.now - begun < LONG_MS) {
+    let lastArrival = begun;
+    let known = 0;
+    let progress = { text: "", at: begun };
+    while (cluster.now - progress.at < STUCK_MS && cluster.now - begun < LONG_MS) {
       for (; known < run.messages.length; known++) lastArrival = Math.max(lastArrival, run.messages[known]?.arrives ?? 0);
       if (cluster.now >= lastArrival) {
-        if (this.#isSettled || this.#hasBrokenSince(begun)) return this.#judge(lastArrival + LINGER_MS);
-        const next = this.#progress;
-        if (next !== progress) [progress, progressedAt] = [next, cluster.now];
+        const end = lastArrival + LINGER_MS;
+        if (this.#isSettled) return this.#finishAt(end);
+        if (this.#hasBrokenSince(begun)) {
+          // A broken cluster might never settle, so stop at its next pause.
+          this.runTo(end);
+          if (run.messages.length === known) return this.#finishAt(end);
+        }
+        const text = this.#progress;
+        if (text !== progress.text) progress = { text, at: cluster.now };
       }
       if (cluster.nextDue === Number.POSITIVE_INFINITY) break;
       this.step();
     }
-    return this.#judge(cluster.now);
+    return this.#finishAt(cluster.now);
   }
 
   /** Changes whenever a request is answered or executed, or a leader takes over. */
@@ -131,7 +137,7 @@ export class Simulation {
     return disagreement !== null && disagreement.at >= begun && requests.every(({ answer }) => answer !== null);
   }
 
-  /** True if every request is answered, and the replicas of each quorum have executed the same operations. */
+  /** True if every request is answered, and each connected quorum has a leader and has executed equally far. */
   get #isSettled(): boolean {
     const { run } = this;
     const { now } = this.cluster;
@@ -149,29 +155,29 @@ export class Simulation {
     });
   }
 
-  /** Runs until `end`, and finds the first answer that misled a client. Returns `end`. */
-  #judge(end: number): number {
-    const { run, cluster } = this;
+  #finishAt(end: number): number {
     this.runTo(end);
-    if (!run.marks.some(({ kind }) => kind === "lies")) return end;
-    const { violations } = cluster.judge();
-    for (const violation of violations) this.#accuse(violation);
-    const misleading = violations.filter(isMisleading);
-    if (misleading.length === 0) return end;
+    if (this.run.marks.some(({ kind }) => kind === "lies")) this.#judgeAnswers();
+    return end;
+  }
+
+  /** Finds the first moment at which the checkers can tell that a client was misled. */
+  #judgeAnswers(): void {
+    const { run, cluster } = this;
+    const misleading = cluster.judge().violations.filter(isMisleading);
+    if (misleading.length === 0) return;
     run.isContradictory = misleading.some(({ checker }) => checker === "linearizability");
-    if (run.misledAt !== Number.POSITIVE_INFINITY) return end;
-    // Whether an answer is wrong can depend on what correct replicas execute later.
-    const times = [...run.executions, ...run.requests.flatMap(({ answer }) => answer ?? [])]
-      .map(({ at }) => at)
-      .sort((x, y) => x - y);
+    if (run.misledAt !== Number.POSITIVE_INFINITY) return;
+    // Executions count too, because an answer can prove wrong only when correct replicas execute the request.
+    const answers = run.requests.flatMap(({ answer }) => answer ?? []);
+    const times = ascending([...run.executions, ...answers].map(({ at }) => at));
     let [from, to] = [0, times.length - 1];
     while (from < to) {
       const middle = (from + to) >> 1;
       if (cluster.judge(times[middle]).violations.some(isMisleading)) to = middle;
       else from = middle + 1;
     }
-    run.misledAt = times[from] ?? end;
-    return end;
+    run.misledAt = times[from] ?? cluster.now;
   }
 
   transcript(purpose: string): string {
@@ -180,14 +186,8 @@ export class Simulation {
     return writeTranscript({ purpose, plan, violated: report.violation?.checker ?? null, trace });
   }
 
-  #accuse({ checker, seq, replicas: [a, b] }: Violation): void {
-    if (checker !== "agreement" || seq === null || a === undefined || b === undefined) return;
-    const executed = this.run.executions.filter((each) => each.seq === seq && (each.replica === a || each.replica === b));
-    this.run.disagreement ??= { at: Math.max(...executed.map(({ at }) => at)), seq, replicas: [a, b] };
-  }
-
   #look(): void {
-    for (const replica of this.#changed) this.run.states[replica]?.push(this.#stateOf(replica));
+    for (const replica of this.#changed) this.run.change(replica, this.#stateOf(replica));
     this.#changed.clear();
   }
 
@@ -195,7 +195,7 @@ export class Simulation {
     const { patience } = this.run.facts;
     if (patience === null) return;
     for (const [replica, clocks] of this.run.clocks.entries()) {
-      const until = this.cluster.dueAt(replica, patience);
+      const until = this.cluster.world.replicas[replica]?.dueAt(patience) ?? null;
       if (until !== (clocks.at(-1)?.until ?? null)) clocks.push({ at: this.cluster.now, until });
     }
   }
@@ -270,10 +270,10 @@ export class Simulation {
     const phase = PHASES[statement.kind];
     const about = statement.kind === "accept" ? statement.values.at(-1) : statement;
     if (phase === undefined || about === undefined) return null;
-    const view = "view" in statement ? statement.view : "newView" in statement ? statement.newView : 0;
-    const seq = "seq" in about ? about.seq : "upTo" in about ? about.upTo : null;
+    const { view, newView, upTo } = statement as Partial<Record<"view" | "newView" | "upTo", number>>;
+    const seq = "seq" in about ? about.seq : (upTo ?? null);
     const says = "digest" in about ? about.digest : null;
-    const topic = `${statement.kind} ${view} ${seq} ${says}`;
+    const topic = `${statement.kind} ${view ?? newView} ${seq} ${says}`;
     if (seq === null || says !== EMPTY_DIGEST || this.#protocol.isHosted !== true) return { phase, seq, says, topic };
     if (this.run.isEmpty(seq)) this.run.unnumbered.add(seq);
     return { phase, seq: null, says, topic };
@@ -288,9 +288,10 @@ export class Simulation {
     // A "yes" or "ok" has the request's colour.
     const says = value === "yes" || value === "ok" ? request : `answer ${value}`;
     this.run.contents.call(says, value);
-    return { phase: "reply", seq: null, says, topic: `${says} ${request}` };
+    return { phase: "reply", seq: null, says, value, topic: `${says} ${request}` };
   }
 
+  /** All operations before the story are called "free", because they only make the seat free. */
   #define(key: string, operations: readonly string[], at: number): void {
     if (at > START || operations.length === 0) this.run.contents.define(key, operations);
     else this.run.contents.call(key, "free");
@@ -300,12 +301,8 @@ export class Simulation {
     const { run } = this;
     const { at } = event;
     if ("replica" in event) this.#changed.add(event.replica);
-    if (event.kind === "crashed" || (event.kind === "started" && at > START)) {
-      run.marks.push({ at, replica: event.replica, kind: event.kind });
-    } else if (event.kind === "behaves") {
-      this.#lies.set(event.replica, event.behaviour);
-      run.marks.push({ at, replica: event.replica, kind: event.behaviour === null ? "honest" : "lies" });
-    } else if (event.kind === "evidence") {
+    if (event.kind === "behaves") this.#lies.set(event.replica, event.behaviour);
+    else if (event.kind === "evidence") {
       if (!run.caught.has(event.accused) && !this.#lies.get(event.replica)) run.caught.set(event.accused, at);
     } else if (event.kind === "executed") {
       const operations = event.requests.flatMap((request) => request.operations);

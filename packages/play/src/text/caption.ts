@@ -1,4 +1,4 @@
-import { distinct, groupBy } from "@bft/core";
+import { distinct, groupBy, runsOf } from "@bft/core";
 import { answerAt, type Burst, BY_IMPORTANCE, clientAt, type Message, type Phase, type Run } from "../run/run.js";
 import { askingText, capital, nameOr, peopleIn, replicas } from "./names.js";
 import { harmAt, outcomeAt, whyNoAnswer } from "./outcome.js";
@@ -42,12 +42,8 @@ export function turningPoints(run: Run): readonly number[] {
 
 /** Returns the latest burst with messages in transit. Of bursts that begin together, only the most important counts. */
 function burstAt(run: Run, t: number): Burst | null {
-  const groups: Burst[][] = [];
-  for (const burst of run.bursts.toSorted((a, b) => a.at - b.at)) {
-    const group = groups.at(-1);
-    if (group?.[0] !== undefined && burst.at - group[0].at < TOGETHER_MS) group.push(burst);
-    else groups.push([burst]);
-  }
+  const sorted = run.bursts.toSorted((a, b) => a.at - b.at);
+  const groups = runsOf(sorted, ([first], burst) => burst.at - first.at < TOGETHER_MS);
   const isFlying = ({ messages }: Burst) => messages.some(({ arrives }) => arrives > t);
   const isSent = ({ messages }: Burst) => messages[0].sent <= t;
   const flying = groups.filter((group) => group.some(isFlying));
@@ -56,7 +52,6 @@ function burstAt(run: Run, t: number): Burst | null {
   return main ?? mostImportant(run, others);
 }
 
-/** Bursts that reach nobody are the least important. */
 function mostImportant(run: Run, bursts: readonly Burst[]): Burst | null {
   const arriving = bursts.filter(({ messages }) => messages.some((message) => run.reaches(message)));
   const some = arriving.length > 0 ? arriving : bursts;
@@ -98,8 +93,8 @@ function burstText(run: Run, t: number, burst: Burst): string {
       const votes = messages.filter(({ sent }) => sent <= t + SOON_MS);
       // A liar can call for a vote at any time.
       if (messages.some(({ lying }) => lying)) return `${sendersDo(votes, "call")} for a new ${primary}.`;
-      const [s, their] = new Set(votes.map(({ from }) => from)).size === 1 ? ["s", "its"] : ["", "their"];
-      return `${sendersDo(votes, "give")} up on ${their} ${primary}, and vote${s} for a new one.`;
+      const isOne = new Set(votes.map(({ from }) => from)).size === 1;
+      return `${sendersDo(votes, "give")} up on ${isOne ? `its ${primary}, and votes` : `their ${primary}, and vote`} for a new one.`;
     }
     case "vote":
       return `Replica ${first.from} votes for replica ${first.to}.`;
@@ -134,7 +129,7 @@ function votesTwice(run: Run, { phase, messages }: Burst): string | null {
   return `${sendersDo(votes, "vote")} twice: ${told.join(", and ")}.`;
 }
 
-/** We don't know what these messages mean, so only quote them. */
+/** The page doesn't understand the messages of a user's program, so it only quotes them. */
 function wordText({ messages }: Burst): string {
   const { kind, fields } = messages[0].read();
   const isOne = new Set(messages.map((message) => message.read().fields["about"])).size === 1;
@@ -142,7 +137,7 @@ function wordText({ messages }: Burst): string {
   return `${sendersDo(messages, "send")}: ${kind}${about}.`;
 }
 
-/** True if an earlier number has gone through the same phases since the latest request. */
+/** True if a lower sequence number was proposed since the latest request. The reader has then just seen the same phases. */
 function isRepetition(run: Run, { phase, seq, at, messages }: Burst): boolean {
   const isStep = STEPS.includes(phase) && messages.some(({ lying }) => !lying);
   if (run.isRecorded || !isStep || seq === null || run.unnumbered.has(seq)) return false;

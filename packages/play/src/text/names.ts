@@ -1,4 +1,4 @@
-import { listed } from "@bft/core";
+import { ascending, listed } from "@bft/core";
 import { nameOf } from "../run/contents.js";
 import type { Phase, Request, Run } from "../run/run.js";
 
@@ -9,14 +9,14 @@ export function capital(text: string): string {
 }
 
 export function replicas(ids: readonly number[]): string {
-  return `replica${ids.length === 1 ? "" : "s"} ${listed(ids.toSorted((a, b) => a - b))}`;
+  return `replica${ids.length === 1 ? "" : "s"} ${listed(ascending(ids))}`;
 }
 
 export function nameOr({ contents }: Run, says: string | null, empty = "nothing"): string {
   return (says === null ? "" : contents.nameOf(says)) || empty;
 }
 
-/** The name is capitalised, so it is never the value "free". */
+/** Capitalises the name. Otherwise, a person called "free" could book the seat and leave it free. */
 export function bookingFor(name: string): string {
   return `cas seat free ${capital(name)}`;
 }
@@ -29,21 +29,15 @@ export function peopleIn(requests: readonly Request[]): string {
   return listed(requests.flatMap(({ operation }) => passengerOf(operation) ?? []));
 }
 
-export function answerText(operation: string, answer: Readonly<{ ok: boolean; value: string | null }>): string {
-  if (!answer.ok) return `refused: ${answer.value ?? ""}`;
-  if (passengerOf(operation) === null) return answer.value ?? "nothing";
-  return answer.value === "yes" ? "booked" : "seat taken";
-}
-
-/** `says` is a key of `Contents`. */
-export function replyText(operation: string, says: string | null): string {
-  const success = passengerOf(operation) === null ? "ok" : "yes";
-  return answerText(operation, { ok: true, value: says?.startsWith("answer ") ? says.slice("answer ".length) : success });
+export function answerText(operation: string, value: string | null = null, ok = true): string {
+  if (!ok) return `refused: ${value ?? ""}`;
+  if (passengerOf(operation) === null) return value ?? "nothing";
+  return value === "yes" ? "booked" : "seat taken";
 }
 
 export function askingText(requests: readonly Request[]): string {
   const people = requests.flatMap(({ operation }) => passengerOf(operation) ?? []);
-  const want = people.length === 1 ? "wants" : people.length === 2 ? "both want" : "all want";
+  const want = { 1: "wants", 2: "both want" }[people.length] ?? "all want";
   if (people.length === requests.length) return `${listed(people)} ${want} the seat`;
   const [first] = requests;
   if (first?.operation === "get seat") return "A client asks who has the seat";

@@ -1,18 +1,18 @@
-import { distinct, groupBy, listed } from "@bft/core";
-import { answerAt, latest, type Mark, type Request, type Run } from "../run/run.js";
+import { ascending, distinct, groupBy, listed, truthy } from "@bft/core";
+import { answerAt, type Disagreement, latest, type Mark, type Request, type Run } from "../run/run.js";
 import { answerText, capital, NUMBERS, nameOr, passengerOf, peopleIn, replicas } from "./names.js";
 
 export function harmAt(run: Run, t: number): string | null {
-  const done = Math.max(lastChange(run, t).at, ...run.requests.map(({ at }) => (at <= t ? at : 0)));
+  const done = Math.max(lastChange(run, t).at, run.askedAt(t));
   const isQuiet = run.inTheAir(t).length === 0 && !run.isWaiting(t);
   // Harm from before the reader's latest action is shown only while the cluster is quiet.
   const shown = (at = Number.POSITIVE_INFINITY) => (at <= t && (at >= done || isQuiet) ? at : 0);
   const [misledAt, disagreedAt] = [shown(run.misledAt), shown(run.disagreement?.at)];
   if (misledAt === 0 && disagreedAt === 0) return null;
-  return misledAt > disagreedAt ? misledText(run, t) : disagreementText(run);
+  return misledAt > disagreedAt ? misledText(run, t) : run.disagreement && disagreementText(run, run.disagreement);
 }
 
-/** Sums up what has happened by time `t`, if it did no harm. */
+/** Sums up what has happened by time `t`. Use this only if `harmAt` has nothing to say. */
 export function outcomeAt(run: Run, t: number): string {
   if (run.isRecorded && endsUndecided(run, t)) return whyNoAnswer(run, t);
   const changed = lastChange(run, t);
@@ -25,7 +25,7 @@ export function outcomeAt(run: Run, t: number): string {
   return `${NUMBERS[count] ?? count} replicas keep the same list of bookings. One seat is free.`;
 }
 
-/** In a recording, a last proposal that no replica executes is the only sign of an unanswered request. */
+/** True if no replica executes the last proposal. A recording has no other sign that a request stayed unanswered. */
 function endsUndecided(run: Run, t: number): boolean {
   const focus = run.focusAt(t);
   const isOver = run.messages.every(({ arrives }) => arrives <= t);
@@ -35,17 +35,15 @@ function endsUndecided(run: Run, t: number): boolean {
 function lastChange(run: Run, t: number): { readonly at: number; readonly text: string } {
   const [mark, partition] = [latest(run.marks, t), latest(run.partitions, t)];
   if (partition !== undefined && partition.at >= (mark?.at ?? 0)) {
-    const { groups } = partition;
-    const [one = [], other = [], ...more] = groups ?? [];
-    const cut =
-      more.length > 0 ? "The network is cut into several parts." : `${capital(replicas(one))} cannot reach ${replicas(other)}.`;
-    return { at: partition.at, text: groups === null ? "The network is whole again." : cut };
+    const { at, groups } = partition;
+    if (groups === null) return { at, text: "The network is whole again." };
+    if (groups.length > 2) return { at, text: "The network is cut into several parts." };
+    const [one = [], other = []] = groups;
+    return { at, text: `${capital(replicas(one))} cannot reach ${replicas(other)}.` };
   }
   if (mark === undefined) return { at: 0, text: "" };
   const together = run.marks.filter(({ at }) => at <= t && mark.at - at < 1);
-  // A restart also produces the marks "crashed" and "honest", so keep only each replica's last mark.
-  const last = together.filter((each) => each === together.findLast(({ replica }) => replica === each.replica));
-  const texts = [...groupBy(last, ({ kind }) => kind)].map(([kind, some]) => {
+  const texts = [...groupBy(together, ({ kind }) => kind)].map(([kind, some]) => {
     const [one, many = one] = CHANGES[kind];
     return `${capital(replicas(some.map(({ replica }) => replica)))} ${some.length === 1 ? one : many}.`;
   });
@@ -63,14 +61,15 @@ function resultText(requests: readonly Request[]): string {
   const news = requests.toSorted((a, b) => (a.answer?.at ?? 0) - (b.answer?.at ?? 0));
   const last = news.at(-1) as Request;
   if (passengerOf(last.operation) === null)
-    return last.answer === null ? "" : `The answer is “${answerText(last.operation, last.answer)}”.`;
+    return last.answer === null ? "" : `The answer is “${answerText(last.operation, last.answer.value, last.answer.ok)}”.`;
   const owners = ownersIn(news);
   const refused = news.flatMap(({ operation, answer }) => (answer?.value === "yes" ? [] : (passengerOf(operation) ?? [])));
   const losers = distinct(refused).filter((name) => !owners.includes(name));
-  const taken =
-    losers.length === 0 ? "" : `${listed(losers)} ${losers.length === 1 ? "was" : "were"} told that the seat is taken.`;
-  const owned = owners.length > 1 ? bothText(owners) : owners.map((name) => `${name} has the seat`).join("");
-  return [owned === "" ? "" : `${owned}.`, taken].join(" ").trim();
+  return truthy([
+    owners.length === 1 && `${owners[0]} has the seat.`,
+    owners.length > 1 && `${bothText(owners)}.`,
+    losers.length > 0 && `${listed(losers)} ${losers.length === 1 ? "was" : "were"} told that the seat is taken.`,
+  ]).join(" ");
 }
 
 function bothText(owners: readonly string[]): string {
@@ -93,15 +92,14 @@ function despiteText(run: Run, t: number): string {
   return executed.size === 1 ? " All replicas agree." : "";
 }
 
-function disagreementText(run: Run): string | null {
-  if (run.disagreement === null) return null;
-  const said = saidIn(run, run.disagreement).map(({ id, name }) => `“${name}” at replica ${id}`);
-  return `Number ${run.numberOf(run.disagreement.seq)} is ${said.join(", but ")}. Neither can take that back.`;
+function disagreementText(run: Run, disagreement: Disagreement): string {
+  const said = saidIn(run, disagreement).map(({ id, name }) => `“${name}” at replica ${id}`);
+  return `Number ${run.numberOf(disagreement.seq)} is ${said.join(", but ")}. Neither can take that back.`;
 }
 
-function saidIn(run: Run, { seq, replicas: ids }: NonNullable<Run["disagreement"]>) {
+function saidIn(run: Run, { seq, replicas: ids }: Disagreement) {
   const executed = (id: number) => run.executions.find((each) => each.replica === id && each.seq === seq);
-  return ids.toSorted((a, b) => a - b).map((id) => ({ id, name: nameOr(run, executed(id)?.says ?? null) }));
+  return ascending(ids).map((id) => ({ id, name: nameOr(run, executed(id)?.says ?? null) }));
 }
 
 function misledText(run: Run, t: number): string {
@@ -120,7 +118,7 @@ function misledText(run: Run, t: number): string {
   const wrong = run.isContradictory
     ? "The clients got answers that contradict each other."
     : "A client believed an answer that no honest replica had given.";
-  return (disagreement === null ? null : disagreementText(run)) ?? wrong;
+  return disagreement === null ? wrong : disagreementText(run, disagreement);
 }
 
 export function whyNoAnswer(run: Run, t: number): string {

@@ -1,7 +1,7 @@
 import { listed } from "@bft/core";
 import { type Colour, grey } from "../run/contents.js";
 import { clientAt, type Run } from "../run/run.js";
-import { nameOr, passengerOf, replyText } from "../text/names.js";
+import { answerText, nameOr, passengerOf } from "../text/names.js";
 import { At, DrawnButton, type Moment, Text, Tick, Unequal } from "./drawing.js";
 import { contraryVotesIn, hasRoomForCount, type Layout, type Spot } from "./layout.js";
 
@@ -28,21 +28,23 @@ export function Card(props: CardProps) {
   const note = noteOf(run, t, id);
   const executions = run.executions.filter(({ replica, at }) => replica === id && at <= t);
   const logged = executions.filter(({ seq }) => !run.unnumbered.has(seq));
-  const places = isDense ? 1 : w < 210 ? 2 : 3;
-  // Always show an entry about which replicas disagree. With room for only one entry, prefer one that had an effect.
-  const first =
-    logged.find(({ seq }) => isBroken && seq === disagreement.seq) ?? (isDense ? logged.findLast(({ took }) => took) : undefined);
-  const others = logged.filter((each) => each !== first);
-  const log = first === undefined ? logged.slice(-places) : [first, ...others.slice(1 - places || logged.length)];
+  const room = w < 210 ? 2 : 3;
+  const places = isDense ? 1 : room;
+  // The disputed entry always comes first. With room for only one entry, prefer one that had an effect.
+  const disputed = logged.find(({ seq }) => isBroken && seq === disagreement.seq);
+  const first = disputed ?? (isDense ? logged.findLast(({ took }) => took) : undefined);
+  const log = logged.filter((each) => each !== first).slice(-places);
+  if (first !== undefined) log.splice(0, log.length - places + 1, first);
   // A recording can begin long after the cluster started.
   const hasEarlier = run.isRecorded || lastExecuted > (executions.at(-1)?.seq ?? 0);
   const heard = run.heardBy(id, t).length;
+  const shortTitle = w < 86 ? "" : id;
   const entryW = isDense ? 52 : Math.min(74, (w - 24) / places - 4);
   return (
     <DrawnButton class="card" transform={`translate(${x} ${y})`} opacity={up ? 1 : 0.65} onPress={onOpen}>
       <title>{`The signed messages that replica ${id} has`}</title>
       <rect width={w} height={h} rx="12" fill={fill} stroke={stroke} stroke-width={isBroken ? 2.5 : 1} />
-      <Text x="12" y="22" font-size="14" font-weight="640" text={!isDense ? `Replica ${id}` : w < 86 ? "" : id} />
+      <Text x="12" y="22" font-size="14" font-weight="640" text={isDense ? shortTitle : `Replica ${id}`} />
       {!isDense && heard > 0 && hasRoomForCount(note.text, w) && (
         <g class="muted" transform="translate(83 12)" fill="none" stroke="currentColor" stroke-width="1.4">
           <path d="M0 0h14v10h-14zM0 1l7 5l7-5" />
@@ -108,7 +110,7 @@ function chipAt(x: number, y: number, width: number, text: string, { fill, ink }
   );
 }
 
-/** Each vote that the replica needs has its own place. */
+/** The lower part of a card. It shows a socket for each vote that the replica needs, or what a liar has told whom. */
 function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: CardProps) {
   const { facts, contents } = run;
   const { primary, phases } = facts.words;
@@ -144,9 +146,9 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
     const yOf = (index: number) => (index === 0 ? first : second);
     if (stories.length > 1)
       return stories.map(({ says, to }, index) => [chip(yOf(index), says, 12, number), text(yOf(index), `to ${listed(to)}`, 78)]);
-    return run.falseAnswersOf(id, t).map(({ to, says }, index) => {
+    return run.falseAnswersOf(id, t).map(({ to, value }, index) => {
       const operation = run.requests.findLast(({ client, at }) => clientAt(client) === to && at <= t)?.operation ?? "";
-      return text(yOf(index), `tells ${passengerOf(operation) ?? "the client"}: ${replyText(operation, says)}`);
+      return text(yOf(index), `tells ${passengerOf(operation) ?? "the client"}: ${answerText(operation, value)}`);
     });
   }
 
@@ -164,7 +166,7 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
     return votes.findLast((vote) => vote.from === from && (vote.to === id || from === id))?.says ?? null;
   }
 
-  /** `others` voted for something else, so they don't count. */
+  /** Draws the `votes` for `says`. The replicas in `others` voted for something else, so they are drawn apart. */
   function row(y: number, name: string, votes: Ids, says: string | null, others: Ids = [], isRing = false) {
     const need = facts.quorum;
     const isFull = votes.length >= need;

@@ -3,7 +3,7 @@ import type { Order } from "@bft/sim/interactive";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
 import { answerAt, clientAt, type Message, type Request, type Run } from "../run/run.js";
-import { answerText, replyText } from "../text/names.js";
+import { answerText } from "../text/names.js";
 import { Button, Chip, type Moment } from "./drawing.js";
 import type { Layout } from "./layout.js";
 
@@ -81,7 +81,7 @@ export function Tickets({ run, t }: Moment) {
         return (
           <li class="row">
             <Chip run={run} says={request.says} text={run.contents.nameOf(request.says)} />
-            {answer !== null && <span>{answerText(request.operation, answer)}</span>}
+            {answer !== null && <span>{answerText(request.operation, answer.value, answer.ok)}</span>}
             <span class="row by" title={`The replicas that gave this answer. The client waits for ${needed}.`}>
               {most.length > 0 && <span class="muted">{most.length === 1 ? "says" : "say"}</span>}
               {by(most)}
@@ -91,7 +91,7 @@ export function Tickets({ run, t }: Moment) {
             </span>
             {others.slice(0, 1).map((some) => (
               <span class="row by">
-                <b class="alarm">but</b> {replyText(request.operation, some[0]?.says ?? null)}{" "}
+                <b class="alarm">but</b> {answerText(request.operation, some[0]?.value)}{" "}
                 <span class="muted">{some.length === 1 ? "says" : "say"}</span> {by(some)}
               </span>
             ))}
@@ -102,13 +102,11 @@ export function Tickets({ run, t }: Moment) {
   );
 }
 
-/** Groups the replicas' first answers by content. The believed group comes first, and the rest follow by size. */
+/** Groups the replicas' first answers by content. The group that the client believed comes first, then the largest. */
 function answersTo({ messages }: Run, t: number, request: Request): readonly (readonly Message[])[] {
   const { client, at } = request;
   const answer = answerAt(request, t);
-  const value = answer && (answer.value ?? "nothing");
-  const isBelieved = ([first]: readonly Message[]) =>
-    value !== null && (first?.says === `answer ${value}` || (first?.says === request.says && /^(yes|ok)$/.test(value)));
+  const isBelieved = ([first]: readonly Message[]) => answer !== null && first?.value === (answer.value ?? "nothing");
   const answers = messages.filter(
     ({ phase, to, sent, arrives }) => phase === "reply" && to === clientAt(client) && sent > at && arrives <= t,
   );

@@ -1,3 +1,4 @@
+import { range } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { ALL_PROTOCOLS, type Lab, type Move } from "../lab.js";
 import type { Ending } from "../run/comparison.js";
@@ -128,7 +129,7 @@ function Story({ lab }: LabProps) {
 
 function Setup({ lab }: LabProps) {
   const { protocol, faults } = lab.player.setup;
-  const sizes = Array.from({ length: FAULTS_MAX }, (_, index) => index + 1);
+  const sizes = range(FAULTS_MAX, 1);
   const choice = (change: Parameters<Lab["retell"]>[0], isChosen: boolean, text: string) => (
     <Button aria-pressed={isChosen} onClick={() => lab.retell(change)} text={text} />
   );

@@ -1,7 +1,7 @@
-import { clamp } from "@bft/core";
+import { clamp, groupBy } from "@bft/core";
 import { useRef } from "preact/hooks";
 import type { Playback } from "../playback.js";
-import type { Run } from "../run/run.js";
+import type { Message, Run } from "../run/run.js";
 import { draw } from "../screen.js";
 import { nameOr, phaseNames } from "../text/names.js";
 import { At, Text } from "./drawing.js";
@@ -23,17 +23,22 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
 
   const scale = clamp((width - left - 40) / clock.storyAt(end), SCALE_MIN, SCALE_MAX);
   const xOf = (time: number) => clock.storyAt(time) * scale;
+  const timeAt = (x: number) => clock.timeAt(Math.max(0, x / scale));
+  // All clients share the first lane.
+  const yOf = (process: number) => Math.max(0, process + 1) * lane;
   const now = xOf(t);
   const known = Math.max(now, xOf(seen));
   const shift = Math.max(0, now - (width - left - 30) * 0.72);
   const seek = (event: PointerEvent) => {
-    const x = event.clientX - (box.current?.getBoundingClientRect().left ?? 0) - left + shift;
-    playback.seek(clock.timeAt(Math.max(0, x / scale)));
+    playback.seek(timeAt(event.clientX - (box.current?.getBoundingClientRect().left ?? 0) - left + shift));
     draw();
   };
   const names = ["client", ...run.replicas.map((id) => `replica ${id}`)];
   // A line that begins left of the view can reach into it.
-  const [from = 0, to = 0] = [shift - 200, shift + width].map((x) => clock.timeAt(Math.max(0, x / scale)));
+  const [from, to] = [timeAt(shift - 200), timeAt(shift + width)];
+  const isInView = (time: number) => time > from && time < to;
+  const messages = run.messages.filter(({ sent, arrives }) => isInView(arrives) || isInView(sent));
+  const executed = run.executions.filter(({ at, seq }) => isInView(at) && !run.unnumbered.has(seq));
   return (
     <div
       class="lanes"
@@ -65,7 +70,23 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
         ))}
         <g clip-path="url(#lanes)">
           <At x={left - shift} y={top}>
-            {messageLines(run, { xOf, isInView: (time) => time > from && time < to, left: shift, right: known, lane, isNarrow })}
+            {!isNarrow && phaseTitles(run, messages, xOf, shift, known)}
+            {messageLines(run, messages, xOf, yOf)}
+            {executed.map(({ at, replica, says }) => (
+              <At x={xOf(at)} y={yOf(replica)} stroke="var(--paper)" stroke-width="1.5">
+                <rect x="-4.5" y="-4.5" width="9" height="9" rx="2.5" fill={run.contents.colourOf(says).fill} />
+              </At>
+            ))}
+            {run.marks.map(({ at, replica, kind }) => (
+              <At
+                x={xOf(at)}
+                y={yOf(replica)}
+                stroke={/crashed|lies/.test(kind) ? "var(--alarm)" : "var(--ok)"}
+                stroke-width="2.4"
+              >
+                {kind === "crashed" ? <path d="M-4-4l8 8m0-8l-8 8" /> : <circle r="4.5" fill="var(--surface)" />}
+              </At>
+            ))}
             <rect x={now} y={-top} width={known - now} height={height} fill="var(--paper)" opacity="0.68" />
           </At>
         </g>
@@ -75,64 +96,37 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
   );
 }
 
-interface View {
-  readonly xOf: (time: number) => number;
-  readonly isInView: (time: number) => boolean;
-  /** The titles of phases must fit between these x coordinates. */
-  readonly left: number;
-  readonly right: number;
-  readonly lane: number;
-  readonly isNarrow: boolean;
-}
+type Scale = (value: number) => number;
 
 /** Lines with the same style share one path, because thousands of paths would be slow. */
-function messageLines(run: Run, { xOf, isInView, left, right, lane, isNarrow }: View) {
-  const x = (t: number) => Math.round(xOf(t) * 10) / 10;
-  const y = (end: number) => (end < 0 ? 0 : end + 1) * lane;
-  const shown = run.messages.filter(({ sent, arrives }) => isInView(arrives) || isInView(sent));
-  const paths = new Map<string, { d: string; readonly colour: string; readonly width: number; readonly dashes: string }>();
-  for (const { from, to, phase, says, sent, arrives, lost } of shown) {
-    const colour = says === null ? "var(--ink)" : run.contents.colourOf(says).fill;
-    const width = phase === "propose" || phase === "request" ? 2 : 1.1;
-    const dashes = phase === "prepare" ? "3.5 2" : "none";
-    const key = `${colour} ${width} ${dashes}`;
-    const path = paths.get(key) ?? { d: "", colour, width, dashes };
-    const [x1, y1, x2, y2] = [x(sent), y(from), x(arrives), y(to)];
-    path.d += lost ? `M${x1} ${y1}L${(x1 + x2) / 2} ${(y1 + y2) / 2}` : `M${x1} ${y1}L${x2} ${y2}`;
-    paths.set(key, path);
-  }
-  const titles: { readonly x: number; readonly name: string; readonly step: string }[] = [];
+function messageLines({ contents }: Run, messages: readonly Message[], xOf: Scale, yOf: Scale) {
+  const styleOf = ({ phase, says }: Message) => ({
+    stroke: says === null ? "var(--ink)" : contents.colourOf(says).fill,
+    "stroke-width": phase === "propose" || phase === "request" ? 2 : 1.1,
+    "stroke-dasharray": phase === "prepare" ? "3.5 2" : "none",
+  });
+  const lineOf = ({ from, to, sent, arrives, lost }: Message) => {
+    const share = lost ? 0.5 : 1;
+    return `M${xOf(sent)} ${yOf(from)}l${(xOf(arrives) - xOf(sent)) * share} ${(yOf(to) - yOf(from)) * share}`;
+  };
+  const alike = groupBy(messages, (message) => Object.values(styleOf(message)).join());
+  return [...alike.values()].map((some) => <path d={some.map(lineOf).join("")} {...styleOf(some[0])} opacity="0.85" />);
+}
+
+function phaseTitles(run: Run, messages: readonly Message[], xOf: Scale, left: number, right: number) {
   const names = phaseNames(run);
-  for (const { phase, seq, says, sent } of isNarrow ? [] : shown) {
-    const word = phase === "word" ? nameOr(run, says, "message") : undefined;
-    const [name, step, last] = [word ?? names[phase]?.toLowerCase(), `${word ?? phase} ${seq}`, titles.at(-1)];
-    if (name === undefined || step === last?.step) continue;
+  const titles = [];
+  let last = { step: "", end: left };
+  for (const { phase, seq, says, sent } of messages) {
+    const name = phase === "word" ? nameOr(run, says, "message") : names[phase]?.toLowerCase();
+    const step = `${name} ${seq}`;
+    if (name === undefined || step === last.step) continue;
+    const end = xOf(sent) + name.length * 6.2;
     // If a title doesn't fit yet, stop. Otherwise, a shorter title of a later step could take its place.
-    if (x(sent) + name.length * 6.2 > right) break;
-    const end = last === undefined ? left : last.x + 4 + last.name.length * 6.2;
-    if (x(sent) >= end) titles.push({ x: x(sent), name, step });
+    if (end > right) break;
+    if (xOf(sent) < last.end) continue;
+    titles.push(<Text x={xOf(sent) + 1} y="-7" class="muted" font-size="10" text={name} />);
+    last = { step, end: end + 4 };
   }
-  const executed = run.executions.filter(({ at, seq }) => isInView(at) && !run.unnumbered.has(seq));
-  return (
-    <g>
-      {titles.map((title) => (
-        <Text x={title.x + 1} y="-7" class="muted" font-size="10" text={title.name} />
-      ))}
-      {[...paths.values()].map(({ d, colour, width, dashes }) => (
-        <path d={d} stroke={colour} stroke-width={width} stroke-dasharray={dashes} opacity="0.85" fill="none" />
-      ))}
-      <g stroke="var(--paper)" stroke-width="1.5">
-        {executed.map(({ at, replica, says }) => (
-          <rect x={x(at) - 4.5} y={y(replica) - 4.5} width="9" height="9" rx="2.5" fill={run.contents.colourOf(says).fill} />
-        ))}
-      </g>
-      {run.marks.map(({ at, replica, kind }) => {
-        if (!isInView(at)) return null;
-        if (kind === "crashed")
-          return <path d={`M${x(at) - 4} ${y(replica) - 4}l8 8m0-8l-8 8`} stroke="var(--alarm)" stroke-width="2.4" />;
-        const colour = kind === "lies" ? "var(--alarm)" : "var(--ok)";
-        return <circle cx={x(at)} cy={y(replica)} r="4.5" fill="var(--surface)" stroke={colour} stroke-width="2.4" />;
-      })}
-    </g>
-  );
+  return titles;
 }

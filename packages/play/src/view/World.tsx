@@ -1,4 +1,4 @@
-import { sum } from "@bft/core";
+import { clamp, sum, truthy } from "@bft/core";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
 import { type Colour, grey } from "../run/contents.js";
@@ -34,8 +34,9 @@ export function World(props: WorldProps) {
     return () => observer.disconnect();
   }, []);
   const [stroke, setStroke] = useState<readonly [Point, Point] | null>(null);
-  const natural = !screen.isProjected ? NATURAL : width < 1.6 * height ? PROJECTED_PAIR : PROJECTED;
-  const scale = width < 560 ? 1 : Math.max(1, Math.min(2.6, width / natural.w, height / natural.h));
+  const projected = width < 1.6 * height ? PROJECTED_PAIR : PROJECTED;
+  const natural = screen.isProjected ? projected : NATURAL;
+  const scale = width < 560 ? 1 : clamp(Math.min(width / natural.w, height / natural.h), 1, 2.6);
   const place = layoutFor(run.facts.replicas, width / scale, height / scale);
   const pointAt = (event: PointerEvent): Point => {
     const { left, top } = box.current?.getBoundingClientRect() ?? { left: 0, top: 0 };
@@ -176,7 +177,8 @@ function Flying(props: FlyingProps) {
   const { x, y } = at(u);
   const name = says === null ? "" : run.contents.nameOf(says);
   // A ring has room only for an initial, or for two characters of a value.
-  const text = phase === "prepare" ? name.slice(name.indexOf("=") + 1).slice(0, name.includes("=") ? 2 : 1) : name.slice(0, 9);
+  const short = /=(.{0,2})/.exec(name)?.[1] ?? name.charAt(0);
+  const text = phase === "prepare" ? short : name.slice(0, 9);
   return (
     <g transform={`translate(${x.toFixed(1)} ${y.toFixed(1)})`} opacity={opacity} pointer-events="none">
       <Glyph phase={phase} r={r} colour={colourOf(run, message)} text={text} />
@@ -213,12 +215,13 @@ function Replica(props: StageProps & { readonly id: number; readonly spot: Spot;
   // A liar is drawn as two halves, in the colours of its first two conflicting claims.
   const faces = lies ? run.storiesOf(id, t).map(({ says }) => run.contents.colourOf(says).fill) : [];
   const facts = [`Replica ${id}`, leads && run.facts.words.primary, !up && "crashed", lies && "lies"];
+  const idColour = lies ? "var(--ink)" : ink;
   const crown = `translate(0 ${-r}) scale(${r / 34})`;
   return (
     <DrawnButton
       class="replica"
       transform={`translate(${spot.x} ${spot.y})`}
-      aria-label={facts.filter((each) => each !== false).join(", ")}
+      aria-label={truthy(facts).join(", ")}
       onPress={() => (state === undefined ? onCard(id) : state.open({ chosen: isChosen ? null : id }))}
     >
       {isWanted && <circle class="wanted" fill="none" r={r + 8} stroke="var(--ink)" stroke-width="3" />}
@@ -235,13 +238,12 @@ function Replica(props: StageProps & { readonly id: number; readonly spot: Spot;
         </>
       )}
       {leads && <path d="M0-9L9 0L0 9L-9 0z" transform={crown} fill="var(--ink)" stroke="var(--paper)" stroke-width="2.5" />}
-      <Text class="label" y={r * 0.24} font-size={r * 0.68} fill={!up ? "var(--muted)" : lies ? "var(--ink)" : ink} text={id} />
+      <Text class="label" y={r * 0.24} font-size={r * 0.68} fill={up ? idColour : "var(--muted)"} text={id} />
       <circle r={r + 8} fill="transparent" />
     </DrawnButton>
   );
 }
 
-/** Shows the time left until the replica suspects its leader. */
 function Clock({ run, t, id, r }: Moment & Readonly<{ id: number; r: number }>) {
   const left = run.patienceAt(id, t);
   if (left === null) return null;

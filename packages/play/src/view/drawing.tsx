@@ -31,7 +31,8 @@ export function Glyph({
     const inside = phase === "lead" ? "var(--ink)" : "var(--surface)";
     return <path d={`M0 ${-r}L${r} 0L0 ${r}L${-r} 0z`} fill={inside} stroke="var(--ink)" stroke-width={r * 0.2} />;
   }
-  const [w, h] = [Math.max(phase === "reply" ? 1.8 : 2.6, label === false ? 0 : text.length * 0.6 + 1) * r, r * 1.8];
+  const w = r * Math.max(phase === "reply" ? 1.8 : 2.6, label === false ? 0 : text.length * 0.6 + 1);
+  const h = r * 1.8;
   const [stroke, width] = phase === "proof" ? ["var(--alarm)", r * 0.28] : ["var(--paper)", 1.5];
   const frame = { fill, stroke, "stroke-width": width, rx: phase === "request" ? h / 2 : r * 0.3 };
   return (

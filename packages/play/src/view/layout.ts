@@ -12,11 +12,18 @@ const CLIENTS = 22;
 /** The height of a card with both rounds of votes, and with only the latest one. */
 const [CARD, SHORT_CARD] = [118, 90];
 
-/** If `isDense` is true, messages have no text. */
+/** `isDense` in the result means that there is little room: cards are small, and messages have no text. */
 export function layoutFor(replicas: number, w: number, h: number) {
   const isNarrow = w < NARROW;
   const isDense = replicas > 5 || w < TINY.w || (isNarrow && h < TINY.h);
-  return { w, h, isDense, isNarrow, ...(isNarrow ? inRows : inArcs)(replicas, w, h - CLIENTS, isDense) };
+  return {
+    w,
+    h,
+    isDense,
+    isNarrow,
+    client: { x: w / 2, y: h },
+    ...(isNarrow ? inRows : inArcs)(replicas, w, h - CLIENTS, isDense),
+  };
 }
 
 /** `r` is the radius of a replica, and `token` is the radius of a message. */
@@ -35,14 +42,17 @@ function inRows(replicas: number, w: number, bottom: number, isDense: boolean) {
     const gap = r + 12;
     return { x, y: isTop ? y + cardH + gap : y - gap, card: { x: x - cardW / 2, y, w: cardW, h: cardH } };
   });
-  return { spots, client: { x: w / 2, y: bottom + CLIENTS }, r, token: !isDense ? 10 : replicas > 5 ? 4 : 6, isShort };
+  const smallToken = replicas > 5 ? 4 : 6;
+  return { spots, r, token: isDense ? smallToken : 10, isShort };
 }
 
 function inArcs(replicas: number, w: number, bottom: number, isDense: boolean) {
   const right = Math.ceil(replicas / 2);
-  const [r, token] = !isDense ? [w < 800 ? 32 : 38, 14] : replicas <= 7 ? [26, 7] : [20, 4.5];
   const isShort = bottom < 2 * CARD + 50;
-  const [cardW, cardH] = isDense ? [168, replicas <= 7 ? 72 : 56] : [Math.min(238, w * 0.27), isShort ? SHORT_CARD : CARD];
+  const large = { r: w < 800 ? 32 : 38, token: 14, cardH: isShort ? SHORT_CARD : CARD };
+  const small = replicas <= 7 ? { r: 26, token: 7, cardH: 72 } : { r: 20, token: 4.5, cardH: 56 };
+  const { r, token, cardH } = isDense ? small : large;
+  const cardW = isDense ? 168 : Math.min(238, w * 0.27);
   const [first, last] = [8 + cardH / 2, bottom - cardH / 2];
   const reach = Math.min(w / 2 - cardW - r - 24, isDense ? 290 : 220);
   const spots = Array.from({ length: replicas }, (_, id) => {
@@ -54,16 +64,16 @@ function inArcs(replicas: number, w: number, bottom: number, isDense: boolean) {
     const y = (first + last) / 2 + (height * (last - first)) / 2;
     return { x, y, card: { x: isRight ? x + r + 14 : x - r - 14 - cardW, y: y - cardH / 2, w: cardW, h: cardH } };
   });
-  return { spots, client: { x: w / 2, y: bottom + CLIENTS }, r, token, isShort };
+  return { spots, r, token, isShort };
 }
 
-/** Whether the number of messages fits between a card's title and its note. */
+/** True if the count of received messages fits between a card's title and its note. */
 export function hasRoomForCount(note: string, cardW: number): boolean {
   const [countEnd, noteWidth] = [120, 12 + note.length * 6.5];
   return countEnd + noteWidth <= cardW;
 }
 
-/** `x` is the position of the first contrary vote. */
+/** How many votes for another batch fit into the card, if the first one is at `x`. */
 export function contraryVotesIn(cardW: number, x: number, voteW: number): number {
   return clamp(Math.floor((cardW - x) / voteW), 1, 2);
 }

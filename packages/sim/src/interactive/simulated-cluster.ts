@@ -1,5 +1,4 @@
 import type { MachineStatus, TraceEvent } from "@bft/core";
-import type { Violation } from "../checkers/checker.js";
 import { Checks } from "../checkers/checks.js";
 import type { Fault } from "../faults.js";
 import { ask, deedsOf, kill, restart } from "../plan/deeds.js";
@@ -13,9 +12,8 @@ export type Order = { readonly kind: "submit"; readonly client: number; readonly
 interface Watcher {
   happened?(event: TraceEvent): void;
   sent?(flight: Flight): void;
-  /** `happened` also gets events about faults, timers, and the fate of each message. */
+  /** If true, `happened` also gets events about faults, timers, and the fate of each message. */
   readonly detail?: boolean;
-  violated?(violation: Violation): void;
 }
 
 export type Findings = Readonly<ReturnType<SimulatedCluster["judge"]>>;
@@ -30,12 +28,9 @@ export class SimulatedCluster {
 
   /** @throws RangeError if the plan names an unknown protocol, service or behaviour */
   constructor(plan: Plan, watcher: Watcher = {}) {
-    const checks = watcher.violated === undefined ? null : checksOf(plan);
     const onEvent = (event: TraceEvent) => {
       this.events.push(event);
       watcher.happened?.(event);
-      const violation = checks?.observe(event) ?? null;
-      if (violation !== null) watcher.violated?.(violation);
     };
     this.world = new World(plan, onEvent, watcher.detail === true, (flight) => watcher.sent?.(flight));
     this.world.begin();
@@ -71,17 +66,13 @@ export class SimulatedCluster {
     return this.world.replicas[replica]?.status() ?? null;
   }
 
-  dueAt(replica: number, timer: string): number | null {
-    return this.world.replicas[replica]?.dueAt(timer) ?? null;
-  }
-
   /** Returns a plan that repeats the run so far, even if requests are still open. */
   recorded(): Plan {
     return { ...this.world.plan, actions: [...this.#actions], heal: { at: this.now, core: [], withinMs: 0 } };
   }
 
   judge(until = this.now) {
-    const checks = checksOf(this.world.plan);
+    const checks = new Checks({ ...factsOf(this.world.plan), calm: false });
     const history = historyCheck(this.recorded());
     const events = this.events.filter(({ at }) => at <= until);
     const found = events.map((event) => {
@@ -90,7 +81,7 @@ export class SimulatedCluster {
     });
     const nonlinear = history.finish(until);
     const violations = [...found, checks.finish(until), nonlinear].filter((each) => each !== null);
-    // `linearizable` is null if the budget was too small to decide.
+    // `linearizable` is null if the search for an order of the requests gave up.
     return { violations, linearizable: history.undecided ? null : nonlinear === null };
   }
 
@@ -107,8 +98,4 @@ export class SimulatedCluster {
     // A partition first repairs all links, so apply the faults of `link` orders again.
     return order.kind === "partition" ? [...deeds, ...this.#impaired] : deeds;
   }
-}
-
-function checksOf(plan: Plan): Checks {
-  return new Checks({ ...factsOf(plan), calm: false });
 }
