@@ -1,6 +1,6 @@
 import { ascending, type MachineStatus } from "@bft/core";
 import { accept, type Fault, type Parsed, parseEach, refuse } from "./faults.js";
-import { notOneOf } from "./scenario/parse/schemas.js";
+import { notOneOf } from "./scenario/parse/mistakes.js";
 
 /** Names replicas in scenarios, experiments and `bft bench --fault`. A word such as `primary` is resolved only when it is used. */
 export type Selector = readonly (

@@ -1,6 +1,8 @@
+import { type Digest, getOrCreate, type Ports, type Principal } from "@bft/core";
+import { simPorts } from "../world/keys.js";
 import type { Scheduler } from "../world/scheduler.js";
 
-/** Unlike an array's `shift`, this queue takes constant time even if many items wait. */
+/** An array's `shift` gets slow if many items wait. This queue stays fast. */
 export class Queue<T> {
   #items: T[] = [];
   #first = 0;
@@ -23,7 +25,6 @@ export class Queue<T> {
   }
 }
 
-/** A program uses one core at a time, and waits if all cores are busy. */
 export class Cores {
   #free: number;
   readonly #waiting = new Queue<() => void>();
@@ -45,14 +46,14 @@ export class Cores {
   }
 }
 
-/** A job runs at once, and reports its cost with `spend`. The function that it returns is called once that time has passed. */
+/** A job reports its processor time with `spend`, and returns a function with its effects. That function runs after this time. */
 type Job = () => () => void;
 
 export interface Hardware {
   readonly index: number;
   readonly region: number;
   readonly cores: Cores;
-  /** Further cores, which only check signatures. */
+  /** The number of additional cores, which only check signatures. */
   readonly helpers: number;
   /** The program's processor time for passing a batch of signatures to a helper and back. */
   readonly handOverUs: number;
@@ -66,14 +67,13 @@ const SLICE_MS = 3;
 /** One program on its computer. The program has one thread, so it handles one job at a time. */
 export class Computer {
   readonly hardware: Hardware;
-  /** When the link will have carried everything that is on its way out or in. */
+  /** When the network link will have sent (`outFree`) and received (`inFree`) all bytes that wait for it. */
   outFree = 0;
   inFree = 0;
   bytesOut = 0;
   busyUs = 0;
   helpersUs = 0;
   readonly #scheduler: Scheduler;
-  /** The processor time of the job that is running. */
   #us = 0;
   #jobs = new Queue<Job>();
   readonly #helperFreeAt: number[] = [];
@@ -102,12 +102,8 @@ export class Computer {
     this.#scheduler.at(until, done);
   }
 
-  pause(): void {
-    this.isPaused = true;
-  }
-
-  resume(): void {
-    this.isPaused = false;
+  setPaused(isPaused: boolean): void {
+    this.isPaused = isPaused;
     this.#continue();
   }
 
@@ -136,4 +132,40 @@ export class Computer {
       this.#continue();
     });
   }
+}
+
+/**
+ * Processor time in microseconds. `hashKb` is added for each KiB that is hashed, and `kb` for each KiB that is sent or received.
+ * A replica spends `step` on each message or timer, and `execute` on each operation.
+ */
+export type Costs = Readonly<Record<keyof typeof COST_PROFILES.native, number>>;
+
+/**
+ * These costs are fixed, so that results are the same on every machine.
+ * `native` models a replica in a fast language, which signs about as fast as libsodium. With `free`, computing takes no time.
+ */
+export const COST_PROFILES = {
+  native: { sign: 17, verify: 43, hash: 0.5, hashKb: 0.6, step: 6, receive: 10, send: 8, kb: 1, execute: 3 },
+  free: { sign: 0, verify: 0, hash: 0, hashKb: 0, step: 0, receive: 0, send: 0, kb: 0, execute: 0 },
+} as const;
+
+/** All replicas receive the same array object, so the simulator hashes it only once. Each replica still pays the cost. */
+const digests = new WeakMap<Uint8Array, Digest>();
+
+export function meteredPorts(self: Principal, costs: Costs, computer: Computer, isTrusted: boolean): Ports {
+  const real = simPorts(self);
+  return {
+    hash(bytes) {
+      computer.spend(costs.hash + (bytes.length / 1024) * costs.hashKb);
+      return getOrCreate(digests, bytes, () => real.hash(bytes));
+    },
+    sign(payload) {
+      computer.spend(costs.sign);
+      return real.sign(payload);
+    },
+    verify(signer, payload, signature) {
+      computer.spend(costs.verify);
+      return isTrusted || real.verify(signer, payload, signature);
+    },
+  };
 }

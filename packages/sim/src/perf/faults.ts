@@ -15,7 +15,7 @@ export type TimedFault = Readonly<{ atMs: number; text: string; fault: Fault<Sel
 
 const WITH_TIME = /^(.*\S)\s*@\s*(\S+)$/;
 
-/** Returns the time of a valid fault, such as `kill primary @10s`. */
+/** Returns the milliseconds in a fault such as `kill primary @10s`. The fault must be valid. */
 export function timeOf(text: string): number {
   const at = parseDuration(WITH_TIME.exec(text.trim())?.[2] ?? "");
   return at.ok ? at.value : 0;
@@ -32,7 +32,6 @@ export function parseTimedFault(text: string, replicas: number, faults: number):
   return accept({ atMs: at.value, text: what.split(/\s+/).join(" "), fault: fault.value });
 }
 
-/** @throws RangeError if a fault is invalid */
 export function plannedFaults({ protocol, replicas, faults }: Setting): readonly TimedFault[] {
   const planned = faults.map((text) => {
     const parsed = parseTimedFault(text, replicas, faultsOf(protocol, replicas));
@@ -53,7 +52,7 @@ export function missingLies(protocol: string, { faults }: { readonly faults: rea
   });
 }
 
-/** Replaces the selectors in `fault` with the ids that they match now. Keeps `liars` up to date. */
+/** Replaces the selectors in `fault` with the ids that they match now. If the fault starts or ends a lie, updates `liars`. */
 export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<number>): Parsed<Fault> {
   const moment = { statuses, primary: primaryIn(statuses), liars };
   const problems: string[] = [];
@@ -72,14 +71,14 @@ export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<n
   return accept(chosen);
 }
 
-/** Returns a function that causes a fault, or says why the fault is impossible now. `onChange` reports each crash and restart. */
+/** The returned function causes a fault, or says why it is impossible now. It calls `onChange` for each crash and restart. */
 export function faultsIn(replicas: readonly MeasuredReplica[], links: Links, onChange: (replica: number) => void) {
   const liars = new Set<number>();
   const deeds: Partial<ByKind<Deed, [], void>> = {
     crash: ({ replica }) => replicas[replica]?.kill(),
     restart: ({ replica }) => replicas[replica]?.start(),
-    pause: ({ replica }) => replicas[replica]?.computer.pause(),
-    resume: ({ replica }) => replicas[replica]?.computer.resume(),
+    pause: ({ replica }) => replicas[replica]?.computer.setPaused(true),
+    resume: ({ replica }) => replicas[replica]?.computer.setPaused(false),
     behave: ({ replica, behaviour, accomplices }) => replicas[replica]?.behave(behaviour, accomplices),
     cut: ({ from, to, partition }) => (partition === true ? links.cut(from, to) : links.impair(from, to, CUT)),
     impair: ({ from, to, impairment }) => links.impair(from, to, impairment),
@@ -87,7 +86,8 @@ export function faultsIn(replicas: readonly MeasuredReplica[], links: Links, onC
   };
   return (fault: Fault<Selector>, statuses: Statuses): Parsed<Fault> => {
     const chosen = faultAt(fault, statuses, liars);
-    for (const deed of chosen.ok ? deedsOf(chosen.value, replicas.length) : []) {
+    if (!chosen.ok) return chosen;
+    for (const deed of deedsOf(chosen.value, replicas.length)) {
       const id = "replica" in deed ? deed.replica : 0;
       const wasUp = replicas[id]?.isUp();
       byKind(deeds as ByKind<Deed, [], void>, deed);

@@ -1,7 +1,10 @@
-import { ascending, range } from "@bft/core";
+import { ascending, range, sum } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { type Fault, faultText } from "../faults.js";
+import { followedIn, type Statuses } from "../selector.js";
 import type { Computer } from "./computer.js";
 import { timeOf } from "./faults.js";
-import type { Setting } from "./setting.js";
+import { faultsOf, type Setting } from "./setting.js";
 import { meanOf, slopeAtLeast, sumOf, warmUpOf } from "./statistics.js";
 
 /** What one run showed. Latencies count from the moment when a request was due. */
@@ -20,17 +23,17 @@ export interface Figures {
   readonly busiest: number;
   /** All replicas together used this much processor time per answered operation. */
   readonly processorUs: number | null;
-  /** The most that a replica sent, in megabits per second. */
+  /** The average megabits per second of the replica that sent the most. */
   readonly megabitsOut: number;
   readonly messages: number;
   /** How often replicas lied, if the run has liars. */
   readonly lies?: number;
-  /** The faults that happened, such as `kill 2 @3500ms`. `missed` counts the faults for which no replica matched. */
+  /** The faults that happened, such as `kill 2 @3500ms`. `missed` counts the planned faults that never found a replica. */
   readonly caused?: readonly string[];
   readonly missed?: number;
-  /** True if the run ended before a crash had shown its whole cost (see `Observer`). */
+  /** True if the run ended before the cluster had recovered from a crash. */
   readonly unfelt?: boolean;
-  /** Operations that were answered in each hundredth of the planned duration. The run can last longer. */
+  /** The answered operations in each slice of time. The planned duration has `SLICES` slices, and an extended run has more. */
   readonly timeline: readonly number[];
 }
 
@@ -38,18 +41,18 @@ export type Latency = Readonly<Record<"mean" | "p50" | "p99", number>>;
 
 type Used = Pick<Computer, "busyUs" | "helpersUs" | "bytesOut">;
 
-export type MeasuredAnswer = Readonly<{ dueMs: number; atMs: number; operations: number; region: number }>;
+type MeasuredAnswer = Readonly<{ dueMs: number; atMs: number; operations: number; region: number }>;
 
 export const SLICES = 100;
 /** The warm-up and plots use steps of several slices. Replicas answer in batches, so single slices vary too much. */
 export const SLICES_IN_STEP = 5;
 
-/** The load is too high if latencies grow significantly faster than this many milliseconds per millisecond. */
+/** The load is too high if, with 95% confidence, latencies grow by more than this many milliseconds per millisecond. */
 const GROWTH_MAX = 0.05;
-/** The share of requests that must be answered. The last requests of a run are always still open. */
+/** This share of the requests must be answered. It is below 1, because the last requests of a run are always still open. */
 const ANSWERED_MIN = 0.8;
 
-export interface Observed {
+interface Observed {
   readonly endMs: number;
   readonly isFelt: boolean;
   readonly caused: readonly string[];
@@ -80,17 +83,17 @@ export function figuresOf(setting: Setting, observed: Observed, replicas: readon
   const counted = settled.length === 0 ? measured : settled;
   const times = [warmUpMs, ...ascending(measured.map(({ atMs }) => atMs)), endMs];
   const seconds = (endMs - warmUpMs) / 1000;
-  // Latencies can grow in the first half of the run, because batches need a while to reach their final size.
+  // Only growth in the second half shows an overload. At first, latencies also grow because batches become larger.
   const later = measured.filter(({ atMs }) => atMs >= endMs / 2);
   const growth = slopeAtLeast(later.map(({ atMs, dueMs }) => [dueMs, atMs - dueMs]));
   const wanted = "rate" in load ? load.rate * seconds : 0;
-  // Requests that had piled up during the warm-up must not make the cluster look faster than its load.
+  // Answers to requests from the warm-up could raise the throughput above the offered load. `share` scales it down.
   const share = wanted > 0 ? Math.min(1, wanted / measured.length) : 1;
   const answered = sumOf(timeline);
   const most = (of: (replica: Used) => number) => Math.max(...replicas.map(of)) / endMs;
   return {
     warmUpMs,
-    operationsPerSecond: (share * sumOf(measured.map(({ operations }) => operations))) / seconds,
+    operationsPerSecond: (share * sum(measured, ({ operations }) => operations)) / seconds,
     latencyMs: latencyOf(counted),
     ...(roundTripMs.length > 1 && {
       regions: roundTripMs.map((_, place) => latencyOf(counted.filter(({ region }) => region === place))),
@@ -114,4 +117,90 @@ function warmUpSlices(timeline: readonly number[]): number {
 
 export function answeredInStep(timeline: readonly number[], step: number): number {
   return sumOf(timeline.slice(step * SLICES_IN_STEP, (step + 1) * SLICES_IN_STEP));
+}
+
+/** These times are multiples of the view-change timeout. */
+const LOOK_EVERY = 1 / 16;
+const LONGEST_TURN = 1 / 8;
+const LONGEST_TAKEOVER = 5;
+const CALM_AT_END = 1 / 2;
+
+type Seen = Readonly<{ nowMs: number; statuses: Statuses }>;
+
+/**
+ * Collects a run's answers and faults. Extends the run until the cluster has recovered from each crash.
+ * If the leader crashes, the run lasts until the replicas follow a new leader.
+ * If leaders take turns, any crash delays requests at the dead replica's next turn. So the run lasts until that turn is over.
+ */
+export class Observer {
+  readonly #answers: MeasuredAnswer[] = [];
+  readonly #caused: string[] = [];
+  readonly #setting: Setting;
+  readonly #takeTurns: boolean;
+  /** For each dead replica, the leaders to wait for, in order. `itself` is the dead replica, and `another` is any running one. */
+  readonly #awaited = new Map<number, ("itself" | "another")[]>();
+  #newestMs = Number.NEGATIVE_INFINITY;
+
+  constructor(setting: Setting) {
+    const protocol = protocolNamed(setting.protocol);
+    const quorums = protocol.quorums(setting.replicas, faultsOf(setting.protocol, setting.replicas));
+    this.#setting = setting;
+    this.#takeTurns = protocol.clientRules(quorums, "ordered").asks === "all";
+  }
+
+  get needsStatuses(): boolean {
+    return this.#awaited.size > 0;
+  }
+
+  /** Real processes warm up before time 0. Requests that were due then don't count. */
+  noteAnswer(answer: MeasuredAnswer): void {
+    this.#newestMs = Math.max(this.#newestMs, answer.dueMs);
+    if (answer.dueMs >= 0) this.#answers.push(answer);
+  }
+
+  noteFault(fault: Fault, atMs: number, before: Statuses): void {
+    this.#caused.push(`${faultText(fault)} @${Math.round(atMs)}ms`);
+    if (fault.kind === "restart" || fault.kind === "resume") for (const id of fault.replicas) this.#awaited.delete(id);
+    if (fault.kind !== "kill" && fault.kind !== "pause") return;
+    const leader = followedIn(before)?.replica;
+    for (const id of fault.replicas) {
+      if (this.#takeTurns) this.#awaited.set(id, ["another", "itself", "another"]);
+      else if (id === leader) this.#awaited.set(id, ["another"]);
+    }
+  }
+
+  /**
+   * Yields the next time to look at the cluster, until the planned time is over and clients get answers again after each crash.
+   * While `needsStatuses` is false, the caller can leave `statuses` empty.
+   */
+  *untilFelt(): Generator<number, Observed, Seen> {
+    const { durationMs, replicas, viewChangeTimeoutMs: timeoutMs } = this.#setting;
+    const latestMs = durationMs + timeoutMs * (LONGEST_TAKEOVER + replicas * LONGEST_TURN);
+    let [nowMs, endMs] = [0, durationMs];
+    let recoveredMs = Number.NEGATIVE_INFINITY;
+    const isFelt = () => !this.needsStatuses && this.#newestMs >= recoveredMs;
+    while (nowMs < endMs) {
+      const seen = yield Math.min(endMs, nowMs + timeoutMs * LOOK_EVERY);
+      nowMs = seen.nowMs;
+      if (this.needsStatuses) {
+        this.#look(seen.statuses);
+        recoveredMs = nowMs;
+      }
+      if (!isFelt()) endMs = Math.min(latestMs, Math.max(durationMs, nowMs + timeoutMs * CALM_AT_END));
+    }
+    const stepMs = (durationMs / SLICES) * SLICES_IN_STEP;
+    endMs = endMs <= durationMs ? durationMs : Math.ceil(endMs / stepMs) * stepMs;
+    yield endMs;
+    return { endMs, isFelt: isFelt(), caused: this.#caused, answers: this.#answers };
+  }
+
+  #look(statuses: Statuses): void {
+    const leader = followedIn(statuses)?.replica;
+    if (leader === undefined) return;
+    for (const [id, awaited] of this.#awaited) {
+      const isNext = awaited[0] === "itself" ? leader === id : statuses[leader] !== null;
+      if (isNext) awaited.shift();
+      if (awaited.length === 0) this.#awaited.delete(id);
+    }
+  }
 }

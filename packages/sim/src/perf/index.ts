@@ -1,8 +1,7 @@
 export { type Selector, withIds } from "../selector.js";
-export { COST_PROFILES, type Costs } from "./costs.js";
+export { COST_PROFILES, type Costs } from "./computer.js";
 export { faultAt, parseTimedFault, plannedFaults, type TimedFault, timeOf } from "./faults.js";
 export * from "./figures.js";
-export { Observer } from "./observer.js";
 export * from "./parse.js";
 export { latenciesFor, type ReadFile, timeoutsFor } from "./regions.js";
 export * from "./runs.js";

@@ -5,7 +5,7 @@ import type { Scheduler } from "../world/scheduler.js";
 import type { Computer } from "./computer.js";
 import type { Setting } from "./setting.js";
 
-/** How much of a message fits into a packet of 1,500 bytes, and the size of the packet's TCP, IP and Ethernet headers. */
+/** A packet carries this many bytes of a message. TCP, IP and Ethernet add their headers. */
 const PACKET_BYTES = 1_448;
 const HEADER_BYTES = 66;
 /** The signature, the signer and the lengths that come with each payload. */
@@ -18,20 +18,17 @@ export function bytesOf({ payload, attachment }: Signed): number {
 export type Links = ReturnType<typeof linksOf>;
 
 /**
- * TCP connections between all computers: messages wait for the sender's link, travel, and wait for the receiver's link. They stay in
- * order. A lost packet arrives two round trips late, because the sender first has to notice the loss.
+ * Models the TCP connections between all computers. A message waits for the sender's link, travels, and waits for the receiver's link.
+ * Messages stay in order. A lost packet arrives two round trips late, because the sender first has to notice the loss.
  */
 export function linksOf({ roundTripMs, jitter, loss, replicas, load, seed }: Setting, scheduler: Scheduler) {
   const random = new Random(seed, "links");
   const computers = replicas + load.clients;
-  /** When the latest message of each connection arrives. */
   const latest = new Float64Array(computers ** 2);
-  /** The connections whose ends are in different parts of a partition. */
   const parted = new Set<number>();
   const impaired = new Map<number, LinkImpairment | null>();
   const between = (from: readonly number[], to: readonly number[]) => from.flatMap((a) => to.map((b) => a * computers + b));
 
-  /** Returns null if the message is lost for good. */
   function delayOf(link: number, tripMs: number, packets: number): number | null {
     let delayMs = (tripMs / 2) * (1 + jitter * random.next());
     if (loss > 0) while (random.chance(1 - (1 - loss) ** packets)) delayMs += 2 * tripMs;
@@ -63,7 +60,7 @@ export function linksOf({ roundTripMs, jitter, loss, replicas, load, seed }: Set
     cut(from: readonly number[], to: readonly number[]): void {
       for (const link of between(from, to)) parted.add(link);
     },
-    /** Null repairs the links, even if they were cut. */
+    /** If `impairment` is null, this repairs the links, even those that a partition has cut. */
     impair(from: readonly number[], to: readonly number[], impairment: LinkImpairment | null): void {
       for (const link of between(from, to)) {
         impaired.set(link, impairment);

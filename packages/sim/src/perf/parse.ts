@@ -2,14 +2,15 @@ import { ascending, distinct, isObject } from "@bft/core";
 import * as v from "valibot";
 import { behavioursOf } from "../byzantine/index.js";
 import { accept, type Parsed, refuse } from "../faults.js";
-import { expected, fields, identifier, listOf, notOneOf, oneOf, reads, text } from "../scenario/parse/schemas.js";
-import { PROTOCOL, SERVICE, YamlFile } from "../scenario/parse/yaml-file.js";
-import { COST_PROFILES, type Costs } from "./costs.js";
-import { missingLies, parseTimedFault } from "./faults.js";
-import { AWS_LATENCIES, defaultDurationMs, defaultTimeoutMs, latenciesFor, type ReadFile } from "./regions.js";
+import { expected, notOneOf } from "../scenario/parse/mistakes.js";
+import { fields, identifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "../scenario/parse/schemas.js";
+import { YamlFile } from "../scenario/parse/yaml-file.js";
+import { COST_PROFILES, type Costs } from "./computer.js";
+import { missingLies, parseTimedFault, type TimedFault } from "./faults.js";
+import { AWS_LATENCIES, defaultMs, latenciesFor, type ReadFile } from "./regions.js";
 import { faultsOf, type Setting, type Sizes, sizesOf } from "./setting.js";
 
-/** An experiment runs each protocol with each number of replicas, each load, each plan of faults and each seed. */
+/** An experiment has a run for each combination of protocol, number of replicas, load, plan of faults and seed. */
 export type Experiment = Extract<ReturnType<typeof parseExperiment>, { readonly ok: true }>["experiment"];
 
 export type OperationsPlan = Experiment["operations"];
@@ -40,7 +41,7 @@ export type PlotName = (typeof PLOTS)[number];
 const REPLICAS_MAX = 256;
 const CLIENTS = 256;
 
-/** A number with a unit. The unit can be omitted only if `units` has the key "". */
+/** Reads a number with a unit. `units` has the factor for each unit; its key "" allows a number without a unit. */
 function quantity(what: string, units: Readonly<Record<string, number>>, max: number) {
   return reads((value) => {
     if (Array.isArray(value)) return refuse("this field has one value for all runs; to compare several, write a file for each");
@@ -59,13 +60,6 @@ const BANDWIDTH = quantity("a bandwidth, such as 25 Mbit/s or 1 Gbit/s", { "kbit
 const SIZE = quantity("a size, such as 500 or 1 KiB", { "": 1, B: 1, kB: 1000, KiB: 1024 }, 60_000);
 const SHARE = quantity("a share, such as 1%", { "%": 0.01, "": 1 }, 1);
 
-function whole(what: string, min: number, max: number) {
-  return reads((value) => {
-    const number = typeof value === "string" && /^\d{1,9}$/.test(value) ? Number(value) : Number.NaN;
-    return number >= min && number <= max ? accept(number) : expected(`${what}, a whole number from ${min} to ${max}`, value);
-  });
-}
-
 const FAULTS = reads((value): Parsed<readonly [calm: FaultPlan, ...FaultPlan[]]> => {
   const form = "faults with names, such as { none: [], crash: [kill primary @10s] }";
   if (!isObject(value)) return expected(form, value);
@@ -79,7 +73,7 @@ const FAULTS = reads((value): Parsed<readonly [calm: FaultPlan, ...FaultPlan[]]>
   return accept([calm, ...plans.filter(({ faults }) => faults.length > 0)]);
 });
 
-/** Rejoins faults that YAML has split at a comma, as in `[kill 0,1 @5s]`. Each fault ends with its time. */
+/** YAML splits `[kill 0,1 @5s]` at the comma. So a piece without a time is joined with the next piece. */
 function joined(pieces: readonly string[]): readonly string[] {
   const faults: string[] = [];
   for (const piece of pieces) {
@@ -151,25 +145,12 @@ export function parseExperiment(source: string, readFile: ReadFile) {
   const costs = take("costs", costsFrom(found.costs, readFile), COST_PROFILES.native);
   const load = take("load", loadPlan(found.load), { kind: "saturation", clients: CLIENTS });
   const sizes = take(found.f === undefined ? "replicas" : "f", sizesIn(found), { replicas: [] });
-  const { duration = defaultDurationMs(latencies) } = found;
+  const { duration = defaultMs("duration", latencies) } = found;
   if (duration < 100 || duration > 600_000) file.report(["duration"], "a run lasts from 100 ms to 10 m");
   if (found.timeout !== undefined && found.timeout < 10) file.report(["timeout"], "the timeout must be at least 10 ms");
   if (file.problems.length === 0)
-    for (const protocol of protocols)
-      for (const { name, faults: texts } of faults)
-        for (const [index, each] of texts.entries()) {
-          const problem = problemOf(each, protocol, sizesOf({ sizes }, protocol));
-          if (problem !== null) file.report(["faults", name, index], problem);
-        }
-  const notes = faults.flatMap((plan) => {
-    const lacking = protocols.flatMap((protocol) => missingLies(protocol, plan).map((lie) => ({ protocol, lie })));
-    const [first] = lacking;
-    if (first !== undefined && protocols.every((protocol) => lacking.some((each) => each.protocol === protocol))) {
-      const known = behavioursOf(first.protocol).map(({ name }) => name);
-      file.report(["faults", plan.name], notOneOf(first.lie, "a lie", known));
-    }
-    return lacking.map(({ protocol, lie }) => `${protocol} has no lie ${lie}, so its runs leave out "${plan.name}"`);
-  });
+    for (const protocol of protocols) for (const plan of faults) checkPlan(file, plan, protocol, sizesOf({ sizes }, protocol));
+  const notes = faults.flatMap((plan) => checkLies(file, plan, protocols));
   if (file.problems.length > 0) return { ok: false as const, problems: file.problems };
   for (const protocol of protocols)
     for (const n of sizesOf({ sizes }, protocol))
@@ -189,7 +170,7 @@ export function parseExperiment(source: string, readFile: ReadFile) {
     seeds: found.seeds,
     plots: distinct(found.plots),
     latencies,
-    /** The name or the file of the costs. */
+    /** A name in `COST_PROFILES`, or the path of a file. */
     costsFrom: found.costs,
     common: {
       jitter: found.jitter,
@@ -201,7 +182,7 @@ export function parseExperiment(source: string, readFile: ReadFile) {
       batchOperations: found.batch,
       pipelineDepth: found.pipeline,
       durationMs: duration,
-      timeoutMs: found.timeout ?? defaultTimeoutMs(latencies),
+      timeoutMs: found.timeout ?? defaultMs("timeout", latencies),
     },
   };
   return { ok: true as const, notes, experiment };
@@ -219,15 +200,29 @@ function sizesIn({ replicas, f, protocols }: v.InferOutput<typeof EXPERIMENT>): 
   return accept({ faults: ascending(new Set(f)) });
 }
 
-function problemOf(text: string, protocol: string, replicas: readonly number[]): string | null {
-  for (const n of replicas) {
-    const parsed = parseTimedFault(text, n, faultsOf(protocol, n));
-    if (!parsed.ok) return parsed.error;
-    const { fault } = parsed.value;
-    if (fault.kind === "link" && (fault.impairment?.duplicate || fault.impairment?.reorder))
-      return "in an experiment, messages travel over TCP; links can have --delay, --jitter and --drop";
+function checkPlan(file: YamlFile, { name, faults }: FaultPlan, protocol: string, sizes: readonly number[]): void {
+  for (const [index, text] of faults.entries()) {
+    const [problem] = sizes.flatMap((n) => problemOf(parseTimedFault(text, n, faultsOf(protocol, n))) ?? []);
+    if (problem !== undefined) file.report(["faults", name, index], problem);
   }
-  return null;
+}
+
+function problemOf(parsed: Parsed<TimedFault>): string | null {
+  if (!parsed.ok) return parsed.error;
+  const { fault } = parsed.value;
+  if (fault.kind !== "link" || !(fault.impairment?.duplicate || fault.impairment?.reorder)) return null;
+  return "in an experiment, messages travel over TCP; links can have --delay, --jitter and --drop";
+}
+
+/** Returns a note for each protocol that lacks one of the plan's lies. Reports a problem if no protocol can run the plan. */
+function checkLies(file: YamlFile, plan: FaultPlan, protocols: readonly string[]): readonly string[] {
+  const lacking = protocols.flatMap((protocol) => missingLies(protocol, plan).map((lie) => ({ protocol, lie })));
+  const [first] = lacking;
+  if (first !== undefined && protocols.every((protocol) => missingLies(protocol, plan).length > 0)) {
+    const known = behavioursOf(first.protocol).map(({ name }) => name);
+    file.report(["faults", plan.name], notOneOf(first.lie, "a lie", known));
+  }
+  return lacking.map(({ protocol, lie }) => `${protocol} has no lie ${lie}, so its runs leave out "${plan.name}"`);
 }
 
 function costsFrom(name: string, readFile: ReadFile): Parsed<Costs> {
@@ -248,12 +243,13 @@ function costsFrom(name: string, readFile: ReadFile): Parsed<Costs> {
   }
 }
 
-/** The time to pass a batch to another thread and back. Costs from a file use 20 µs, the time in Node.js. */
+/** The time to pass a batch to another thread and back, for each profile of costs. */
 const HAND_OVER_US: Readonly<Record<string, number>> = { native: 4, free: 0 };
+const HAND_OVER_US_IN_NODE = 20;
 
 function withHandOver(cores: Setting["cores"], costs: string): Setting["cores"] {
   if ("shared" in cores || cores.each === 1) return cores;
-  return { ...cores, handOverUs: HAND_OVER_US[costs] ?? 20 };
+  return { ...cores, handOverUs: HAND_OVER_US[costs] ?? HAND_OVER_US_IN_NODE };
 }
 
 function loadPlan({ until, rate, clients, outstanding }: v.InferOutput<typeof LOAD>): Parsed<LoadPlan> {

@@ -1,5 +1,5 @@
 import { accept, type Parsed, refuse } from "../faults.js";
-import { notOneOf } from "../scenario/parse/schemas.js";
+import { notOneOf } from "../scenario/parse/mistakes.js";
 
 /** The rows and columns are in the order of `names`. */
 export interface Latencies {
@@ -8,8 +8,8 @@ export interface Latencies {
 }
 
 /**
- * Round trips between the regions of AWS in milliseconds, from each region to those below it. cloudping.co measured them (90th
- * percentile); commonware's estimator published this copy (github.com/commonwarexyz/monorepo, commit 4622dfb1).
+ * Each row has the round trips in milliseconds from one region of AWS to the regions in the following rows.
+ * Measured by cloudping.co (90th percentile), and copied from github.com/commonwarexyz/monorepo, commit 4622dfb1.
  */
 const AWS: readonly (readonly [name: string, ...toLater: number[]])[] = [
   ["us-east-1", 19, 74, 69, 21, 119, 75, 83, 99, 118, 234, 204, 230, 205, 157],
@@ -43,8 +43,8 @@ const REGIONS_MAX = 256;
 const ROUND_TRIP_MS_MAX = 10_000;
 
 /**
- * Reads a table of round trips: the first row and the first column name the places. Spreadsheets also write semicolons or tabs
- * between the values, decimal commas, quotes and empty lines.
+ * Reads a table of round trips. The first row and the first column name the places.
+ * Also accepts what spreadsheets write: semicolons or tabs as separators, decimal commas, quotes and empty lines.
  */
 export function parseLatencies(csv: string): Parsed<Latencies> {
   const lines = csv
@@ -102,15 +102,14 @@ export function latenciesFor({ regions, latencies: path, delay }: Places, readFi
   return accept({ names: chosen, roundTripMs: indexes.map((from) => indexes.map((to) => between(from, to))) });
 }
 
-export function defaultTimeoutMs({ roundTripMs }: Latencies): number {
-  return Math.max(1_500, 8 * Math.max(...roundTripMs.flat()));
+/** The default duration of a run is long enough for latencies to settle. */
+const DEFAULTS = { timeout: { roundTrips: 8, minMs: 1_500 }, duration: { roundTrips: 15, minMs: 3_000 } };
+
+export function defaultMs(of: keyof typeof DEFAULTS, { roundTripMs }: Latencies): number {
+  const { roundTrips, minMs } = DEFAULTS[of];
+  return Math.max(minMs, roundTrips * Math.max(...roundTripMs.flat()));
 }
 
-/** Long enough for latencies to settle. */
-export function defaultDurationMs({ roundTripMs }: Latencies): number {
-  return Math.max(3_000, 15 * Math.max(...roundTripMs.flat()));
-}
-
-export function timeoutsFor(latencies: Latencies, timeoutMs = defaultTimeoutMs(latencies)) {
+export function timeoutsFor(latencies: Latencies, timeoutMs = defaultMs("timeout", latencies)) {
   return { viewChangeMs: Math.ceil(timeoutMs), statusMs: Math.ceil(timeoutMs / 4), clientRetryMs: Math.ceil(timeoutMs / 2) };
 }

@@ -17,8 +17,7 @@ import { asReceived } from "../world/keys.js";
 import { type Scheduler, timersOf } from "../world/scheduler.js";
 import { SimLog } from "../world/sim-disk.js";
 import { whyDropped } from "../world/sim-replica.js";
-import type { Computer } from "./computer.js";
-import { meteredPorts } from "./costs.js";
+import { type Computer, meteredPorts } from "./computer.js";
 import { bytesOf } from "./links.js";
 import type { Setting } from "./setting.js";
 
@@ -37,7 +36,7 @@ const NOTHING = () => {};
 
 export type MeasuredReplica = ReturnType<typeof measuredReplica>;
 
-/** The unmodified machine of a replica, on a computer that takes time for everything. */
+/** Runs the protocol's own code for one replica, and charges virtual time for all its work. */
 export function measuredReplica(config: ReplicaConfig, computer: Computer, world: Surroundings) {
   const { protocol, service, scheduler, costs, seed, diskMs } = world;
   const { helpers, handOverUs } = computer.hardware;
@@ -49,16 +48,14 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   let machine: Machine<MessageBase> | null = null;
   let behaviour: Behaviour | null = null;
   let lies = 0;
-  /** Increases with each start and crash. */
   let life = 0;
   let unchecked: MessageInput[] = [];
-  /** The latest disk write can begin in the future. Messages wait until that write ends. */
+  /** When the latest disk write begins, which can be in the future. Messages leave only after that write has ended. */
   let writeBegins = Number.NEGATIVE_INFINITY;
 
   const costOfBytes = (signed: Signed) => (bytesOf(signed) / 1024) * costs.kb;
   const wants = (input: MessageInput) => machine !== null && whyDropped(machine, input) === null;
 
-  /** Returns a function that does nothing if the replica has crashed in the meantime. */
   function whileAlive(run: () => void): () => void {
     const then = life;
     return () => (then === life ? run() : undefined);
@@ -70,14 +67,19 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     computer.run(() => {
       computer.spend(costs.receive + costOfBytes(input.signed));
       if (!wants(input)) return NOTHING;
-      // Collect messages until the replica has time to hand them over, as in one turn of an event loop.
-      if (helpers > 0) return whileAlive(() => unchecked.push(input) === 1 && computer.run(handOver));
+      if (helpers > 0) return whileAlive(() => checkLater(input));
       computer.spend(costs.verify);
       return step(input);
     });
   }
 
-  /** One helper checks all messages of a peer, so that they stay in order. */
+  /** Messages pile up while the replica is busy. It then passes them to the helpers together. */
+  function checkLater(input: MessageInput): void {
+    unchecked.push(input);
+    if (unchecked.length === 1) computer.run(handOver);
+  }
+
+  /** All messages from one peer go to the same helper, so that they stay in order. */
   function handOver(): () => void {
     const batches = new Map<number, MessageInput[]>();
     for (const input of unchecked.splice(0)) getOrCreate(batches, input.via.id % helpers, () => []).push(input);
@@ -103,9 +105,10 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   }
 
   function costOf(effect: Effect<MessageBase>): number {
-    if ("signed" in effect) return (effect.kind === "broadcast" ? others.length : 1) * (costs.send + costOfBytes(effect.signed));
-    if (effect.kind !== "executed") return 0;
-    return costs.execute * sum(effect.requests, ({ operations }) => operations.length);
+    if (effect.kind === "executed") return costs.execute * sum(effect.requests, ({ operations }) => operations.length);
+    if (!("signed" in effect)) return 0;
+    const copies = effect.kind === "broadcast" ? others.length : 1;
+    return copies * (costs.send + costOfBytes(effect.signed));
   }
 
   function carryOut(effect: Effect<MessageBase>): void {
@@ -121,7 +124,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
       case "send":
       case "broadcast": {
         const sent = behaviour === null ? effect.signed : asReceived(effect.signed, effect.signed.signer, protocol.codec);
-        // Every receiver would refuse a message that is malformed or falsely signed.
+        // A string says that the liar's message is malformed or falsely signed. Every receiver would refuse it.
         if (typeof sent === "string") return;
         for (const id of effect.kind === "send" ? [effect.to] : others)
           world.send(computer, principal, { role: "replica", id }, sent, writeBegins + diskMs);
@@ -141,12 +144,11 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     take,
     lies: () => lies,
     isUp: () => machine !== null,
-    /** Null if the replica is down or paused. */
     status: () => (computer.isPaused ? null : (machine?.inspect() ?? null)),
     start(): void {
       if (machine !== null) return;
       life += 1;
-      computer.resume();
+      computer.setPaused(false);
       machine = protocol.replica(config, ports, service, { ...log.content(), lost: false, session: life as SessionId });
       take({ kind: "start" });
     },
@@ -157,7 +159,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
       timers.clear();
       computer.forgetJobs();
     },
-    /** Null makes the replica honest. @throws RangeError if there is no behaviour with this name */
+    /** If `name` is null, the replica stops lying. @throws RangeError if there is no behaviour with this name */
     behave(name: string | null, accomplices: readonly number[]): void {
       const run = { protocol: protocol.name, seed };
       behaviour = name === null ? null : simulatedLiar(run, { name, accomplices }, machine, { config, ports, service });

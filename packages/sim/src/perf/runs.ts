@@ -25,7 +25,6 @@ export function settingOf({ service, latencies, faults, common }: Experiment, ru
     service,
     roundTripMs: latencies.roundTripMs,
     faults: planned,
-    // A run lasts at least twice as long as the time until its last fault.
     durationMs: Math.max(common.durationMs, ...planned.map((each) => 2 * timeOf(each))),
     viewChangeTimeoutMs: viewChangeMs,
     statusIntervalMs: statusMs,
@@ -33,17 +32,20 @@ export function settingOf({ service, latencies, faults, common }: Experiment, ru
   };
 }
 
-/** Parts are independent of each other. The runs of one part are not, because the search for saturation needs earlier results. */
+/**
+ * A part consists of all runs with the same protocol, size and seed. Different parts can run at the same time.
+ * The runs of one part follow each other, because the search for saturation chooses each load from earlier results.
+ */
 export type Part = Pick<Run, "protocol" | "replicas" | "seed">;
 
 export function partsOf(experiment: Experiment): readonly Part[] {
   const { protocols, seeds } = experiment;
   return protocols.flatMap((protocol) =>
-    sizesOf(experiment, protocol).flatMap((replicas) => range(seeds).map((index) => ({ protocol, replicas, seed: index + 1 }))),
+    sizesOf(experiment, protocol).flatMap((replicas) => range(seeds, 1).map((seed) => ({ protocol, replicas, seed }))),
   );
 }
 
-/** Requests per second from 10 to 80,000, in steps of about a quarter (the preferred numbers of ISO 3). */
+/** Requests per second from 10 to 80,000, each about 25% above the previous one (the preferred numbers of ISO 3). */
 const RATES: readonly number[] = [10, 100, 1000, 10_000].flatMap((power) =>
   [1, 1.25, 1.6, 2, 2.5, 3.15, 4, 5, 6.3, 8].map((step) => Math.round(step * power)),
 );
@@ -51,15 +53,14 @@ const RATES: readonly number[] = [10, 100, 1000, 10_000].flatMap((power) =>
 /** In `RATES`, three steps down halve the rate, and six steps make it a quarter. */
 const HALF = 3;
 const QUARTER = 6;
-/** The index of the first rate to try: 1000 requests per second. */
-const START = 20;
+const START = RATES.indexOf(1000);
 
 export function loadsOf(load: Experiment["load"]): readonly Load[] {
   if (load.kind === "clients") return load.clients.map((clients) => ({ clients, outstanding: load.outstanding }));
   return load.kind === "rates" ? load.rates.map((rate) => ({ clients: load.clients, rate })) : [];
 }
 
-/** Yields each run of a part, and takes its figures. */
+/** Yields each run of a part. The caller passes that run's figures to `next`. */
 export function* runsOf(experiment: Experiment, part: Part): Generator<Run, void, Pick<Figures, "keptUp">> {
   const { load } = experiment;
   const faults = experiment.faults.filter((plan) => missingLies(part.protocol, plan).length === 0);
@@ -71,8 +72,8 @@ export function* runsOf(experiment: Experiment, part: Part): Generator<Run, void
   const rung = (index: number, name = experiment.faults[0].name): Run => {
     return { ...part, faults: name, load: { clients: load.clients, rate: RATES[Math.max(0, index)] as number } };
   };
-  // The cluster kept up with the rate at index `best`, but not with the rate at `high`. The search begins low and doubles the rate,
-  // because overloaded clusters are slow to simulate: they send most messages more than once.
+  // These are indexes in `RATES`. The cluster kept up with `best`, but not with `high`.
+  // The search begins low and doubles the rate, because overloaded clusters repeat most messages and are slow to simulate.
   let [best, high, next] = [-1, RATES.length, START];
   while (high - best > 1) {
     tried.push(next);

@@ -1,15 +1,14 @@
-import { type ClientConfig, type ClientId, type ReplicaConfig, type ReplicaId, range, sum } from "@bft/core";
+import type { ClientConfig, ClientEffect, ClientId, ClientInput, ReplicaConfig, ReplicaId } from "@bft/core";
+import { Client, clientPrincipal, range, sum } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { replicaIds } from "../byzantine/lie.js";
 import { serviceNamed } from "../plan/service.js";
 import { Random } from "../random.js";
-import { Scheduler } from "../world/scheduler.js";
-import { measuredClient } from "./client.js";
-import { Computer, Cores } from "./computer.js";
+import { Scheduler, timersOf } from "../world/scheduler.js";
+import { Computer, Cores, meteredPorts, Queue } from "./computer.js";
 import { faultsIn, plannedFaults, type TimedFault } from "./faults.js";
-import { type Figures, figuresOf } from "./figures.js";
+import { type Figures, figuresOf, Observer } from "./figures.js";
 import { bytesOf, linksOf } from "./links.js";
-import { Observer } from "./observer.js";
 import { measuredReplica, type Surroundings } from "./replica.js";
 import { faultsOf, type Load, type Setting } from "./setting.js";
 
@@ -18,10 +17,10 @@ interface Workload {
   next(): { readonly operations: readonly string[] };
 }
 
-/** The computer of a client. */
+/** A client's computer has no helpers, and unlimited bandwidth. */
 const NO_LIMITS = { helpers: 0, handOverUs: 0, msPerByte: 0 };
 const PREPARED_AT_ONCE = 100;
-/** A fault is tried again after this time if no replica matches, for example because there is no primary. */
+/** A fault such as `kill primary` might find no replica. It is then tried again after this time. */
 const RETRY_MS = 20;
 const WINDOW = 64;
 const CHECKPOINT_INTERVAL = 128;
@@ -50,7 +49,7 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
     isTrusted: !planned.some(({ fault }) => fault.kind === "byzantine"),
     send(from, via, to, signed, notBefore) {
       const receiver = (to.role === "replica" ? replicas : clients)[to.id];
-      // Replicas send clients only messages for clients, but the types of the protocol don't say so.
+      // The cast is safe, because replicas send clients only the kinds of message that clients know.
       const arrive = () => receiver?.take({ kind: "message", signed: signed as never, via });
       if (receiver !== undefined) links.send(from, receiver.computer, bytesOf(signed), notBefore, arrive);
     },
@@ -102,7 +101,7 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   return hasLiars ? { ...figures, lies: sum(replicas, ({ lies }) => lies()) } : figures;
 }
 
-/** Sizes that the experiment's file does not set are the same as in `bft up`, except that a batch can have more bytes. */
+/** The fixed limits are the same as in `bft up`, except that `batchBytesMax` is larger. */
 function replicaSettings(setting: Setting, faults: number, checkpointInterval: number): Omit<ReplicaConfig, "self"> {
   const { replicas, load, viewChangeTimeoutMs, statusIntervalMs, batchOperations, pipelineDepth } = setting;
   return {
@@ -134,7 +133,64 @@ function startLoad(load: Load, clients: readonly { request(): void }[], schedule
   schedule(0);
 }
 
-/** The times are random, but each second has exactly `rate` requests, so that the load of a short run does not vary. */
+/** Yields random times, but exactly `rate` in each second. So even a short run gets its full load. */
 function* dueTimes(rate: number, random: Random): Generator<number, never> {
   for (let second = 0; ; second++) yield* Float64Array.from({ length: rate }, () => 1000 * (second + random.next())).sort();
+}
+
+type Answer = Readonly<{ dueMs: number; operations: number }>;
+
+/** Each call of `request` makes a request due. The request waits while the client has too many unanswered ones. */
+function measuredClient(
+  config: ClientConfig,
+  computer: Computer,
+  { scheduler, costs, isTrusted, send }: Surroundings,
+  next: () => readonly string[],
+  onAnswer: (answer: Answer) => void,
+) {
+  const principal = clientPrincipal(config.self);
+  const machine = new Client(config, meteredPorts(principal, costs, computer, isTrusted));
+  const timers = timersOf(scheduler, 1, (timer) => take({ kind: "timer-fired", timer }));
+  const due = new Queue<number>();
+  const open = new Map<number, Answer>();
+
+  function take(input: ClientInput): void {
+    computer.run(() => {
+      if (input.kind === "message") {
+        const isKnown = input.signed.kind === "reply" && machine.isKnown(input.signed.message);
+        computer.spend(costs.receive + (isKnown ? 0 : costs.verify));
+      }
+      return submit([...machine.step(input)]);
+    });
+  }
+
+  function submit(effects: ClientEffect[]): () => void {
+    while (due.length > 0 && machine.canSubmit) {
+      const dueMs = due.shift() ?? 0;
+      const operations = next();
+      for (const effect of machine.step({ kind: "submit", operations, replies: "enough" })) {
+        if (effect.kind === "submitted") open.set(effect.timestamp, { dueMs, operations: operations.length });
+        effects.push(effect);
+      }
+    }
+    for (const { kind } of effects) if (kind === "send") computer.spend(costs.send);
+    return () => effects.forEach(carryOut);
+  }
+
+  function carryOut(effect: ClientEffect): void {
+    if (effect.kind === "send") send(computer, principal, { role: "replica", id: effect.to }, effect.signed, 0);
+    if (effect.kind === "start-timer") timers.start(effect.timer, effect.delayMs);
+    if (effect.kind === "cancel-timer") timers.cancel(effect.timer);
+    if (effect.kind !== "accepted") return;
+    const answer = open.get(effect.outcome.timestamp);
+    open.delete(effect.outcome.timestamp);
+    if (answer !== undefined) onAnswer(answer);
+  }
+
+  function request(): void {
+    due.push(scheduler.now);
+    if (machine.canSubmit) computer.run(() => submit([]));
+  }
+
+  return { computer, take, request };
 }

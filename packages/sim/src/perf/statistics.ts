@@ -1,20 +1,22 @@
-/** Returns how many of the first values are warm-up, by the marginal standard error rule (White 1997). At most half are. */
+import { sum } from "@bft/core";
+
+/** Returns how many of the first values are warm-up, at most half of all. Uses the marginal standard error rule (White 1997). */
 export function warmUpOf(values: readonly number[]): number {
   let [best, shortest] = [Number.POSITIVE_INFINITY, 0];
-  let [count, sum, squares] = [0, 0, 0];
+  let [count, total, squares] = [0, 0, 0];
   for (let first = values.length - 1; first >= 0; first--) {
     const value = values[first] as number;
     count += 1;
-    sum += value;
+    total += value;
     squares += value ** 2;
     if (first > values.length / 2) continue;
-    const error = (squares - sum ** 2 / count) / count ** 2;
+    const error = (squares - total ** 2 / count) / count ** 2;
     if (error <= best) [best, shortest] = [error, first];
   }
   return shortest;
 }
 
-/** The lower end of the 95% confidence interval for the slope of the best line through the points, or 0 if they are too few. */
+/** Fits a line to the points. Returns the lower end of its slope's 95% confidence interval, or 0 if there are too few points. */
 export function slopeAtLeast(points: readonly (readonly [x: number, y: number])[]): number {
   const x = meanOf(points.map(([a]) => a));
   const y = meanOf(points.map(([, b]) => b));
@@ -31,7 +33,7 @@ export function slopeAtLeast(points: readonly (readonly [x: number, y: number])[
 }
 
 export function sumOf(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
+  return sum(values, (value) => value);
 }
 
 export function meanOf(values: readonly number[]): number {
@@ -48,8 +50,9 @@ const quantileOf = (freedom: number): number => T[freedom - 1] ?? 1.96 + 2.4 / f
 
 /** `margin` is half the width of the 95% confidence interval. */
 export function estimateOf(values: readonly number[]): { readonly mean: number; readonly margin: number | null } {
-  const [mean, freedom] = [meanOf(values), values.length - 1];
+  const mean = meanOf(values);
+  const freedom = values.length - 1;
   if (freedom < 1) return { mean, margin: null };
-  const variance = sumOf(values.map((value) => (value - mean) ** 2)) / freedom;
+  const variance = sum(values, (value) => (value - mean) ** 2) / freedom;
   return { mean, margin: quantileOf(freedom) * Math.sqrt(variance / values.length) };
 }

@@ -7,12 +7,12 @@ import { type Expectations, PROPERTIES } from "./parse/conditions.js";
 import type { Scenario } from "./parse/scenario.js";
 import type { Observation, Verdict } from "./play/observations.js";
 import { divergenceOf, judgeEvidence, judgeProperty, newestSlot, observe, propertyOf } from "./play/observations.js";
-import { Situation, StepError } from "./play/situation.js";
+import { Situation } from "./play/situation.js";
 import { operationsText, replicasText, resultText, spanText, valueText } from "./play/words.js";
 import type { Entry, Judgement, Stage, Step } from "./scenario.js";
 
 /**
- * Reports an entry for each step, and a last entry with the checkers' findings. Does not close the stage.
+ * Calls `onEntry` after each step, and at the end with the checkers' findings. The caller must close the stage.
  * @param withoutLies leaves out the steps that make replicas lie; any violation then fails the scenario
  */
 export async function runScenario(scenario: Scenario, stage: Stage, withoutLies: boolean, onEntry: (entry: Entry) => void) {
@@ -35,20 +35,17 @@ export async function runScenario(scenario: Scenario, stage: Stage, withoutLies:
   const liars = withoutLies ? [] : ascending(now.liars);
   const properties = steps.flatMap((step) => (step.kind === "expect" ? PROPERTIES.map((each) => step.expectations[each]) : []));
   if (isFinished) report(conclusion(liars, judgement, stage, !withoutLies && properties.includes("broken")));
-  const hasFailed = entries.some(({ verdict }) => verdict === "failed");
-  const noLie = liars.length > 0 && judgement.lies === 0;
   return {
     scenario: name,
     protocol,
     system,
     withoutLies,
-    /** `not-run`: a step could not be carried out. `unknown`: the liars changed no messages, so the run proves nothing. */
-    verdict: !isFinished ? "not-run" : hasFailed ? "failed" : noLie ? "unknown" : "held",
+    verdict: verdictOf(isFinished, entries, liars, judgement),
     entries,
     requests: now.requests.map((request) => ({ ...request })),
     liars,
     violations: judgement.violations,
-    /** A checker's explanation of the divergence or, if there is none, of the first violation. */
+    /** A checker's explanation of the clearest violation, or null if there was no violation. */
     why: propertyOf("safety", judgement).what,
     agreement: propertyOf("agreement", judgement).is === "broken" ? "broken" : "held",
     divergence: divergenceOf(judgement),
@@ -56,6 +53,13 @@ export async function runScenario(scenario: Scenario, stage: Stage, withoutLies:
     cost: { ...judgement.cost, lies: judgement.lies },
     elapsedMs: stage.now,
   } as const;
+}
+
+function verdictOf(isFinished: boolean, entries: readonly Entry[], liars: readonly number[], { lies }: Judgement) {
+  if (!isFinished) return "not-run";
+  if (entries.some(({ verdict }) => verdict === "failed")) return "failed";
+  // If the liars changed no message, the run proves nothing.
+  return liars.length > 0 && lies === 0 ? "unknown" : "held";
 }
 
 /** Plain JSON data, which `--json` prints. */
@@ -68,10 +72,11 @@ async function carryOut(steps: readonly Step[], now: Situation, report: (entry: 
     const about = { step: step.number, kind: step.kind, say: step.say };
     try {
       if (now.stage.now >= now.deadline)
-        throw new StepError("the scenario takes too long, so the remaining steps are not carried out");
+        throw new RangeError("the scenario takes too long, so the remaining steps are not carried out");
       report({ ...about, ...(await byKind(STEPS, step, now)) });
     } catch (error) {
-      if (!(error instanceof StepError) && !(error instanceof RangeError)) throw error;
+      // Steps and stages throw a RangeError to tell the author of the scenario why a step is impossible.
+      if (!(error instanceof RangeError)) throw error;
       report({ ...about, did: "the step could not be carried out", verdict: "failed", why: error.message });
       return false;
     }
@@ -91,11 +96,11 @@ function conclusion(liars: readonly number[], judgement: Judgement, stage: Stage
   return { ...about, verdict: "failed", why: `no step expects a violation${bound}. ${what ?? ""}`.trim() };
 }
 
-/** Time limit for a condition that might never be met because a lie was left out. */
+/** If a lie was left out, a condition might never be met. `wait until` then waits at most this long. */
 const WITHOUT_LIE_MS = 2_000;
-/** Replicas execute a batch at different times, and record it only afterwards. So a violation can take a moment to show. */
+/** `expect` waits this long for a violation, because some replicas execute and record a batch later than others. */
 const BROKEN_WITHIN_MS = 5_000;
-/** The checkers read all records each time, so they run less often than other polls. */
+/** The checkers run seldom, because they read all events each time. */
 const JUDGE_EVERY_MS = 250;
 
 type Result = Pick<Entry, "did" | "verdict" | "why">;
@@ -104,7 +109,6 @@ function result(verdict: Entry["verdict"], did: string, why: string | null = nul
   return { did, verdict, why };
 }
 
-/** @throws StepError if a step is impossible; the stage can also throw a RangeError */
 const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
   async start(_, now) {
     now.primaryBefore = await now.primary();
@@ -178,11 +182,11 @@ const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
     for (const group of groups) named.push(await now.select(group));
     const taken = named.flat();
     const twice = taken.find((id, index) => taken.indexOf(id) !== index);
-    if (twice !== undefined) throw new StepError(`replica ${twice} is in two groups; remove it from one of them`);
+    if (twice !== undefined) throw new RangeError(`replica ${twice} is in two groups; remove it from one of them`);
     const all = allGroups(named, now.stage.system.replicas, oneWay).filter(({ length }) => length > 0);
-    if (all.length < 2) throw new StepError("all replicas are in one group, so there is no link to cut");
+    if (all.length < 2) throw new RangeError("all replicas are in one group, so there is no link to cut");
     if (oneWay && all.length > 2)
-      throw new StepError("a partition with --one-way has only two groups: the senders and the receivers");
+      throw new RangeError("a partition with --one-way has only two groups: the senders and the receivers");
     await now.cause({ kind: "partition", groups: all, oneWay });
     const texts = all.map((group) => `{${group.join(", ")}}`);
     const did = oneWay ? `messages from ${texts.join(" to ")} are lost` : `the network is partitioned: ${texts.join(" | ")}`;
@@ -204,7 +208,8 @@ const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
 
   async replace({ replicas }, now) {
     const [replica, ...more] = notEmpty(await now.select(replicas));
-    if (replica === undefined || more.length > 0) throw new StepError("replace needs exactly one replica; use one step for each");
+    if (replica === undefined || more.length > 0)
+      throw new RangeError("replace needs exactly one replica; use one step for each");
     const who = await described([replica], now);
     await now.change({ kind: "replace", replica });
     return result("done", `${who} is replaced by a new replica ${replica}`);
@@ -255,13 +260,13 @@ async function changeProcesses(fault: ProcessFault, now: Situation, needsUp: boo
   const statuses = await now.stage.look();
   const ids = notEmpty(await now.select(fault.replicas));
   const wrong = ids.filter((id) => (statuses[id] !== null) !== needsUp);
-  if (wrong.length > 0) throw new StepError(`${replicasText(wrong)} ${are(wrong)} ${wrongly}`);
+  if (wrong.length > 0) throw new RangeError(`${replicasText(wrong)} ${are(wrong)} ${wrongly}`);
   const who = await described(ids, now);
   await now.cause({ kind: fault.kind, replicas: ids });
   return result("done", `${who} ${are(ids)} ${isDone}`);
 }
 
-/** Waits until the checkers find what is expected. In a run without lies, all properties must hold, and no evidence is needed. */
+/** Waits until the checkers find what is expected. A run without lies expects each named property to hold, and needs no evidence. */
 async function askCheckers(expectations: Expectations, now: Situation): Promise<readonly Verdict[]> {
   const judges = PROPERTIES.flatMap((property) => {
     const wanted = now.withoutLies ? expectations[property] && "held" : expectations[property];
@@ -279,7 +284,6 @@ async function askCheckers(expectations: Expectations, now: Situation): Promise<
   return now.poll(BROKEN_WITHIN_MS, ask, (found) => found.every(({ isFinal }) => isFinal), JUDGE_EVERY_MS);
 }
 
-/** For example `replica 0 (the primary)`. */
 async function described(ids: readonly number[], now: Situation): Promise<string> {
   const primary = await now.primaryOf();
   if (primary === null || !ids.includes(primary.replica)) return replicasText(ids);
@@ -296,6 +300,6 @@ function are({ length }: readonly number[]): string {
 }
 
 function notEmpty(ids: readonly number[]): readonly number[] {
-  if (ids.length === 0) throw new StepError("no replica matches this at the moment");
+  if (ids.length === 0) throw new RangeError("no replica matches this at the moment");
   return ids;
 }

@@ -28,7 +28,7 @@ export interface Submission {
   readonly by: string | null;
   readonly operations: readonly string[];
   readonly as: string | null;
-  /** `none`: there must be no answer. `maybe`: the step waits, but needs no answer. `later`: the step does not wait. */
+  /** The step waits for an answer, which must come (`now`), must not come (`none`) or can come (`maybe`). `later` doesn't wait. */
   readonly answer: "now" | "none" | "maybe" | "later";
   /** The result that the request's last operation must have, or must not have. */
   readonly gives: { readonly kind: "any" } | { readonly kind: "value" | "not"; readonly value: string | null };
@@ -45,7 +45,7 @@ export interface Entry {
   readonly say: string | null;
   /** What was done or observed, such as `replica 0 is killed`. */
   readonly did: string;
-  /** `done`: no specific result was expected. `skipped`: the step does not apply, because the lies are left out. */
+  /** `done` means that the step expected nothing. `skipped` means that the step needs a lie, but this run leaves the lies out. */
   readonly verdict: "done" | "held" | "failed" | "skipped";
   /** Says what was expected and what happened instead, or quotes a checker. */
   readonly why: string | null;
@@ -64,7 +64,7 @@ export interface Stage {
   readonly system: QuorumSystem;
   /** Time since the stage was set up. In the simulator, it is virtual. */
   readonly now: number;
-  /** Returns the request's number for `answer`. Each value of `client`, including null, is one client. */
+  /** Returns a number to pass to `answer`. Requests with the same `client`, even null, come from the same client. */
   submit(operations: readonly string[], client: string | null): Promise<number>;
   answer(request: number): Answer | null;
   /** If one fault makes several replicas lie, they can cooperate. @throws RangeError if there is no such behaviour */

@@ -1,4 +1,4 @@
-import { type MachineStatus, type ProtocolName, type QuorumSystem, sum, type TraceEvent } from "@bft/core";
+import { getOrCreate, type MachineStatus, type ProtocolName, type QuorumSystem, range, sum, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Fault } from "../faults.js";
 import { SimulatedCluster } from "../interactive/simulated-cluster.js";
@@ -8,12 +8,12 @@ import type { Answer, Judgement, Stage } from "./scenario.js";
 const CHANGE_WITHIN_MS = 30_000;
 const CHANGE_LOOK_MS = 25;
 
-/** A cluster in virtual time, which passes only during `wait`. The same options and steps always cause the same events. */
+/** A simulated cluster, whose time passes only during `wait`. The same options and steps always cause the same events. */
 export class SimStage implements Stage {
   readonly protocol: ProtocolName;
   readonly #cluster: SimulatedCluster;
   readonly #requests: { readonly client: number; timestamp: number | null; invokedAt: number; answer: Answer | null }[] = [];
-  readonly #clients: (string | null)[] = [];
+  readonly #clients = new Map<string | null, number>();
 
   constructor(options: Parameters<typeof quietPlan>[0]) {
     this.protocol = options.protocol;
@@ -30,8 +30,7 @@ export class SimStage implements Stage {
   }
 
   async submit(operations: readonly string[], name: string | null): Promise<number> {
-    if (!this.#clients.includes(name)) this.#clients.push(name);
-    const client = this.#clients.indexOf(name);
+    const client = getOrCreate(this.#clients, name, () => this.#clients.size);
     const request = this.#requests.push({ client, timestamp: null, invokedAt: this.now, answer: null }) - 1;
     this.#cluster.obey({ kind: "submit", client, operations });
     return request;
@@ -56,7 +55,7 @@ export class SimStage implements Stage {
   }
 
   async look(): Promise<readonly (MachineStatus | null)[]> {
-    return Array.from({ length: this.system.replicas }, (_, id) => this.#cluster.status(id));
+    return range(this.system.replicas).map((id) => this.#cluster.status(id));
   }
 
   async wait(ms: number): Promise<void> {
@@ -76,7 +75,7 @@ export class SimStage implements Stage {
 
   #follow(event: TraceEvent): void {
     if (event.kind !== "invoked" && event.kind !== "answered") return;
-    // A client submits its requests in order, so `invoked` belongs to its first request without a timestamp.
+    // A client submits its requests in order, so an `invoked` event belongs to its first request that has no timestamp yet.
     const timestamp = event.kind === "invoked" ? null : event.timestamp;
     const request = this.#requests.find((each) => each.client === event.client && each.timestamp === timestamp);
     if (request === undefined) return;

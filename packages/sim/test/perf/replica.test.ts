@@ -1,7 +1,6 @@
 import { type ClientId, clientPrincipal, type Input, type MessageBase, type ReplicaConfig, type Signed } from "@bft/core";
 import { expect } from "chai";
-import { Computer, Cores } from "../../src/perf/computer.js";
-import { COST_PROFILES } from "../../src/perf/costs.js";
+import { COST_PROFILES, Computer, Cores } from "../../src/perf/computer.js";
 import { measuredReplica, type Surroundings } from "../../src/perf/replica.js";
 import { Scheduler } from "../../src/world/scheduler.js";
 

@@ -1,13 +1,14 @@
 import * as v from "valibot";
 import { accept, type Parsed, refuse } from "../../faults.js";
 import type { Selector } from "../../selector.js";
-import { expected, fields, listOf, oneOf, quoted, reads } from "./schemas.js";
+import { expected, quoted } from "./mistakes.js";
+import { fields, listOf, oneOf, reads } from "./schemas.js";
 
-/** The progress of a slot at a replica (§4.2), in order. Raft skips `prepared`, and Multi-Paxos skips `pre-prepared`. */
+/** The phases of a slot at a replica, in order (PBFT §4.2). Raft skips `prepared`, and Multi-Paxos skips `pre-prepared`. */
 export const PHASES = ["nothing", "pre-prepared", "prepared", "committed", "executed"] as const;
 export type Phase = (typeof PHASES)[number];
 
-/** The checkers judge each property by everything that has happened so far. `safety` holds if no check fails. */
+/** The checkers judge these properties from all events so far. `safety` holds if no check fails. */
 export const PROPERTIES = ["agreement", "validity", "linearizability", "safety"] as const;
 export type Property = (typeof PROPERTIES)[number];
 
@@ -18,7 +19,6 @@ export type Expectations = v.InferOutput<ReturnType<typeof conditionSchemas>["ex
 const VERDICT = v.optional(oneOf("held or broken", ["held", "broken"]));
 const LOCATED = ["executed", "not executed", "phase", "primary"];
 
-/** @param requests the names that earlier steps gave to requests */
 export function conditionSchemas(replicas: v.GenericSchema<unknown, Selector>, requests: readonly string[]) {
   const readRequest = (value: unknown): Parsed<string> => {
     if (typeof value !== "string") return expected("the name of a request", value);
@@ -37,11 +37,12 @@ export function conditionSchemas(replicas: v.GenericSchema<unknown, Selector>, r
     "not executed": v.optional(nameOrSeq),
     /** The phase of the latest request's slot. */
     phase: v.optional(oneOf("a phase", PHASES)),
-    /** `known`: most replicas follow one running primary. `changed`: they do so in a later view than before the latest fault. */
+    /** `known`: most replicas follow one running primary. `changed`: in addition, the view has increased since the latest fault. */
     primary: v.optional(oneOf("known or changed", ["known", "changed"])),
     on: v.optional(replicas),
   };
   const judged = { agreement: VERDICT, validity: VERDICT, linearizability: VERDICT, safety: VERDICT };
+  // `evidence` names replicas. Against each of them, some replica must have proof of a lie.
   const expectations = { ...judged, evidence: v.optional(replicas), ...state };
   return {
     conditions: someOf("a condition such as { executed: 3 }", "something to wait for", state),

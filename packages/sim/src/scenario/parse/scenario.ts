@@ -1,4 +1,4 @@
-import { distinct, isObject, isOwnModule, type ProtocolName } from "@bft/core";
+import { distinct, isObject, isOwnModule, type ProtocolName, range, truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import * as v from "valibot";
 import { behavioursOf } from "../../byzantine/index.js";
@@ -6,27 +6,23 @@ import { accept, FAULT_WORDS, type Parsed, parseDuration, parseFaultWith, refuse
 import { CLIENTS_MAX } from "../../plan/plan.js";
 import { selectorsFor } from "../../selector.js";
 import type { Action, Step, Submission } from "../scenario.js";
-import { conditionSchemas } from "./conditions.js";
-import { inPresentWords } from "./earlier-words.js";
-import { expected, fields, identifier, isIdentifier, listOf, notOneOf, oneOf, quoted, reads, text } from "./schemas.js";
-import { type Path, PROTOCOL, SERVICE, YamlFile } from "./yaml-file.js";
+import { type Conditions, conditionSchemas } from "./conditions.js";
+import { expected, notOneOf, quoted } from "./mistakes.js";
+import { fields, identifier, isIdentifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "./schemas.js";
+import { type Path, YamlFile } from "./yaml-file.js";
 
-/** Says, step by step and for each protocol, what happens to a cluster and what must then be true (docs/scenarios.md). */
+/** A scenario says what happens to a cluster, and what must then be true (docs/scenarios.md). Each protocol has its own steps. */
 export type Scenario = Extract<ReturnType<typeof parseScenario>, { readonly ok: true }>["scenario"];
 
 const STEPS_MAX = 100;
-
-function faultCount(min: 0 | 1, what: string) {
-  const pattern = new RegExp(`^[${min}-5]$`);
-  return reads((value) => (typeof value === "string" && pattern.test(value) ? accept(Number(value)) : expected(what, value)));
-}
+const FAULTS_MAX = 5;
 
 const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field of a scenario", {
   name: identifier("the scenario's name"),
   about: text("what the scenario shows"),
   question: v.optional(text("a question")),
   protocols: v.optional(listOf(PROTOCOL, "a list of protocols, such as [pbft, raft]", 8)),
-  f: v.optional(faultCount(0, "f, a whole number from 0 to 5"), "1"),
+  f: v.optional(whole("f", 0, FAULTS_MAX), "1"),
   service: SERVICE,
   /** Only counts the steps. `stepReader` reads them later, once for each protocol. */
   steps: reads((value) => {
@@ -36,10 +32,7 @@ const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field
   }),
 });
 
-/**
- * Reads a scenario from an untrusted source.
- * @param guest a protocol that the scenario need not name; if it tolerates lies, it gets the steps and values for PBFT
- */
+/** Reads an untrusted scenario. `guest` is one more protocol to play; if it tolerates lies, it gets the steps for PBFT. */
 export function parseScenario(source: string, guest: ProtocolName | null = null) {
   const file = new YamlFile(source, "a scenario needs name, about and steps");
   const head = file.problems.length > 0 ? null : file.read([], SCENARIO);
@@ -48,7 +41,7 @@ export function parseScenario(source: string, guest: ProtocolName | null = null)
   const plays = distinct(guest === null ? protocols : [...protocols, guest]).map((protocol) => {
     const like = !protocols.includes(protocol) && protocolNamed(protocol).toleratesLies ? DEFAULT_PROTOCOL : protocol;
     const readStep = stepReader(file.forProtocol(protocol, like), protocol, like, faults);
-    return { protocol, steps: Array.from({ length: steps }, (_, index) => readStep(index)).filter((step) => step !== null) };
+    return { protocol, steps: truthy<Step>(range(steps).map(readStep)) };
   });
   if (file.problems.length > 0) return { ok: false as const, problems: file.problems };
   return { ok: true as const, scenario: { name, about, question, faults, service, plays } };
@@ -88,7 +81,7 @@ const VERB = reads((value) => {
 const NAMES = "names for replicas, such as { old: primary, late: one backup }";
 const OPERATIONS = listOf(text("an operation, such as set x 1", 1000), "operations", 100);
 
-const WITHIN = { within: v.optional(timeSpan, `${DEFAULT_WITHIN_MS}ms`) };
+const WITHIN = { within: v.optional(timeSpan) };
 
 const SUBMIT_OPTIONS = {
   by: v.optional(identifier("the name of a client")),
@@ -104,10 +97,14 @@ const SUBMIT_OPTIONS = {
     }),
     "any",
   ),
-  within: v.optional(timeSpan),
+  ...WITHIN,
 };
 
-/** Reads the steps for one protocol. Read them in order, because a step can use names that earlier steps defined. */
+function waitUntil(conditions: Conditions, withinMs = DEFAULT_WITHIN_MS): Action {
+  return { kind: "wait-until", conditions, withinMs };
+}
+
+/** Returns a function that reads one step. Read the steps in order, because a step can use names that earlier steps defined. */
 function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, faults: number) {
   const selectors = selectorsFor(protocolNamed(protocol).replicasFor(faults), faults);
   const clients = new Set<string>();
@@ -143,12 +140,11 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
     const present = selectors.present.faults;
     const isPossible = (next: number) => (verb === "grow" ? next > present : next < present);
     return v.pipe(
-      faultCount(1, `the new f, such as "${verb}: 2"`),
+      whole(`the new f (as in "${verb}: 2")`, 1, FAULTS_MAX),
       v.check(isPossible, ({ input }) => `the cluster has f = ${present} at this step, so it cannot ${verb} to f = ${input}`),
     );
   }
 
-  /** The syntax is that of the command line, but replicas can also be described in words, such as `one backup`. */
   const faultWith = (verb: string) =>
     reads((value) => {
       if (value !== null && typeof value !== "string")
@@ -201,11 +197,36 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
       case "wait":
         return read(timeSpan, (ms) => ({ kind: "wait", ms }));
       case "wait until":
-        return read(conditions, (wanted, { within }) => ({ kind: "wait-until", conditions: wanted, withinMs: within }), WITHIN);
+        return read(conditions, (wanted, { within }) => waitUntil(wanted, within), WITHIN);
       case "expect":
         return read(expectations, (wanted) => ({ kind: "expect", expectations: wanted }));
       default:
         return read(faultWith(verb), (fault) => fault);
     }
   };
+}
+
+/**
+ * Translates the syntax of the first release: `lie: { replica: 2, behaviour: silent }`, `honest: 2`, `partition: [[0, 1], [2]]`,
+ * `kill: [0, 1]` and `heal: all`. Leaves all other steps as they are.
+ */
+function inPresentWords(step: unknown): unknown {
+  return isObject(step) ? Object.fromEntries(Object.entries(step).map(translated)) : step;
+}
+
+function translated([word, value]: readonly [string, unknown]): readonly [string, unknown] {
+  if (word === "lie" && isObject(value)) {
+    const { replica, replicas = replica, behaviour } = value;
+    return ["byzantine", `${replicasText(replicas) ?? ""} ${behaviour ?? ""}`];
+  }
+  if (word === "lie") return ["byzantine", value];
+  if (word === "honest") return ["byzantine", `${replicasText(value) ?? ""} off`];
+  if (word === "partition" && Array.isArray(value)) return [word, value.map((group) => replicasText(group) ?? "").join(" ")];
+  if (word === "kill" || word === "restart") return [word, replicasText(value) ?? value];
+  return [word, word === "heal" && value === "all" ? null : value];
+}
+
+function replicasText(value: unknown): string | null {
+  if (Array.isArray(value)) return value.flat(10).join();
+  return typeof value === "string" ? value : null;
 }

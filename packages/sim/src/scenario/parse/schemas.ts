@@ -1,6 +1,11 @@
-import { isObject, nearest } from "@bft/core";
+import { isObject, isOwnModule, SERVICES } from "@bft/core";
+import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import * as v from "valibot";
 import { accept, type Parsed, refuse } from "../../faults.js";
+import { expected, notOneOf, quoted } from "./mistakes.js";
+
+export const PROTOCOL = oneOf("a protocol", ALL_PROTOCOL_NAMES, isOwnModule);
+export const SERVICE = v.optional(oneOf("a service", [...SERVICES.keys()], isOwnModule), "kv");
 
 export function reads<T>(parse: (value: unknown) => Parsed<T>): v.GenericSchema<unknown, T> {
   return v.pipe(
@@ -14,30 +19,18 @@ export function reads<T>(parse: (value: unknown) => Parsed<T>): v.GenericSchema<
   );
 }
 
-export function expected(what: string, value: unknown): Parsed<never> {
-  return refuse(`expected ${what}, got ${described(value)}`);
-}
-
-function described(value: unknown): string {
-  if (value === null || value === undefined) return "nothing";
-  if (typeof value === "string") return quoted(value);
-  return isObject(value) ? `fields (${Object.keys(value).join(", ").slice(0, 60)})` : "a list";
-}
-
-export function quoted(text: string): string {
-  return `"${text.length > 60 ? `${text.slice(0, 60)}…` : text}"`;
-}
-
-export function notOneOf(word: string, a: string, known: readonly string[]): string {
-  const meant = nearest(word.slice(0, 80), known);
-  return `${quoted(word)} is not ${a}; expected one of: ${known.join(", ")}${meant === null ? "" : `; did you mean ${meant}?`}`;
-}
-
 export function text(what: string, lengthMax = 4000) {
   return reads((value) => {
     if (typeof value !== "string" || value.trim() === "") return expected(what, value);
     if (value.length <= lengthMax) return accept(value.trim());
     return refuse(`${what} can have at most ${lengthMax} characters, but this has ${value.length}`);
+  });
+}
+
+export function whole(what: string, min: number, max: number) {
+  return reads((value) => {
+    const number = typeof value === "string" && /^\d{1,9}$/.test(value) ? Number(value) : Number.NaN;
+    return number >= min && number <= max ? accept(number) : expected(`${what}, a whole number from ${min} to ${max}`, value);
   });
 }
 
@@ -58,7 +51,6 @@ export function oneOf<const T extends string>(a: string, known: readonly T[], is
   });
 }
 
-/** Accepts a list, or a single value as a list with one item. */
 export function listOf<T>(item: v.GenericSchema<unknown, T>, what: string, max: number) {
   return v.pipe(
     reads((value) => {
@@ -70,7 +62,7 @@ export function listOf<T>(item: v.GenericSchema<unknown, T>, what: string, max: 
   );
 }
 
-/** `what` describes the object, and `a` describes one of its fields. */
+/** For error messages, `what` names the whole object, and `a` names any one field, such as "a field of a scenario". */
 export function fields<E extends v.ObjectEntries>(what: string, a: string, entries: E) {
   return v.pipe(
     reads((value) => (isObject(value) ? accept(value) : expected(what, value))),

@@ -1,8 +1,8 @@
-import { isOwnModule, type ProtocolName, SERVICES } from "@bft/core";
+import { isOwnModule, type ProtocolName } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import * as v from "valibot";
 import { isAlias, isMap, LineCounter, type Node, parseDocument, visit, type YAMLMap } from "yaml";
-import { notOneOf, oneOf } from "./schemas.js";
+import { notOneOf } from "./mistakes.js";
 
 /** A mistake in a file, described for its author. Positions count from 1. */
 export interface Problem {
@@ -15,11 +15,8 @@ const LENGTH_MAX = 32 * 1024;
 const DEPTH_MAX = 12;
 const INDENT_MAX = 100;
 
-/** Stands for all protocols that are not named beside it, as in `{ pbft: held, others: broken }`. */
+/** A choice has a value for each protocol, as in `{ pbft: held, others: broken }`. This key stands for all unnamed protocols. */
 const OTHERS = "others";
-
-export const PROTOCOL = oneOf("a protocol", ALL_PROTOCOL_NAMES, isOwnModule);
-export const SERVICE = v.optional(oneOf("a service", [...SERVICES.keys()], isOwnModule), "kv");
 
 export type Path = readonly (string | number)[];
 
@@ -80,8 +77,8 @@ export class YamlFile {
   }
 
   /**
-   * Returns a copy in which each choice such as `{ pbft: held, others: broken }` is replaced by its value. The copy shares the
-   * list of problems. If a choice does not name `protocol`, the value for `like` applies.
+   * Returns a copy in which each choice is replaced by its value for `protocol`, or else by its value for the protocol `like`.
+   * The copy adds its problems to this file's problems.
    */
   forProtocol(protocol: ProtocolName, like: ProtocolName): YamlFile {
     const file = new YamlFile(this.#source, "", this.#problems);
@@ -115,7 +112,7 @@ export class YamlFile {
 
   #add(offset: number, message: string): void {
     const { line, col } = this.#lines.linePos(offset);
-    // Ignore digits: each protocol reads the steps again, and can find the same problem with other numbers.
+    // The steps are read once for each protocol. So one problem can be reported several times, with different numbers.
     const key = `${line}:${col} ${message.replaceAll(/\d+/g, "")}`;
     if (!this.#problems.has(key)) this.#problems.set(key, { line: Math.max(1, line), column: Math.max(1, col), message });
   }
@@ -125,7 +122,7 @@ function isName(key: string): boolean {
   return key === OTHERS || isOwnModule(key) || ALL_PROTOCOL_NAMES.includes(key);
 }
 
-/** Checks the text before the parser gets it. The parser is recursive, and deep nesting makes it slow. */
+/** Protects the parser, which is recursive and gets slow on deeply nested text. */
 function whyTooBig(text: string): string | null {
   if (text.length > LENGTH_MAX) return `the file has ${text.length} characters, but can have at most ${LENGTH_MAX}`;
   return mayBeDeep(text) ? `the file is nested too deeply; it can have at most ${DEPTH_MAX} levels` : null;

@@ -1,4 +1,4 @@
-import { distinct, listed, type MachineStatus, type SlotStatus, type TraceEvent } from "@bft/core";
+import { distinct, listed, type MachineStatus, type SlotStatus, type TraceEvent, truthy } from "@bft/core";
 import type { Selector } from "../../selector.js";
 import { type Conditions, PHASES, type Phase, type Property } from "../parse/conditions.js";
 import type { Answer, Divergence, Judgement } from "../scenario.js";
@@ -7,7 +7,7 @@ import { executedText, replicasText } from "./words.js";
 
 export type Observation = { readonly holds: boolean; readonly saw: string };
 
-/** @param isWaiting true for `wait until`, which also accepts a later phase than `phase` */
+/** @param isWaiting if true, a slot that is already past the wanted phase also meets the condition */
 export async function observe(conditions: Conditions, situation: Situation, isWaiting: boolean): Promise<readonly Observation[]> {
   const { answered, unanswered, executed, "not executed": notExecuted, phase, primary, on } = conditions;
   const where = on ?? all("correct");
@@ -26,9 +26,10 @@ function all(set: "correct" | "up"): Selector {
 }
 
 function observeAnswers(names: readonly string[], wanted: boolean, situation: Situation): Observation {
-  const others = names.filter((name) => (answerTo(name, situation) !== null) !== wanted);
-  const [seen, isAnswered] = others.length === 0 ? [names, wanted] : [others, !wanted];
-  return { holds: others.length === 0, saw: `${listed(seen)} ${isAnswered ? "answered" : "not answered"}` };
+  const wrong = names.filter((name) => (answerTo(name, situation) !== null) !== wanted);
+  const holds = wrong.length === 0;
+  const state = holds === wanted ? "answered" : "not answered";
+  return { holds, saw: `${listed(holds ? names : wrong)} ${state}` };
 }
 
 function answerTo(name: string, { requests }: Situation): Answer | null {
@@ -86,9 +87,8 @@ async function observePrimary(wanted: "known" | "changed", on: Selector, situati
 
 export interface Verdict extends Observation {
   readonly expected: string;
-  /** The checker's explanation of a violation. */
   readonly what: string | null;
-  /** False if a later judgement might meet the expectation, or show the violation more clearly. */
+  /** False if it is worth asking the checkers again: the expected violation or evidence might still appear, or become clearer. */
   readonly isFinal: boolean;
 }
 
@@ -106,15 +106,13 @@ export function propertyOf(property: Property, judgement: Judgement) {
   const found = violations.filter((each) => property === "safety" || each.checker === property);
   const divergence = divergenceOf(judgement);
   const visible = found.find(({ checker, seq }) => checker === "agreement" && seq === divergence?.seq);
-  // We report the difference that is easiest to see, even if another one came earlier.
+  // Report the violation that is easiest to understand, even if the checkers found another one first.
   const first = visible ?? found[0];
   if (first !== undefined) {
-    const place = [
-      ...(first.seq === null ? [] : [`number ${first.seq}`]),
-      ...(first.replicas.length === 0 ? [] : [replicasText(first.replicas)]),
-    ].join(", ");
+    const { seq, replicas, what } = first;
+    const place = truthy([seq !== null && `number ${seq}`, replicas.length > 0 && replicasText(replicas)]).join(", ");
     const details = visible && divergence ? divergence.sides.map(executedText).join(", ") : "";
-    return { is: "broken", saw: `broken${place && ` (${place})`}${details && `: ${details}`}`, what: first.what } as const;
+    return { is: "broken", saw: `broken${place && ` (${place})`}${details && `: ${details}`}`, what } as const;
   }
   if (property === "linearizability" && linearizable === null)
     return { is: "unknown", saw: "unknown, because the search reached its limit", what: null } as const;
@@ -122,7 +120,7 @@ export function propertyOf(property: Property, judgement: Judgement) {
 }
 
 export function judgeEvidence(accused: readonly number[], { events }: Judgement): Verdict {
-  const evidence = events.flatMap((event) => (event.kind === "evidence" && accused.includes(event.accused) ? [event] : []));
+  const evidence = events.filter((event) => event.kind === "evidence").filter((event) => accused.includes(event.accused));
   const missing = accused.filter((id) => !evidence.some((each) => each.accused === id));
   const expected = `evidence against ${replicasText(accused)}`;
   const [event] = evidence;
@@ -138,7 +136,6 @@ export function judgeEvidence(accused: readonly number[], { events }: Judgement)
   return { holds: true, saw, expected, what: null, isFinal: true };
 }
 
-/** Returns the most obvious difference between two correct replicas, or null if agreement held. */
 export function divergenceOf({ violations, events }: Judgement): Divergence | null {
   const found = violations.flatMap(({ checker, seq, replicas }): readonly Divergence[] =>
     checker === "agreement" && seq !== null && replicas.length > 1
@@ -150,7 +147,7 @@ export function divergenceOf({ violations, events }: Judgement): Divergence | nu
   return visible ?? differ[0] ?? found[0] ?? null;
 }
 
-/** Replicas can execute the same operations although their batches differ, for example if one batch repeats a request. */
+/** True if the replicas executed different operations. Different batches can execute the same ones, if one repeats a request. */
 function isVisible({ sides }: Divergence): boolean {
   return new Set(sides.map(({ operations }) => JSON.stringify(operations))).size > 1;
 }

@@ -5,11 +5,6 @@ import type { Change } from "../../plan/plan.js";
 import { needsPrimary, type Primary, primaryIn, type Selector, select } from "../../selector.js";
 import type { Answer, Stage } from "../scenario.js";
 
-/** Tells a scenario's author why a step cannot be carried out. */
-export class StepError extends Error {
-  override readonly name = "StepError";
-}
-
 interface Request {
   readonly step: number;
   readonly name: string | null;
@@ -24,17 +19,17 @@ const TOTAL_MS = 5 * 60_000;
 /** Long enough to replace a primary that has crashed. */
 const PRIMARY_WITHIN_MS = 15_000;
 
-/** Remembers the results of earlier steps, and finds the replicas that a step means. */
 export class Situation {
   readonly stage: Stage;
   readonly words: Protocol["words"];
   readonly withoutLies: boolean;
   readonly requests: Request[] = [];
   readonly roles = new Map<string, readonly number[]>();
-  /** Replicas that lie or have lied. In a run without lies, the replicas that would have lied. */
+  /** The replicas that lie or have lied. A run without lies also lists here the replicas that would have lied. */
   readonly liars = new Set<number>();
   /** The ids of liars that a new, honest replica has replaced. */
   readonly #renewed = new Set<number>();
+  /** The primary just before the latest fault or change of the members. */
   primaryBefore: Primary | null = null;
   /** The highest slot number just before the latest request was submitted. */
   slotBefore = 0;
@@ -53,24 +48,22 @@ export class Situation {
     return `replica ${replica} is the ${this.words.primary} of ${this.words.view} ${viewName(view)}`;
   }
 
-  /** Waits for a primary if necessary. @throws StepError if none appears in time */
   async primary(): Promise<Primary> {
     const primary = await this.poll(PRIMARY_WITHIN_MS, () => this.primaryOf());
     if (primary !== null) return primary;
-    throw new StepError(`after ${PRIMARY_WITHIN_MS / 1000} s, most replicas still don't follow the same ${this.words.primary}`);
+    throw new RangeError(`after ${PRIMARY_WITHIN_MS / 1000} s, most replicas still don't follow the same ${this.words.primary}`);
   }
 
   async primaryOf(among: readonly number[] | null = null): Promise<Primary | null> {
     return primaryIn(await this.stage.look(), among);
   }
 
-  /** Waits for a primary if the selector needs one. @throws StepError if there are too few replicas */
   async select(selector: Selector, except: readonly number[] = []): Promise<readonly number[]> {
     const primary = needsPrimary(selector) ? await this.primary() : null;
     const liars = new Set([...this.liars].filter((id) => !this.#renewed.has(id)));
     const incorrect = this.withoutLies ? new Set<number>() : liars;
     const found = select(selector, { statuses: await this.stage.look(), primary, liars, incorrect, roles: this.roles }, except);
-    if (!found.ok) throw new StepError(found.error);
+    if (!found.ok) throw new RangeError(found.error);
     return found.value;
   }
 
@@ -86,7 +79,7 @@ export class Situation {
     await this.stage.cause(fault);
   }
 
-  /** Calls `look` until its result is good enough, or until the time is up. Returns the last result. */
+  /** Calls `look` until `isEnough` accepts its result, or until the time is up. Returns the last result. */
   async poll<T>(
     withinMs: number,
     look: () => Promise<T>,
