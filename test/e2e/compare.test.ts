@@ -118,10 +118,10 @@ describe("bft compare", function () {
     expect(failed.code, failed.stdout).to.equal(1);
     expect(failed.stdout).to.match(/^as expected +yes +yes +NO$/m);
     expect(failed.stdout.replaceAll(/\s+/g, " ")).to.match(/ 2 [\d.]+ s NOT AS EXPECTED .*expected the answer "2"/);
-    expect(failed.stdout).to.match(/the scenario did NOT go as expected on Raft\n$/);
+    expect(failed.stdout).to.match(/\nRaft did NOT behave as expected\n$/);
     const impossible = await lab.run("compare", inFolder("other.yaml", ["  - restart: 1"]), "--sim");
     expect(impossible.code, impossible.stdout).to.equal(2);
-    expect(impossible.stdout).to.match(/the scenario could not be finished on PBFT, Multi-Paxos and Raft/);
+    expect(impossible.stdout).to.match(/PBFT, Multi-Paxos and Raft could not finish the scenario/);
     const bad = await lab.run("compare", inFolder("bad.yaml", ["  - kil: 1"]), "--sim");
     expect({ code: bad.code, stdout: bad.stdout }).to.deep.equal({ code: 2, stdout: "" });
     expect(bad.stderr).to.match(/did you mean kill\?/);

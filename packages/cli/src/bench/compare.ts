@@ -17,9 +17,10 @@ export async function compareCommands(commands: readonly string[], rounds: numbe
   for (let round = 0; round < rounds; round++) {
     output.progress(`round ${round + 1} of ${rounds}`);
     // Swap the order in each round, because the command that runs second could have an advantage.
-    const early = round % 2 === 0 ? null : await speedOf(second);
-    const a = await speedOf(first);
-    const b = early ?? (await speedOf(second));
+    const isSwapped = round % 2 === 1;
+    const early = await speedOf(isSwapped ? second : first);
+    const late = await speedOf(isSwapped ? first : second);
+    const [a, b] = isSwapped ? [late, early] : [early, late];
     measured.push({ first: a, second: b, ratio: b / a });
   }
   const spreadOf = (field: "first" | "second" | "ratio") => {
@@ -39,7 +40,6 @@ function rangeText({ median, min, max }: Readonly<Record<"median" | "min" | "max
   return `${exact(median, decimals)} (${exact(min, decimals)} to ${exact(max, decimals)})`;
 }
 
-/** Returns the operations per second that a `bft bench` command of any version reports. */
 async function speedOf(command: string): Promise<number> {
   const child = spawn(`${command} --json`, { shell: true, stdio: ["ignore", "pipe", "pipe"] });
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);

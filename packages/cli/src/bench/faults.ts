@@ -48,14 +48,16 @@ export function faultInjector(cluster: Cluster) {
 
   async function carryOut(fault: Fault): Promise<void> {
     if (fault.kind === "partition" || fault.kind === "link") linksAreFaulty = true;
-    // Handle each replica separately, to know which ones are affected if an injection fails.
-    if ("replicas" in fault && fault.kind !== "byzantine" && fault.replicas.length > 1)
-      return void (await Promise.all(fault.replicas.map((id) => carryOut({ ...fault, replicas: [id] }))));
+    if ("replicas" in fault && fault.kind !== "byzantine" && fault.replicas.length > 1) {
+      // Handle each replica separately. If the fault fails at one replica, the others must still be recorded.
+      await Promise.all(fault.replicas.map((id) => carryOut({ ...fault, replicas: [id] })));
+      return;
+    }
     await makeFault(cluster, fault);
     if (fault.kind === "heal") linksAreFaulty = false;
     for (const id of "replicas" in fault ? fault.replicas : []) {
       if (fault.kind !== "byzantine") for (const stopped of [down, paused]) stopped.delete(id);
-      // A replica also stops lying when its process ends.
+      // Killing or restarting a replica ends its lie too.
       if (fault.kind !== "pause" && fault.kind !== "resume") lying.delete(id);
       if (fault.kind === "byzantine" && fault.behaviour !== null) lying.add(id);
       // A replica on another machine does not stay down, because that machine restarts it.
@@ -89,7 +91,6 @@ export function faultInjector(cluster: Cluster) {
         ...(linksAreFaulty ? [{ what: "links are faulty", undo: `bft heal${flag}` }] : []),
       ];
     },
-    /** Undoes as many faults as possible, and prevents new ones. */
     async undo(): Promise<void> {
       isOver = true;
       await underWay;

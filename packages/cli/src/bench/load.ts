@@ -4,7 +4,7 @@ import type { BenchRequest } from "./workload.js";
 
 export type Submit = (request: BenchRequest) => Promise<Pick<SubmitOutcome, "results">>;
 
-/** Times are in milliseconds on the clock of `LoadOptions`. */
+/** Times are milliseconds from `LoadOptions.now`. */
 export interface Answered {
   readonly request: BenchRequest;
   /** When the request was due, which can be long before it was sent. */
@@ -32,8 +32,8 @@ export async function closedLoop(options: LoadOptions): Promise<void> {
 }
 
 /**
- * Open loop: requests become due at a fixed rate. Latency includes the wait for a free submitter, because a stall would otherwise
- * seem to delay only the requests already sent. Returns the number of requests never sent.
+ * Open loop: requests become due at a fixed rate. Returns the number of due requests that were never sent.
+ * Latency includes the wait for a free submitter. Otherwise, an outage would seem to delay only the requests that were already sent.
  */
 export async function openLoop(options: LoadOptions, ratePerSecond: number, sleep: (ms: number) => Promise<void>) {
   const { submitters, ended, now } = options;
@@ -68,7 +68,6 @@ async function send({ next, onAnswered, now }: LoadOptions, submit: Submit, inte
   const request = next();
   const refused = await submit(request).then(
     ({ results }) => results.filter(({ ok }) => !ok).length,
-    // A missing answer is a result, not a benchmark error.
     () => null,
   );
   onAnswered({ request, intendedAt, at: now(), refused });
@@ -98,7 +97,7 @@ export async function withClients<Result>(
 export function submitTo(client: ClusterClient, timeoutMs: () => number, pauseMs = PAUSE_MS): Submit {
   return ({ operations, readOnly }) =>
     client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }).catch(async (error) => {
-      // Prevent a busy loop.
+      // The caller submits again at once, so errors would otherwise cause a busy loop.
       await setTimeout(pauseMs);
       throw error;
     });

@@ -1,4 +1,4 @@
-import { median, quantile, sum } from "@bft/core";
+import { ascending, median, quantile, sum } from "@bft/core";
 import type { ReplicaStatus } from "@bft/replica";
 import { meanOf } from "@bft/sim/perf";
 import type { Answered } from "./load.js";
@@ -28,7 +28,6 @@ export function measureBetween(from: number, to: number) {
       slice.operations += count;
       slice.latencies.push(Math.max(0, at - intendedAt));
     },
-    /** Latencies are per request. @param until when the measurement ended, if it ended early */
     figures(until = to) {
       const end = Math.max(from + 1, Math.min(until, to));
       const seconds = (end - from) / 1000;
@@ -51,7 +50,7 @@ export function measureBetween(from: number, to: number) {
 
 function figuresOf(latencies: readonly number[]) {
   if (latencies.length === 0) return null;
-  const sorted = latencies.toSorted((a, b) => a - b);
+  const sorted = ascending(latencies);
   const at = (share: number) => Number(quantile(sorted, share)?.toFixed(3));
   return { min: at(0), mean: meanOf(sorted), p50: at(0.5), p90: at(0.9), p99: at(0.99), p999: at(0.999), max: at(1) };
 }

@@ -1,4 +1,4 @@
-import { clamp } from "@bft/core";
+import { clamp, range, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { type Line, span } from "../terminal/line.js";
@@ -17,9 +17,9 @@ export function benchExitCode({ limit, faults, interrupted }: BenchReport): 0 | 
 export function benchLines(report: BenchReport, columns: number): Line[] {
   const { clients, limit, faults, neverSent, interrupted, left } = report;
   const { refused, unanswered } = clients;
-  const warning = (isShown: boolean, label: string, text: string) => (isShown ? [row(label, text, "warn")] : []);
+  const warning = (label: string, text: string) => row(label, text, "warn");
   const undone = `the ${left.length === 0 ? "" : "other "}injected faults were undone`;
-  return [
+  return truthy<Line>([
     ...authWarning(report.cluster, columns),
     ...wrapped(whatWasRun(report), columns).map((text): Line => [span(text, "dim")]),
     [],
@@ -28,15 +28,15 @@ export function benchLines(report: BenchReport, columns: number): Line[] {
     row("throughput", `${exact(clients.operationsPerSecond)} operations per second`, "strong"),
     ...latency(report),
     ...costs(report),
-    ...warning(refused > 0, "refused", `${counted(refused, "operation")}, by the service`),
-    ...warning(unanswered > 0, "unanswered", counted(unanswered, "request")),
-    ...faults.flatMap(({ text, failed }) => warning(failed !== null, "failed fault", `${text}: ${printable(failed ?? "")}`)),
-    ...warning(neverSent > 0, "never sent", `${counted(neverSent, "request")}, because all clients were busy`),
-    ...left.map(({ what, undo }) => row("still in effect", `${what}; undo it with: ${undo}`, "warn")),
-    ...warning(interrupted && faults.some(({ failed }) => failed === null), "interrupted", undone),
+    refused > 0 && warning("refused", `${counted(refused, "operation")}, by the service`),
+    unanswered > 0 && warning("unanswered", counted(unanswered, "request")),
+    ...faults.map(({ text, failed }) => failed !== null && warning("failed fault", `${text}: ${printable(failed)}`)),
+    neverSent > 0 && warning("never sent", `${counted(neverSent, "request")}, because all clients were busy`),
+    ...left.map(({ what, undo }) => warning("still in effect", `${what}; undo it with: ${undo}`)),
+    interrupted && faults.some(({ failed }) => failed === null) && warning("interrupted", undone),
     [],
     ...wrapped(limit.sentence, columns).map((text): Line => [span(text, BAD.has(limit.limit) ? "bad" : "good")]),
-  ];
+  ]);
 }
 
 function signedWords({ auth, crypto }: BenchReport["cluster"]): string {
@@ -44,7 +44,6 @@ function signedWords({ auth, crypto }: BenchReport["cluster"]): string {
   return `${auth === "macs" ? ", with MACs" : ""}${crypto === "noble" ? ", signatures in JavaScript" : ""}`;
 }
 
-/** One sentence, which is also the caption of the plot. */
 export function whatWasRun({ plan, cluster, clients }: BenchReport): string {
   const { ratePerSecond: rate, operationsPerRequest, readShare, valueBytes, keys, distribution } = plan;
   const loop = rate === null ? "each waiting for its answer (closed loop)" : `${exact(rate)} requests per second (open loop)`;
@@ -101,12 +100,11 @@ export function plotLines(timeline: BenchReport["clients"]["timeline"], faults: 
     Math.min(...operationsPerSecond.slice(sliceAt(x), Math.max(sliceAt(x) + 1, sliceAt(x + 1)))),
   );
   const top = Math.max(1, ...values);
-  const rows = Array.from({ length: ROWS }, (_, index): Line => {
-    const row = ROWS - 1 - index;
+  const labels = { 0: "0", [ROWS - 1]: compact(top) };
+  const rows = range(ROWS).map((row): Line => {
     const eighths = values.map((value) => Math.ceil(((value / top) * ROWS - row) * 8));
     const bars = eighths.map((filled) => blocks[clamp(filled, 0, 8)]).join("");
-    const label = row === ROWS - 1 ? compact(top) : row === 0 ? "0" : "";
-    return [span(`${fit(label, AXIS - 1, "right")} `, "dim"), span(bars.trimEnd(), "good")];
+    return [span(`${fit(labels[row] ?? "", AXIS - 1, "right")} `, "dim"), span(bars.trimEnd(), "good")];
   });
   const lastMs = count * sliceMs;
   const axis = `${fit("op/s", AXIS - 1, "right")} 0${timeSpan(lastMs).padStart(width - 1)}`;
@@ -119,7 +117,7 @@ export function plotLines(timeline: BenchReport["clients"]["timeline"], faults: 
     const indent = isLeft ? x + 1 - words.length : Math.min(x, Math.max(0, room - words.length));
     return [span(" ".repeat(AXIS + indent)), span(shorten(words, room - indent), "warn")];
   });
-  return [...rows, [span(axis, "dim")], ...marks];
+  return [...rows.toReversed(), [span(axis, "dim")], ...marks];
 }
 
 export function benchCsv({ clients: { timeline }, faults }: BenchReport): string {

@@ -18,13 +18,12 @@ import { clusterFigures, measureBetween } from "./measurement.js";
 import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.js";
 
 const ANSWER_TIMEOUT_MS = 10_000;
-/** The time that open requests get at the end. Their answers are not measured. */
+/** At the end, open requests get this long to finish. Their answers are not measured. */
 const END_GRACE_MS = 1_000;
 const SAMPLE_MS = 500;
-/** Shorter outages do not count, because someone might be restarting the replicas by hand. */
+/** An outage of this length ends the benchmark. During a shorter one, someone might be restarting the replicas by hand. */
 const OUTAGE_MS = 3_000;
 
-/** What `bft bench --json` prints. */
 export type BenchReport = Readonly<Awaited<ReturnType<typeof runBench>>>;
 
 interface Bench {
@@ -37,13 +36,13 @@ interface Bench {
 /** Ends early if the cluster stops serving. Undoes the injected faults only after an interruption or an error. */
 export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluster: Cluster }) {
   const cluster = followedCluster(given.cluster);
-  const bench = { ...given, cluster };
-  const { plan, stopped, output } = bench;
+  const { plan, stopped, output } = given;
   const { config, dir } = cluster;
   const service = serviceOf(cluster);
   const upWith = (flags: string) => `run bft down${dirFlag(dir)}, then: bft up ${flags}${dirFlag(dir)}`;
-  const [allowed, wanted] = [config.clients.length, plan.clients];
-  if (wanted > allowed) throw misuse(`this cluster allows ${allowed} clients, not ${wanted}; ${upWith(`--clients ${wanted}`)}`);
+  const allowed = config.clients.length;
+  if (plan.clients > allowed)
+    throw misuse(`this cluster allows ${allowed} clients, not ${plan.clients}; ${upWith(`--clients ${plan.clients}`)}`);
   if (plan.fastReads && config.reads !== "fast")
     throw misuse(`--fast-reads: this cluster orders its reads; ${upWith("--reads fast")}`);
   checkFaults(plan.faults, cluster, plan.durationMs);
@@ -57,10 +56,9 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
     const injector = faultInjector(cluster);
     let interrupted = true;
     try {
-      const measured = await measure(bench, clients, workload, injector);
+      const measured = await measure({ ...given, cluster }, clients, workload, injector);
       interrupted = stopped();
       if (interrupted) await injector.undo();
-      // After an interruption, `left` has only the faults that could not be undone.
       return { ...measured, interrupted, left: injector.left };
     } finally {
       if (interrupted) await injector.undo();
@@ -68,7 +66,7 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
   });
 }
 
-/** An outage counts once the cluster has not served for a while, and no planned fault can repair it. */
+/** The returned function finds outages that last `OUTAGE_MS`. It ignores them while a repair, such as `restart 0`, is still planned. */
 export function outageDetector(repairIsPlanned: () => boolean) {
   let sinceMs: number | null = null;
   return (model: ClusterModel, nowMs: number) => {
@@ -117,7 +115,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   output.progress(`warming up for ${timeSpan(warmUpMs)}`);
   await until(from);
   const before = await lookAt(cluster);
-  const coreUse = watchCores();
+  const timesBefore = processorTimes();
   const injections = plan.faults.map(async (fault) => {
     await until(from + fault.atMs);
     const elapsedMs = () => now() - from;
@@ -136,7 +134,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
     shownSecond = second;
   });
   const endedAt = Math.min(outage?.sinceMs ?? now(), to);
-  const { cores, ownMs } = coreUse();
+  const { all, idle, ownMs } = processorTimes(timesBefore);
   await cluster.refresh();
   const after = await lookAt(cluster);
   const neverSent = await Promise.race([loading, sleep(END_GRACE_MS, 0)]);
@@ -162,7 +160,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
       outage: outage && { ...outage, afterMs: outage.sinceMs - from },
       offered: ratePerSecond === null ? null : { wanted: ratePerSecond, got: figures.requests / figures.seconds },
       clients: plan.clients,
-      cores,
+      cores: all === 0 ? 0 : 1 - idle / all,
       coreCount: cpus().length,
       replicaCores: costs.replicas.length < replicas.length ? null : sum(costs.replicas, ({ cpuMs }) => cpuMs) / elapsedMs,
       clientCores: ownMs / elapsedMs,
@@ -173,7 +171,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   };
 }
 
-/** Returns the share of samples in which requests waited because the primary's window was full. */
+/** Returns the share of samples in which requests waited because the primary had no free sequence numbers. */
 async function sampleCluster(
   cluster: FollowedCluster,
   ended: () => boolean,
@@ -196,21 +194,11 @@ function statusesIn({ replicas }: ClusterModel): readonly ReplicaStatus[] {
   return replicas.filter(votes).flatMap(({ status }) => status ?? []);
 }
 
-/** The returned function tells the load of all cores (0 to 1) and this process's processor time, both from now on. */
-function watchCores(): () => { readonly cores: number; readonly ownMs: number } {
-  const [machine, own] = [machineTimes(), process.cpuUsage()];
-  return () => {
-    const now = machineTimes();
-    const all = now.all - machine.all;
-    const { user, system } = process.cpuUsage(own);
-    return { cores: all === 0 ? 0 : 1 - (now.idle - machine.idle) / all, ownMs: (user + system) / 1000 };
-  };
-}
-
-function machineTimes() {
+/** Returns the time since an `earlier` result: `all` and `idle` for all cores together, and `ownMs` for this process. */
+function processorTimes(earlier = { all: 0, idle: 0, ownMs: 0 }) {
   const times = cpus().map((core) => core.times);
-  return {
-    all: sum(times, ({ user, nice, sys, idle, irq }) => user + nice + sys + idle + irq),
-    idle: sum(times, ({ idle }) => idle),
-  };
+  const own = process.cpuUsage();
+  const all = sum(times, ({ user, nice, sys, idle, irq }) => user + nice + sys + idle + irq);
+  const idle = sum(times, (each) => each.idle);
+  return { all: all - earlier.all, idle: idle - earlier.idle, ownMs: (own.user + own.system) / 1000 - earlier.ownMs };
 }

@@ -59,7 +59,7 @@ export function workloadFor(plan: WorkloadPlan, service: BenchService | readonly
     preparation: Array.from({ length: service === "bank" ? keys : 0 }, (_, index) => `open ${key(index)} ${OPENING_BALANCE}`),
     next() {
       const readOnly = fastReads && isRead();
-      const one = () => ((fastReads ? readOnly : isRead()) ? read() : write());
+      const one = () => (readOnly || (!fastReads && isRead()) ? read() : write());
       return { readOnly, operations: Array.from({ length: operationsPerRequest }, one) };
     },
   };
@@ -85,6 +85,7 @@ function zipf(count: number, random: () => number): () => number {
   };
 }
 
+/** An experiment uses this for both real and simulated clusters, so they get the same kinds of request. */
 export function workloadOf(name: string, { perRequest, payloadBytes, reads }: OperationsPlan, random: () => number) {
   const service = BENCH_SERVICES.find((each) => each === name) ?? examplesOf(name);
   const sizes = { operationsPerRequest: perRequest, valueBytes: payloadBytes, keys: 1_000 };

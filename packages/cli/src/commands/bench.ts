@@ -69,7 +69,7 @@ export default folderCommand({
       summary: "save a plot to this file: .svg, .png, or .json for its Vega-Lite specification",
       helpValue: "<file>",
     }),
-    // Programs written for earlier versions use this flag. It accepts any extension.
+    // Scripts for earlier releases use this flag. Unlike `--plot`, it accepts any file name.
     svg: Flags.string({ summary: "save a plot as SVG", helpValue: "<file>", hidden: true, exclusive: ["plot"] }),
     width: pictureWidthFlag(COLUMN_MM),
     compare: Flags.string({
@@ -124,7 +124,7 @@ export default folderCommand({
     try {
       noteUnauthenticated(output, cluster.config);
       const measured = await runBench({ cluster, plan, stopped, output });
-      // The faults of a temporary cluster end with that cluster.
+      // A temporary cluster is deleted, so none of its faults is left.
       const report = flags.fresh ? { ...measured, left: [] } : measured;
       output.answer(report, benchLines(report, outputWidth(80)));
       const save = (file: string, flag: string, content: string | Uint8Array) => {

@@ -1,9 +1,8 @@
 import { Flags } from "@oclif/core";
 import { command } from "../command-line/command.js";
 import { isProgram } from "../command-line/own-code.js";
-import { interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../scenario/command.js";
-import { compareJson, compareLines } from "../scenario/compare-lines.js";
-import { entryLines, introLines, scenarioExitCode, stageLines } from "../scenario/lines.js";
+import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../scenario/command.js";
+import { compareJson, compareLines, entryLines, introLines, scenarioExitCode, stageLines } from "../scenario/lines.js";
 import type { Line } from "../terminal/line.js";
 
 export default command({
@@ -11,7 +10,7 @@ export default command({
   description: [
     "Each protocol runs the same steps, with the same liar, on its own temporary cluster. A table then shows what the clients were told and whether the correct replicas agree. Your own cluster is not affected.",
     'With --json: {scenario, withoutLies, place: "real" | "sim", compared: [{protocol, verdict, agreement, linearizable, why, liars, answered, requests, told: [{client, operations, results, ...}], ...}]}.',
-    "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, or if its liar never got a chance to lie; 130 if you interrupted it.",
+    EXIT_CODES,
   ],
   examples: [
     "bft compare equivocating-primary # a lying primary breaks Multi-Paxos and Raft, but not PBFT",
@@ -31,7 +30,7 @@ export default command({
   async run({ args, flags, ...context }) {
     const sim = flags.sim || (flags.protocol !== undefined && isProgram(flags.protocol));
     const request = await requestFor(args.scenario, { ...flags, sim }, context, flags.protocol);
-    const { scenario, withoutLies, columns } = request;
+    const { scenario, columns } = request;
     const { output } = context;
     const note = (lines: readonly Line[]) => {
       for (const line of lines) output.note(...line);
@@ -44,8 +43,7 @@ export default command({
       onEntry: (entry) => note(entryLines({ ...entry, say: null }, columns)),
     });
     if (outcomes === null) return interrupted(output);
-    const compared = { scenario: scenario.name, outcomes, withoutLies, seed: sim ? flags.seed : null };
-    output.answer(compareJson(compared), compareLines(compared, columns));
+    output.answer(compareJson(outcomes, sim ? "sim" : "real"), compareLines(outcomes, sim ? flags.seed : null, columns));
     return scenarioExitCode(outcomes);
   },
 });

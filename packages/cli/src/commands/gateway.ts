@@ -57,16 +57,18 @@ export default folderCommand({
     const until = signals().first;
     const { config } = client;
     const isKv = config.service === "kv" && config.module === null;
-    const notKv = `the Redis protocol works with the service kv, and this cluster has ${config.service}`;
-    if (redis !== null && !isKv) throw misuse(`${notKv}; use --http instead of --redis`);
+    if (redis !== null && !isKv) {
+      const why = `the Redis protocol works with the service kv, and this cluster has ${config.service}`;
+      throw misuse(`${why}; use --http instead of --redis`);
+    }
     const access = new Access(token, !isLoopback(host));
     const time = await clusterTime(client);
     const requests = new Requests(client, { limits: config.limits, isKv, now: time.now });
-    const { timeout: readTimeoutMs = TIMEOUT_MS, timeout: timeoutMs = REDIS_WRITE_TIMEOUT_MS } = flags;
+    const timeoutMs = flags.timeout ?? TIMEOUT_MS;
     const health = () => healthOf(client, requests);
     const description = openapi(version, config.service, usage, access.needsToken);
-    const web = httpServer({ access, requests, timeoutMs: readTimeoutMs, health, openapi: description });
-    const store = redisServer({ access, requests, timeoutMs, readTimeoutMs });
+    const web = httpServer({ access, requests, timeoutMs, health, openapi: description });
+    const store = redisServer({ access, requests, timeoutMs: flags.timeout ?? REDIS_WRITE_TIMEOUT_MS, readTimeoutMs: timeoutMs });
     try {
       const httpPort = http === null ? null : await listen(web.server, http, host, "--http");
       const redisPort = redis === null ? null : await listen(store.server, redis, host, "--redis");

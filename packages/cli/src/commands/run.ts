@@ -78,7 +78,7 @@ export default folderCommand({
       throw error instanceof ListenError ? new CliError("port-busy", error.message) : error;
     });
     const replica = await Promise.race([starting, stopped]);
-    // After a signal during the start, ending at once is safe, because the replica recovers as after a crash.
+    // A signal came during the start. Ending at once is safe, because the next start recovers as after a crash.
     if (typeof replica === "string") return;
     if (replica.isWaiting)
       output.note(span(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`));
@@ -98,24 +98,29 @@ function withoutCluster(dir: string, error: unknown): never {
 function replicaOf(dir: string, config: ClusterConfig): number {
   const paths = new ClusterPaths(dir);
   const [id, ...others] = new Set(replicaKeyFiles(dir).map(({ id }) => id));
-  const several = `${dir} has the keys of ${others.length + 1} replicas; start them together with: bft up${dirFlag(dir)}`;
-  if (others.length > 0) throw new CliError("several-replicas", several);
+  if (others.length > 0) {
+    const advice = `start them together with: bft up${dirFlag(dir)}`;
+    throw new CliError("several-replicas", `${dir} has the keys of ${others.length + 1} replicas; ${advice}`);
+  }
   if (id !== undefined) return id;
   if (existsSync(paths.operatorKey))
     throw new CliError("no-replica", `${dir} is the folder of the operator; use bft run in the folder of a host`);
-  const removed = `the replica of ${dir} has been removed from the cluster, which does not need this folder now`;
-  if (hasLeft(paths, config)) throw new CliError("no-replica", removed, 2);
+  if (hasLeft(paths, config)) {
+    const removed = `the replica of ${dir} has been removed from the cluster, which does not need this folder now`;
+    throw new CliError("no-replica", removed, 2);
+  }
   throw new CliError("no-replica", `there is no replica's key in ${paths.keys}; copy it again from the operator's machine`);
 }
 
 /**
- * A replica has left if its last log has no name (core/src/disk/record.ts). In earlier releases, such a replica had no key in its
- * record and no copied state.
+ * A replica that leaves the cluster gives the last log in its record an empty name (core/src/disk/record.ts).
+ * In earlier releases, it left a record without a key instead, and had no copied state.
  */
 function hasLeft(paths: ClusterPaths, { earlier }: ClusterConfig): boolean {
   return replicasIn(paths.dir).some((id) => {
     const record = readRecord(paths.replica(id));
-    return record?.logs.at(-1)?.name === "" || (record?.key === null && earlier.length > 0 && !existsSync(paths.copiedState(id)));
+    if (record?.logs.at(-1)?.name === "") return true;
+    return record?.key === null && earlier.length > 0 && !existsSync(paths.copiedState(id));
   });
 }
 

@@ -1,5 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { cpus } from "node:os";
+import { mapFields } from "@bft/core";
 import { selectScheme, sha256 } from "@bft/net";
 import type { Costs } from "@bft/sim/perf";
 import { type BenchReport, runBench } from "../bench/run.js";
@@ -40,8 +41,8 @@ function cryptography(): Pick<Costs, "sign" | "verify" | "hash" | "hashKb"> {
 const KB_US = 1;
 
 /**
- * Apart from cryptography and copying, processor time goes to messages and to operations. Two loads with different numbers of
- * messages per operation tell these two costs apart.
+ * After subtracting cryptography and copying, two unknown costs remain: one per message, and one per operation.
+ * The two `loads` have different numbers of messages per operation, which gives two equations for these costs.
  */
 export function costsFrom(crypto: ReturnType<typeof cryptography>, loads: readonly BenchReport[]): Costs {
   const [few, many] = loads.map(({ perOperation, cluster: { replicas } }) => {
@@ -52,14 +53,14 @@ export function costsFrom(crypto: ReturnType<typeof cryptography>, loads: readon
   }) as [Load, Load];
   const perMessage = Math.max(1, (few.restUs - many.restUs) / (few.messages - many.messages));
   const execute = Math.max(0, many.restUs - many.messages * perMessage);
-  // The split of a message's cost is a guess, but does not change the total for a cluster.
+  // How `step`, `receive` and `send` share a message's cost is a guess. Their sum is measured.
   const costs = { ...crypto, step: perMessage / 4, receive: perMessage / 2, send: perMessage / 4, kb: KB_US, execute };
-  return Object.fromEntries(Object.entries(costs).map(([name, us]) => [name, Number(us.toPrecision(3))])) as Costs;
+  return mapFields(costs, (us) => Number(us.toPrecision(3))) as Costs;
 }
 
 type Load = { readonly messages: number; readonly restUs: number };
 
-/** With fewer clients, the cost of waking up for each message would dominate. A cluster allows 32 clients by default. */
+/** With fewer than 4 clients, replicas would spend most of their time on waking up. 32 is the default limit of a cluster. */
 const CLIENTS = [4, 32];
 
 const PLAN: Omit<BenchPlan, "clients"> = {

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { listed, sum } from "@bft/core";
+import { listed, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterClient, type CreateClusterOptions, DEFAULT_LIMITS, type ReplicaStatus } from "@bft/replica";
 import type { Experiment, Figures, Load, Part, Run, Setting } from "@bft/sim/perf";
@@ -20,11 +20,10 @@ import type { Store } from "./store.js";
 const REPLICAS_MAX = 31;
 /** Real processes are slow right after their start. */
 const WARM_UP_MS = 3_000;
-/** The time that open requests get at the end, so that their clients can close. */
+/** At the end of a run, open requests get this long to finish. */
 const GRACE_MS = 500;
-/** Longer than any outage that a run waits for. */
+/** Clients must not give up during an outage, so this is longer than any outage in a run. */
 const ANSWER_TIMEOUT_MS = 60_000;
-/** About how long a cluster needs to start, warm up and stop. */
 const AROUND_MS = 5_500;
 
 /** Does the runs with real processes, one at a time, because they share this machine. */
@@ -32,13 +31,12 @@ export async function measureAllLive(store: Store, replicaCommand: readonly stri
   const { experiment } = store;
   const { common, protocols } = experiment;
   const note = (text: string) => output.note(span(text, "dim"));
-  const ignored = [...(common.megabitsPerSecond === null ? [] : ["the bandwidth"]), ...(common.loss === 0 ? [] : ["the loss"])];
+  const ignored = truthy([common.megabitsPerSecond !== null && "the bandwidth", common.loss !== 0 && "the loss"]);
   note(`real processes ignore ${listed([...ignored, "the jitter and the cores"])} of the experiment`);
-  // A real cluster has exactly as many replicas as its protocol needs for some f.
   const isPossible = ({ protocol, replicas }: Part) =>
     replicas <= REPLICAS_MAX && protocolNamed(protocol).replicasFor(faultsOf(protocol, replicas)) === replicas;
-  // Let sizes and protocols take turns, so that other programs on this machine disturb them all alike.
   const parts = partsOf(experiment).filter(isPossible);
+  // Go seed by seed, so that other programs on this machine disturb all protocols and sizes alike.
   parts.sort((a, b) => a.seed - b.seed);
   const sizes = new Set(protocols.flatMap((protocol) => sizesOf(experiment, protocol)));
   const impossible = [...sizes].filter((n) => !parts.some((part) => part.replicas === n));

@@ -1,12 +1,11 @@
-import { ascending, distinct, groupBy } from "@bft/core";
+import { ascending, distinct, groupBy, truthy } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import { type Experiment, faultsOf, type PlotName } from "@bft/sim/perf";
 import type { TopLevelSpec } from "vega-lite";
 import { axisFor, NUMBER, PLOT_STYLE, panelWidth, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { counted } from "../terminal/text.js";
-import type { Row } from "./rows.js";
-import type { Estimate, Limit, Point } from "./summary.js";
-import { byAmount, comparedWith, largestOf, limitsOf, notesAbout, pointsOf } from "./summary.js";
+import type { Estimate, Limit, Point, Row } from "./summary.js";
+import { byAmount, clusterKey, comparedWith, largestOf, limitsOf, notesAbout, pointsOf } from "./summary.js";
 import { overTime } from "./time-plot.js";
 
 type Rows = Readonly<Record<"simulated" | "live", readonly Row[]>>;
@@ -14,7 +13,6 @@ type Rows = Readonly<Record<"simulated" | "live", readonly Row[]>>;
 interface Dot {
   readonly x: number | string;
   readonly y: number;
-  /** The ends of the 95% confidence interval. */
   readonly low: number;
   readonly high: number;
   readonly series: string;
@@ -40,9 +38,10 @@ export function plotOf(name: PlotName, experiment: Experiment, rows: Rows, width
     // The legend for cluster sizes goes below the legend for protocols.
     layout: { top: { anchor: "start", direction: "vertical", margin: 2 } },
   };
+  const source = hasLive ? "simulated and measured" : "simulated";
   return {
     $schema: "https://vega.github.io/schema/vega-lite/v6.json",
-    description: `${experiment.name}: ${name}; ${counted(protocols.length, "protocol")}, ${counted(seeds, "seed")}, ${hasLive ? "simulated and measured" : "simulated"}`,
+    description: `${experiment.name}: ${name}; ${counted(protocols.length, "protocol")}, ${counted(seeds, "seed")}, ${source}`,
     padding: { left: 1, top: 1, bottom: 1, right: RIGHT },
     config: { ...PLOT_STYLE, legend },
     ...(name === "throughput over time" ? overTime(experiment, rows.simulated, width) : dotPlot(name, experiment, rows, width)),
@@ -72,14 +71,14 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
   const values = (keptUp.length > 0 ? keptUp : all).map((dot) => dot.y);
   const intervals = all.flatMap(({ low, high }) => [low, high]);
   const y = axisFor(Y_TITLES[measure] ?? "", values, intervals);
-  const notes = [
+  const notes = truthy([
     ...(along === "throughput" ? ["each point: the median at one load"] : notesAbout(measure, experiment, simulated)),
     ...(along === "regions" ? [] : hiddenLines(panels, series)),
-    ...(all.some((dot) => dot.isOverloaded) ? ["hollow: overloaded, so its height means nothing"] : []),
-    ...(experiment.seeds > 1 ? ["bars: 95% confidence intervals"] : []),
-    ...(live.length > 0 ? ["real: measured with real processes"] : []),
-    ...(series.some((each) => each.includes(ONLY_CRASHES)) ? [`${ONLY_CRASHES} tolerates crashes, but no Byzantine faults`] : []),
-  ];
+    all.some((dot) => dot.isOverloaded) && "hollow: overloaded, so its height means nothing",
+    experiment.seeds > 1 && "bars: 95% confidence intervals",
+    live.length > 0 && "real: measured with real processes",
+    series.some((each) => each.includes(ONLY_CRASHES)) && `${ONLY_CRASHES} tolerates crashes, but no Byzantine faults`,
+  ]);
   const x = { field: "x", ...xAxis(along, experiment, all, notes, width) };
   const legend = { symbolType: null, symbolSize: 16 };
   const { color, strokeDash } = seriesLooks(series, along === "regions" ? { legend } : {});
@@ -117,7 +116,8 @@ const HIDDEN = 0.03;
 function hiddenLines(panels: readonly Panel[], series: readonly string[]): readonly string[] {
   const isHidden = (lower: string, upper: string) =>
     panels.every(({ dots }) => {
-      const [below, above] = [lower, upper].map((name) => dots.filter((dot) => dot.series === name)) as [Dot[], Dot[]];
+      const below = dots.filter((dot) => dot.series === lower);
+      const above = dots.filter((dot) => dot.series === upper);
       const isClose = ({ x, y }: Dot) => above.some((dot) => dot.x === x && Math.abs(dot.y - y) <= HIDDEN * dot.y);
       return below.length > 0 && below.every(isClose);
     });
@@ -135,11 +135,10 @@ function seriesOf(protocol: string, { protocols }: Pick<Experiment, "protocols">
 }
 
 function xAxis(along: string, { latencies }: Experiment, dots: readonly Dot[], notes: readonly string[], width: number) {
-  if (along === "regions")
-    return {
-      ...{ type: "nominal", scale: { type: "band", domain: latencies.names, paddingInner: 0.3 } },
-      axis: { title: titled("region of the clients", notes, width), labelAngle: -30 },
-    };
+  if (along === "regions") {
+    const axis = { title: titled("region of the clients", notes, width), labelAngle: -30 };
+    return { type: "nominal", scale: { type: "band", domain: latencies.names, paddingInner: 0.3 }, axis };
+  }
   const values = dots.flatMap(({ x }) => (typeof x === "number" ? x : []));
   if (along === "throughput") {
     const { type, scale, axis } = axisFor("throughput (operations/s)", values);
@@ -153,7 +152,6 @@ function xAxis(along: string, { latencies }: Experiment, dots: readonly Dot[], n
 
 const SHAPES = ["circle", "square", "triangle-up", "cross", "diamond", "triangle-down"];
 
-/** If a plot would have more lines, each size of cluster gets a panel of its own. */
 const LINES_MAX = 8;
 
 type Field = "throughput" | "latency" | "p99" | "gap" | "messages";
@@ -176,7 +174,7 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
   const compared = (plan: string) => (limit: Limit) => comparedWith(plan, limit, experiment, rows);
   const quiet = compared(experiment.faults[0].name);
   const when = experiment.faults.length === 1 ? "" : ", without faults";
-  // A cluster often reaches its highest throughput when it is overloaded, so don't mark these dots.
+  // A cluster often reaches its highest throughput when it is overloaded, so don't draw these dots hollow.
   if (measure === "throughput" || measure === "messages")
     return [panel(null, measure, ({ highest }) => ({ ...highest, keptUp: true }))];
   if (measure === "longest gap")
@@ -204,7 +202,7 @@ function dotsAt(x: Dot["x"], value: Estimate | null | undefined, point: Point | 
   return [{ x, y, low: Math.max(0, y - margin), high: y + margin, ...line, ...(!point.keptUp && { isOverloaded: true }) }];
 }
 
-/** An overloaded cluster's latency grows as long as the run lasts. So its dot is at most this many times as high as the others. */
+/** Under overload, latency grows without limit. So the plot cuts it off at this multiple of the highest latency without overload. */
 const ABOVE = 1.3;
 
 /** Returns one line of dots for each cluster: all loads that it keeps up with, and the lowest load that overloads it. */
@@ -212,8 +210,7 @@ function curve(experiment: Experiment, rows: readonly Row[]): readonly Dot[] {
   const points = pointsOf(rows).filter((point) => point.faults === experiment.faults[0].name);
   const highest = Math.max(...points.flatMap(({ keptUp, latency }) => (keptUp && latency !== null ? latency.mean : [])));
   const limit = Number.isFinite(highest) ? ABOVE * highest : Number.POSITIVE_INFINITY;
-  const clusters = groupBy(points, ({ protocol, replicas }) => JSON.stringify([protocol, replicas]));
-  return [...clusters.values()].flatMap((cluster) => {
+  return [...groupBy(points, clusterKey).values()].flatMap((cluster) => {
     const byLoad = cluster.filter(({ latency }) => latency !== null).toSorted((a, b) => byAmount(a.load, b.load));
     const tooMuch = byLoad.find(({ keptUp }, index) => !keptUp && byLoad.slice(index).every((later) => !later.keptUp));
     return byLoad

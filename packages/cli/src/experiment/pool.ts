@@ -15,17 +15,19 @@ export type Measured = { readonly figures: Figures; readonly tookMs: number };
 
 export type Runner = (run: Run) => Promise<Measured>;
 
-/** Collecting garbage takes a third less time with this much room for new objects. */
+/** With this much room for new objects, collecting garbage takes a third less time than with V8's default. */
 const YOUNG_MB = 128;
 
 export const jobsFlag = wholeNumberFlag("number of runs at a time (default: one per core)", 1, 256, { helpValue: "<number>" });
 
 export type Pool = ReturnType<typeof startPool>;
 
-/** Starts up to `most` threads, which each do one run at a time. */
-export function startPool(experiment: Experiment, root: string, most: number, jobs = availableParallelism()) {
+type Size = Readonly<{ jobs: number | undefined; tasks: number }>;
+
+/** Starts `jobs` threads, but no more than there are `tasks`. Each thread does one run at a time. */
+export function startPool(experiment: Experiment, root: string, { jobs = availableParallelism(), tasks }: Size) {
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_MB, maxOldGenerationSizeMb: 8192 };
-  const size = Math.min(jobs, most);
+  const size = Math.min(jobs, tasks);
   const workers = Array.from({ length: size }, () => new Worker(bundled(root, "experiment-worker.js"), { resourceLimits }));
 
   async function runOn(worker: Worker, run: Run): Promise<Measured> {
@@ -37,7 +39,6 @@ export function startPool(experiment: Experiment, root: string, most: number, jo
 
   return {
     size,
-    /** Calls `work` for each item, once a thread is free. */
     share<T>(items: readonly T[], work: (item: T, runner: Runner) => Promise<unknown>): Promise<unknown> {
       const waiting = items.values();
       const takeItems = async (worker: Worker) => {

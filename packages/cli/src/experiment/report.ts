@@ -1,19 +1,20 @@
 import path from "node:path";
 import { titleOf } from "@bft/core/protocols";
-import { type Experiment, PLOTS } from "@bft/sim/perf";
+import { type Experiment, faultsOf, PLOTS } from "@bft/sim/perf";
 import type { Context } from "../command-line/command.js";
 import { COLUMN_MM } from "../picture/size.js";
 import { PLOT_FORMATS, plotFile } from "../picture/vega.js";
 import { type Line, span } from "../terminal/line.js";
-import { column, tableLines } from "../terminal/table.js";
+import { column, csvText, tableLines } from "../terminal/table.js";
 import { counted, exact } from "../terminal/text.js";
 import { plotOf } from "./plots.js";
-import { csvOf, type Row } from "./rows.js";
 import type { Store } from "./store.js";
-import { comparedWith, type Estimate, limitsOf, loadText, type Point, pointsOf, toleratedBy, warningsAbout } from "./summary.js";
+import type { Estimate, Point, Row } from "./summary.js";
+import { comparedWith, limitsOf, loadText, pointsOf, toleratedBy, warningsAbout } from "./summary.js";
 
 export async function writeReport(store: Store, live: readonly Row[], { root, output }: Context): Promise<number> {
-  const [{ experiment }, rows] = [store, store.rows()];
+  const { experiment } = store;
+  const rows = store.rows();
   const table = tableOf(experiment, rows);
   const measured = live.length === 0 ? null : tableOf(experiment, live);
   const warnings = warningsAbout(experiment, [...rows, ...live]);
@@ -85,9 +86,10 @@ function linesOf({ titles, rows }: Table): readonly Line[] {
   return tableLines(columns, rows);
 }
 
-/** Returns text such as `1,230 ± 40`. The mean has at least three significant digits. */
 function rounded({ mean, margin }: Estimate): string {
-  const decimals = mean >= 100 ? 0 : mean >= 10 ? 1 : 2;
+  let decimals = 2;
+  if (mean >= 10) decimals = 1;
+  if (mean >= 100) decimals = 0;
   return margin === null ? exact(mean, decimals) : `${exact(mean, decimals)} ± ${exact(margin, decimals)}`;
 }
 
@@ -110,4 +112,46 @@ function summaryText(experiment: Experiment, simulated: Table, measured: Table |
     ...(measured === null ? [] : [real, tableText(measured)]),
   ];
   return `${paragraphs.join("\n\n")}\n`;
+}
+
+/** The columns of `runs.csv`. Numbers are rounded, so that the file is the same on every machine. */
+const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
+  protocol: ({ run }) => run.protocol,
+  replicas: ({ run }) => run.replicas,
+  faults: ({ run }) => run.faults,
+  seed: ({ run }) => run.seed,
+  clients: ({ run }) => run.load.clients,
+  requests_per_second: ({ run: { load } }) => ("rate" in load ? load.rate : ""),
+  outstanding_per_client: ({ run: { load } }) => ("outstanding" in load ? load.outstanding : ""),
+  answered_operations_per_second: ({ figures }) => figures.operationsPerSecond.toFixed(1),
+  keeps_up: ({ figures: { latencyMs, keptUp, caused } }) => {
+    if (latencyMs === null) return "no answers";
+    if (keptUp) return "yes";
+    // If the run had a fault, growing latencies do not prove an overload.
+    return caused === undefined ? "no" : "unknown";
+  },
+  latency_mean_ms: ({ figures }) => figures.latencyMs?.mean.toFixed(2) ?? "",
+  latency_median_ms: ({ figures }) => figures.latencyMs?.p50.toFixed(2) ?? "",
+  latency_p99_ms: ({ figures }) => figures.latencyMs?.p99.toFixed(2) ?? "",
+  warm_up_ms: ({ figures }) => figures.warmUpMs.toFixed(0),
+  busiest_processor: ({ figures }) => figures.busiest.toFixed(3),
+  processor_us_per_operation: ({ figures }) => figures.processorUs?.toFixed(1) ?? "",
+  busiest_link_mbit_per_s: ({ figures }) => figures.megabitsOut.toFixed(2),
+  messages: ({ figures }) => figures.messages,
+  f: ({ run }) => faultsOf(run.protocol, run.replicas),
+  longest_gap_ms: ({ figures }) => figures.gapMs?.toFixed(2) ?? "",
+  what_happened: ({ figures }) => figures.caused?.join("; ") ?? "",
+  crash_has_shown: ({ figures: { unfelt } }) => {
+    if (unfelt === undefined) return "";
+    return unfelt ? "no" : "yes";
+  },
+};
+
+export function csvOf(rows: readonly Row[], { latencies }: Pick<Experiment, "latencies">): string {
+  const regions = latencies.names.length === 1 ? [] : latencies.names;
+  const cellsOf = (row: Row) => [
+    ...Object.values(COLUMNS).map((cell) => cell(row)),
+    ...regions.map((_, place) => row.figures.regions?.[place]?.p50.toFixed(2) ?? ""),
+  ];
+  return csvText([[...Object.keys(COLUMNS), ...regions.map((name) => `latency_median_ms_${name}`)], ...rows.map(cellsOf)]);
 }

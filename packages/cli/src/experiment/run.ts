@@ -1,4 +1,8 @@
+import { randomInt } from "node:crypto";
+import { readFileSync } from "node:fs";
+import path from "node:path";
 import { groupBy, sum } from "@bft/core";
+import { Random } from "@bft/sim";
 import { type Part, partsOf, type Run, settingOf, sumOf } from "@bft/sim/perf";
 import type { Context } from "../command-line/command.js";
 import { CliError } from "../command-line/errors.js";
@@ -8,11 +12,11 @@ import { span } from "../terminal/line.js";
 import { catchSignals } from "../terminal/signals.js";
 import { counted, timeSpan } from "../terminal/text.js";
 import { measureAllLive } from "./live.js";
-import { loadExperiment, reloadExperiment } from "./load.js";
 import { type Pool, partText, type Runner, startPool } from "./pool.js";
-import { writeReport } from "./report.js";
+import { csvOf, writeReport } from "./report.js";
 import { type Shard, shardOf } from "./shard.js";
-import { readManifest, type Store, storeIn } from "./store.js";
+import { loadExperiment, readManifest, reloadExperiment, type Store, storeIn } from "./store.js";
+import type { Row } from "./summary.js";
 
 export type RunFlags = Readonly<{ out: string | undefined; jobs: number | undefined; shard: Shard | undefined; live: boolean }>;
 
@@ -26,7 +30,7 @@ export async function runExperiment(file: string, { out, jobs, shard, live }: Ru
   const parts = shardOf(partsOf(experiment), shard ?? null);
   const real = storeIn(folder, experiment, sources, true);
   const signals = catchSignals();
-  const pool = startPool(experiment, root, parts.length, jobs);
+  const pool = startPool(experiment, root, { tasks: parts.length, jobs });
   const line = new ProgressLine();
   try {
     await Promise.race([simulateAll(store, parts, pool, output, line), signals.first]);
@@ -49,10 +53,10 @@ export async function runExperiment(file: string, { out, jobs, shard, live }: Ru
 type Work = Pick<Run, "protocol" | "replicas"> & { readonly virtualMs: number };
 type Done = Work & { readonly tookMs: number };
 
-/** A run's real time grows about with n to this power: twice as many replicas exchange two to four times as many messages. */
+/** The time to simulate n replicas grows like n ** EXPONENT, because twice as many replicas send two to four times as much. */
 const EXPONENT = 1.5;
 
-/** Estimates how long `parts` will take, from the finished runs of the same protocols. NaN if a protocol has none. */
+/** Estimates how long `parts` will take, from the finished runs of each protocol. Returns NaN if a protocol has no such run. */
 export function timeLeft(parts: readonly (readonly Work[])[], done: readonly Done[], threads: number): number {
   const amount = ({ virtualMs, replicas }: Work) => virtualMs * replicas ** EXPONENT;
   const times = parts.map((runs) => {
@@ -87,24 +91,22 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
     return true;
   };
 
-  // One run of each protocol's smallest cluster gives an early estimate. Then the largest clusters come first, so that no thread works
-  // alone at the end.
+  // First do one run of each protocol's smallest cluster, to estimate the total time early.
   const bySize = parts.filter((part) => left.get(part)?.length !== 0).sort((a, b) => b.replicas - a.replicas);
   const smallest = [...groupBy(bySize, ({ protocol }) => protocol).values()].flatMap((each) => each.slice(-1));
   await pool.share(smallest, doNext);
   const { runs, ms } = estimate();
   if (ms >= LONG_MS) output.note(span(`about ${counted(runs, "run")}, which take about ${timeSpan(ms)}`, "dim"));
+  // The largest clusters come first, so that no thread is left with a long part at the end.
   await pool.share(bySize, async (part, runner) => {
     while (await doNext(part, runner));
   });
 }
 
-/** Copies the runs of all folders into the first folder, and writes its report. */
 export async function mergeExperiment(folders: readonly string[], context: Context): Promise<number> {
   const [first = "", ...others] = folders;
   const sources = readManifest(first);
-  const experiment = reloadExperiment(first, sources);
-  const store = storeIn(first, experiment, sources);
+  const store = storeIn(first, reloadExperiment(first, sources), sources);
   for (const folder of others) {
     if (readManifest(folder).source !== sources.source)
       throw new CliError("other-experiment", `${folder} and ${first} contain different experiments`, 2);
@@ -113,8 +115,44 @@ export async function mergeExperiment(folders: readonly string[], context: Conte
   const missing = store.missing();
   const [part] = missing;
   if (part !== undefined) {
-    const what = `${counted(missing.length, "part")} of ${partsOf(experiment).length} are missing or unfinished`;
+    const what = `${counted(missing.length, "part")} of ${partsOf(store.experiment).length} are missing or unfinished`;
     throw new CliError("missing-runs", `${what}, such as ${partText(part)}; run their shards again`);
   }
   return writeReport(store, [], context);
+}
+
+type VerifyFlags = Pick<RunFlags, "jobs"> & { readonly runs: number };
+
+export async function verifyExperiment(folder: string, { runs, jobs }: VerifyFlags, context: Context): Promise<number> {
+  const { root, version, output } = context;
+  const sources = readManifest(folder);
+  if (sources.version !== version) {
+    const made = `${folder} was made with bft ${sources.version}`;
+    throw new CliError("other-version", `${made}, but this is bft ${version}; install that version`);
+  }
+  const experiment = reloadExperiment(folder, sources);
+  const store = storeIn(folder, experiment, sources);
+  const rows = store.rows();
+  if (store.missing().length > 0 || rows.length === 0)
+    throw new CliError("unfinished", `${folder} has no complete results; run the experiment again`);
+  const [head = "", ...lines] = readFileSync(path.join(folder, "runs.csv"), "utf8").trimEnd().split("\n");
+  const sample = new Random(randomInt(2 ** 32)).sample([...rows.keys()], runs);
+  const sampled = counted(sample.length, "run");
+  const pool = startPool(experiment, root, { tasks: sample.length, jobs });
+  const different: { readonly saved: string; readonly repeated: string }[] = [];
+  let done = 0;
+  const repeat = async (index: number, runner: Runner) => {
+    const { run } = rows[index] as Row;
+    const { figures } = await runner(run);
+    const [first = "", repeated = ""] = csvOf([{ run, figures }], experiment).split("\n");
+    const saved = lines[index] ?? "";
+    if (first !== head || repeated !== saved) different.push({ saved, repeated });
+    output.progress(`${++done} of ${sampled}`);
+  };
+  await pool.share(sample, repeat).finally(pool.close);
+  output.object({ folder, repeated: sample.length, different });
+  if (different.length === 0) output.lines([[span("the same results", "good"), span(` in ${sampled} of ${rows.length}`)]]);
+  else output.lines([[span("different results", "bad"), span(` in ${different.length} of ${sampled}`)]]);
+  for (const { saved, repeated } of different) output.lines([[span(`saved     ${saved}`)], [span(`repeated  ${repeated}`)]]);
+  return different.length === 0 ? 0 : 1;
 }

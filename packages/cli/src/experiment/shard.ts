@@ -17,7 +17,7 @@ export const shardFlag = Flags.custom<Shard>({
   },
 });
 
-/** Deals out the items in turn, so that each shard gets some of the long ones. */
+/** Deals out the items in turn, so that each shard gets some of the slow items. */
 export function shardOf<T>(items: readonly T[], shard: Shard | null): readonly T[] {
   return shard === null ? items : items.filter((_, place) => place % shard.of === shard.index - 1);
 }
@@ -25,6 +25,7 @@ export function shardOf<T>(items: readonly T[], shard: Shard | null): readonly T
 /** A shard of `bft sim run` gets consecutive seeds, because the search for bugs learns from earlier seeds. */
 export function rangeOf({ from, seeds }: { readonly from: number; readonly seeds: number }, shard: Shard | null) {
   if (shard === null) return { from, seeds };
-  const [first, next] = [shard.index - 1, shard.index].map((done) => Math.floor((seeds * done) / shard.of)) as [number, number];
-  return { from: from + first, seeds: next - first };
+  const before = Math.floor((seeds * (shard.index - 1)) / shard.of);
+  const through = Math.floor((seeds * shard.index) / shard.of);
+  return { from: from + before, seeds: through - before };
 }

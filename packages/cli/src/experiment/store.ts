@@ -1,26 +1,96 @@
 import { randomUUID } from "node:crypto";
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { distinct, isObject, isOwnModule, objectOf } from "@bft/core";
 import { sha256 } from "@bft/net";
-import { namesIn } from "@bft/replica";
-import { type Experiment, type Figures, type Part, partsOf, type Run, runsOf, settingOf } from "@bft/sim/perf";
-import { CliError } from "../command-line/errors.js";
+import { builtModule, decodeText, namesIn, shellWord } from "@bft/replica";
+import { accept, type Parsed, refuse } from "@bft/sim/faults";
+import type { Experiment, Figures, Part, ReadFile, Run } from "@bft/sim/perf";
+import { parseExperiment, partsOf, runsOf, settingOf } from "@bft/sim/perf";
+import { CliError, misuse, whyUnreadable } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
-import type { Sources } from "./load.js";
+import { allowOwnModules } from "../command-line/own-code.js";
+import { FILE_BYTES_MAX, invalidFile, type Report, reported } from "../scenario/load.js";
+import { explaining } from "../sim/subject.js";
 import type { Measured } from "./pool.js";
-import type { Row } from "./rows.js";
+import type { Row } from "./summary.js";
 
 const MANIFEST = "manifest.json";
 const RUN_FILE = /^[0-9a-f]{20}\.json$/;
 
-/** The forecast of a search for saturation assumes that the cluster keeps up with this many requests per second. */
+/** Everything that determines an experiment's results. `manifest.json` contains it, so that others can repeat the runs. */
+interface Sources {
+  readonly version: string;
+  readonly source: string;
+  /** The content of the files that the experiment names, such as a table of latencies. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The SHA-256 digest of each of the user's modules. A digest also covers the files that the module imports. */
+  readonly modules: Readonly<Record<string, string>>;
+}
+
+type Loaded = Readonly<{ experiment: Experiment; sources: Sources; notes: readonly string[] }>;
+
+export function loadExperiment(file: string, version: string, report: Report): Loaded {
+  const files: Record<string, string> = {};
+  const read = (name: string): Parsed<string> => {
+    const text = textOf(name);
+    if (text.ok) files[name] = text.value;
+    return text;
+  };
+  if (existsSync(path.join(file, MANIFEST)))
+    throw misuse(
+      `${file} has the results of an experiment; to repeat some of its runs: bft experiment verify ${shellWord(file)}`,
+    );
+  const source = textOf(file);
+  if (!source.ok) throw new CliError("no-experiment", source.error, 2);
+  const { experiment, notes } = parsed(file, source.value, read, report);
+  const modules = explaining(file, () => modulesOf(experiment));
+  return { experiment, notes, sources: { version, source: source.value, files, modules } };
+}
+
+export function reloadExperiment(folder: string, { source, files, modules }: Sources): Experiment {
+  const read = (name: string) => (Object.hasOwn(files, name) ? accept(files[name] ?? "") : refuse(`${name} is missing`));
+  for (const name of Object.keys(modules))
+    if (!existsSync(name))
+      throw new CliError("no-module", `${folder} was made with ${name}, which is not here; put that file in its place`);
+  const { experiment } = parsed(`the experiment in ${folder}`, source, read);
+  for (const [name, digest] of Object.entries(modulesOf(experiment)))
+    if (modules[name] !== digest)
+      throw new CliError("module-changed", `${name} is not the module that ${folder} was made with; put that one in its place`);
+  return experiment;
+}
+
+function parsed(name: string, source: string, read: ReadFile, report?: Report) {
+  allowOwnModules();
+  const found = explaining(name, () => parseExperiment(source, read));
+  if (found.ok) return found;
+  const { problems } = found;
+  throw invalidFile("experiment", name, report === undefined ? `${problems[0]?.message}` : reported(name, problems, report));
+}
+
+function textOf(file: string): Parsed<string> {
+  try {
+    const { size } = statSync(file);
+    return size > FILE_BYTES_MAX ? refuse(`${file} is too large (${size} bytes)`) : accept(decodeText(readFileSync(file)));
+  } catch (error) {
+    return refuse(`${file} cannot be read: ${whyUnreadable(error)}`);
+  }
+}
+
+function modulesOf({ protocols, service, faults }: Experiment): Readonly<Record<string, string>> {
+  const lies = faults.flatMap((plan) => plan.faults.flatMap((fault) => fault.split(/\s+/)));
+  const names = [...protocols, service, ...lies].filter(isOwnModule);
+  return objectOf(distinct(names).sort(), (name) => sha256(Buffer.from(builtModule(name))));
+}
+
+/** To guess how many runs a search for saturation needs, assume that the cluster keeps up with this many requests per second. */
 const TYPICAL_RATE = 2_000;
 
 export type Store = ReturnType<typeof storeIn>;
 
 /**
- * The folder with the results. The name of a run's file depends on everything that determines the run. So a second command
- * continues where the first one stopped, and two commands can safely do the same run.
+ * The folder with the results. The name of a run's file is a hash of everything that determines the run.
+ * So an interrupted command can find its finished runs, and two commands can safely do the same run.
  */
 export function storeIn(folder: string, experiment: Experiment, sources: Sources, isLive = false) {
   function nameOf(run: Run): string {
@@ -28,7 +98,6 @@ export function storeIn(folder: string, experiment: Experiment, sources: Sources
     return path.join("runs", `${sha256(Buffer.from(JSON.stringify(of))).slice(0, 20)}.json`);
   }
 
-  /** Returns null if the run has not been done, or if its file is damaged. */
   function read(run: Run): Figures | null {
     const { run: done, figures } = jsonIn(path.join(folder, nameOf(run)));
     return JSON.stringify(done) === JSON.stringify(run) && Array.isArray(figures?.timeline) ? figures : null;
@@ -47,7 +116,8 @@ export function storeIn(folder: string, experiment: Experiment, sources: Sources
 
   /** `rows` are the saved runs of a part, and `left` is a forecast of its remaining runs. */
   function runsIn(part: Part) {
-    const [rows, left]: [Row[], Run[]] = [[], []];
+    const rows: Row[] = [];
+    const left: Run[] = [];
     const plan = runsOf(experiment, part);
     for (let next = plan.next(); !next.done; ) {
       const run = next.value;
@@ -75,7 +145,6 @@ export function storeIn(folder: string, experiment: Experiment, sources: Sources
   };
 }
 
-/** A missing or damaged file has no fields. */
 function jsonIn(file: string) {
   try {
     return Object(JSON.parse(readFileSync(file, "utf8")));
@@ -86,8 +155,7 @@ function jsonIn(file: string) {
 
 export function readManifest(folder: string): Sources {
   const { version, source, files, modules } = jsonIn(path.join(folder, MANIFEST));
-  const areTexts = (record: unknown) =>
-    typeof record === "object" && record !== null && Object.values(record).every((value) => typeof value === "string");
+  const areTexts = (record: unknown) => isObject(record) && Object.values(record).every((value) => typeof value === "string");
   if (areTexts({ version, source }) && areTexts(files) && areTexts(modules)) return { version, source, files, modules };
   const advice = "name the folder that bft experiment run has written";
   throw new CliError("no-results", `${folder} has no results of an experiment; ${advice}`, 2);

@@ -1,13 +1,17 @@
 import { groupBy, listed } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
-import type { Experiment, Figures, Latency, Load } from "@bft/sim/perf";
+import type { Experiment, Figures, Latency, Load, Run } from "@bft/sim/perf";
 import { estimateOf, faultsOf, loadsOf, settingOf, sizesOf, sumOf } from "@bft/sim/perf";
 import { counted } from "../terminal/text.js";
-import type { Row } from "./rows.js";
+
+export interface Row {
+  readonly run: Run;
+  readonly figures: Figures;
+}
 
 export type Estimate = ReturnType<typeof estimateOf>;
 
-/** The average of several seeds. */
+/** The average of runs that differ only in their seeds. */
 export type Point = NonNullable<ReturnType<typeof pointOf>>;
 
 const speedOf = ({ figures }: Row): number => figures.operationsPerSecond;
@@ -31,16 +35,15 @@ function pointOf(rows: readonly Row[]) {
     gap: average((figures) => figures.gapMs),
     /** The messages per answered operation. */
     messages: average(({ messages, timeline }) => (sumOf(timeline) > 0 && messages > 0 ? messages / sumOf(timeline) : undefined)),
-    // A closed loop cannot overload a cluster. In a run with a fault, growing latencies do not prove an overload.
+    // Clients that wait for their answers cannot overload a cluster. In a run with a fault, growing latencies do not prove an overload.
     keptUp: "outstanding" in first.run.load || rows.every(({ figures }) => figures.keptUp || figures.caused !== undefined),
   };
 }
 
-/** Returns a point for each protocol, number of replicas, fault plan and load. */
 export function pointsOf(rows: readonly Row[]): readonly Point[] {
   const groups = groupBy(rows, ({ run: { seed: _, ...same } }) => JSON.stringify(same));
   const points = [...groups.values()].flatMap((group) => pointOf(group) ?? []);
-  // If a load overloads a cluster without faults, it also counts as an overload in the runs with faults.
+  // An overload shows only in runs without faults. So mark all runs with the same cluster and load as overloaded.
   const burdenOf = ({ protocol, replicas, load }: Point) => JSON.stringify([protocol, replicas, load]);
   const tooMuch = new Set(points.filter(({ keptUp }) => !keptUp).map(burdenOf));
   return points.map((point) => ({ ...point, keptUp: !tooMuch.has(burdenOf(point)) }));
@@ -48,7 +51,7 @@ export function pointsOf(rows: readonly Row[]): readonly Point[] {
 
 export type Limit = ReturnType<typeof limitsOf>[number];
 
-/** The highest load leaves requests unanswered. So half of that load can reach more than half of the highest throughput. */
+/** A run at half the highest load can reach this share of the highest throughput, because the highest load is not fully answered. */
 const HALF_MAX = 0.65;
 
 function halfOf(rows: readonly Row[]): Row | undefined {
@@ -58,13 +61,14 @@ function halfOf(rows: readonly Row[]): Row | undefined {
   return slower.sort((a, b) => fromHalf(a) - fromHalf(b))[0];
 }
 
-/** For each protocol and size, `highest` averages the fastest run of each seed, and `half` the runs at about half that speed. */
+/** For each protocol and size, `highest` is the average of each seed's fastest run. `half` is the average at about half that speed. */
 export function limitsOf({ faults }: Experiment, rows: readonly Row[]) {
   const sound = rows.filter(({ run }) => run.faults === faults[0].name);
-  const clusters = groupBy(sound, ({ run }) => JSON.stringify([run.protocol, run.replicas]));
+  const clusters = groupBy(sound, ({ run }) => clusterKey(run));
   const fastest = (all: readonly Row[]) => all.toSorted((a, b) => speedOf(b) - speedOf(a))[0];
   return [...clusters.values()].flatMap((cluster) => {
-    const [highest, half] = [pointOf(ofEachSeed(cluster, fastest)), pointOf(ofEachSeed(cluster, halfOf))];
+    const highest = pointOf(ofEachSeed(cluster, fastest));
+    const half = pointOf(ofEachSeed(cluster, halfOf));
     return highest === null ? [] : [{ protocol: highest.protocol, replicas: highest.replicas, highest, half }];
   });
 }
@@ -75,10 +79,11 @@ function ofEachSeed(rows: readonly Row[], choose: (rows: readonly Row[]) => Row 
 
 type Cluster = Pick<Point, "protocol" | "replicas">;
 
-/** Returns one run per seed, at the load at which clusters are compared. `faults` is the name of a plan of faults. */
+export const clusterKey = ({ protocol, replicas }: Cluster): string => `${protocol} ${replicas}`;
+
+/** Returns one run per seed with this plan of faults: at the lowest load in the file, or at half the load of saturation. */
 export function comparedRows(faults: string, cluster: Cluster, experiment: Experiment, rows: readonly Row[]): readonly Row[] {
-  const { protocol, replicas } = cluster;
-  const own = rows.filter(({ run }) => run.faults === faults && run.protocol === protocol && run.replicas === replicas);
+  const own = rows.filter(({ run }) => run.faults === faults && clusterKey(run) === clusterKey(cluster));
   const [lowest] = namedLoads(experiment);
   if (lowest !== undefined) return own.filter(({ run }) => loadText(run.load) === lowest);
   return faults === experiment.faults[0].name ? ofEachSeed(own, halfOf) : own;

@@ -1,14 +1,12 @@
-import { clamp, distinct, median, sum } from "@bft/core";
+import { clamp, distinct, median, sum, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { answeredInStep, type Experiment, SLICES, SLICES_IN_STEP, settingOf, timeOf } from "@bft/sim/perf";
 import { FONT, faultsOverTime, INK, NUMBER, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { exact } from "../terminal/text.js";
-import type { Row } from "./rows.js";
-import { comparedRows, largestOf, notesAbout, toleratedBy } from "./summary.js";
+import { comparedRows, largestOf, notesAbout, type Row, toleratedBy } from "./summary.js";
 
 const BESIDE = { align: { expr: "datum.align" }, dx: { expr: "datum.align === 'left' ? 2 : -2" } };
 
-/** One panel for each protocol, with its largest cluster, and one line for each plan of faults. */
 export function overTime(experiment: Experiment, rows: readonly Row[], width: number): object {
   const shown = experiment.faults.length > 1 ? experiment.faults.slice(1) : experiment.faults;
   const names = shown.map(({ name }) => name);
@@ -23,13 +21,13 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   const texts = distinct(shown.flatMap(({ faults }) => faults));
   const marked = texts.map((text) => ({ text: text.replace(/\s*@\S+$/, ""), at: timeOf(text) / 1000 }));
   const { time, placed, layersOf } = faultsOverTime(marked, lastSecond, width);
-  const peaks = panels.flatMap(({ lines }) => lines.flatMap((line) => peaksIn(line, top, lastSecond)));
-  const notes = [
+  const peaks = panels.map(({ lines }) => lines.flatMap((line) => peaksIn(line, top, lastSecond)));
+  const notes = truthy([
     ...notesAbout("time", experiment, rows),
-    ...(texts.some((text) => text.startsWith("kill")) ? ["if leaders rotate, a crash shows in the dead one's turn"] : []),
-    ...(peaks.length > 0 ? ["peak: answers to requests that had waited"] : []),
-    ...(panels.some(({ end }) => end < lastSecond) ? ["grey: the run had ended"] : []),
-  ];
+    texts.some((text) => text.startsWith("kill")) && "if leaders rotate, a crash shows in the dead one's turn",
+    peaks.some(({ length }) => length > 0) && "peak: answers to requests that had waited",
+    panels.some(({ end }) => end < lastSecond) && "grey: the run had ended",
+  ]);
   const x = { field: "seconds", ...time, axis: { title: titled("time (s)", notes, width), tickCount: 6 } };
   const axis = { title: "operations/s", labelExpr: NUMBER, tickCount: 3 };
   const y = { field: "throughput", type: "quantitative", scale: { domain: [0, top], nice: false }, axis };
@@ -46,7 +44,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
       ...layersOf(index),
       { mark: { type: "line", interpolate: "step-after", clip: true }, encoding: { x, y, ...series } },
       {
-        data: { values: lines.flatMap((line) => peaksIn(line, top, lastSecond)) },
+        data: { values: peaks[index] },
         mark: { type: "text", baseline: "top", color: INK, fontSize: FONT, ...BESIDE },
         encoding: { x, y: { value: 1 }, text: { field: "text" } },
       },
@@ -55,7 +53,7 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   return { datasets: { faults: placed }, ...stacked(views, x, width) };
 }
 
-/** Peaks follow outages. Above this multiple of the usual throughput, they are cut off, so that the rest does not look flat. */
+/** The axis ends at this multiple of the usual throughput. Otherwise, the peak after an outage would make the rest look flat. */
 const PEAK = 2.5;
 
 function topOf(panels: readonly (readonly number[])[]): number {
@@ -63,10 +61,9 @@ function topOf(panels: readonly (readonly number[])[]): number {
   return clamp(Math.max(...panels.flat()), 1, PEAK * Math.max(...usual));
 }
 
-/** Beyond this share of the time, there is no room for a label on the right. */
+/** A peak that ends after this share of the time axis gets its label on the left, because there is no room on the right. */
 const LATE = 0.8;
 
-/** Returns a label with the height of each peak that is cut off. */
 function peaksIn(line: ReturnType<typeof timeline>, top: number, lastSecond: number) {
   return line.flatMap(({ throughput, seconds }, index) => {
     const isEnd = throughput <= top || index === line.length - 1;
@@ -78,7 +75,7 @@ function peaksIn(line: ReturnType<typeof timeline>, top: number, lastSecond: num
   });
 }
 
-/** Returns the average of some runs that differ only in their seeds. */
+/** Returns the throughput over time, averaged over runs that differ only in their seeds. */
 function timeline(series: string, experiment: Experiment, seeds: readonly Row[]) {
   const [first] = seeds;
   if (first === undefined) return [];
@@ -86,7 +83,7 @@ function timeline(series: string, experiment: Experiment, seeds: readonly Row[])
   const lengths = seeds.map(({ figures }) => figures.timeline.length);
   const steps = Array.from({ length: Math.max(...lengths) / SLICES_IN_STEP }, (_, step) => {
     const answered = sum(seeds, ({ figures }) => answeredInStep(figures.timeline, step));
-    // Runs with a crash differ in length (see `Observer` in the simulator).
+    // Runs can differ in length, because each lasts until its cluster has recovered from all crashes.
     const running = lengths.filter((length) => length > step * SLICES_IN_STEP).length;
     return { seconds: (step * stepMs) / 1000, throughput: answered / running / (stepMs / 1000), series };
   });

@@ -14,9 +14,9 @@ export class Access {
   }
 
   /**
-   * Rejects requests from the pages of other sites, which a user on this machine might have open. Such a site can point its
-   * domain name to 127.0.0.1, but the browser still sends that name in the Host and Origin headers. Any port is allowed, because
-   * it might belong to an SSH tunnel.
+   * Rejects requests from the pages of other sites, which a user on this machine might have open.
+   * Such a site can point its domain name to 127.0.0.1, but the browser still sends that name in the Host and Origin headers.
+   * The Host header can have any port, because the request might come through an SSH tunnel.
    */
   whyForeign(host: string | undefined, origin: string | undefined): string | null {
     // A request without a Host header counts as local, because browsers always send that header.

@@ -1,8 +1,9 @@
-import type { OperationResult } from "@bft/core";
+import { clamp, type OperationResult } from "@bft/core";
 
 /** Other clients can set deadlines too, so ask the cluster for the earliest deadline again after this time. */
 const ASK_EVERY_MS = 100;
-const TIMER_MAX_MS = 2 ** 31 - 1;
+/** Timers run for at most about 25 days. */
+export const TIMER_MAX_MS = 2 ** 31 - 1;
 
 interface Sweep {
   readonly now: number;
@@ -12,15 +13,14 @@ interface Sweep {
 }
 
 /**
- * Removes expired keys before other operations can see them. Only the kv service has such keys.
+ * Decides when the gateway must send a sweep, which is an operation that removes expired keys. Only the kv service has such keys.
  * @param now returns milliseconds since 1970, or null while the time is unknown; no key expires then
  */
 export function expiryOf(isKv: boolean, send: () => void, now: () => number | null) {
-  /** Replicas of an earlier release know only `purge`, which removes at most 500 keys. */
+  /** Replicas of an earlier release don't know `sweep`. They get `purge`, which removes at most 500 keys at a time. */
   let word: "sweep" | "purge" = "sweep";
   /** No key expires before this time, as far as we know. It starts at 0, because the cluster might have keys already. */
   let next = isKv ? 0 : Number.POSITIVE_INFINITY;
-  /** The sweeps that the cluster has not answered yet, oldest first. */
   let unanswered: readonly Sweep[] = [];
   let askedAt = isKv ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
   let cleanAt = Number.NEGATIVE_INFINITY;
@@ -29,19 +29,19 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
   function startTimer(): void {
     clearTimeout(timer);
     if (next === Number.POSITIVE_INFINITY || unanswered.length > 0) return;
-    // A timer can fire slightly early, and runs for at most about 25 days.
     const leftMs = () => next - (now() ?? 0);
+    // The timer can fire before the deadline. It then starts again.
     const look = () => (leftMs() > 0 ? startTimer() : send());
-    timer = setTimeout(look, Math.min(TIMER_MAX_MS, Math.max(0, leftMs()))).unref();
+    timer = setTimeout(look, clamp(leftMs(), 0, TIMER_MAX_MS)).unref();
   }
 
   return {
     /** True if a key might have expired. The next request must then begin with the operation from `sweep`. */
-    isDue: (isBusy: boolean) => (now() ?? -1) >= next && (isBusy || unanswered.length === 0),
+    isDue: (hasCalls: boolean) => (now() ?? -1) >= next && (hasCalls || unanswered.length === 0),
     /** True if other clients might have set deadlines that we don't know. */
     isOld: () => now() !== null && performance.now() > askedAt + ASK_EVERY_MS,
     isAsking: () => unanswered.length > 0,
-    /** True if the cluster had no expired keys at some time from `since` (`performance.now()`) on. */
+    /** True if a sweep that was sent at or after `since` left no expired keys. `since` is from `performance.now()`. */
     wasClean: (since: number) => since <= cleanAt,
     /**
      * Returns an operation that removes the expired keys. Call `learn` with its result, or with undefined if there is no answer.
@@ -61,7 +61,7 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
           const first = isUnknown ? sweep.now : Number(/\d+$/.exec(text)?.[0] ?? Number.POSITIVE_INFINITY);
           if (result?.ok === false) word = "purge";
           if (first > sweep.now) cleanAt = sweep.askedAt;
-          // The cluster answers in order, so the answers to earlier sweeps are no longer of interest.
+          // The cluster answers in order, so stop waiting for the earlier sweeps too.
           unanswered = unanswered.slice(unanswered.indexOf(sweep) + 1);
           const last = unanswered.at(-1)?.now ?? Number.NEGATIVE_INFINITY;
           next = Math.max(Math.min(sweep.earliest, first), last + 1);
@@ -70,7 +70,6 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
         },
       };
     },
-    /** Call this with the earliest deadline that a request sets. */
     expect(deadline: number): void {
       for (const sweep of unanswered) sweep.earliest = Math.min(sweep.earliest, deadline);
       if (deadline >= next) return;

@@ -2,7 +2,6 @@ import { once } from "node:events";
 import type { AddressInfo, Server } from "node:net";
 import { CliError } from "../command-line/errors.js";
 
-/** Returns the server's port, which is a free one if `port` is 0. */
 export async function listen(server: Server, port: number, host: string, flag: string): Promise<number> {
   try {
     await once(server.listen(port, host), "listening");
@@ -11,7 +10,7 @@ export async function listen(server: Server, port: number, host: string, flag: s
     const why = code === "EADDRINUSE" ? "is in use by another program" : `cannot be used on ${host} (${message})`;
     throw new CliError("port-busy", `port ${port} ${why}; choose another one, or take a free one with ${flag} 0`);
   }
-  // A new connection can fail, for example if too many files are open. The existing connections must continue.
+  // Accepting a connection can fail, for example if too many files are open. That error must not end the process.
   server.on("error", () => undefined);
   return (server.address() as AddressInfo).port;
 }

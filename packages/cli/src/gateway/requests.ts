@@ -1,26 +1,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isIdempotencyOperation, lacksRoom, type OperationResult, sum, utf8Length } from "@bft/core";
+import { isIdempotencyOperation, lacksRoom, type OperationResult, readMulti, sum, utf8Length } from "@bft/core";
 import type { ClusterClient, ClusterConfig, FolderClient } from "@bft/replica";
 import { ClusterError, mightTakeEffect, NoQuorumError, ReplacedError } from "@bft/replica";
 import { quorumOf } from "../cluster/cluster.js";
 import { reasonOf } from "../command-line/errors.js";
 import { expiryOf } from "./expiry.js";
-import { canWrite } from "./kv-operations.js";
 
 /** While this many requests are unanswered, new operations wait, so that they can share the next request. */
 const SHARED_MAX = 2;
-/** The cluster accepts at most 64 unanswered requests from one client. */
+/** Calls that cannot share a request can have this many unanswered requests. The cluster would accept 64 from one client. */
 const REQUESTS_MAX = 32;
-/** Calls beyond these limits fail at once. */
 const WAITING_MAX = 10_000;
 const WAITING_BYTES_MAX = 64 << 20;
-/** After this time, an unanswered request makes room for another one. */
+/** After this time, an unanswered request fails, and stops counting towards `SHARED_MAX` and `REQUESTS_MAX`. */
 const GIVE_UP_MS = 600_000;
 const LOOK_EVERY_MS = 50;
-/** If the cluster has not answered for this long, writes wait until it has answered another request. */
+/** If the cluster's last answer is older than this, the cluster might be down. Writes then wait for a new answer. */
 const RECENT_MS = 50;
-/** If a program hangs up later than this after its last data, it has stopped waiting. `nc -N` hangs up at once, but still waits. */
+/** A hang-up this long after the last data means that the program gave up. `nc -N` hangs up at once, but still waits for answers. */
 export const GAVE_UP_MS = 100;
+const SWEEP_BYTES = 100;
 
 export class NotAnsweredError extends Error {
   override readonly name = "NotAnsweredError";
@@ -59,6 +58,7 @@ interface Waiting {
   readonly call: Call;
   /** When the program began to wait (`performance.now()`). */
   readonly since: number;
+  /** True if other calls can be in the same request. */
   shares: boolean;
   isSent: boolean;
   /** When the operations joined the queue (`performance.now()`). */
@@ -72,7 +72,7 @@ export type Submitting = Pick<ClusterClient, "submit" | "check">;
 interface RequestsOptions {
   readonly limits: Pick<ClusterConfig["limits"], "batchOperationsMax" | "batchBytesMax">;
   readonly isKv: boolean;
-  /** See `clusterTime`. By default, the clock of this machine. */
+  /** Returns the cluster's time, or null while it is unknown. The default is this machine's clock. */
   readonly now?: () => number | null;
 }
 
@@ -80,8 +80,9 @@ interface RequestsOptions {
  * All programs share one client, and its requests are executed in order. So if an operation times out and a later read is
  * answered, the operation either has taken effect or never will.
  *
- * Many programs repeat a command if its answer is late. So while the cluster doesn't answer, operations wait in the gateway, where they can
- * still be dropped. Only operations that were sent just before the cluster went silent might take effect later.
+ * Many programs repeat a command if its answer is late, and the command could then take effect twice.
+ * So while the cluster doesn't answer, operations wait in the gateway, which can still drop them.
+ * Only operations that were sent just before the cluster went silent might take effect later.
  */
 export class Requests {
   readonly #client: Submitting;
@@ -93,7 +94,7 @@ export class Requests {
   /** The position of the latest answered request in the cluster's order. */
   seq = 0;
   #answeredAt = Number.NEGATIVE_INFINITY;
-  /** When a request was last sent while no other request was unanswered. */
+  /** When the number of unanswered requests last rose from 0 to 1. */
   #askedAt = 0;
   /** Set if another cluster has taken the place of ours, and no program has been told yet. */
   #untold: ReplacedError | null = null;
@@ -132,16 +133,14 @@ export class Requests {
     for (const each of this.#open) this.#fail(each, "closed", "the gateway ends");
   }
 
-  /** Drops a connection's operations that the cluster has not been given yet. */
   abandon(from: object): void {
     const dropped = this.#queue.filter(({ call }) => call.from === from);
     this.#queue = this.#queue.filter(({ call }) => call.from !== from);
     for (const each of dropped) this.#fail(each, "closed", "the program has closed its connection");
   }
 
-  /** @throws NotAnsweredError */
   async execute(operations: readonly string[], call: Call): Promise<Answer> {
-    // An idempotency key applies to everything after it, so no other operations can join the request.
+    // An idempotency key applies to all later operations in its request. So other calls must not join that request.
     const shares = operations.length === 1 && !operations.some(isIdempotencyOperation);
     const bytes = sum(operations, (operation) => utf8Length(operation));
     try {
@@ -153,7 +152,8 @@ export class Requests {
     }
     if (this.#untold !== null) {
       const { clusterId, what } = this.#untold;
-      [this.#cluster, this.#untold] = [clusterId, null];
+      this.#cluster = clusterId;
+      this.#untold = null;
       throw new NotAnsweredError("replaced", what, false);
     }
     if (this.#open.size >= WAITING_MAX || this.#bytes + bytes > WAITING_BYTES_MAX)
@@ -190,16 +190,16 @@ export class Requests {
     }
   }
 
-  /** Takes as many waiting calls as fit into one request. */
   #take(withWrites: boolean): readonly Waiting[] {
     const [first] = this.#queue;
     if (first === undefined || !first.shares) return this.#queue.splice(0, 1);
     const { batchBytesMax, batchOperationsMax } = this.#options.limits;
-    let [bytes, count] = [0, 0];
-    // Leave room for `sweep`.
+    let [bytes, count] = [SWEEP_BYTES, 0];
     for (const each of this.#queue) {
       bytes += each.bytes;
-      if (!each.shares || count + 2 > batchOperationsMax || (count > 0 && bytes + 100 > batchBytesMax)) break;
+      // This call and the sweep add one operation each.
+      const fits = count + 2 <= batchOperationsMax && (count === 0 || bytes <= batchBytesMax);
+      if (!each.shares || !fits) break;
       if (!withWrites && each.operations.some(canWrite)) break;
       count += 1;
     }
@@ -216,7 +216,8 @@ export class Requests {
     try {
       const options = { timeoutMs: GIVE_UP_MS, linger: false, inOrder: true };
       const { results, seq } = await this.#client.submit([...first, ...units.flatMap((unit) => unit.operations)], options);
-      [this.#answeredAt, this.seq] = [performance.now(), seq];
+      this.#answeredAt = performance.now();
+      this.seq = seq;
       const hasSwept = sweep?.learn(results[0]) ?? false;
       this.#settle(units, { results: results.slice(first.length), seq }, units.length === 1 && !hasSwept);
     } catch (error) {
@@ -232,7 +233,7 @@ export class Requests {
     this.#send();
   }
 
-  /** Tells all waiting programs. If there are none, tells the next caller, which might have read the old cluster's data. */
+  /** Tells all waiting programs that the cluster was replaced. If none waits, tells the next caller, which might rely on old data. */
   #report(replaced: ReplacedError): void {
     if (this.#open.size > 0) this.#cluster = replaced.clusterId;
     for (const each of this.#open) this.#fail(each, "replaced", replaced.what);
@@ -246,9 +247,11 @@ export class Requests {
     for (const unit of units) {
       const own = results.slice(at, at + unit.operations.length);
       at += unit.operations.length;
-      // An operation that lacked room had no effect. Send it again in a request of its own.
+      // The shared request exceeded a limit, so this operation had no effect. Send it again in a request of its own.
       if (!isAlone && own.some(lacksRoom) && this.#open.has(unit)) {
-        [unit.isSent, unit.shares, unit.queuedAt] = [false, false, performance.now()];
+        unit.isSent = false;
+        unit.shares = false;
+        unit.queuedAt = performance.now();
         again.push(unit);
       } else {
         unit.resolve({ results: own, seq });
@@ -282,7 +285,6 @@ export class Requests {
   }
 }
 
-/** A cluster that is silent for this long is unhealthy. */
 const SICK_MS = 5000;
 
 /** Reads `client.config` on each call, because the members can change. */
@@ -291,4 +293,19 @@ export function healthOf(client: Pick<FolderClient, "config" | "reachable">, req
   const needed = quorumOf(config);
   const waitingMs = Math.round(Math.max(requests.oldestMs, requests.silentMs));
   return { ok: reachable >= needed && waitingMs < SICK_MS, replicas: config.replicas.length, reachable, needed, waitingMs };
+}
+
+const READING = new Set(["get", "length", "range", "deadline", "keys", "scan"]);
+/** The kv operations that write a single key. */
+const WRITING = new Set(["set", "put", "del", "cas", "incr", "add", "sum", "append", "overwrite", "expire", "prolong"]);
+
+export function canWrite(operation: string): boolean {
+  const [word = ""] = operation.split(" ", 1);
+  return readMulti(operation)?.do.some(canWrite) ?? !READING.has(word);
+}
+
+/** Returns null if the operation writes no key, or several. */
+export function writtenKey(operation: string): string | null {
+  const [word = "", key = ""] = operation.split(" ", 2);
+  return WRITING.has(word) ? key : null;
 }

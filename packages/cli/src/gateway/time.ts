@@ -5,15 +5,12 @@ import { quorumOf } from "../cluster/cluster.js";
 
 const ASK_EVERY_MS = 1000;
 const ANSWER_MS = 500;
-/** How long the start waits for replicas that are down. */
+/** At its start, the gateway waits this long for the times of replicas that don't answer. */
 const PATIENCE_MS = 2000;
-/** Smaller changes of the agreed time come from network delays. */
+/** The clock ignores changes up to this size, because they come from network delays. */
 const EXACT_MS = 20;
 
-/**
- * Returns a clock with the time on which the replicas agree. With its own machine's clock, a gateway could expire the locks of
- * other machines too early.
- */
+/** Returns a clock with the time on which the replicas agree. The machine's own clock might be fast, and expire locks too early. */
 export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "config">) {
   /** How far the agreed time is ahead of `performance.now()`. Null until enough replicas have reported their time. */
   let aheadMs = null as number | null;
@@ -23,6 +20,7 @@ export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "co
     const said = (await client.timesAhead(ANSWER_MS)).filter((each) => each !== null);
     // Replicas of an earlier release report no time, so this machine's clock stands in for theirs.
     const times = said.map((each) => (each === "earlier-release" ? Date.now() - performance.now() : each));
+    // `agreedTime` needs 2f+1 times. A quorum of Raft or Multi-Paxos is smaller, and must be enough to start the clock.
     const isEnough = !isPatient && aheadMs === null && times.length >= quorumOf(config);
     const agreed = agreedTime(times, isEnough ? 0 : config.faults);
     if (agreed !== null && Math.abs(agreed - (aheadMs ?? Number.POSITIVE_INFINITY)) > EXACT_MS) aheadMs = agreed;
@@ -30,9 +28,11 @@ export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "co
 
   const asking = setInterval(() => void ask(false), ASK_EVERY_MS).unref();
   const end = performance.now() + PATIENCE_MS;
-  for (let isPatient = true; aheadMs === null && isPatient; await sleep(EXACT_MS)) {
+  let isPatient = true;
+  while (aheadMs === null && isPatient) {
     isPatient = performance.now() < end;
     await ask(isPatient);
+    await sleep(EXACT_MS);
   }
   return {
     /** Returns milliseconds since 1970, or null if the time is unknown. */

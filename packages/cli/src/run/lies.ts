@@ -3,7 +3,7 @@ import type { Signed } from "@bft/core";
 import { ClusterPaths, defaultExportOf, type ReplicaProcessOptions, readCode } from "@bft/replica/process";
 import { behaviourOf, lieOf, Random, readLiesWith } from "@bft/sim/byzantine";
 
-/** A liar keeps this many messages, up to this size, to repeat them after the members have changed. */
+/** A liar keeps at least this many of the latest small messages, to repeat them after the members have changed. */
 const HEARD_MAX = 64;
 const HEARD_BYTES_MAX = 16_384;
 

@@ -16,7 +16,6 @@ type Narrated = Pick<ReplicaProcess, "cluster" | "listensAt" | "peers" | "links"
 export function narrator(config: ClusterConfig, id: number, output: Pick<Output, "lines" | "object">) {
   let narrated: Narrated | null = null;
   let timer: NodeJS.Timeout | undefined;
-  /** The last sentence about each link, and about the replica itself. */
   const said = new Map<number | "self", string>();
   return { onEvent, follow, look, end };
 
@@ -28,7 +27,7 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
     if (entry !== undefined) say(entryText(entry), entry.tone);
   }
 
-  /** Call this again whenever a new object takes over, for example after a change of the members. */
+  /** Call this again whenever the replica gets a new `ReplicaProcess`, for example after a change of the members. */
   function follow(replica: Narrated): void {
     const { clusterId, replicas, protocol, faults, service } = replica.cluster;
     const isSame = narrated?.cluster.clusterId === clusterId;
@@ -61,7 +60,7 @@ export function narrator(config: ClusterConfig, id: number, output: Pick<Output,
       const { host, port } = places[replica] ?? { host: "", port: 0 };
       const where = `replica ${replica} at ${addressText({ host, port })}`;
       if (connected) sayOnce(replica, `reaches ${where}`, "plain");
-      // This replica closes its own links when it ends, and when the members change.
+      // `closed` is no problem: this replica closes its own links when it ends, and when the members change.
       else if (problem !== null && problem !== "closed")
         sayOnce(replica, `cannot reach ${where}: ${whyUnreachable(problem)}`, "warn");
     }

@@ -21,7 +21,7 @@ export const scenarioFolder = (root: string) => path.join(root, "scenarios");
 
 type PlayFlags = Readonly<{ sim: boolean; honest: boolean; seed: number; keep?: boolean }>;
 
-/** @param guest a protocol to add to those of the scenario */
+/** @param guest a protocol to run in addition to the scenario's own protocols */
 export async function requestFor(nameOrFile: string, flags: PlayFlags, context: Context, guest?: string) {
   const { sim, seed, honest, keep = false } = flags;
   const { root, replicaCommand, output, signals } = context;
@@ -94,6 +94,9 @@ async function playOn(protocol: ProtocolName, options: PlayOptions): Promise<Out
     await stage?.close();
   }
 }
+
+export const EXIT_CODES =
+  "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, or if its liar never got a chance to lie; 130 if you interrupted it.";
 
 export const scenarioArg = Args.string({
   required: true,

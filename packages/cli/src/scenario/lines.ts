@@ -1,15 +1,16 @@
-import { listed } from "@bft/core";
+import { groupBy, listed, median } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { type Entry, executedText, type Outcome, type Scenario, type Stage } from "@bft/sim/scenario";
+import type { Divergence, Entry, Outcome, Scenario, Stage } from "@bft/sim/scenario";
+import { executedText, operationsText, resultText } from "@bft/sim/scenario";
 import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.js";
-import { counted, fit, replicasNamed } from "../terminal/text.js";
+import { headLine, rowLine } from "../terminal/table.js";
+import { counted, fit, printable, replicasNamed, shorten, timeSpan, wrapped } from "../terminal/text.js";
 
 /** The widths of columns. */
 const NUMBER = 3;
 const TIME = 9;
 const LABEL = 11;
 
-/** Puts `lead` before the first row, and indents the others to match. */
 function hanging(lead: Span, rows: readonly Line[]): readonly Line[] {
   return rows.map((row, index) => [index === 0 ? lead : span(" ".repeat(lead.text.length)), ...row]);
 }
@@ -23,11 +24,11 @@ function paragraphsOf(text: string): string[] {
 }
 
 export function introLines({ name, about, question }: Scenario, columns: number): readonly Line[] {
-  const indented = (rows: readonly Line[]) => rows.map((row) => [span("  "), ...row]);
+  const indented = (text: string, tone?: Tone) => hanging(span("  "), prose(text, columns - 2, tone));
   return [
     [span(name, "strong")],
-    ...indented(prose(about, columns - 2)),
-    ...(question === null ? [] : [[], ...indented(prose(`Think first: ${question}`, columns - 2, "primary"))]),
+    ...indented(about),
+    ...(question === null ? [] : [[], ...indented(`Think first: ${question}`, "primary")]),
   ];
 }
 
@@ -44,7 +45,7 @@ const MARKS: Readonly<Record<Entry["verdict"], Span>> = {
 };
 
 export function entryLines({ at, step, kind, say, did, verdict, why }: Entry, columns: number): readonly Line[] {
-  // The outcome, which is printed next, repeats the last entry.
+  // `outcomeLines` says the same as the final entry, unless that entry has failed.
   if (kind === "end" && verdict !== "failed") return [];
   const clock = `${(at / 1000).toFixed(2)} s`;
   const lead = span(`${fit(String(step ?? ""), NUMBER, "right")}${fit(clock, TIME, "right")}  `, "dim");
@@ -58,10 +59,11 @@ export function entryLines({ at, step, kind, say, did, verdict, why }: Entry, co
 
 export function outcomeLines(outcome: Outcome, columns: number): readonly Line[] {
   const { protocol, agreement, linearizable, why, cost, liars, verdict } = outcome;
-  const fact = (label: string, text: string, tone: Tone) =>
-    paragraph(text, columns, tone, span(`    ${fit(label, LABEL)}`, "dim"));
+  const { text, tone } = VERDICTS[verdict];
+  const fact = (label: string, value: string, look: Tone) =>
+    paragraph(value, columns, look, span(`    ${fit(label, LABEL)}`, "dim"));
   return [
-    [span(`  ${titleOf(protocol)} `, "strong"), verdict === "held" && why !== null ? BROKE : VERDICTS[verdict]],
+    [span(`  ${titleOf(protocol)} `, "strong"), verdict === "held" && why !== null ? BROKE : span(text, tone)],
     ...fact("agreement", agreementText(outcome), agreement === "held" ? "good" : "warn"),
     ...(why === null ? [] : fact("why", why, "warn")),
     ...fact("clients", clientsText(outcome), linearizable === false ? "warn" : "plain"),
@@ -82,18 +84,20 @@ function clientsText({ linearizable }: Outcome): string {
 }
 
 const BROKE = span("broke, as expected", "warn");
-const VERDICTS: Readonly<Record<Outcome["verdict"], Span>> = {
-  held: span("held, as expected", "good"),
-  failed: span("did NOT behave as expected", "bad"),
-  "not-run": span("could not finish the scenario", "bad"),
-  unknown: span("has no result, because the lie was never told", "warn"),
-};
+const VERDICTS = {
+  "not-run": { exitCode: 2, tone: "bad", short: "NOT FINISHED", text: "could not finish the scenario" },
+  failed: { exitCode: 1, tone: "bad", short: "NO", text: "did NOT behave as expected" },
+  unknown: { exitCode: 2, tone: "warn", short: "UNKNOWN: no lie told", text: "gave no result, because the lie was never told" },
+  held: { exitCode: 0, tone: "good", short: "yes", text: "held, as expected" },
+} as const;
+
+function worstOf(outcomes: readonly Outcome[]): Outcome["verdict"] {
+  const worstFirst = ["not-run", "failed", "unknown"] as const;
+  return worstFirst.find((verdict) => outcomes.some((outcome) => outcome.verdict === verdict)) ?? "held";
+}
 
 export function scenarioExitCode(outcomes: readonly Outcome[]): 0 | 1 | 2 {
-  const verdicts = outcomes.map(({ verdict }) => verdict);
-  if (verdicts.includes("not-run")) return 2;
-  if (verdicts.includes("failed")) return 1;
-  return verdicts.includes("unknown") ? 2 : 0;
+  return VERDICTS[worstOf(outcomes)].exitCode;
 }
 
 export function scenarioListLines(scenarios: readonly Scenario[], columns: number): readonly Line[] {
@@ -108,6 +112,135 @@ export function scenarioListLines(scenarios: readonly Scenario[], columns: numbe
 }
 
 export function scenarioListJson(scenarios: readonly Scenario[]) {
-  const listed = scenarios.map(({ plays, ...scenario }) => ({ ...scenario, protocols: plays.map(({ protocol }) => protocol) }));
-  return { scenarios: listed };
+  const all = scenarios.map(({ plays, ...scenario }) => ({ ...scenario, protocols: plays.map(({ protocol }) => protocol) }));
+  return { scenarios: all };
+}
+
+/** `found` has the first violation that each checker found. */
+export function figuresOf({ requests, cost, violations }: Outcome) {
+  const latencies = requests.flatMap(({ answer }) => (answer === null ? [] : [answer.latencyMs]));
+  return {
+    messagesPerOperation: cost.operations === 0 ? null : cost.messages / cost.operations,
+    medianLatencyMs: median(latencies),
+    answered: latencies.length,
+    requests: requests.length,
+    found: [...groupBy(violations, ({ checker }) => checker)].map(([checker, [{ what }]]) => ({ checker, what })),
+  };
+}
+
+const LABEL_WIDTH = 19;
+const NONE = span("–", "dim");
+const NOTHING = span("nothing", "good");
+const LINEARIZABLE = { true: span("yes", "good"), false: span("NO", "bad"), null: span("unknown", "warn") };
+const OPERATION = 40;
+
+type Column = Omit<Outcome, "requests"> & ReturnType<typeof figuresOf>;
+
+const ROWS: readonly (readonly [label: string, cell: (compared: Column) => Span | readonly Span[]])[] = [
+  ["replicas", ({ system }) => span(`${system.replicas}, f = ${system.faults}`)],
+  ["quorum", ({ system }) => span(String(system.quorum))],
+  ["liars", ({ liars, cost }) => (liars.length === 0 ? NONE : span(`${replicasNamed(liars)}: ${liesText(cost.lies)}`, "lying"))],
+  ["requests answered", ({ answered, requests }) => span(`${answered} of ${requests}`)],
+  ["messages/operation", ({ messagesPerOperation: each }) => (each === null ? NONE : span(each.toFixed(1)))],
+  ["median latency", ({ medianLatencyMs: ms }) => (ms === null ? NONE : span(timeSpan(ms)))],
+  ["agreement", ({ agreement }) => (agreement === "held" ? span("held", "good") : span("BROKEN", "bad"))],
+  ["  where they differ", ({ divergence }) => (divergence === null ? NONE : differing(divergence))],
+  ["linearizable", ({ linearizable }) => LINEARIZABLE[`${linearizable}`]],
+  ["checkers found", ({ found }) => (found.length === 0 ? NOTHING : found.map(({ checker }) => span(checker, "bad")))],
+  ["as expected", ({ verdict }) => span(VERDICTS[verdict].short, VERDICTS[verdict].tone)],
+];
+
+function liesText(lies: number): string {
+  return lies === 0 ? "no lies" : counted(lies, "lie");
+}
+
+function differing({ seq, sides }: Divergence): readonly Span[] {
+  const rows = sides
+    .toSorted((a, b) => a.replica - b.replica)
+    .map(({ replica, operations }) => `replica ${replica}: ${shorten(operationsText(operations), OPERATION)}`);
+  return [`at number ${seq}`, ...rows].map((row) => span(row, "bad"));
+}
+
+/** `seed` is null for real processes. */
+export function compareLines(outcomes: readonly Outcome[], seed: number | null, columns: number): readonly Line[] {
+  const where = seed === null ? "on real processes" : `in the simulator, seed ${seed}`;
+  const how = `${counted(outcomes.length, "protocol")}, ${where}${outcomes[0]?.withoutLies ? ", without lies" : ""}`;
+  const time = seed === null ? "" : " The latency is in virtual time.";
+  return [
+    [],
+    // The table comes last, so that it is still on the screen at the end.
+    ...outcomes.flatMap((outcome) => [
+      ...outcomeLines(outcome, columns),
+      ...outcome.entries.flatMap((entry) => (entry.verdict === "failed" ? entryLines(entry, columns) : [])),
+      [],
+    ]),
+    [span("Comparison", "strong"), span(`  ${how}`, "dim")],
+    [],
+    ...tableLines(outcomes, columns),
+    ...paragraph(`The messages include everything that replicas sent during the scenario.${time}`, columns, "dim"),
+    verdictLine(outcomes),
+  ];
+}
+
+function tableLines(outcomes: readonly Outcome[], columns: number): readonly Line[] {
+  const room = Math.floor((columns - LABEL_WIDTH) / Math.max(1, outcomes.length)) - 2;
+  const width = Math.min(32, Math.max(16, room));
+  const column = { align: "left", priority: 0 } as const;
+  const layout = [
+    { ...column, title: "", width: LABEL_WIDTH },
+    ...outcomes.map(({ protocol }) => ({ ...column, title: titleOf(protocol), width })),
+  ];
+  const row = (label: string, cells: readonly (Span | readonly Span[])[]): readonly Line[] => {
+    const lines = cells.map((cell) =>
+      [cell].flat().flatMap(({ text, tone }) => wrapped(printable(text), width).map((part) => span(part, tone))),
+    );
+    return Array.from({ length: Math.max(1, ...lines.map(({ length }) => length)) }, (_, at) =>
+      rowLine(layout, [span(at === 0 ? label : "", "dim"), ...lines.map((each) => each[at] ?? span(""))]),
+    );
+  };
+  const answers = answersIn(outcomes).flatMap(({ asks, told }) => [...paragraph(asks, columns), ...row("  answer", told)]);
+  const compared = outcomes.map((outcome) => ({ ...outcome, ...figuresOf(outcome) }));
+  return [
+    headLine(layout, "strong"),
+    ...answers,
+    ...(answers.length === 0 ? [] : [[]]),
+    ...ROWS.flatMap(([label, cell]) => row(label, compared.map(cell))),
+  ];
+}
+
+/** Leaves out a request if its client has no name and all protocols gave the same answer. */
+function answersIn(outcomes: readonly Outcome[]) {
+  const steps = new Map(outcomes.flatMap(({ requests }) => requests.map((request) => [request.step, request] as const)));
+  return [...steps].flatMap(([step, { client, operations }]) => {
+    const told = outcomes.map(({ requests }) => toldText(requests.find((request) => request.step === step)));
+    if (client === null && new Set(told).size < 2) return [];
+    const asks = `${client ?? "The client"} submits ${operationsText(operations)}`;
+    return [{ asks, told: told.map((text) => span(text, "strong")) }];
+  });
+}
+
+function toldText(request: Outcome["requests"][number] | undefined): string {
+  if (request === undefined) return "–";
+  return request.answer === null ? "none" : listed(request.answer.results.map(resultText));
+}
+
+function verdictLine(outcomes: readonly Outcome[]): Line {
+  const worst = worstOf(outcomes);
+  const { text, tone } = VERDICTS[worst];
+  if (worst === "held") return [span("the scenario went as expected on every protocol", tone)];
+  const titles = outcomes.filter(({ verdict }) => verdict === worst).map(({ protocol }) => titleOf(protocol));
+  return [span(`${listed(titles)} ${text}`, tone)];
+}
+
+export function compareJson(outcomes: readonly Outcome[], place: "real" | "sim") {
+  const compared = outcomes.map((outcome) => {
+    const { protocol, system, verdict, liars, cost, agreement, divergence, linearizable, why, requests } = outcome;
+    const facts = { protocol, replicas: system.replicas, faults: system.faults, quorum: system.quorum };
+    const judged = { verdict, agreement, divergence, linearizable, why, liars, lies: cost.lies };
+    const told = requests.map(({ step, client, operations, answer }) => {
+      return { step, client, operations, results: answer?.results ?? null };
+    });
+    return { ...facts, ...judged, ...figuresOf(outcome), told };
+  });
+  return { scenario: outcomes[0]?.scenario, withoutLies: outcomes[0]?.withoutLies, place, compared };
 }

@@ -10,18 +10,14 @@ const PROBLEMS_MAX = 10;
 
 export type Report = (problem: string) => void;
 
-/** Loads a scenario from a file, or by name if it comes with bft. @throws CliError */
 export async function loadScenario(nameOrFile: string, folder: string, report?: Report, guest?: string): Promise<Scenario> {
   const isFile = /\.ya?ml$/i.test(nameOrFile) || nameOrFile.includes("/") || nameOrFile.includes(path.sep);
   if (isFile) return readScenario(nameOrFile, report, guest);
   const names = await shippedNames(folder);
   if (names.includes(nameOrFile)) return readScenario(path.join(folder, `${nameOrFile}.yaml`), report, guest);
   const advice = "to see all scenarios: bft scenario list; to run your own file, include its extension, such as mine.yaml";
-  throw new CliError(
-    "no-scenario",
-    `there is no scenario "${printable(nameOrFile)}"${didYouMean(nameOrFile, names)}; ${advice}`,
-    2,
-  );
+  const what = `there is no scenario "${printable(nameOrFile)}"${didYouMean(nameOrFile, names)}`;
+  throw new CliError("no-scenario", `${what}; ${advice}`, 2);
 }
 
 export async function shippedScenarios(folder: string): Promise<readonly Scenario[]> {
@@ -48,11 +44,11 @@ async function readScenario(file: string, report?: Report, guest?: string): Prom
 }
 
 function textOf(file: string, bytes: Buffer): string {
+  if (bytes.length > FILE_BYTES_MAX) throw invalidFile("scenario", file, `it is too large (${bytes.length} bytes)`);
   try {
-    if (bytes.length > FILE_BYTES_MAX) throw new Error(`it is too large (${bytes.length} bytes)`);
     return decodeText(bytes);
   } catch (error) {
-    throw new CliError("bad-scenario", `${file} is not a valid scenario: ${reasonOf(error)}`, 2);
+    throw invalidFile("scenario", file, reasonOf(error));
   }
 }
 

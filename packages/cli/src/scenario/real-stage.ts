@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { type MachineStatus, sum, type TraceEvent } from "@bft/core";
+import { getOrCreate, type MachineStatus, sum, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { ClusterClient, ClusterError, ClusterTrace, type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
@@ -14,7 +14,7 @@ import { makeFault } from "../faults/faults.js";
 import { withOtherMembers } from "../members/change.js";
 import { lookAt } from "../status/status.js";
 
-/** Longer than any scenario, so that the client never gives up first. The runner decides how long to wait. */
+/** Each step decides how long it waits for an answer. So the client itself must wait longer than any scenario lasts. */
 const ANSWER_TIMEOUT_MS = 10 * 60_000;
 const ENTER_WITHIN_MS = 10_000;
 const ENTER_LOOK_MS = 50;
@@ -23,7 +23,8 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
   let cluster = first;
   const { protocol } = first.config;
   const clients = new Map<string | null, Promise<ClusterClient>>();
-  const counters = new Counters();
+  /** The last status of each replica process, by pid. Processes that have ended stay here, because their counters still count. */
+  const processes = new Map<number, ReplicaStatus>();
   const answers: (Answer | null)[] = [];
   /** Partitions and faulty links since the latest `heal` step, oldest first. */
   let linkFaults: Fault[] = [];
@@ -31,7 +32,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
 
   async function look(): Promise<readonly (MachineStatus | null)[]> {
     const { replicas } = await lookAt(cluster);
-    for (const { status } of replicas) if (status !== null) counters.observe(status);
+    for (const { status } of replicas) if (status !== null) processes.set(status.pid, status);
     return replicas.map(({ status }) => status?.machine ?? null);
   }
 
@@ -44,14 +45,11 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       return performance.now() - beganMs;
     },
     async submit(operations, name) {
-      const opening = clients.get(name) ?? ClusterClient.open(cluster.dir);
-      clients.set(name, opening);
-      const client = await opening;
+      const client = await getOrCreate(clients, name, () => ClusterClient.open(cluster.dir));
       const request = answers.push(null) - 1;
       const onAnswer = ({ results, seq, latencyMs }: Answer) => {
         answers[request] = { results, seq, latencyMs };
       };
-      // For the runner, a failed request is a request without an answer.
       client.submit(operations, { timeoutMs: ANSWER_TIMEOUT_MS }).then(onAnswer, () => undefined);
       return request;
     },
@@ -63,14 +61,13 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
         await look();
       }
       await makeFault(cluster, fault, true).catch((error: unknown) => {
-        // The replica's message for an unknown behaviour lists the valid ones.
+        // A replica refuses an unknown behaviour. Its message lists the valid behaviours, so pass it on to the author.
         if (error instanceof ClusterError && error.code === "refused") throw new RangeError(error.message);
         throw error;
       });
       // A replica's link faults end with its process, so the new process must be told about them.
       if (fault.kind === "restart") for (const each of linkFaults) await makeFault(cluster, each, true);
       if (fault.kind === "heal") linkFaults = [];
-      // A partition replaces the previous one.
       if (fault.kind === "partition") linkFaults = linkFaults.filter(({ kind }) => kind !== "partition");
       if (fault.kind === "partition" || fault.kind === "link") linkFaults.push(fault);
     },
@@ -93,15 +90,16 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       await look();
       await setTimeout(SETTLE_MS);
       const operations = answers.flatMap((answer) => answer?.results ?? []).length;
-      const cost = { messages: counters.sum("messagesOut"), operations };
+      const cost = { messages: sum(processes.values(), ({ messagesOut }) => messagesOut), operations };
       const parts = (await clustersIn(cluster)).toReversed().map((each) => judgeTraces(each, until));
       const found = parts.map(({ linearizable }) => linearizable);
+      const isUnknown = found.includes(null) && !found.includes(false);
       return {
         violations: parts.flatMap(({ violations }) => violations),
         events: parts.flatMap(({ events }) => events),
-        linearizable: found.includes(false) ? false : found.includes(null) ? null : true,
+        linearizable: isUnknown ? null : !found.includes(false),
         cost,
-        lies: counters.sum("liesTold"),
+        lies: sum(processes.values(), ({ liesTold }) => liesTold),
       };
     },
     async close() {
@@ -114,20 +112,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
   };
 }
 
-/** Adds up the counters of all replica processes, including those that have ended. Each process counts from 0. */
-export class Counters {
-  readonly #last = new Map<number, ReplicaStatus>();
-
-  observe(status: ReplicaStatus): void {
-    this.#last.set(status.pid, status);
-  }
-
-  sum(counter: "messagesOut" | "liesTold"): number {
-    return sum(this.#last.values(), (status) => status[counter]);
-  }
-}
-
-/** @param until a time on the traces' clock */
+/** Judges the events up to `until`, a time from `traceNow`. */
 function judgeTraces(cluster: Cluster, until: number): Pick<Judgement, "violations" | "linearizable" | "events"> {
   const trace = new ClusterTrace(cluster.dir, cluster.config, until);
   const events: TraceEvent[] = [];

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 import { CliError } from "../../src/command-line/errors.js";
-import { loadExperiment, reloadExperiment } from "../../src/experiment/load.js";
+import { loadExperiment, reloadExperiment } from "../../src/experiment/store.js";
 
 describe("An experiment's file", () => {
   const folder = mkdtempSync(join(tmpdir(), "bft-experiment-"));

@@ -2,8 +2,7 @@ import { type Experiment, type Figures, type PlotName, parseExperiment } from "@
 import { expect } from "chai";
 import { plotOf } from "../../src/experiment/plots.js";
 import { tableOf } from "../../src/experiment/report.js";
-import type { Row } from "../../src/experiment/rows.js";
-import { warningsAbout } from "../../src/experiment/summary.js";
+import { type Row, warningsAbout } from "../../src/experiment/summary.js";
 import { svgOf } from "../../src/picture/vega.js";
 
 const WIDTH_MM = 84;

@@ -5,8 +5,7 @@ import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import type { Context } from "../../src/command-line/command.js";
 import { Output } from "../../src/command-line/output.js";
-import { mergeExperiment, type RunFlags, runExperiment } from "../../src/experiment/run.js";
-import { verifyExperiment } from "../../src/experiment/verify.js";
+import { mergeExperiment, type RunFlags, runExperiment, verifyExperiment } from "../../src/experiment/run.js";
 
 const SMALL = `
 name: small
@@ -106,7 +105,7 @@ describe("bft experiment", () => {
   });
 
   it("lets a reviewer repeat the runs", async () => {
-    const verify = () => verifyExperiment(inDir("whole"), 100, 1, context);
+    const verify = () => verifyExperiment(inDir("whole"), { runs: 100, jobs: 1 }, context);
     expect(await verify()).to.equal(0);
     writeFileSync(inDir("whole", "runs.csv"), read("whole", "runs.csv").replace(/,yes,\d/, ",yes,9"));
     expect(await verify()).to.equal(1);

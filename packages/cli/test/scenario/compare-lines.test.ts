@@ -1,6 +1,6 @@
 import type { Entry, Outcome } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { type Compared, compareJson, compareLines } from "../../src/scenario/compare-lines.js";
+import { compareJson, compareLines } from "../../src/scenario/lines.js";
 import { type Line, lineText, lineWidth } from "../../src/terminal/line.js";
 import { OUTCOME } from "./outcome.js";
 
@@ -46,17 +46,9 @@ function request(
   return { step, name: null, client, operations: ["set x 1"], submittedAt: 0, answer };
 }
 
-const compared = (outcomes: readonly Outcome[], rest: Partial<Compared> = {}): Compared => ({
-  scenario: "mine",
-  outcomes,
-  withoutLies: false,
-  seed: null,
-  ...rest,
-});
-
 const texts = (lines: readonly Line[]) => lines.map((line) => lineText(line).trimEnd());
-const rows = (outcomes: readonly Outcome[], columns = 80, rest: Partial<Compared> = {}) =>
-  texts(compareLines(compared(outcomes, rest), columns));
+const rows = (outcomes: readonly Outcome[], columns = 80, seed: number | null = null) =>
+  texts(compareLines(outcomes, seed, columns));
 
 describe("the comparison of protocols", () => {
   it("shows one column per protocol", () => {
@@ -126,7 +118,7 @@ describe("the comparison of protocols", () => {
     const hostile = "set x \u001b[2J";
     const sides = [long, hostile].map((operation, replica) => ({ replica, view: 1, operations: [operation] }));
     const wide = { ...RAFT, divergence: { seq: 123_456, sides } };
-    const lines = compareLines(compared([PBFT, { ...wide, protocol: "multipaxos" }, wide]), 80);
+    const lines = compareLines([PBFT, { ...wide, protocol: "multipaxos" }, wide], null, 80);
     const table = lines.slice(lines.findIndex((line) => lineText(line).startsWith("Comparison")));
     for (const line of table) expect(lineWidth(line), lineText(line)).to.be.at.most(80);
     const all = texts(lines).join("\n");
@@ -137,7 +129,7 @@ describe("the comparison of protocols", () => {
 
   it("says so if no replica lied", () => {
     const honest = { ...PBFT, liars: [], cost: { ...PBFT.cost, lies: 0 }, withoutLies: true };
-    const lines = rows([honest], 80, { withoutLies: true, seed: 7 });
+    const lines = rows([honest], 80, 7);
     expect(lines).to.include("Comparison  1 protocol, in the simulator, seed 7, without lies");
     expect(lines).to.include("liars                –");
     expect(lines.join(" ")).to.include("The latency is in virtual time.");
@@ -159,13 +151,13 @@ describe("the comparison of protocols", () => {
     expect(failed)
       .to.include("  4   0.00 s  NOT AS EXPECTED  agreement held")
       .and.include("              expected agreement broken");
-    expect(failed.at(-1)).to.equal("the scenario did NOT go as expected on Raft");
+    expect(failed.at(-1)).to.equal("Raft did NOT behave as expected");
     const unknown = rows([PBFT, { ...PBFT, protocol: "raft", verdict: "unknown" }]);
     expect(unknown).to.include("as expected          yes                           UNKNOWN: no lie told");
-    expect(unknown.at(-1)).to.equal("the result is unknown on Raft, because the lie was never told");
+    expect(unknown.at(-1)).to.equal("Raft gave no result, because the lie was never told");
     const notRun = rows([PBFT, { ...PBFT, protocol: "multipaxos", verdict: "not-run" }]);
     expect(notRun).to.include("as expected          yes                           NOT FINISHED");
-    expect(notRun.at(-1)).to.equal("the scenario could not be finished on Multi-Paxos");
+    expect(notRun.at(-1)).to.equal("Multi-Paxos could not finish the scenario");
   });
 
   it("shows a dash if a measurement is unavailable", () => {
@@ -181,7 +173,7 @@ describe("the comparison of protocols", () => {
   });
 
   it("is also available as JSON, with every measurement and verdict", () => {
-    const json = compareJson(compared([PBFT, RAFT]));
+    const json = compareJson([PBFT, RAFT], "real");
     expect(json).to.deep.include({ scenario: "mine", withoutLies: false, place: "real" });
     expect(json.compared.map(({ protocol, agreement, quorum }) => [protocol, agreement, quorum])).to.deep.equal([
       ["pbft", "held", 3],

@@ -52,7 +52,7 @@ describe("the scenario loader", () => {
     const file = path.join(folder, "large.yaml");
     await writeFile(file, "#".repeat((1 << 20) + 1));
     expect((await refusal(loadScenario(file, SCENARIO_FOLDER))).message).to.match(
-      /large\.yaml is not a valid scenario: it is too large \(1048577 bytes\)$/,
+      /large\.yaml is not a valid scenario: it is too large \(1048577 bytes\); docs\/scenarios\.md describes the format$/,
     );
   });
 

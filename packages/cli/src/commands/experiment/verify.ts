@@ -2,7 +2,7 @@ import { Args } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { wholeNumberFlag } from "../../command-line/flags.js";
 import { jobsFlag } from "../../experiment/pool.js";
-import { verifyExperiment } from "../../experiment/verify.js";
+import { verifyExperiment } from "../../experiment/run.js";
 
 export default command({
   summary: "repeat some runs of an experiment, and compare the results",
@@ -18,5 +18,5 @@ export default command({
     jobs: jobsFlag,
   },
   givesVerdict: true,
-  run: ({ args, flags, ...context }) => verifyExperiment(args.folder, flags.runs, flags.jobs, context),
+  run: ({ args, flags, ...context }) => verifyExperiment(args.folder, flags, context),
 });

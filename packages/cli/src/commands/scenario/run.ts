@@ -3,7 +3,7 @@ import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { protocolFlag } from "../../command-line/flags.js";
 import { pageFileIn, writeRunPage } from "../../play/page.js";
-import { interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
+import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "../../scenario/lines.js";
 import { span } from "../../terminal/line.js";
 
@@ -12,7 +12,7 @@ export default command({
   description: [
     "The scenario runs once for each protocol that it names, each time on a new temporary cluster. At the end, the command compares the result with what the scenario expects. Your own cluster is not affected.",
     'With --json: {scenario, outcomes: [{protocol, verdict, why, entries, requests, liars, violations, agreement, linearizable, ...}]}. A verdict is "held", "failed", "unknown" or "not-run".',
-    "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, or if its liar never got a chance to lie; 130 if you interrupted it.",
+    EXIT_CODES,
   ],
   examples: [
     "bft scenario run equivocating-primary # one lying primary against every protocol, with real processes",

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from "node:http";
 
-/** The longest pause within a body. The whole body can take longer. */
+/** A request fails if no data arrives for this long. The whole body can take longer. */
 const SILENCE_MS = 10_000;
 /** Some programs read the answer only after they have sent everything. So a body that is too long is read up to this size. */
 const IGNORED_BYTES_MAX = 64 << 20;
@@ -20,19 +20,20 @@ export function bodyOf(request: IncomingMessage, bytesMax: number): Promise<Buff
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let bytes = 0;
-    const timer = setTimeout(() => end(() => reject(new BodyError(true))), SILENCE_MS);
+    const timer = setTimeout(() => end(new BodyError(true)), SILENCE_MS);
     const onData = (chunk: Buffer) => {
       timer.refresh();
       bytes += chunk.length;
       if (bytes <= bytesMax) chunks.push(chunk);
-      else if (bytes > IGNORED_BYTES_MAX) end(() => resolve(null));
+      else if (bytes > IGNORED_BYTES_MAX) end(null);
     };
-    const onEnd = () => end(() => resolve(bytes > bytesMax ? null : Buffer.concat(chunks)));
-    const onClose = () => end(() => reject(new BodyError(false)));
-    const end = (settle: () => void) => {
+    const onEnd = () => end(bytes > bytesMax ? null : Buffer.concat(chunks));
+    const onClose = () => end(new BodyError(false));
+    const end = (result: Buffer | BodyError | null) => {
       clearTimeout(timer);
       request.off("data", onData).off("end", onEnd).off("close", onClose).pause();
-      settle();
+      if (result instanceof BodyError) reject(result);
+      else resolve(result);
     };
     request.on("data", onData).on("end", onEnd).on("close", onClose);
     // The body might have been read before, or the program might have disconnected.

@@ -7,7 +7,6 @@ const object = (properties: object, limits: object = {}) => {
   return { type: "object", required: Object.keys(properties), ...limits, properties };
 };
 
-/** @param usage the operations of the cluster's service */
 export function openapi(version: string, service: string, usage: string, needsToken: boolean): object {
   return {
     openapi: "3.0.3",

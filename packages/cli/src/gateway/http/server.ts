@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation } from "@bft/core";
+import { getOrCreate, IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation } from "@bft/core";
 import { bearerOf, requireUtf8, TextError } from "@bft/replica";
 import type { Access } from "../access.js";
 import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
@@ -21,11 +21,11 @@ const LIMITS = {
   keepAliveInitialDelay: 60_000,
   noDelay: true,
 } as const;
-/** Larger than the cluster's own limit for a request, because JSON can be longer than the text that it encodes. */
+/** This exceeds the cluster's limit for a request, because JSON can be longer than the text that it encodes. */
 const BODY_BYTES_MAX = 524_288;
-/** When the gateway ends, it accepts requests for this much longer. Its answers tell programs that the connection will close. */
+/** When the gateway shuts down, it still accepts requests for this long. Its answers then say `connection: close`. */
 const LAST_REQUESTS_MS = 250;
-/** The HTTP status for a request whose body has stopped arriving. */
+/** The status "Request Timeout". */
 const SLOW = 408;
 
 interface HttpOptions {
@@ -38,9 +38,10 @@ interface HttpOptions {
 
 /** The methods for each path. HEAD works wherever GET does (RFC 9110, §9.1), and OPTIONS everywhere. */
 const METHODS: Readonly<Record<string, "GET" | "POST">> = { "/operations": "POST", "/health": "GET", "/openapi.json": "GET" };
+const ALLOWED = { GET: "GET, HEAD, OPTIONS", POST: "POST, OPTIONS", "*": "GET, HEAD, POST, OPTIONS" };
 
 export function httpServer({ access, requests, timeoutMs, health, openapi }: HttpOptions) {
-  const unfinished = new Map<Socket, Promise<unknown>[]>();
+  const unfinished = new WeakMap<Socket, Promise<unknown>[]>();
   let isFinishing = false;
   const server: Server & { httpAllowHalfOpen?: boolean } = createServer(LIMITS, (request, response) => {
     void respond(request, response, false);
@@ -53,7 +54,6 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
 
   return {
     server,
-    /** Answers the requests that have arrived, and closes the connections. */
     async finish(): Promise<void> {
       isFinishing = true;
       await sleep(LAST_REQUESTS_MS);
@@ -70,8 +70,7 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
   /** Executes each connection's requests one by one, even if the program does not wait for the answers. */
   async function respond(request: IncomingMessage, response: ServerResponse, waits: boolean): Promise<void> {
     const { socket } = request;
-    const earlier = unfinished.get(socket) ?? [];
-    unfinished.set(socket, earlier);
+    const earlier = getOrCreate(unfinished, socket, () => []);
     // No honest program sends this many requests without reading the answers.
     if (earlier.length === REQUESTS_PER_CONNECTION_MAX) socket.destroy();
     const done = Promise.allSettled(earlier.slice(-1)).then(async () => {
@@ -89,14 +88,13 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
     earlier.push(done);
     await done.catch(() => socket.destroy());
     earlier.shift();
-    if (earlier.length === 0) unfinished.delete(socket);
   }
 
-  /** @param accept asks the program for the body; null if it sends the body anyway */
+  /** `accept` sends `100 Continue`. It is null if the program sends its body without waiting for that. */
   async function answer(request: IncomingMessage, accept: (() => void) | null): Promise<Refusal["answer"]> {
     const { path, host } = targetOf(request);
     const { origin, authorization } = request.headers;
-    // With the token, a program can use any host name for this machine, such as the name of a proxy.
+    // If a token is needed, the Host header is not checked. So programs can use any name for this machine, such as a proxy's.
     if (access.needsToken) {
       if (!access.isToken(bearerOf(authorization))) {
         const why = "the token is missing or wrong; send it as: Authorization: Bearer <token>";
@@ -107,9 +105,9 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
       if (foreign !== null) throw new Refusal(403, "foreign", foreign);
     }
     const method = Object.hasOwn(METHODS, path) ? METHODS[path] : undefined;
-    const allow = path === "*" ? "GET, HEAD, POST, OPTIONS" : method === "GET" ? "GET, HEAD, OPTIONS" : "POST, OPTIONS";
     if (method === undefined && path !== "*")
       throw new Refusal(404, "not-found", "there are POST /operations, GET /health and GET /openapi.json, which describes them");
+    const allow = ALLOWED[method ?? "*"];
     if (request.method === "OPTIONS") return [204, null, { allow }];
     if (request.method !== method && !(method === "GET" && request.method === "HEAD"))
       throw new Refusal(405, "wrong-method", `use ${method} ${path}`, { allow });
@@ -193,8 +191,9 @@ function refusalOf(error: unknown): Refusal {
   if (!(error instanceof NotAnsweredError))
     return new Refusal(500, "failed", "the gateway failed; its output says why", {}, true);
   const { code, message, mayHaveExecuted } = error;
-  const status = code === "refused" ? 400 : code === "operation-too-large" ? 413 : 503;
-  return new Refusal(mayHaveExecuted ? 504 : status, code, message, {}, mayHaveExecuted);
+  if (mayHaveExecuted) return new Refusal(504, code, message, {}, true);
+  if (code === "operation-too-large") return new Refusal(413, code, message);
+  return new Refusal(code === "refused" ? 400 : 503, code, message);
 }
 
 class Refusal extends Error {

@@ -29,9 +29,10 @@ export function clientCommands(session: Session): Command {
     }),
     unpause: acting(1, () => pause.stop()),
     reply: acting(2, ([word]) => {
-      const [mode, isOff] = [wordOf(word), session.replies === "off"];
-      if (!["ON", "OFF", "SKIP"].includes(mode)) throw syntaxError();
-      session.replies = mode === "ON" ? "on" : mode === "OFF" || isOff ? "off" : "skip-next";
+      const mode = lowerOf(word);
+      if (mode === "on" || mode === "off") session.replies = mode;
+      else if (mode !== "skip") throw syntaxError();
+      else if (session.replies !== "off") session.replies = "skip-next";
     }),
     info: answering(1, () => verbatim([...connections].filter((peer) => peer.session === session))),
     list: answering(-1, ([option, ...values]) => {
@@ -56,7 +57,7 @@ function onOrOff([word]: Args): void {
   if (!["ON", "OFF"].includes(wordOf(word))) throw syntaxError();
 }
 
-/** All clients of the gateway are normal ones. */
+/** Redis knows several types of client. All clients of the gateway have the type `normal`. */
 function isNormal(word: Word): boolean {
   const type = lowerOf(word);
   if (["normal", "master", "replica", "slave", "pubsub"].includes(type)) return type === "normal";
@@ -90,7 +91,7 @@ function kill(session: Session, args: Args) {
   return replying(isOld ? OK : count, endsOwn);
 }
 
-/** One line of CLIENT LIST. What only Redis has, such as its buffers, gets fixed values. */
+/** Returns one line of CLIENT LIST. Fields about Redis's internals, such as its buffers, have fixed values. */
 function lineOf({ session, addresses, since, heardAt, bytes }: Peer): string {
   const secondsFrom = (time: number) => Math.floor((performance.now() - time) / 1000);
   const { id, name, database, protocol, transaction, lastCommand } = session;

@@ -5,11 +5,10 @@ import { type Args, asciiOf } from "./words.js";
 export interface Command {
   /** Number of words, including the command's name. -2 means at least 2 words. */
   readonly arity: number;
-  /** @throws ReplyError if the arguments are wrong */
   readonly run: (args: Args) => Step;
   /** Replaces `run` inside a transaction, where a command must be a single operation. */
   readonly runAsOne: (args: Args) => Step;
-  /** For a command such as CLIENT, whose second word says what to do. */
+  /** The subcommands, such as ID and LIST for CLIENT. */
   readonly parts?: Commands;
 }
 
@@ -19,7 +18,6 @@ export function command(arity: number, run: Command["run"], runAsOne = run): Com
   return { arity, run, runAsOne };
 }
 
-/** Combines the commands that begin with the same word, such as CLIENT ID and CLIENT LIST. */
 export function group(name: string, others: Commands): Command {
   const title = `${name} <subcommand> [<arg> [value] [opt] ...]. Subcommands are:`;
   const help = [title, ...Object.keys(others), "help"].map((status) => ({ status }));
@@ -69,7 +67,6 @@ export function replying(reply: Reply, isLast = false) {
 export const answering = (arity: number, answer: (args: Args) => Reply): Command =>
   command(arity, (args) => replying(answer(args)));
 
-/** A command that only changes something in the gateway, and replies OK. */
 export function acting(arity: number, act: (args: Args) => void): Command {
   return answering(arity, (args) => {
     act(args);
@@ -84,7 +81,7 @@ export function operating(operation: string, reply: OperationStep["reply"], dead
 /** The values that keys must have for an operation to take effect. Null means that the key must not exist. */
 export type Expected = Readonly<Record<string, string | null>>;
 
-/** The operations take effect together. If they have no effect because of `expected`, `reply` gets an empty list. */
+/** The operations take effect together. If a key lacks its `expected` value, none takes effect, and `reply` gets an empty list. */
 export function together(
   operations: readonly string[],
   reply: (values: readonly (string | null)[]) => Reply,

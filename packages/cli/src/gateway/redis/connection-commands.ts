@@ -1,6 +1,5 @@
-import { commandCommand } from "./catalogue.js";
 import { clientCommands, nameOf } from "./client-commands.js";
-import { acting, answering, type Commands, command, group, replying } from "./command.js";
+import { acting, answering, type Command, type Commands, command, commandIn, group, replying, takes } from "./command.js";
 import { matcher } from "./glob.js";
 import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.js";
 import type { Session } from "./session.js";
@@ -9,7 +8,6 @@ import { type Args, asciiOf, integerOf, lowerOf, wordOf } from "./words.js";
 
 const CONFIG = { save: "", appendonly: "yes", appendfsync: "always", databases: "1" };
 
-/** Commands that the gateway answers without the cluster. */
 export function connectionCommands(session: Session, all: () => Commands): Commands {
   return {
     ping: answering(-1, (args) => {
@@ -121,4 +119,69 @@ function infoText(session: Session, args: Args): string {
     .filter(([title]) => has(title.toLowerCase()) || (title === "Commandstats" ? isAll : isDefault))
     .map(([title, fields]) => `# ${title}\r\n${linesOf(fields).join("")}`)
     .join("\r\n");
+}
+
+/** Says which words of a command are keys. Word 0 is the command's name, and -1 is the last word. */
+type Places = readonly [first: number, last: number, step: number];
+
+const NO_KEYS: Places = [0, 0, 0];
+const ONE_KEY: Places = [1, 1, 1];
+const WITHOUT_KEYS = ["keys", "scan", "dbsize", "flushdb", "flushall", "script", "eval", "evalsha"];
+const SEVERAL_KEYS: Readonly<Record<string, Places>> = {
+  ...Object.fromEntries(["mget", "del", "unlink", "exists", "touch", "watch"].map((name) => [name, [1, -1, 1]])),
+  mset: [1, -1, 2],
+  msetnx: [1, -1, 2],
+};
+const READING = "get mget strlen getrange substr exists touch type keys scan dbsize ttl pttl expiretime pexpiretime".split(" ");
+const FLAGS = { read: ["readonly"], write: ["write"], scripting: ["noscript", "movablekeys"], connection: [] };
+
+function commandCommand(data: Commands, all: () => Commands): Command {
+  const isData = (name: string) => commandIn(data, name) !== undefined || name === "watch";
+  const placesOf = (name: string): Places => {
+    if (!isData(name) || WITHOUT_KEYS.includes(name)) return NO_KEYS;
+    return SEVERAL_KEYS[name] ?? ONE_KEY;
+  };
+  const categoryOf = (name: string) => {
+    if (!isData(name)) return "connection";
+    if (/^(?:eval|script)/.test(name)) return "scripting";
+    return READING.includes(name) ? "read" : "write";
+  };
+  const describe = (name: string): Reply => {
+    const [word = "", part, ...more] = name.split("|");
+    const known = commandIn(all(), word);
+    const described = part === undefined ? known : commandIn(known?.parts ?? {}, part);
+    if (described === undefined || more.length > 0) return null;
+    const flags = FLAGS[categoryOf(word)].map((status) => ({ status }));
+    return [name, described.arity, flags, ...placesOf(word), [], [], [], partsOf(name, described).map(describe)];
+  };
+  const names = () => Object.entries(all()).flatMap(([name, known]) => [name, ...partsOf(name, known)]);
+  const partsOf = (name: string, { parts = {} }: Command) => Object.keys(parts).map((part) => `${name}|${part}`);
+  const describeAll = () => Object.keys(all()).map(describe);
+
+  const about = group("COMMAND", {
+    count: answering(1, () => Object.keys(all()).length),
+    list: answering(-1, ([filter, by, value, ...more]) => {
+      if (filter === undefined) return names();
+      if (wordOf(filter) !== "FILTERBY" || value === undefined || more.length > 0) throw syntaxError();
+      if (wordOf(by) === "PATTERN") return names().filter((name) => matcher(value)(Buffer.from(name)));
+      if (wordOf(by) === "MODULE") return [];
+      if (wordOf(by) !== "ACLCAT") throw syntaxError();
+      return names().filter((name) => categoryOf(name.split("|")[0] ?? "") === lowerOf(value));
+    }),
+    info: answering(-1, (args) => (args.length === 0 ? describeAll() : args.map((arg) => describe(lowerOf(arg))))),
+    docs: answering(-1, () => ({ pairs: [] })),
+    getkeys: answering(-2, keysIn),
+  });
+  return { ...about, ...command(-1, (args) => (args.length === 0 ? replying(describeAll()) : about.run(args))) };
+
+  function keysIn(words: Args): readonly Buffer[] {
+    const name = lowerOf(words[0]);
+    const known = commandIn(all(), name);
+    if (known === undefined) throw new ReplyError("ERR Invalid command specified");
+    if (!takes(known, words.length)) throw new ReplyError("ERR Invalid number of arguments specified for command");
+    if (name.startsWith("eval")) return words.slice(3, 3 + Number(asciiOf(words[2])));
+    const [first, last, step] = placesOf(name);
+    if (first === 0) throw new ReplyError("ERR The command has no key arguments");
+    return words.filter((_, i) => i >= first && (last < 0 || i <= last) && (i - first) % step === 0);
+  }
 }

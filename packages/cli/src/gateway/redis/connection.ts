@@ -1,19 +1,15 @@
 import type { Socket } from "node:net";
 import { lacksRoom, type MultiResults, type OperationResult } from "@bft/core";
 import { reasonOf } from "../../command-line/errors.js";
-import { canWrite } from "../kv-operations.js";
-import { type Call, GAVE_UP_MS, NotAnsweredError } from "../requests.js";
+import { type Call, canWrite, GAVE_UP_MS, NotAnsweredError } from "../requests.js";
 import { type Ask, combined, repliesOf, replying, type Step } from "./command.js";
 import { CommandParser, ProtocolError } from "./parser.js";
 import { errorReply, type Reply, ReplyError, writeReply } from "./reply.js";
 import { noteWrites, type Peer, type Session } from "./session.js";
 
-/** Reading stops while more bytes than this wait for the parser. */
 const WAITING_BYTES_MAX = 131_072;
-/** Limits for the commands that share a request to the cluster. */
 const TOGETHER_MAX = 500;
 const TOGETHER_BYTES_MAX = 60_000;
-/** The time that a program gets to read the final reply. */
 const LAST_WORDS_MS = 1000;
 
 export type Timeouts = Pick<Call, "timeoutMs" | "readTimeoutMs">;
@@ -42,7 +38,7 @@ export class Connection implements Peer {
   /** True if the program stopped waiting while the cluster did not answer. Its remaining commands must not take effect later. */
   #isAbandoned = false;
   #isEnding = false;
-  /** When the latest commands were done. The socket can be paused during the work, so that time is not the program's silence. */
+  /** When the latest commands were done. The program counts as silent only from then on, because reading can pause during work. */
   #workedAt = 0;
   /** The size of the latest command, until it is done. */
   #commandBytes = 0;
@@ -74,7 +70,6 @@ export class Connection implements Peer {
     return { received: this.#commandBytes + this.#parser.bytes, unsent: this.#socket.writableLength };
   }
 
-  /** Executes the commands that have arrived, and closes the connection. */
   finish(): void {
     this.#isComplete = true;
     void this.#work();
@@ -93,7 +88,6 @@ export class Connection implements Peer {
     else if (!this.session.isTrusted && this.since < before) this.#end(`NOAUTH no token ${within}`);
   }
 
-  /** The program sends nothing more, but might still read the replies. */
   #hangUp(): void {
     const { requests, pause } = this.session.gateway;
     const mustWait = requests.isStuck || pause.waiting > 0;
@@ -139,7 +133,8 @@ export class Connection implements Peer {
       this.#end(`ERR the gateway failed: ${reasonOf(error)}`);
     } finally {
       this.#isWorking = false;
-      [this.#workedAt, this.#commandBytes] = [performance.now(), 0];
+      this.#workedAt = performance.now();
+      this.#commandBytes = 0;
       if (socket.destroyed) this.#onDone();
       else socket.resume();
     }
@@ -188,8 +183,8 @@ export class Connection implements Peer {
       this.#parser.isTrusted = session.isTrusted;
       return read(step);
     } catch (error) {
-      const isLast = error instanceof ProtocolError;
-      return read(replying(isLast ? { error: `ERR Protocol error: ${error.message}` } : errorReply(error), isLast));
+      if (error instanceof ProtocolError) return read(replying({ error: `ERR Protocol error: ${error.message}` }, true));
+      return read(replying(errorReply(error)));
     }
   }
 
@@ -248,7 +243,7 @@ export class Connection implements Peer {
   }
 }
 
-/** The first word tells programs whether the command might still take effect. */
+/** The first word, UNCERTAIN or UNAVAILABLE, tells programs whether the command might still take effect. */
 function errorText({ code, what, mayHaveExecuted }: NotAnsweredError, step: Step | { readonly operation: string }): string {
   if (code === "operation-too-large")
     return "ERR too large: a command or transaction has at most 64 KiB, and what isn't text counts a third more";

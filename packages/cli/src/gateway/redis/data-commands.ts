@@ -7,7 +7,6 @@ import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.js
 import type { Args, ExpiryOption, Now, Word } from "./words.js";
 import { asciiOf, deadlineOf, integerOf, isExpiryOption, keyOf, lowerOf, optionsIn, textOf, wordOf } from "./words.js";
 
-/** KEYS, DBSIZE and SCAN get this many keys from the cluster at a time. */
 const PAGE_KEYS = 1000;
 const KEYS_BYTES_MAX = 16 << 20;
 const CURSORS_MAX = 10_000;
@@ -16,14 +15,13 @@ const bulk = (value: string | null = null): Reply => (value === null ? null : va
 const integer = (value: string | null): Reply => (value === null ? 0 : BigInt(value));
 const oneIfChanged = (value: string | null): Reply => (value === null ? 0 : 1);
 
-/** A command that is one operation on a key. `readers` turn the further arguments into words of the operation. */
+/** A command that is one operation on a key. Each of the `readers` converts one argument after the key. */
 function onKey(word: string, reply: OperationStep["reply"], ...readers: readonly ((word: Word) => string | bigint)[]): Command {
   return command(2 + readers.length, ([key, ...args]) =>
     operating([word, keyOf(key), ...readers.map((read, i) => read(args[i]))].join(" "), reply),
   );
 }
 
-/** The reply is the key's old value. */
 function readThen(name: string, operation: string, deadline?: number): Step {
   return together([`get ${name}`, operation], ([old]) => bulk(old), deadline);
 }
@@ -33,7 +31,8 @@ function set(now: Now, [key, value, ...options]: Args): Step {
   for (let at = 0; at < options.length; at++) {
     const option = wordOf(options[at]);
     if (option === "GET") returnsOld = true;
-    else if ((option === "NX" || option === "XX") && ["always", option.toLowerCase()].includes(when)) when = option.toLowerCase();
+    else if (option === "NX" && when !== "xx") when = "nx";
+    else if (option === "XX" && when !== "nx") when = "xx";
     else if (option === "KEEPTTL" && deadline === "never") deadline = "keep";
     else if (isExpiryOption(option) && deadline === "never" && at + 1 < options.length)
       deadline = String(deadlineOf(now, option, options[++at], "set", true));
@@ -101,7 +100,6 @@ function subtracted(by: Word): bigint {
   return -amount;
 }
 
-/** If a key occurs several times, the last value counts. */
 function assignments(args: Args, name: string): ReadonlyMap<string, string> {
   if (args.length % 2 !== 0) throw wrongNumber(name);
   const all = new Map<string, string>();
@@ -118,7 +116,6 @@ function setAllNew(args: Args): Step {
   return together([...all.values()], ({ length }) => Number(length > 0), undefined, missing);
 }
 
-/** The reply is the number of keys that existed. */
 function countOf(word: string): Command {
   return command(-2, (args) => {
     const operations = args.map((key) => `${word} ${keyOf(key)}`);
@@ -138,7 +135,7 @@ async function* pages(ask: Ask): AsyncGenerator<readonly string[]> {
   }
 }
 
-/** A transaction is one operation, so it gets only one page of keys. */
+/** For use inside MULTI. A transaction is a single operation, so it can read only one page of keys. */
 function allKeys(reply: (keys: readonly string[]) => Reply): OperationStep {
   return operating(`keys ${PAGE_KEYS}`, (text) => {
     const { keys, next } = pageOf(text);
@@ -188,17 +185,19 @@ function scan(): Command {
     const cursor = asciiOf(word) || "0";
     const after = cursors.get(cursor);
     if (after === undefined && cursor !== "0") throw new ReplyError("ERR invalid cursor");
-    let [count, matches, hasType]: [number, (key: Uint8Array) => boolean, boolean] = [10, () => true, true];
+    let count = 10;
+    let matches = (_key: Uint8Array) => true;
+    let wantsStrings = true;
     for (const [option, value] of optionsIn(options)) {
       if (option === "COUNT") count = Number(integerOf(value));
       else if (option === "MATCH") matches = matcher(value);
-      else if (option === "TYPE") hasType = wordOf(value) === "STRING";
+      else if (option === "TYPE") wantsStrings = wordOf(value) === "STRING";
       else throw syntaxError();
       if (count < 1) throw syntaxError();
     }
     return operating(`keys ${Math.min(count, PAGE_KEYS)}${after === undefined ? "" : ` ${after}`}`, (text) => {
       const page = pageOf(text);
-      return [cursorOf(page.next), hasType ? page.keys.map(keyBytes).filter(matches) : []];
+      return [cursorOf(page.next), wantsStrings ? page.keys.map(keyBytes).filter(matches) : []];
     });
   });
 }
@@ -209,7 +208,7 @@ function flushAsOne(args: Args): Step {
 }
 
 function flush(args: Args): Step {
-  // Check the arguments.
+  // This call only checks the arguments.
   flushAsOne(args);
   return paging(async (ask) => {
     for (let last = await ask("clear"); last !== null; ) last = await ask(`clear ${last}`);

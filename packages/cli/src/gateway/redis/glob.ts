@@ -1,7 +1,7 @@
-/** No key has this many bytes. */
+/** A pattern with more parts than this matches nothing, because no key is that long. */
 const PARTS_MAX = 1000;
 
-/** Matches `*`, `?`, a class such as `[^a-z]`, or one byte, which can follow a `\`. The last class might have no `]`. */
+/** One part of a pattern: `*`, `?`, a set such as `[^a-z]`, or one byte, which `\` can escape. A final `]` can be missing. */
 const PART = /\*+|\?|\[(\^?)((?:\\.|[^\]]-.|[^\]])*)\]?|\\?(.)/gs;
 const PART_OF_CLASS = /\\(.)|(.)-(.)|./gs;
 
@@ -15,7 +15,7 @@ export function matcher(pattern: Uint8Array = Buffer.alloc(0)): (key: Uint8Array
   if (parts.filter((part) => part !== "*").length > PARTS_MAX) return () => false;
   const [start, ...others] = parts.join("").split("*");
   const end = others.pop();
-  // A lookahead never gives back what it has matched. So each `*` matches as little as possible, and the search stays fast.
+  // Each `*` takes the shortest match. The lookahead prevents backtracking to longer matches, which would be very slow.
   const middle = others.map((text, i) => `(?=(.*?${text}))\\${i + 1}`).join("");
   const expression = new RegExp(`^${start}${middle}${end === undefined ? "" : `.*${end}`}$`, "s");
   return (key) => expression.test(latin1(key));

@@ -2,17 +2,17 @@
 const WORD_BYTES_MAX = 65_536;
 const COMMAND_BYTES_MAX = 131_072;
 const WORDS_KEPT_MAX = 32_768;
-/** A command that exceeds one of these limits ends the connection. */
+/** A command that exceeds one of these limits ends the connection. Redis has the same limits. */
 const SKIPPED_BYTES_MAX = 512 << 20;
 const COMMAND_WORDS_MAX = 1 << 20;
 const LINE_BYTES_MAX = 65_536;
 /** As in Redis, a program can send only short commands until it has sent the token. */
-const UNKNOWN = { words: 10, wordBytes: 16_384 } as const;
+const UNTRUSTED = { words: 10, wordBytes: 16_384 } as const;
 
 const PIECES_MAX = 64;
 const [CR, LF, STAR, DOLLAR] = [0x0d, 0x0a, 0x2a, 0x24];
 
-/** The connection must end, because the next command cannot be found. */
+/** After this error, the parser cannot tell where the next command begins. So the connection must end. */
 export class ProtocolError extends Error {
   override readonly name = "ProtocolError";
 }
@@ -20,14 +20,13 @@ export class ProtocolError extends Error {
 type Words = readonly Buffer[] | "too-large";
 
 export class CommandParser {
-  /** The data that has not been parsed yet. Joining each new piece at once would copy the data again and again. */
+  /** The data that has not been parsed yet. It stays in pieces, because joining them on each arrival would copy it again and again. */
   #pieces: readonly Buffer[] = [];
   bytes = 0;
   #hasBegun = false;
   readonly #commands = this.#read();
   isTrusted = false;
 
-  /** True if part of a command has arrived, but not all of it. */
   get isInside(): boolean {
     return this.#hasBegun || this.bytes > 0;
   }
@@ -37,12 +36,11 @@ export class CommandParser {
     this.bytes += chunk.length;
   }
 
-  /** Returns the next command, or null if more bytes are needed. @throws ProtocolError */
   next(): Words | null {
     return this.#commands.next().value ?? null;
   }
 
-  /** Yields each command. Like the generators below, yields null whenever more bytes are needed. */
+  /** Yields each command. All generators of this class yield null when they need more bytes. */
   *#read(): Generator<Words | null, undefined> {
     for (;;) {
       const line = yield* this.#line();
@@ -56,14 +54,13 @@ export class CommandParser {
   *#words(line: Buffer): Generator<null, Words> {
     const count = integerOf(line);
     if (count === null || count > COMMAND_WORDS_MAX) throw new ProtocolError("invalid multibulk length");
-    if (!this.isTrusted && count > UNKNOWN.words) throw new ProtocolError("unauthenticated multibulk length");
+    if (!this.isTrusted && count > UNTRUSTED.words) throw new ProtocolError("unauthenticated multibulk length");
     const words: Buffer[] = [];
     let [bytes, isTooLarge] = [0, false];
     for (let i = 0; i < count; i++) {
       const length = this.#lengthIn(yield* this.#line());
       bytes += length;
       isTooLarge ||= length > WORD_BYTES_MAX || bytes > COMMAND_BYTES_MAX || words.length === WORDS_KEPT_MAX;
-      // Each word is followed by a line break.
       if (isTooLarge) yield* this.#skip(length + 2);
       else {
         while (this.bytes < length + 2) yield null;
@@ -77,18 +74,25 @@ export class CommandParser {
     if (line[0] !== DOLLAR) throw new ProtocolError(`expected '$', got '${String.fromCharCode(line[0] ?? 0x20)}'`);
     const length = integerOf(line);
     if (length === null || length < 0 || length > SKIPPED_BYTES_MAX) throw new ProtocolError("invalid bulk length");
-    if (!this.isTrusted && length > UNKNOWN.wordBytes) throw new ProtocolError("unauthenticated bulk length");
+    if (!this.isTrusted && length > UNTRUSTED.wordBytes) throw new ProtocolError("unauthenticated bulk length");
     return length;
   }
 
   *#skip(length: number): Generator<null, void> {
-    for (let left = length - this.#take(length).length; left > 0; left -= this.#take(left).length) yield null;
+    let left = length - this.#take(length).length;
+    while (left > 0) {
+      yield null;
+      left -= this.#take(left).length;
+    }
   }
 
   *#line(): Generator<null, Buffer> {
     let end = this.#joined().indexOf(LF);
     // Allow one more byte, because the line can end with CR and LF.
-    for (; end < 0 && this.bytes <= LINE_BYTES_MAX + 1; end = this.#joined().indexOf(LF)) yield null;
+    while (end < 0 && this.bytes <= LINE_BYTES_MAX + 1) {
+      yield null;
+      end = this.#joined().indexOf(LF);
+    }
     const line = this.#take(end + 1);
     const length = line[end - 1] === CR ? end - 1 : end;
     if (end < 0 || length > LINE_BYTES_MAX) throw new ProtocolError("too big inline request");
@@ -110,7 +114,6 @@ export class CommandParser {
   }
 }
 
-/** Reads a line such as `*3` or `$12`. */
 function integerOf(line: Buffer): number | null {
   const text = line.toString("latin1", 1);
   return /^-?\d{1,10}$/.test(text) ? Number(text) : null;
@@ -120,7 +123,6 @@ const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b
 /** Matches one word. Either the whole word or only its end can be in quotes, as in `a"b c"`. */
 const INLINE_WORD = /\s*(?=\S)([^\s"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')?(?=\s|$)/y;
 
-/** Splits a typed command such as `set x "a b"` into words. */
 function inlineWords(line: string): readonly Buffer[] {
   if (isHttp(line)) throw new ProtocolError("this port speaks the Redis protocol, not HTTP");
   const words: Buffer[] = [];

@@ -1,15 +1,13 @@
-/** Timers run for at most about 25 days. */
-const TIMER_MAX_MS = 2 ** 31 - 1;
+import { TIMER_MAX_MS } from "../expiry.js";
 
-/** CLIENT PAUSE: while it lasts, the commands of all programs wait, or only those that write. */
+/** CLIENT PAUSE makes all programs' commands wait, or only the commands that write. */
 export class Pause {
   #timer: NodeJS.Timeout | null = null;
   #onlyWrites = false;
   readonly #resumes: (() => void)[] = [];
-  /** How many programs wait. */
   waiting = 0;
 
-  /** The pause begins after the current command, because that command can be a transaction with writes. */
+  /** The pause begins after the current command. Otherwise, a transaction with CLIENT PAUSE would block its own writes. */
   start(milliseconds: number, onlyWrites: boolean): void {
     queueMicrotask(() => {
       this.stop();

@@ -6,10 +6,9 @@ import { type Args, asciiOf, deadlineOf, type ExpiryOption, integerOf, keyOf, lo
 /** A lock is a key whose value is its owner's token. */
 type Lock = Readonly<Record<"key" | "token", string>>;
 
-/** What a script does with a lock. Its other arguments are times. */
+/** What a script does with a lock. `times` are the script's arguments after the token. */
 type Use = (lock: Lock, times: Args, now: Now) => OperationStep;
 
-/** The reply is 1 if the lock has this token and the operation had an effect, and otherwise 0. */
 function ifOwner({ key, token }: Lock, operation: string, deadline?: number): OperationStep {
   return together([operation], ([value = null]) => (value === null ? 0 : 1), deadline, { [key]: token });
 }
@@ -44,7 +43,7 @@ const KNOWN: ReadonlyMap<string, Use> = new Map([
   ["e950836ed1e694540c503ef9972b8de518044d3b", releaseOrExplain],
 ]);
 
-/** Matches the script that most other libraries send, in all its spellings. Its words must be separated by single spaces. */
+/** Most other libraries send a script that compares the token, and then deletes or extends the key. This matches its spellings. */
 const COMPARED =
   /^if ?\(? ?redis\.call\( ?'get' ?, ?KEYS\[1\] ?\) ?== ?ARGV\[1\] ?\)? ?then return redis\.call\( ?'(del|expire|pexpire)' ?, ?KEYS\[1\] ?(, ?ARGV\[2\] ?)?\) ?;? ?(?:else return 0 ?;? ?end|end ?;? ?return 0) ?;?$/i;
 
@@ -55,10 +54,10 @@ function recognised(script: string): Use | null {
   return uses[word.toLowerCase()] ?? null;
 }
 
-/** A program sends its script again if the gateway has forgotten it. */
+/** The gateway remembers this many scripts. A program sends its script again if the gateway has forgotten it. */
 const LOADED_MAX = 1000;
 
-/** Services can't run Lua, so the gateway recognizes the usual scripts for locks. Otherwise, nobody could release a lock. */
+/** Services can't run Lua, but libraries release locks with Lua scripts. So the gateway recognizes the usual scripts. */
 export function scriptCommands(now: Now): Commands {
   const loaded = new Map<string, Use>();
   const find = (digest: string) => KNOWN.get(digest) ?? loaded.get(digest);

@@ -19,7 +19,7 @@ export interface RedisOptions extends Timeouts {
   readonly patienceMs?: number;
 }
 
-/** After this time without data, the system checks whether the program's machine still exists. */
+/** After this time without data, the operating system checks whether the program's machine still exists. */
 const KEEP_ALIVE_MS = 60_000;
 
 export function redisServer({ access, requests, connectionsMax = 512, patienceMs = 30_000, ...timeouts }: RedisOptions) {
@@ -49,7 +49,7 @@ export function redisServer({ access, requests, connectionsMax = 512, patienceMs
     });
     connections.add(connection);
   });
-  // Slow connections could use up the connection limit.
+  // End slow connections, so that they cannot use up `connectionsMax`.
   const endSlow = () => {
     for (const connection of connections) connection.endIfSlow(patienceMs);
   };

@@ -1,7 +1,6 @@
 import { type MultiResults, multiText, readMulti, sum } from "@bft/core";
 import type { Access } from "../access.js";
-import { writtenKey } from "../kv-operations.js";
-import type { Requests } from "../requests.js";
+import { type Requests, writtenKey } from "../requests.js";
 import type { Commands, Expected, Step } from "./command.js";
 import { acting, combined, command, commandIn, paging, repliesOf, replying, takes } from "./command.js";
 import type { Pause } from "./pause.js";
@@ -9,7 +8,7 @@ import { errorReply, OK, ReplyError, wrongNumber } from "./reply.js";
 import type { Statistics } from "./statistics.js";
 import { asciiOf, keyOf, lowerOf } from "./words.js";
 
-/** The values of watched keys are sent with the transaction. */
+/** Watched keys are limited, because the gateway sends their values to the cluster with the transaction. */
 const WATCHED_MAX = 1000;
 /** A larger transaction would not fit into a request. */
 const QUEUED_BYTES_MAX = 65_536;
@@ -39,12 +38,15 @@ export interface Peer {
   readonly addresses: Readonly<Record<"remote" | "local", string>>;
   readonly since: number;
   readonly heardAt: number;
-  /** `received` counts the unfinished commands, and `unsent` the replies. */
+  /** `received` is the size of the commands that are not done yet. `unsent` is the size of the replies that wait to be sent. */
   readonly bytes: Readonly<Record<"received" | "unsent", number>>;
   kill(): void;
 }
 
-/** SELECT of a missing database below this number blocks later data commands. A larger number only gets an error, as in Redis. */
+/**
+ * Only database 0 exists. If a program selects another one below this number, the gateway refuses its data commands from then on.
+ * For larger numbers, only the SELECT itself fails, as in Redis.
+ */
 const DATABASES_MAX = 1000;
 
 export class Session {
@@ -53,17 +55,15 @@ export class Session {
   protocol: 2 | 3 = 2;
   name = "";
   database = 0;
-  /** The mode set by CLIENT REPLY. `skip-next` also skips the reply to the current command. */
+  /** The mode set by CLIENT REPLY. `skip` omits one reply. `skip-next` omits two: to CLIENT REPLY SKIP, and to the next command. */
   replies: "on" | "off" | "skip-next" | "skip" = "on";
   /** A name such as `client|list`, or null if the latest command is unknown. */
   lastCommand: string | null = null;
-  /** False if the latest command was refused before it began. */
+  /** False if the latest command was refused without running. INFO counts such commands as rejected. */
   hasStarted = false;
-  /** True if the program has sent the token, or needs none. */
   isTrusted: boolean;
   transaction: Transaction | null = null;
   readonly #commands: Commands;
-  /** The watched keys' values when the program began to watch them. */
   readonly #watched = new Map<string, string | null>();
   /** True if a watched key was written, even with the same value. */
   #isTouched = false;
@@ -89,16 +89,19 @@ export class Session {
       unwatch: acting(1, () => this.forget()),
       reset: command(1, () => {
         this.#discard();
-        [this.protocol, this.name, this.isTrusted] = [2, "", !gateway.access.needsToken];
-        [this.database, this.replies] = [0, "on"];
+        this.protocol = 2;
+        this.name = "";
+        this.database = 0;
+        this.replies = "on";
+        this.isTrusted = !gateway.access.needsToken;
         return replying({ status: "RESET" });
       }),
     };
   }
 
-  /** @throws ReplyError */
   step(words: readonly Buffer[] | "too-large"): Step {
-    [this.lastCommand, this.hasStarted] = [null, false];
+    this.lastCommand = null;
+    this.hasStarted = false;
     if (words === "too-large") throw this.#refuse("ERR the command is too large: all its words together can have at most 64 KiB");
     const [name, ...args] = words;
     const word = lowerOf(name);
@@ -124,11 +127,11 @@ export class Session {
       return known.run(args);
     }
     this.hasStarted = true;
-    // Commands without arguments and empty words take up memory too.
-    transaction.bytes += args.reduce((sum, { length }) => sum + length + 1, 6);
+    // Count 6 extra bytes per command and 1 per word, because even empty ones take up memory.
+    transaction.bytes += 6 + sum(args, ({ length }) => length + 1);
     if (transaction.bytes > QUEUED_BYTES_MAX)
       throw this.#refuse("ERR the transaction is too large: all its commands together can have at most 64 KiB");
-    // Each word is a view of a chunk of up to 64 KiB, and would keep that whole chunk in memory.
+    // Copy the words. Each is a view of a received chunk of up to 64 KiB, and would keep that whole chunk in memory.
     const copies = args.map((arg) => Buffer.from(new Uint8Array(arg).buffer));
     transaction.queued.push(() => {
       this.#checkDatabase(word);
@@ -181,10 +184,9 @@ export class Session {
     if (this.#watched.size + keys.length > WATCHED_MAX)
       throw new ReplyError(`ERR ${WATCHED_MAX} keys are the most that can be watched`);
     return paging(async (ask) => {
-      // If the connection closes while the values are read, `forget` removes the session again.
+      // Register before reading. If the connection closes during the read, `forget` can then remove the session.
       this.gateway.watching.add(this);
       const values = JSON.parse((await ask(multiText({ do: keys.map((key) => `get ${key}`) }))) ?? "[]") as (string | null)[];
-      // The value from an earlier WATCH of the same key wins.
       const watched = new Map([...keys.map((key, i) => [key, values[i] ?? null] as const), ...this.#watched]);
       const length = sum(watched.values(), (value) => value?.length ?? 0);
       if (length > QUEUED_BYTES_MAX)
@@ -200,7 +202,8 @@ export class Session {
     if (this.#watched.size === 0) return this.#stepOf(transaction, {});
     // Wait for the answers to all earlier commands, because one of them might have written a watched key.
     return paging(async (ask) => {
-      const [expected, isTouched] = [Object.fromEntries(this.#watched), this.#isTouched];
+      const expected = Object.fromEntries(this.#watched);
+      const isTouched = this.#isTouched;
       this.#discard();
       const step = this.#stepOf(transaction, expected);
       if (isTouched) return { nothing: true };

@@ -1,3 +1,5 @@
+import { getOrCreate, mapFields } from "@bft/core";
+
 type Calls = Record<"calls" | "microseconds" | "rejected" | "failed", number>;
 
 /** What the gateway has done since its start, or since CONFIG RESETSTAT. */
@@ -13,8 +15,12 @@ export class Statistics {
       this.totals.total_error_replies += 1;
     }
     if (command === null) return;
-    const known = this.#commands.get(command) ?? { calls: 0, microseconds: 0, rejected: 0, failed: 0 };
-    this.#commands.set(command, known);
+    const known = getOrCreate(this.#commands, `cmdstat_${command}`, () => ({
+      calls: 0,
+      microseconds: 0,
+      rejected: 0,
+      failed: 0,
+    }));
     if (!hasStarted) known.rejected += 1;
     else {
       this.totals.total_commands_processed += 1;
@@ -25,13 +31,10 @@ export class Statistics {
   }
 
   get commands(): Readonly<Record<string, string>> {
-    return Object.fromEntries(
-      [...this.#commands].map(([name, { calls, microseconds, rejected, failed }]) => {
-        const each = (microseconds / Math.max(1, calls)).toFixed(2);
-        const text = `calls=${calls},usec=${microseconds},usec_per_call=${each},rejected_calls=${rejected},failed_calls=${failed}`;
-        return [`cmdstat_${name}`, text];
-      }),
-    );
+    return mapFields(Object.fromEntries(this.#commands), ({ calls, microseconds, rejected, failed }) => {
+      const each = (microseconds / Math.max(1, calls)).toFixed(2);
+      return `calls=${calls},usec=${microseconds},usec_per_call=${each},rejected_calls=${rejected},failed_calls=${failed}`;
+    });
   }
 
   get errors(): Readonly<Record<string, string>> {

@@ -5,7 +5,7 @@ export type Args = readonly Buffer[];
 export type Word = Buffer | undefined;
 
 const EMPTY = Buffer.alloc(0);
-/** The latest deadline that the kv service accepts is in the year 287396. A later one makes no difference. */
+/** The kv service accepts deadlines up to the year 287396. The gateway shortens later deadlines to that limit. */
 const DEADLINE_MAX = BigInt(Number.MAX_SAFE_INTEGER - 1);
 const [INTEGER_MIN, INTEGER_MAX] = [-(2n ** 63n), 2n ** 63n - 1n];
 
@@ -14,7 +14,6 @@ export const wordOf = (word: Word): string => asciiOf(word).toUpperCase();
 export const lowerOf = (word: Word): string => asciiOf(word).toLowerCase();
 export const textOf = (word: Word): string => valueText(word ?? EMPTY);
 
-/** Yields each option in capitals, with its value. */
 export function* optionsIn(args: Args): Generator<readonly [option: string, value: Buffer]> {
   for (let i = 0; i < args.length; i += 2) {
     const value = args[i + 1];
@@ -23,7 +22,6 @@ export function* optionsIn(args: Args): Generator<readonly [option: string, valu
   }
 }
 
-/** Returns the key's name in the kv service. @throws ReplyError if it is too long */
 export function keyOf(word: Word): string {
   const text = keyText(word ?? EMPTY);
   if (text.length <= EXPIRING_KEY_LENGTH_MAX) return text;
@@ -50,10 +48,10 @@ export function isExpiryOption(word: string): word is ExpiryOption {
   return Object.hasOwn(EXPIRIES, word);
 }
 
-/** Returns milliseconds since 1970, by the time of the cluster. @throws ReplyError if it is unknown */
+/** Returns milliseconds since 1970, on the cluster's clock. @throws ReplyError if that time is unknown */
 export type Now = () => number;
 
-/** Returns when a key expires, in milliseconds since 1970, or 0 if that time has passed. */
+/** Returns when a key expires, in milliseconds since 1970, or 0 if that time has passed. `isPositive` refuses amounts below 1. */
 export function deadlineOf(now: Now, option: ExpiryOption, word: Word, name: string, isPositive: boolean): number {
   const { unit, fromNow } = EXPIRIES[option];
   const amount = integerOf(word);
