@@ -47,7 +47,7 @@ describe("link faults on a running cluster", function () {
     }
     expect((await lab.status(0)).machine.lastExecuted, "it has executed nothing new").to.equal(1);
     expect(await lab.ok("status")).to.match(
-      /\b3\/3 3 cut\b[\s\S]*replica 0 to replicas 1, 2 and 3: cut \(\d+ messages lost\)[\s\S]*serves: .*cut off/,
+      /\b3\/3 3 cut\b[\s\S]*replica 0 to replicas 1, 2 and 3: cut \(\d+ messages cut off\)[\s\S]*serves: .*cut off/,
     );
 
     expect(JSON.parse(await lab.ok("heal", "--json"))).to.deep.equal({ told: ALL, notTold: [], done: true });

@@ -99,7 +99,7 @@ describe("bft up", function () {
       /^replica 2 did not start: .*does not contain the key that cluster\.json lists/,
     );
     expect(stderr).to.match(
-      /^no quorum: 2 of 4 replicas can vote, and 3 are needed; restart replicas 0 and 2 with: bft restart 0;/m,
+      /^no quorum: 2 of 4 replicas can vote, and 3 are needed; restart replicas 0 and 2 with: bft restart 0,2;/m,
     );
     expect((await lab.status(3)).id).to.equal(3);
   });

@@ -107,7 +107,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
         if (leftMs <= 0) throw new ClusterError("window-full", `earlier calls had no answer within ${callMs / 1000} s`, false);
         const answer = client.submit(operations, { timeoutMs: leftMs, linger: false, readOnly });
         const outcome = await orAborted(end, answer, () => ended(!readOnly)).catch((error: unknown) => {
-          // The requests of aborted calls can still count as open.
+          // The client limits its open requests, and those of aborted calls can still be open. So try again soon.
           if (error instanceof ReplicaError && error.code === "window-full") return null;
           return rethrow(error, readOnly);
         });
@@ -149,7 +149,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
   };
 }
 
-/** True for the requests of a backup or of a change of the members, which the service does not see. */
+/** True for the requests that bft itself sends for a backup or a change of the members. The service does not see them. */
 function isOfBft(operations: readonly string[]): boolean {
   return isSuccession(operations) || operations.every((operation) => operation === NO_OPERATION);
 }

@@ -6,9 +6,9 @@ import { asTyped } from "./command-line/output.js";
 import { refusePastedSigns } from "./command-line/pasted.js";
 import { rowsFor } from "./terminal/text.js";
 
-const [first, ...others] = process.argv.slice(2);
-const argv =
-  first === "help" ? [...others, "--help"] : /^(version|-v|-V)$/.test(first ?? "") ? ["--version"] : process.argv.slice(2);
+let argv = process.argv.slice(2);
+if (argv[0] === "help") argv = [...argv.slice(1), "--help"];
+else if (/^(version|-v|-V)$/.test(argv[0] ?? "")) argv = ["--version"];
 const end = argv.indexOf("--");
 /** Like oclif, this ignores a `--json` after `--`. */
 const wantsJson = argv.slice(0, end === -1 ? argv.length : end).includes("--json");

@@ -11,13 +11,13 @@ const { shared, folder } = workerData as { readonly shared: SharedArrayBuffer; r
 const places = new BigInt64Array(shared);
 const nobody = new Int32Array(new SharedArrayBuffer(4));
 const LOOK_EVERY_MS = 25;
-/** How often to check the programs that bft is not waiting for. */
+/** After this many looks, the thread also checks the programs that bft is not waiting for. */
 const LOOKS_UNTIL_OTHERS = 20;
 const PAGE_BYTES = 4096;
 /** The most extra time that a program gets on a busy machine. */
 const WAITED_MS_MAX = 20_000;
 
-/** The answer that bft waits for. `waitedMs` is what `waitedFor` returned when bft began to wait. */
+/** The program whose answer bft is waiting for. `waitedMs` is the result of `waitedFor` at the start of this wait. */
 let latest = { process: 0, deadline: 0n, waitedMs: 0 };
 
 for (let looks = 1; ; looks++) {
@@ -53,7 +53,6 @@ function endHoarders(): void {
   }
 }
 
-/** The folder can disappear at any time. */
 function numbersIn(place: string): readonly number[] {
   try {
     return readdirSync(place)
@@ -78,7 +77,6 @@ function waitedMs(process: number): number {
   return sum(threads.map((thread) => Number(factsOf(process, `task/${thread}/schedstat`)[1] ?? 0))) / 1e6;
 }
 
-/** The process, and those that it has started. */
 function familyOf(process: number): readonly number[] {
   const children = factsOf(process, `task/${process}/children`).filter((child) => child !== "");
   return [process, ...children.flatMap((child) => familyOf(Number(child)))];

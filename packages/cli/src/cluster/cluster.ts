@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { ascending, distinct } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { accessTo, type ClusterConfig, ClusterPaths, dirFlag, hasEnded, loadCluster, replicaProcess } from "@bft/replica";
 import { CliError, misuse } from "../command-line/errors.js";
@@ -17,12 +18,12 @@ export function isHere({ dir, config }: Pick<Cluster, "dir" | "config">, id: num
   return accessTo(dir, config, id) === "here";
 }
 
-/** Includes all replicas on other machines, because they might be running. */
+/** Replicas on other machines always count as running, because this function does not ask them. */
 export function runningReplicas(cluster: Cluster): number[] {
   return idsOf(cluster.config.replicas).filter((id) => !isHere(cluster, id) || replicaProcess(cluster.dir, id) !== null);
 }
 
-/** Returns the replicas of `now` that `before` does not have with the same key. */
+/** Returns the replicas that were added or replaced between the two configurations. */
 export function newMembers(before: ClusterConfig, now: ClusterConfig): number[] {
   return idsOf(now.replicas.filter(({ id, publicKey }) => before.replicas[id]?.publicKey !== publicKey));
 }
@@ -45,7 +46,18 @@ export function parseReplicaId(text: string, config: ClusterConfig): number {
   return id;
 }
 
-/** A change of the members ends a cluster and starts a successor, whose folder contains the ended ones (docs/adr/0077). */
+export function groupOf(text: string, config: ClusterConfig): number[] {
+  const ids = text.split(",").map((id) => id.trim());
+  if (ids.includes("")) throw misuse(`"${text}" is not a group of replicas; separate their ids with commas, such as 0,1`);
+  return ascending(ids.map((id) => parseReplicaId(id, config)));
+}
+
+/** Reads arguments such as `0,1` or `0 1`. */
+export function idsIn(words: string | readonly string[], config: ClusterConfig): readonly number[] {
+  return distinct(groupOf([words].flat().join(), config));
+}
+
+/** When the members change, the old cluster ends and moves to a subfolder of the new one (docs/adr/0077). */
 function folderNow(dir: string): string {
   return hasEnded(dir) ? path.join(dir, "..", "..") : dir;
 }
@@ -57,7 +69,7 @@ export function refuseIfEnded(dir: string): void {
   throw new CliError("ended", `the cluster in ${dir} has ended, and another one continues in ${now}; ${reading}`);
 }
 
-/** Returns the current cluster and its predecessors, latest first. A host that joined later lacks the oldest ones. */
+/** Returns the current cluster and its predecessors, latest first. A host lacks the clusters from before it joined. */
 export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> {
   const dir = folderNow(cluster.dir);
   const config = dir === cluster.dir ? cluster.config : await loadCluster(dir);
@@ -69,7 +81,7 @@ export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> 
   return found;
 }
 
-/** Sequence numbers continue from a cluster to its successor. */
+/** Returns the cluster that used `seq`. Sequence numbers continue from a cluster to its successor. */
 export async function clusterAt(cluster: Cluster, seq: number): Promise<Cluster> {
   const clusters = await clustersIn(cluster);
   return clusters.find(({ config }) => seq > (config.start?.seq ?? 0)) ?? cluster;

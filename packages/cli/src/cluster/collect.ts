@@ -3,7 +3,7 @@ import { collect, hasEnded, type MissingPart, type Wanted } from "@bft/replica";
 import { printable, replicasNamed } from "../terminal/text.js";
 import { type Cluster, clustersIn } from "./cluster.js";
 
-/** If time runs out, the next command continues the copying. */
+/** If copying takes longer than this, the next command continues where this one stopped. */
 const COLLECT_MS_MAX = 120_000;
 const REPORT_EVERY_MS = 1_000;
 
@@ -14,7 +14,6 @@ interface CollectRequest {
   readonly onStep?: (doing: string) => void;
 }
 
-/** Returns one clause for each reason why something is missing. */
 export async function collectFiles(cluster: Cluster, request: CollectRequest): Promise<readonly string[]> {
   return missingTexts(await collectParts(cluster, request));
 }
@@ -24,7 +23,7 @@ export async function collectParts(
   cluster: Cluster,
   { onStep = () => undefined, timeoutMs = COLLECT_MS_MAX, ...request }: CollectRequest,
 ): Promise<readonly MissingPart[]> {
-  // The current cluster's files include the records of its predecessors.
+  // The current replicas also have the records of the clusters that have ended.
   const { dir, config } = (hasEnded(cluster.dir) ? (await clustersIn(cluster))[0] : null) ?? cluster;
   const replicas = request.replicas?.filter((id) => id < config.replicas.length);
   let reportedAt = performance.now();

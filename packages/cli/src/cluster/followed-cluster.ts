@@ -11,17 +11,18 @@ import {
 } from "@bft/replica";
 import type { Cluster } from "./cluster.js";
 
-/** For programs that run for a long time, during which the members can change (docs/adr/0077). */
+/** Keeps the configuration up to date for a command that keeps running while the members change (docs/adr/0077). */
 export function followedCluster({ dir, config, replicaCommand }: Cluster) {
   // The file might have changed already. The empty version makes the first `refresh` read it again.
-  let [present, version] = [config, ""];
+  let version = "";
+  let present = config;
   return {
     dir,
     replicaCommand,
     get config(): ClusterConfig {
       return present;
     },
-    /** Returns the previous configuration if the members have changed, otherwise null. */
+    /** Returns the previous configuration if the members have changed. Returns null otherwise, even for an unrelated cluster. */
     async refresh(): Promise<ClusterConfig | null> {
       const now = configVersion(dir);
       if (now === null || now === version) return null;
@@ -38,7 +39,7 @@ export function followedCluster({ dir, config, replicaCommand }: Cluster) {
 
 export type FollowedCluster = ReturnType<typeof followedCluster>;
 
-/** Short, because a command waits this long if all hosts are down. */
+/** This is short, because every command waits this long if all hosts are down. */
 const ANSWER_TIMEOUT_MS = 800;
 const CHANGE_TIMEOUT_MS = 5_000;
 
@@ -59,14 +60,13 @@ export async function followed(dir: string, config: ClusterConfig): Promise<Clus
 
 /** True if no replica answers as a member, and at least one says that it belongs to another cluster. */
 async function hasEndedElsewhere(dir: string, { replicas }: ClusterConfig): Promise<boolean> {
-  const asked = replicas.map(async ({ id }) => {
-    try {
-      await AdminClient.use(dir, id, async () => undefined, ANSWER_TIMEOUT_MS);
-    } catch (error) {
-      return error instanceof UnreachableError && error.reason === "told-handshake-cluster";
-    }
-    throw new Error("it is a member");
-  });
-  const all = await Promise.all(asked).catch((): readonly boolean[] => []);
-  return all.includes(true);
+  const answers = replicas.map(({ id }) => AdminClient.use(dir, id, async () => undefined, ANSWER_TIMEOUT_MS));
+  try {
+    await Promise.any(answers);
+    return false;
+  } catch (all) {
+    return (all as AggregateError).errors.some(
+      (error) => error instanceof UnreachableError && error.reason === "told-handshake-cluster",
+    );
+  }
 }

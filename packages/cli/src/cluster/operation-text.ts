@@ -1,6 +1,6 @@
 import { isCodeOperation, isIdempotencyOperation, isSuccession, NO_OPERATION } from "@bft/core";
 
-/** Describes bft's internal operations, which people cannot read. */
+/** Replaces bft's internal operations by a description, because people cannot read their encoding. */
 export function operationText(operation: string): string {
   if (isSuccession([operation])) return "change of the members";
   if (isCodeOperation(operation)) return "change of the service's code";

@@ -15,7 +15,7 @@ import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { prefixed } from "../terminal/text.js";
 import { type Cluster, newMembers } from "./cluster.js";
-import { replayText } from "./model/verdict.js";
+import { replayText } from "./model/absence.js";
 
 interface StartedReplica extends StartedProcess {
   readonly id: number;
@@ -39,7 +39,7 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
         const replica = { id, pid, address: `${host}:${port}`, metrics: metricsUrl(config, id), recovers };
         started.push(replica);
         report?.onStarted(replica);
-        // If all replicas fail, they probably have the same problem. So report failures only once a replica is up.
+        // Report failures only once a replica is up. If all replicas fail, a single error describes their common problem.
         if (started.length === 1) for (const { why } of failed) report?.onFailed(why);
       } catch (error) {
         if (signal?.aborted) return;
@@ -63,7 +63,6 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
 
 export type StartReport = ReturnType<typeof startReport>;
 
-/** Prints startup progress until `end` is called. */
 export function startReport(output: Output, quorum: number, shows: "all" | "problems") {
   let missing = quorum;
   let hasEnded = false;
@@ -106,7 +105,7 @@ export function replayNotes(output: Output): (id: number, progress: ReplayProgre
   };
 }
 
-/** Also stops replicas that are not members yet. Returns the ids of those that were running. */
+/** Stops all replicas, even new ones that have not joined the cluster yet. Returns the ids of those that were running. */
 export async function stopAll({ dir }: Pick<Cluster, "dir">): Promise<number[]> {
   const ids = replicasIn(dir);
   const ran = await Promise.all(ids.map((id) => stopReplica(dir, id, "stop-too")));

@@ -32,7 +32,7 @@ export function unsignedKinds(protocol: string): string {
   return [...macs, "reply"].map(plural).join(" and ");
 }
 
-/** @param dir null if the cluster is on another machine */
+/** @param dir the cluster's folder for the suggested command, or null if that folder is unknown */
 export function refuseUnsigned({ auth }: ClusterConfig, dir: string | null): void {
   if (auth !== "none") return;
   const next = `to delete its data and start one with signatures: bft up --fresh${dir === null ? "" : dirFlag(dir)}`;

@@ -13,8 +13,8 @@ const NAME = /^(?=.{1,253}$)[a-z0-9_](?:[\w-]*[a-z0-9_])?(?:\.[a-z0-9_](?:[\w-]*
 export function addressOf(text: string, port: number | null, what: string): Address {
   const [, inBrackets, plain, digits] = /^(?:\[(.+)\]|([^:]*))(?::(\d+))?$/.exec(text) ?? [];
   const host = (inBrackets ?? plain ?? text).toLowerCase();
-  const isNumeric = /^[\d.]+$/.test(host);
-  const isHost = inBrackets !== undefined || isIPv6(host) ? isIPv6(host) : isNumeric ? isIPv4(host) : NAME.test(host);
+  const isNameOrIPv4 = /^[\d.]+$/.test(host) ? isIPv4(host) : NAME.test(host);
+  const isHost = isIPv6(host) || (inBrackets === undefined && isNameOrIPv4);
   const example = port === null ? "node1:7000 or [fd00::1]:7000" : "node1, node1:7000 or [fd00::1]:7000";
   if (!isHost) throw misuse(`${what}: "${text}" is not an address; write something like ${example}`);
   const given = digits === undefined ? port : Number(digits);
@@ -23,7 +23,7 @@ export function addressOf(text: string, port: number | null, what: string): Addr
   return { host, port: given };
 }
 
-/** @param command how the user has named the address, such as `gateway --host 0.0.0.0` */
+/** @param command the command that the error suggests with a token, such as `gateway --host 0.0.0.0` */
 export function requireToken(host: string, token: string | null, command: string): void {
   if (token !== null || isLoopback(host)) return;
   throw misuse(`other machines can reach ${host}, so a token is needed; write: BFT_TOKEN=<secret> bft ${command} …`);

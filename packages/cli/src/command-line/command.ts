@@ -20,11 +20,10 @@ export interface Context {
   /** All arguments, for a command that is not `strict`. */
   readonly argv: readonly string[];
   readonly output: Output;
-  /** The folder in which bft is installed. */
   readonly root: string;
   readonly version: string;
   readonly replicaCommand: readonly string[];
-  /** Makes the command responsible for handling signals. */
+  /** From the first call until the command ends, signals no longer end the process. The command must then stop by itself. */
   readonly signals: () => Signals;
   readonly oclif: Command;
 }
@@ -37,15 +36,18 @@ interface Definition<F extends FlagInput, A extends ArgInput, More> {
   readonly args?: A;
   readonly flags?: F;
   readonly strict?: boolean;
-  /** True if exit code 1 is a verdict of this command. Its errors then have exit code 2. */
+  /** True if exit code 1 means that the command has found a violation. Errors of the command then have exit code 2. */
   readonly givesVerdict?: boolean;
-  /** True if the command also works for a cluster that has ended. */
+  /** True if the command also works for a cluster that ended when the members changed. */
   readonly readsRecords?: boolean;
   /** Can return an exit code. */
   run(context: { flags: Interfaces.InferredFlags<F>; args: Interfaces.InferredArgs<A> } & Context & More): Promise<unknown>;
 }
 
-/** Each file in commands/ exports one command. Shared or long code goes into the folder of its topic. For an example, see `status.ts`. */
+/**
+ * Each file in commands/ exports one command; `status.ts` is an example. Shared or long code goes into the folder of its topic.
+ * To get the status of all replicas, call `lookAt`. To ask a single replica, call `AdminClient.use`.
+ */
 export function command<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, unknown>): Command.Class {
   return class extends Command {
     static override summary = definition.summary;
@@ -69,10 +71,12 @@ export function command<F extends FlagInput, A extends ArgInput>(definition: Def
     /** Leaves the error to `main.ts`, so that oclif does not print it in another format. */
     protected override async catch(thrown: Error): Promise<never> {
       const refusal = refusalOf(thrown);
-      const system = refusal === null ? thrown : new CliError("system", refusal);
-      const error = thrown instanceof KeyFileError ? new CliError("bad-key", thrown.message) : system;
-      const isKnown = error instanceof CliError || error instanceof ClusterError;
-      throw definition.givesVerdict && isKnown ? new CliError(error.code, error.message, 2) : error;
+      let error = thrown;
+      if (thrown instanceof KeyFileError) error = new CliError("bad-key", thrown.message);
+      else if (refusal !== null) error = new CliError("system", refusal);
+      if (definition.givesVerdict && (error instanceof CliError || error instanceof ClusterError))
+        throw new CliError(error.code, error.message, 2);
+      throw error;
     }
   };
 }

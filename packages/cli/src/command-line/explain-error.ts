@@ -59,21 +59,23 @@ function unknownCommand(words: readonly string[], { argv, commands }: CommandLin
   const [word, second = ""] = words;
   if (word === undefined) return `there is no flag ${argv[0]}${didYouMean(String(argv[0]), ["--help", "--version"])}${see}`;
   const inTopic = commands.flatMap((name) => (name.startsWith(`${word}:`) ? name.slice(word.length + 1) : []));
-  const isTopic = inTopic.length > 0;
+  if (inTopic.length > 0) return noCommand(`${word} ${words[1]}`, ownWord(second, inTopic, COMMANDS), `bft ${word}`);
   const forOne = /^\d/.test(second) ? synonym(word, commands, COMMANDS_FOR_REPLICAS) : null;
   // If a command takes no arguments, oclif looks for `bft down now` as one command.
-  if (commands.includes(word) && !isTopic) {
+  if (commands.includes(word)) {
     const meant = /^\d+$/.test(second) ? prefixed("; did you mean ", FLAGS_FOR_NUMBERS[word] ?? null) : "";
     return `unexpected argument "${words[1]}"${forOne === null ? meant : `; for one replica: bft ${forOne} ${second}`}${see}`;
   }
-  const [bft, name] = isTopic ? [`bft ${word} `, `${word} ${words[1]}`] : ["bft ", word];
-  const known = isTopic ? inTopic : commands.map((each) => each.replace(":", " "));
-  const similar = ownWord(isTopic ? second : word, known, COMMANDS);
-  const meant = forOne !== null ? `${forOne} ${second}` : similar === "submit" ? `submit "${operationIn(words)}"` : similar;
-  return `there is no command "${name}"${prefixed(`; did you mean ${bft}`, meant)}; see: ${bft}--help`;
+  if (forOne !== null) return noCommand(word, `${forOne} ${second}`);
+  const known = commands.map((each) => each.replace(":", " "));
+  const similar = ownWord(word, known, COMMANDS);
+  return noCommand(word, similar === "submit" ? `submit "${operationIn(words)}"` : similar);
 }
 
-/** Returns `set x 1` for `put x 1`. */
+function noCommand(name: string, meant: string | null, bft = "bft"): string {
+  return `there is no command "${name}"${prefixed(`; did you mean ${bft} `, meant)}; see: ${bft} --help`;
+}
+
 function operationIn([word = "", ...rest]: readonly string[]): string {
   return rest.length === 0 ? "set x 1" : [ownWord(word, ["set", "get", "del", "scan"], OPERATIONS) ?? word, ...rest].join(" ");
 }

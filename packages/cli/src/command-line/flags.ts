@@ -31,29 +31,24 @@ function millisecondsOf(text: string, name: string): number {
   return parsed.value;
 }
 
-const timeFlag = Flags.custom<number>({
-  helpValue: "<time>",
-  parse: async (text, _context, { name }) => millisecondsOf(text, name),
-});
-
 /** Reads a time span such as `10s`, in milliseconds. */
 export function durationFlag<D extends string | undefined = undefined>(
   summary: string,
   preset?: D,
   other: Other = {},
 ): NumberFlag<D> {
-  if (preset === undefined) return timeFlag({ summary, ...other }) as NumberFlag<D>;
-  const defaults = { default: millisecondsOf(preset, summary), defaultHelp: async () => preset };
-  return timeFlag({ summary, ...defaults, ...other }) as NumberFlag<D>;
+  const flag = Flags.custom<number>({
+    summary,
+    helpValue: "<time>",
+    parse: async (text, _, { name }) => millisecondsOf(text, name),
+  });
+  const defaults = preset === undefined ? {} : { default: millisecondsOf(preset, summary), defaultHelp: async () => preset };
+  return flag({ ...defaults, ...other }) as NumberFlag<D>;
 }
 
-const integerFlag = Flags.custom<number, { min: number; max: number }>({
-  async parse(text, _context, { name, min, max }) {
-    const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-    if (!(value >= min && value <= max)) throw misuse(`--${name} must be a whole number from ${min} to ${max}, not "${text}"`);
-    return value;
-  },
-});
+function isWholeNumber(text: string, min: number, max: number): boolean {
+  return /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max;
+}
 
 export function wholeNumberFlag<D extends number | undefined = undefined>(
   summary: string,
@@ -61,7 +56,13 @@ export function wholeNumberFlag<D extends number | undefined = undefined>(
   max: number,
   other: Other & { default?: D } = {},
 ): NumberFlag<D> {
-  return integerFlag({ summary, min, max, ...other }) as NumberFlag<D>;
+  const flag = Flags.custom<number>({
+    async parse(text, _context, { name }) {
+      if (isWholeNumber(text, min, max)) return Number(text);
+      throw misuse(`--${name} must be a whole number from ${min} to ${max}, not "${text}"`);
+    },
+  });
+  return flag({ summary, ...other }) as NumberFlag<D>;
 }
 
 /** A whole number that the help shows as `<number>`. */
@@ -89,26 +90,22 @@ export const portsFlag = Flags.custom<number | "auto" | "off">({
   helpValue: "<port|auto|off>",
   async parse(text, _context, { name }) {
     if (text === "auto" || text === "off") return text;
-    const port = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-    if (!(port >= 1024 && port <= 65_535))
-      throw misuse(`--${name} must be auto, off or a port from 1024 to 65535, not "${text}"`);
-    return port;
+    if (isWholeNumber(text, 1024, 65_535)) return Number(text);
+    throw misuse(`--${name} must be auto, off or a port from 1024 to 65535, not "${text}"`);
   },
 });
 
 export const shareFlag = Flags.custom<number>({
   helpValue: "<0..1>",
   async parse(text, _context, { name }) {
-    const value = /^(\d+|\d*\.\d+)$/.test(text) ? Number(text) : Number.NaN;
-    if (!(value >= 0 && value <= 1)) throw misuse(`--${name} must be a number from 0 to 1, such as 0.1, not "${text}"`);
-    return value;
+    if (/^(\d+|\d*\.\d+)$/.test(text) && Number(text) <= 1) return Number(text);
+    throw misuse(`--${name} must be a number from 0 to 1, such as 0.1, not "${text}"`);
   },
 });
 
-export const replicaArg = Args.string({ name: "replica", required: true, description: "id of a replica, such as 0" });
+export const replicaArg = requiredArg("id of a replica, such as 0");
 
 export const replicasArg = Args.string({
-  name: "replica",
   required: true,
   multiple: true,
   description: "id of a replica, such as 0, or several, such as 0,1",
@@ -142,7 +139,6 @@ export function protocolFlag(summary: string, other: Other = {}) {
   });
 }
 
-/** The settings that `bft up` and `bft init` share. */
 export const settingFlags = {
   protocol: protocolFlag(
     "how the replicas agree: pbft, multipaxos, raft, hotstuff, tendermint or your own module (default: pbft)",

@@ -3,7 +3,6 @@ import { nearest } from "@bft/core";
 /** Maps each of our words to the words that other tools use for the same thing. */
 export type OtherWords = Readonly<Record<string, string>>;
 
-/** From docker, git, systemctl, kubectl, etcdctl, redis-cli and others. */
 export const COMMANDS: OtherWords = {
   backup: "snapshot save dump export commit",
   byzantine: "lie liar lying faulty attack corrupt",
@@ -40,7 +39,6 @@ export const FLAGS: OtherWords = {
   timeout: "wait",
 };
 
-/** From databases, for the operations of the built-in services. */
 export const OPERATIONS: OtherWords = {
   add: "inc incr increment plus",
   balance: "get read show",

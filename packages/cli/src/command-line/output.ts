@@ -19,7 +19,7 @@ export class Output {
       process.stdout.write(`${lines.map((line) => this.#onStdout(line).trimEnd()).join("\n")}\n`);
   }
 
-  /** Escapes the values only for a terminal. */
+  /** Prints one value per line. It escapes control characters only if the output is a terminal. */
   values(values: readonly string[]): void {
     const shown = process.stdout.isTTY ? values.map(printable) : values;
     if (!this.json) process.stdout.write(`${shown.join("\n")}\n`);
@@ -39,7 +39,6 @@ export class Output {
     process.stderr.write(`${this.#onStderr(line)}\n`);
   }
 
-  /** Prints one line for each text that is not null. */
   warn(...texts: readonly (string | null)[]): void {
     for (const text of texts) if (text !== null) this.note(span(text, "warn"));
   }
@@ -82,7 +81,6 @@ export function writingTo<T>(where: string, flag: string, act: () => T): T {
 /** Lines are written in pieces of this size, because a million separate writes are slow. */
 const PIECE_CHARACTERS = 1 << 16;
 
-/** Writes lines to a file, or to stdout if `path` is null. */
 export class LineWriter {
   bytes = 0;
   #text = "";

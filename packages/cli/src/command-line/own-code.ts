@@ -47,7 +47,7 @@ export function isProgram(name: string): boolean {
 let watchdogFile = "";
 let programs: Programs | null = null;
 
-/** Each thread that runs programs must call this. */
+/** Names the file of the watchdog, which ends users' programs at their limits. Each thread that runs programs must call this. */
 export function watchProgramsWith(file: string): void {
   watchdogFile = file;
 }
@@ -61,7 +61,6 @@ export function allowOwnCode(root: string): void {
 type Listener = (replica: number, text: string) => void;
 let listener: Listener | null = null;
 
-/** `next` gets each line that programs write to standard error. */
 export function listenToPrograms(next: Listener | null): void {
   listener = next;
 }

@@ -32,7 +32,6 @@ export default clusterCommand({
   },
 });
 
-/** Uses a new folder, but the same hosts and deployment tools. */
 function commandToRestore({ dir, config }: Cluster, file: string): string {
   let free = "restored";
   for (let count = 2; existsSync(free); count++) free = `restored-${count}`;

@@ -2,7 +2,7 @@ import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { clusterExists, dirFlag } from "@bft/replica";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
 import { Args } from "@oclif/core";
-import { refuseIfStopped } from "../cluster/cluster.js";
+import { idsIn, refuseIfStopped } from "../cluster/cluster.js";
 import { currentPrimary, isLying } from "../cluster/model/model.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
@@ -14,7 +14,6 @@ import { behaviourLines, clientLiesLines, grouped, honestLines, lieLines, tooMan
 import { behaviourNamed, clientBehaviourNamed } from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
 import { behave } from "../faults/faults.js";
-import { idsIn } from "../faults/link-faults.js";
 import { explaining } from "../sim/subject.js";
 import { lookAt } from "../status/status.js";
 import { idsOf } from "../terminal/text.js";

@@ -17,7 +17,7 @@ export default clusterCommand({
     const { dir, config } = cluster;
     if (!config.replicas.some(({ id }) => isHere(cluster, id)))
       throw new CliError("other-machine", "the replicas run on other machines, so stop each of them there");
-    // This throws if the replicas run in another container.
+    // Refuse before anything changes: `replicaHere` throws if a replica runs in another container.
     for (const { id } of config.replicas) replicaHere(dir, id);
     requestDown(dir);
     const stopped = await stopAll(cluster);

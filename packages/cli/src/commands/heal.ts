@@ -1,5 +1,6 @@
 import { clusterCommand } from "../command-line/command.js";
-import { concluded, heal, healLines } from "../faults/link-faults.js";
+import { heal } from "../faults/link-faults.js";
+import { concluded, healLines } from "../faults/link-lines.js";
 
 export default clusterCommand({
   summary: "remove all partitions and link faults",

@@ -1,8 +1,10 @@
+import { LINK_DELAY_MS_MAX } from "@bft/net";
 import { dirFlag } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";
-import { concluded, directionsOf, impair, impairmentOf, linkLines } from "../faults/link-faults.js";
+import { directionsOf, impair } from "../faults/link-faults.js";
+import { concluded, linkLines } from "../faults/link-lines.js";
 
 export default folderCommand({
   summary: "make the link between two replicas slow or unreliable",
@@ -31,11 +33,13 @@ export default folderCommand({
     off: switchFlag("remove all faults from this link"),
   },
   async run({ args, flags, open, output }) {
-    const { delay: delayMs, jitter: jitterMs, drop, duplicate, reorder, off } = flags;
-    const asked = { delayMs, jitterMs, drop, duplicate, reorder };
-    if (off && Object.values(asked).some((value) => value !== undefined))
-      throw misuse("--off removes all faults from the link; omit the other flags");
-    const impairment = off ? null : impairmentOf(asked);
+    const { delay: delayMs = 0, jitter: jitterMs = 0, drop = 0, duplicate = 0, reorder = 0, off } = flags;
+    const hasFault = [flags.delay, flags.jitter, flags.drop, flags.duplicate, flags.reorder].some((value) => value !== undefined);
+    if (off && hasFault) throw misuse("--off removes all faults from the link; omit the other flags");
+    if (!off && !hasFault) throw misuse("name a fault, such as --delay 50ms or --drop 0.1, or use --off to remove all faults");
+    for (const [flag, ms] of Object.entries({ delay: delayMs, jitter: jitterMs }))
+      if (ms > LINK_DELAY_MS_MAX) throw misuse(`--${flag} can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
+    const impairment = off ? null : { delayMs, jitterMs, drop, duplicate, reorder };
     const cluster = await open();
     const links = directionsOf(args.from, args.to, flags["one-way"], cluster.config);
     const result = await impair(cluster, links, impairment);

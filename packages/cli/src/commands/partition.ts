@@ -2,7 +2,8 @@ import { dirFlag } from "@bft/replica";
 import { Args } from "@oclif/core";
 import { clusterCommand } from "../command-line/command.js";
 import { switchFlag } from "../command-line/flags.js";
-import { concluded, partition, partitionLines, planPartition } from "../faults/link-faults.js";
+import { partition, planPartition } from "../faults/link-faults.js";
+import { concluded, partitionLines } from "../faults/link-lines.js";
 
 export default clusterCommand({
   summary: "split the cluster into groups that cannot reach each other",

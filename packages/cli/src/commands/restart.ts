@@ -1,8 +1,8 @@
+import { idsIn } from "../cluster/cluster.js";
 import { replayNotes } from "../cluster/replicas.js";
 import { clusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
 import { restart } from "../faults/faults.js";
-import { idsIn } from "../faults/link-faults.js";
 import { span } from "../terminal/line.js";
 import { prefixed } from "../terminal/text.js";
 

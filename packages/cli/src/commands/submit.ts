@@ -49,7 +49,7 @@ export default folderCommand({
     if (!fromInput) refuseMistyped(cluster, operations);
     if (!flags.quiet) noteUnauthenticated(output, cluster.config);
     const warning = tooFewWarning(cluster);
-    // Only people need this warning.
+    // Show the warning only to people, who would otherwise wonder why the command waits.
     if (process.stderr.isTTY) output.warn(warning);
     const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
     let first = true;

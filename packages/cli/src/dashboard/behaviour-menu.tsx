@@ -16,7 +16,6 @@ function menuEntries({ behaviours }: DashboardState, filter: string): readonly B
   return [HONEST, ...grouped(behaviours)].filter(({ name, group }) => name.includes(wanted) || group.includes(wanted));
 }
 
-/** Selects the replica's current lie, or else the first lie. */
 export function openBehaviours(state: DashboardState, replica: number): DashboardState {
   const current = state.cluster.replicas[replica]?.status?.behaviour;
   const index = menuEntries(state, "").findIndex(({ name }) => name === current);
@@ -28,7 +27,7 @@ export function behaviourKey(state: DashboardState, mode: Choosing, press: Press
   const entry = entries[mode.chosen];
   const choose = (chosen: number) => next({ ...state, mode: { ...mode, chosen } });
   const closed = { ...state, mode: { kind: "watch" } } as const;
-  /** Selects the first match. An empty filter keeps the selection. */
+  /** Selects the first lie that matches `filter`. If the filter is now empty, the selected lie stays selected. */
   const find = (filter: string) => {
     if (filter === mode.filter) return next(state);
     const again = filter === "" ? menuEntries(state, "").findIndex(({ name }) => name === entry?.name) : 0;

@@ -4,7 +4,7 @@ import { Fitting, field, type Height, Rows, Scrolled, section, Texts } from "./s
 import type { DashboardState } from "./state.js";
 
 const REDRAW_MS = 1000;
-/** After a redraw, pause this many times as long as it took. This limits the load to a tenth of a core. */
+/** The pause between two drawings is this many times as long as a drawing takes. So drawing uses at most a tenth of a core. */
 const PAUSE_FACTOR = 10;
 /** Messages about a slot can reach the traces this long after its execution. */
 const GROWS_MS = 4000;
@@ -23,7 +23,6 @@ export function wantedChart(state: DashboardState, atMs: number): number | null 
   return drawn.seq === seq && !canGrow(state, seq) ? null : seq;
 }
 
-/** True if the chart might be incomplete. */
 function canGrow({ cluster, chart }: DashboardState, seq: number): boolean {
   const behind = cluster.replicas.some(({ answers, status }) => answers && (status?.machine.lastExecuted ?? seq) < seq);
   const latest = cluster.feed.entries.findLast(({ executed }) => executed !== null && executed.to >= seq);
@@ -37,10 +36,11 @@ export const ChartPage = section<Height>((state, { rows }) => {
   if (seq === null) return <Texts of={[span(" no slot has been executed yet; press s to submit an operation", "dim")]} />;
   const { drawn, drawing } = chart;
   const which = cursor === null ? "the newest slot" : `slot ${seq}`;
-  const when = drawing !== null ? `drawing ${which} ...` : drawn === null ? "" : `${which} at ${clockTime(drawn.atMs)}`;
+  const drawnAt = drawn === null ? "" : `${which} at ${clockTime(drawn.atMs)}`;
+  const when = drawing === null ? drawnAt : `drawing ${which} ...`;
   const none = [span(` slot ${drawn?.seq ?? seq}`, "strong")];
-  const [title = none, ...lines] =
-    drawn === null ? [] : drawn.result.ok ? drawn.result.lines : [none, [], ...field("", drawn.result.why, size.columns, "warn")];
+  const result = drawn?.result ?? { ok: true, lines: [] };
+  const [title = none, ...lines] = result.ok ? result.lines : [none, [], ...field("", result.why, size.columns, "warn")];
   return (
     <>
       <Fitting apart of={[title, [span(`${when} `, "dim")]]} />

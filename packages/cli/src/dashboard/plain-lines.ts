@@ -33,7 +33,7 @@ export async function printFeed(given: Cluster, output: Output, until: Promise<u
     if (model.replicas.some(hasNotReported)) return;
     const verdict = verdictOf(model);
     const { kind, headline, why } = verdict;
-    // The headline keeps changing during a wait, so print only the first one.
+    // The headline keeps changing while requests wait, so print only the first headline of each wait.
     const news = kind === "waits" ? kind : headline;
     if (news === printed) return;
     printed = news;

@@ -66,13 +66,13 @@ function navigated(state: DashboardState, press: Press): DashboardState {
     if (press.home) return { ...state, cursor: reachOf(state)?.first ?? null };
     if (press.end) return { ...state, cursor: null };
   }
-  // The chart scrolls with these keys.
+  // On the chart page, `Scrolled` handles the up and down arrows.
   if (press.upArrow || press.downArrow) return page === "chart" ? state : select(state, selected + step);
   if (press.home) return select(state, 0);
   return press.end ? select(state, cluster.replicas.length - 1) : state;
 }
 
-/** Escape leads from a detail page back to where the user came from, and from other pages to the overview. */
+/** Escape leads back from the replica page and the chart. From all other pages, it leads to the overview. */
 function openPage(state: DashboardState, page: Page): DashboardState {
   if (page === state.page) return state;
   const isDetail = (each: Page) => each === "replica" || each === "chart";
@@ -80,7 +80,7 @@ function openPage(state: DashboardState, page: Page): DashboardState {
   return { ...state, page, cameFrom: isDetail(page) ? cameFrom : "overview" };
 }
 
-/** Marks the chart as out of date by giving it a wrong width. It stays on the screen until the new one is ready. */
+/** Gives the chart a wrong width, so that `wantedChart` asks for a new one. The old chart stays on the screen until then. */
 function redrawn(state: DashboardState): DashboardState {
   const { drawn } = state.chart;
   return { ...state, chart: { ...state.chart, drawn: drawn && { ...drawn, columns: 0 } } };
@@ -160,7 +160,7 @@ export function dashboardStore(initial: DashboardState, run: (command: Command) 
       shown = store.state;
       redraw();
     },
-    /** Draws only if there is news, because drawing is the most expensive work of the dashboard. */
+    /** Draws only if `newsIn` has changed, and `pauseMs` have passed since the last frame. Drawing is the most expensive work here. */
     flushNews(pauseMs = 0): void {
       const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
       const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));

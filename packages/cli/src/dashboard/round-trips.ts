@@ -2,7 +2,7 @@ import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { jsonOf } from "@bft/replica";
 
-/** The newest lines of a history are enough for a median. */
+/** Read at most this much of each history at once. The newest lines are enough to compute a median. */
 const READ_BYTES_MAX = 64 << 10;
 const HISTORY = /^client-\d+\.jsonl$/;
 const WAITING_MAX = 2000;
@@ -14,7 +14,8 @@ const WAITING_MAX = 2000;
 export function roundTripsIn(folder: string): () => Promise<readonly number[]> {
   /** `waiting` maps the timestamp of each unanswered request to the time of its submission. */
   const readings = new Map<string, { offset: number; readonly waiting: Map<number, number> }>();
-  let [isFirst, isBusy] = [true, false];
+  let isFirst = true;
+  let isBusy = false;
 
   async function read(name: string): Promise<readonly number[]> {
     const file = await open(join(folder, name), "r");
@@ -41,7 +42,8 @@ export function roundTripsIn(folder: string): () => Promise<readonly number[]> {
     const names = await readdir(folder).catch(() => []);
     const took: number[] = [];
     for (const name of names) if (HISTORY.test(name)) took.push(...(await read(name).catch(() => [])));
-    [isFirst, isBusy] = [false, false];
+    isFirst = false;
+    isBusy = false;
     return took;
   };
 }
@@ -50,7 +52,7 @@ function answered(waiting: Map<number, number>, line: string): readonly number[]
   const { at, kind, timestamp, from } = Object(jsonOf(line)) as Readonly<Record<string, unknown>>;
   if (typeof at !== "number" || typeof timestamp !== "number") return [];
   if (kind === "invoked") waiting.set(timestamp, at);
-  // A fast read without a quorum is submitted again. Measure from the first attempt.
+  // If a fast read gets too few matching answers, the client submits it again. Measure from the first attempt.
   if (kind === "fell-back" && typeof from === "number") waiting.set(timestamp, waiting.get(from) ?? at);
   const [oldest] = waiting.keys();
   if (waiting.size > WAITING_MAX && oldest !== undefined) waiting.delete(oldest);

@@ -46,7 +46,7 @@ function useJobControl() {
     process.stdin.setRawMode(false);
     drawn.current = suspendTerminal(async () => {
       stop();
-      // On a busy machine, Node.js might handle signals only after the timer, so wait one more turn.
+      // Wait until the process has stopped and continued. On a busy machine, the timer can fire before Node.js handles the signals.
       await setTimeout(50);
       await setImmediate();
       // What was typed meanwhile was not meant for the dashboard.
@@ -63,7 +63,7 @@ function useJobControl() {
   return { redraw, stop: () => void lend(() => process.kill(0, "SIGTSTP")) };
 }
 
-/** `Shown` is a separate component, because Ink draws a frame whenever it renders a component that reads keys. */
+/** Ink draws a frame whenever it renders a component that reads keys. So only the child, `Shown`, reads the state. */
 export function Dashboard({ store }: { readonly store: DashboardStore }) {
   const { redraw, stop } = useJobControl();
   useInput((input, key) => {
@@ -81,7 +81,6 @@ function Shown({ store }: { readonly store: DashboardStore }) {
   return <Screen state={useSyncExternalStore(store.subscribe, store.shown)} />;
 }
 
-/** @param owned whether the caller stops the cluster afterwards */
 export async function runDashboard(given: Cluster, owned: boolean, until: Promise<unknown>, firstView: FirstView = {}) {
   const cluster = followedCluster(given);
   const { stdout, env } = process;
@@ -144,14 +143,12 @@ export function frameOf(state: DashboardState): readonly Line[] {
   return rows.map((row) => merged(charactersIn(row).map(([text, codes]) => span(text, tones.get(codes) ?? "plain"))));
 }
 
-/** Returns each character of a row that Ink has drawn, with the codes of its style. */
 function charactersIn(row: string): readonly (readonly [text: string, codes: string])[] {
   return styledCharsFromTokens(tokenize(row)).map(({ value, styles }) => [value, JSON.stringify(styles)]);
 }
 
 const tones = new Map(Object.entries(styles).map(([tone, { colour }]) => [charactersIn(colour("x"))[0]?.[1], tone as Tone]));
 
-/** Watches the cluster for a moment, and returns one frame as SVG. */
 export async function pictureOf(cluster: Cluster, size: Size, watchMs: number, until: Promise<unknown>, firstView: FirstView) {
   const initial = initialState({ cluster: newModel(factsOf(cluster)), size, owned: false, behaviours: [], ...firstView });
   const store = dashboardStore(initial, () => {});

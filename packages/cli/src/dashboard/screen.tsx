@@ -33,11 +33,15 @@ const Parts = section((state) => {
   // Writing to the terminal's last row could scroll the screen.
   const height = Math.max(1, size.rows - 1);
   const rows = height - (isUnsigned ? 1 : 0);
+  // The title, the verdict, the tabs, the head of the replicas' table and the footer take five rows.
   const spare = rows - cluster.replicas.length - 5;
   const isNarrow = size.columns < 60;
   const isBare = isNarrow || (mode.kind === "help" && spare < 20);
-  const [hasFooter, hasTitle, hasTabs] = [rows > 1, rows > 3, height > 15 && !isBare];
-  const pulse = spare < 10 || isBare ? 0 : spare < 20 ? 1 : 3;
+  const hasFooter = rows > 1;
+  const hasTitle = rows > 3;
+  const hasTabs = height > 15 && !isBare;
+  const graphRows = spare < 20 ? 1 : 3;
+  const pulse = spare < 10 || isBare ? 0 : graphRows;
   return (
     <Box flexDirection="column" width={size.columns} height={height} overflow={isNarrow ? "hidden" : "visible"}>
       {isUnsigned && <Texts of={authBanner(size.columns)} />}
@@ -131,7 +135,8 @@ function Keys({ hints }: { readonly hints: Hints }) {
 /** The most important keys come first, because the last ones might not fit. */
 function watchHints({ cluster, selected, cameFrom, page }: DashboardState): Hints {
   const faults = faultHints(cluster, selected);
-  const [actOnSelected, back] = [{ "↑↓": `replica ${selected}:`, ...faults }, { Esc: pageTitle(cameFrom) }];
+  const actOnSelected = { "↑↓": `replica ${selected}:`, ...faults };
+  const back = { Esc: pageTitle(cameFrom) };
   if (page === "overview") return { s: "submit", ...actOnSelected, Enter: "details" };
   if (page === "slots") return { "←→": "slot", End: "newest", c: "chart", ...back, s: "submit", ...actOnSelected };
   if (page === "chart") return { "←→": "slot", End: "newest", Enter: "redraw", ...back, s: "submit" };

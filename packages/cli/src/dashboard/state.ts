@@ -22,7 +22,6 @@ export interface DashboardState {
   readonly owned: boolean;
   readonly selected: number;
   readonly page: Page;
-  /** The page that Escape returns to. */
   readonly cameFrom: Page;
   /** The selected slot, or null to follow the newest one. */
   readonly cursor: number | null;

@@ -13,10 +13,9 @@ const CONNECT_TIMEOUT_MS = 1000;
 /** A host that loses its power leaves its connections open. So this much silence counts as a lost connection. */
 const SILENT_MS = 3000;
 
-/** Watches every replica, even across restarts and changes of the members. */
 export function watchCluster(cluster: FollowedCluster, report: (action: WatchAction) => void) {
   const { dir } = cluster;
-  /** Null while connecting. */
+  /** The connection to each replica, or null while it is being opened. */
   const admins = new Map<number, AdminClient | null>();
   const accessToAll = () => cluster.config.replicas.map(({ id }) => accessTo(dir, cluster.config, id));
   let access = accessToAll();
@@ -27,7 +26,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     if (!stopped) report(action);
   };
 
-  /** Call this after a command has changed a process. Without `all`, it skips replicas that answer. */
+  /** Looks at the replicas' processes, and connects to those that run. If `all` is false, it skips replicas that have just reported. */
   function check(all = true): void {
     if (stopped) return;
     void follow();
@@ -93,8 +92,9 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     const tookMs = await nextRoundTrips();
     if (tookMs.length > 0) onAction({ kind: "round-trips", atMs: Date.now(), tookMs });
   };
-  let [ticks, tickedAtMs] = [0, Date.now()];
-  // One timer does everything, because waking up costs an idle process as much as the work itself.
+  let ticks = 0;
+  let tickedAtMs = Date.now();
+  // One timer does all periodic work. For an idle process, each wake-up costs as much processor time as this work does.
   const timer = setInterval(() => {
     const sinceMs = Date.now() - tickedAtMs;
     tickedAtMs += sinceMs;

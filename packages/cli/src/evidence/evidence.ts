@@ -17,11 +17,10 @@ import {
 } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
 import { refuseUnsigned, unsignedKinds } from "../cluster/unauthenticated.js";
-import { CliError, reasonOf } from "../command-line/errors.js";
+import { CliError, whyUnreadable } from "../command-line/errors.js";
 import { type Line, span } from "../terminal/line.js";
 import { clockTime, counted, replicasNamed, wrapped } from "../terminal/text.js";
 
-/** Compares the messages that replicas received, and saves the proofs that it finds. */
 export function gatherEvidence({ dir, config }: Cluster) {
   const folder = new EvidenceFolder(new ClusterPaths(dir).evidence, config);
   const { messages, witnesses, proofs } = crossExamine(dir, config);
@@ -51,8 +50,7 @@ function readBounded(file: string): string | null {
   try {
     return statSync(file).size > PROOF_BYTES_MAX ? null : decodeText(readFileSync(file));
   } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
-    throw new CliError("no-file", isMissing ? `there is no file ${file}` : `${file} cannot be read: ${reasonOf(error)}`, 2);
+    throw new CliError("no-file", `${file} cannot be read: ${whyUnreadable(error)}`, 2);
   }
 }
 
@@ -60,7 +58,6 @@ type EvidenceReport = ReturnType<typeof gatherEvidence>;
 
 const INDENT = "  ";
 
-/** What a liar did to break each rule. */
 const RULES: Readonly<Record<Rule, string>> = {
   "two-pre-prepares": "it proposed two batches for the same sequence number and view (§4.2)",
   "two-prepares": "it sent prepares for two batches with the same sequence number and view (§4.2)",
@@ -90,7 +87,7 @@ export function evidenceLines(report: EvidenceReport, protocol: string, columns:
   const inOrder = proofs.toSorted((a, b) => a.accused - b.accused || a.foundAtMs - b.foundAtMs);
   return [
     [span(`convicted: ${replicasNamed(accused)}`, "lying"), span(`, with ${counted(proofs.length, "proof")} in ${looked}`)],
-    // Further proofs for the same rule only show the same lie in other slots.
+    // Show one proof per liar and rule. Further proofs only show the same lie in other slots.
     ...[...groupBy(inOrder, (proof) => `${proof.accused} ${proof.rule}`).values()].flatMap(([proof, ...others]) => [
       [],
       [span(`replica ${proof.accused}`, "lying"), span(`  ${RULES[proof.rule]}`)],

@@ -9,10 +9,12 @@ import { CliError } from "../command-line/errors.js";
 import { lookAt } from "../status/status.js";
 import { submitToTry } from "../submit/mistyped.js";
 import { idsOf, missingText, printable } from "../terminal/text.js";
-import { adviceFor, blockerOf, faultsOf, refusalsOf, voteAwaited } from "./faults.js";
+import { blockerOf } from "./blocker.js";
+import { adviceFor, faultsOf, refusalsOf } from "./faults.js";
 import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.js";
 import { judgeEnded, judgeNumber, judgeRequest, seqOfRequest } from "./judge-unordered.js";
-import { type Judgement, KINDS, type Phase, type Point, type Situation, shownSeq, situationOf, slotOf } from "./situation.js";
+import type { Judgement, Phase, Point, Situation } from "./situation.js";
+import { KINDS, shownSeq, situationOf, slotOf, voteAwaited } from "./situation.js";
 import { type Subject, sameRequest } from "./subject.js";
 import { noTrace, readTrace } from "./trace-search.js";
 import { upcoming } from "./upcoming.js";
@@ -20,7 +22,7 @@ import { upcoming } from "./upcoming.js";
 const UNANSWERED_MS_MAX = 1_000;
 const COLLECT_MS = 15_000;
 
-/** Also searches the time before the members changed. If `asked` is null, `subjectNow` chooses the subject. */
+/** Also searches the earlier clusters, which ended when the members changed. If `asked` is null, `subjectNow` chooses what to explain. */
 export async function explainIn(cluster: Cluster, asked: Subject | null, onStep: (doing: string) => void): Promise<Explanation> {
   if (asked === null) {
     refuseIfEnded(cluster.dir);
@@ -61,12 +63,12 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
   return explainSlot(situationOf(cluster, replicas, { ...trace, gap }), subject);
 }
 
-/** Returns the oldest waiting request, or else the newest sequence number. Skips empty batches, because in HotStuff one follows each request. */
 export function subjectNow(replicas: readonly Observation[]): Subject | null {
   const machines = replicas.filter(isHonest).map(({ status }) => status.machine);
   const [oldest] = machines.flatMap(({ waiting }) => waiting.slice(0, 1));
   if (oldest !== undefined) return { kind: "request", ...oldest };
   const slots = machines.flatMap((machine) => machine.slots);
+  // Skip empty batches if possible, because in HotStuff an empty batch follows each request.
   const empty = new Set(slots.flatMap(({ seq, prePrepared, requests }) => (prePrepared && requests === 0 ? seq : [])));
   const seqs = [...machines.map(({ lastExecuted }) => lastExecuted), ...slots.map((slot) => slot.seq)];
   const seq = Math.max(0, ...seqs.filter((each) => !empty.has(each))) || Math.max(0, ...seqs);
@@ -78,7 +80,7 @@ export async function explainUnanswered(cluster: Cluster, request: RequestName):
   try {
     const seen = await Promise.race([lookAt(cluster), setTimeout(UNANSWERED_MS_MAX, null, { ref: false })]);
     if (seen === null) return null;
-    // The request was certainly submitted, so the client's history is not needed.
+    // The caller has submitted the request itself, so set `invokedAt` without reading the client's history.
     const trace = { ...noTrace(""), gap: null, invokedAt: 0 };
     return explainSlot(situationOf(cluster, seen.replicas, trace), { kind: "request", ...request });
   } catch {
@@ -113,7 +115,6 @@ export function explainSlot(s: Situation, subject: Subject) {
     seq,
     ...requestsIn(s, seq),
     replicas: replicas.map((replica) => progressOf(s, replica, subject, seq)),
-    /** The likeliest cause comes first. */
     causes: distinct(verdict, truthy(isFinal ? causes : [...causes, ...faultsOf(s)])),
     refusals: isFinal ? [] : refusalsOf(s),
     next: isFinal || kind === "diverged" ? [] : upcoming(s, awaited),
@@ -154,7 +155,7 @@ function distinct(verdict: Point, points: readonly Point[]): readonly Point[] {
 export type ReplicaProgress = ReturnType<typeof progressOf>;
 
 function progressOf(s: Situation, replica: Observation, subject: Subject, seq: number | null) {
-  const machine = (replica.answers && replica.status?.machine) || null;
+  const machine = replica.answers ? (replica.status?.machine ?? null) : null;
   const slot = seq === null ? null : slotOf(replica, seq);
   const hadExecuted = s.isOver && seq !== null && (s.trace.lastExecuted.get(replica.id) ?? 0) >= seq;
   const phase = machine === null ? phaseByTrace(s, replica.id, hadExecuted) : phaseOf(machine, slot, subject, seq);
@@ -168,7 +169,7 @@ function progressOf(s: Situation, replica: Observation, subject: Subject, seq: n
     digest: slot?.digest ?? null,
     votes: slot === null ? null : votesAwaited(s, replica, slot, phase),
     contrary: slot?.contrary ?? [],
-    note: machine === null ? (hadExecuted ? "" : traceNote(s, replica.id, seq)) : noteOf(s, replica, machine, phase, seq),
+    note: machine === null ? traceNote(s, replica.id, seq, hadExecuted) : noteOf(s, replica, machine, phase, seq),
   };
 }
 
@@ -189,10 +190,9 @@ function votesAwaited(s: Situation, replica: Observation, slot: SlotStatus, phas
   if (phase !== "pre-prepared" && phase !== "prepared") return null;
   // If the protocol does not tolerate lies, only the leader counts votes.
   if (!s.toleratesLies && !replica.status?.machine.isPrimary) return null;
-  const of = voteAwaited(s, slot);
-  const have = ascending(slot[`${of}s`]);
+  const { of, have } = voteAwaited(s, slot);
   const missing = idsOf(s.replicas).filter((id) => !have.includes(id) && id !== replica.id);
-  return { of, needed: s.quorum, have, missing };
+  return { of, needed: s.quorum, have: ascending(have), missing };
 }
 
 function noteOf(s: Situation, replica: Observation, machine: MachineStatus, phase: Phase, seq: number | null): string {
@@ -212,8 +212,8 @@ function noteOf(s: Situation, replica: Observation, machine: MachineStatus, phas
   return parts.filter(Boolean).join(", ");
 }
 
-function traceNote({ trace }: Situation, id: number, seq: number | null): string {
-  if (seq === null) return "";
+function traceNote({ trace }: Situation, id: number, seq: number | null, hadExecuted: boolean): string {
+  if (seq === null || hadExecuted) return "";
   if (trace.executed.some(({ replica }) => replica === id)) return "had executed it, according to its trace";
   const voted = trace.voted.find(({ replica }) => replica === id);
   if (voted !== undefined) return `had sent its ${voted.kind}, according to its trace`;

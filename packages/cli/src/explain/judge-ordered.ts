@@ -1,9 +1,12 @@
 import { distinct, groupBy, listed, range, type Said, type SlotStatus, viewName } from "@bft/core";
+import { absences, being, both, whyAbsent, whyNotVoting } from "../cluster/model/absence.js";
 import { isCut } from "../cluster/model/links.js";
 import { isLying, lastExecutedBy, type Observation, type Reporter } from "../cluster/model/model.js";
+import { executedBatches } from "../cluster/model/slots.js";
 import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } from "../terminal/text.js";
-import { absences, being, blockerOf, faultsOf, namedIds, primaryProblem, voteAwaited, whyAbsent, whyNoVote } from "./faults.js";
-import { type Judgement, type Point, type Situation, slotOf } from "./situation.js";
+import { blockerOf, primaryProblem } from "./blocker.js";
+import { faultsOf } from "./faults.js";
+import { type Judgement, type Point, type Situation, slotOf, voteAwaited } from "./situation.js";
 
 export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   const { replicas, sections, words, trace } = s;
@@ -33,23 +36,16 @@ function executors({ heard }: Situation, seq: number): readonly Reporter[] {
   return heard.filter(({ status }) => status.machine.lastExecuted >= seq);
 }
 
-function judgeDivergence(
-  { faults, toleratesLies, sections }: Situation,
-  has: readonly Reporter[],
-  seq: number,
-): Judgement | null {
-  const executed = has.flatMap((replica) => {
-    const slot = slotOf(replica, seq);
-    return slot?.executed && slot.digest !== null ? { id: replica.id, digest: slot.digest } : [];
-  });
+function judgeDivergence(s: Situation, has: readonly Reporter[], seq: number): Judgement | null {
+  const executed = executedBatches(has).filter((batch) => batch.seq === seq);
   const [first] = executed;
   const other = executed.find(({ digest }) => digest !== first?.digest);
   if (first === undefined || other === undefined) return null;
   const what = [first, other].map(({ id, digest }) => `replica ${id} executed ${digest.slice(0, 8)}`).join(", ");
-  const why = toleratesLies
-    ? `this can happen only with more than f = ${faults} liars`
+  const why = s.toleratesLies
+    ? `this can happen only with more than f = ${s.faults} liars`
     : "a single liar can cause this, because the replicas trust their leader";
-  const section = sections.lies;
+  const section = s.sections.lies;
   return { kind: "diverged", text: `was executed differently: ${what}`, section, causes: [{ text: why, section }] };
 }
 
@@ -85,7 +81,7 @@ function whyBehind(s: Situation, replica: Observation, has: readonly Reporter[],
   };
 }
 
-/** Returns the replicas that no longer answer, but executed the subject according to their traces. */
+/** Returns the replicas that no longer answer, but executed the request according to their traces. */
 function hadExecuted({ trace, replicas }: Situation): readonly number[] {
   return idsOf(trace.executed).filter((id) => replicas[id]?.answers === false);
 }
@@ -98,7 +94,7 @@ export function judgeByTraces(s: Situation): Judgement | null {
   return { kind: "behind", text, section: s.sections.execution };
 }
 
-/** Returns null unless the executed request failed, or its client might not have received the answer. */
+/** Judges an executed request that the service refused, or whose client might lack the answer. Otherwise returns null. */
 export function judgeAnswer(s: Situation, seq: number): Judgement | null {
   const { trace, sections, words, heard } = s;
   const section = sections.client;
@@ -146,10 +142,10 @@ export function judgeInFlight(s: Situation, seq: number): Judgement | null {
   const isAgreed = holders.some(({ slot }) => slot.prepared || slot.committed);
   if (byDigest.size > 1 && !isAgreed) return conflict(s, byDigest);
   if (best.slot.committed) return waitsForEarlier(s, seq, best);
-  return best.slot.prePrepared ? waitsForVotes(s, seq, best) : waitsForProposal(s, best);
+  return best.slot.prePrepared ? waitsForVotes(s, best) : waitsForProposal(s, best);
 }
 
-/** In a tie, prefers a leader that is counting the votes. */
+/** Returns the replica whose slot has progressed most. In Raft and Multi-Paxos, it prefers the leader, which counts the votes. */
 function furthest({ toleratesLies }: Situation, holders: readonly Holder[]): Holder | undefined {
   const ranks: readonly ((holder: Holder) => number)[] = [
     ({ slot }) => Number(slot.committed),
@@ -172,23 +168,43 @@ function conflict(s: Situation, byDigest: ReadonlyMap<string, readonly Holder[]>
   return { kind: "conflict", text, section, causes: [{ text: why, section }] };
 }
 
-function waitsForVotes(s: Situation, seq: number, holder: Holder): Judgement {
+function waitsForVotes(s: Situation, holder: Holder): Judgement {
   const { sections, slotWords } = s;
   const section = sections.order;
-  const of = voteAwaited(s, holder.slot);
-  const have = holder.slot[`${of}s`];
+  const { of, have } = voteAwaited(s, holder.slot);
   const needed = s.quorum - have.length;
-  const kind = `waits-for-${of}s` as const;
+  const kind = of === "prepare" ? "waits-for-prepares" : "waits-for-commits";
   const word = slotWords[of];
   if (needed <= 0) return { kind, text: `has enough ${plural(word)} at replica ${holder.id}, and continues`, section };
   const others = s.replicas.filter(({ id }) => !have.includes(id));
-  const lacking = absences(others, (voter) => whyNoVote(s, voter, holder, seq, of), listed);
-  const voted = have.length === 0 ? "no replica has voted" : namedIds(have, slotWords.voted);
+  const lacking = absences(others, (voter) => whyNoVote(s, voter, holder, of), listed);
+  const voted = have.length === 0 ? "no replica has voted" : replicasThat(have, slotWords.voted.one, slotWords.voted.many);
   const more = needed === 1 ? `one more ${word}` : `${needed} more ${plural(word)}`;
   const before = hadExecuted(s);
   const decided = `${replicasNamed(before)} had executed it, so it is ${slotWords.decided} and cannot change`;
   const causes = [blockerOf(s), before.length === 0 ? null : { text: decided, section: sections.execution }];
   return { kind, text: `waits for ${more}: ${[voted, ...lacking].join(", ")}`, section, causes };
+}
+
+const having = (words: string): Said => ({ one: `has ${words}`, many: `have ${words}` });
+
+function whyNoVote(s: Situation, voter: Observation, holder: Holder, of: "prepare" | "commit"): Said {
+  const { words, slotWords } = s;
+  const { seq, contrary, digest } = holder.slot;
+  if (contrary.includes(voter.id)) return both("voted for another digest");
+  const absence = whyNotVoting(voter);
+  if (absence !== null || voter.status === null) return absence ?? being("starting");
+  if (isCut(voter, holder)) return being(`cut off from replica ${holder.id}`);
+  const { viewChange, view, highWaterMark } = voter.status.machine;
+  if (viewChange !== null) return being(`changing to ${words.view} ${viewName(viewChange.view)}`);
+  if (view !== holder.status.machine.view) return being(`in ${words.view} ${viewName(view)}`);
+  const slot = slotOf(voter, seq);
+  const known = of === "prepare" ? slot?.prepares : slot?.commits;
+  if (known?.includes(voter.id)) return slotWords.onItsWay;
+  if (highWaterMark < seq) return having("not reached it yet");
+  if (!slot?.prePrepared) return having(`no ${slotWords.proposal}`);
+  if (digest !== null && slot.digest !== digest) return both("received another digest");
+  return of === "commit" && s.toleratesLies && !slot.prepared ? having("not prepared it") : slotWords.notVoted;
 }
 
 function waitsForProposal(s: Situation, { id, slot }: Holder): Judgement {

@@ -2,11 +2,11 @@ import { distinct, listed, type MachineStatus, type RequestName, SLOTS_SHOWN, ty
 import { isCut } from "../cluster/model/links.js";
 import type { Reporter } from "../cluster/model/model.js";
 import { counted, idsOf, replicasNamed } from "../terminal/text.js";
-import { blockerOf, primaryProblem } from "./faults.js";
+import { blockerOf, primaryProblem } from "./blocker.js";
 import { type Judgement, type Point, type Refusal, type Situation, shownSeq } from "./situation.js";
 import { type Subject, sameRequest } from "./subject.js";
 
-/** Judges a sequence number that no replica reports. */
+/** Judges a sequence number that appears in no replica's status. */
 export function judgeNumber(s: Situation, seq: number): Judgement {
   const { heard, machines, sections, words, slotWords } = s;
   const section = sections.order;
@@ -84,7 +84,7 @@ function refusedProposal({ refusals, slotWords }: Situation): string | null {
 }
 
 export function seqOfRequest({ heard, trace }: Situation, request: RequestName): number | null {
-  // After a view change, a request can have two sequence numbers, but it is executed only once.
+  // After a view change, a request can have two sequence numbers. Prefer the one at which it was executed.
   return trace.executed.length > 0 ? trace.seq : (shownSeq(heard, request) ?? trace.seq);
 }
 
@@ -119,7 +119,7 @@ export function judgeRequest(s: Situation, request: RequestName): Judgement {
   return { kind: "lost", text, section, causes: [blockerOf(s), problem, { text: keeps, section }] };
 }
 
-/** True if a replica refused the request itself, and would refuse it again. */
+/** True if the refused message is the request, and the replica would refuse it again. */
 function isLasting({ message, kind }: Refusal): boolean {
   return message === "request" && (kind === "bound" || kind === "fault");
 }
@@ -137,13 +137,12 @@ function isCrowded({ machines }: Situation): boolean {
   return machines.some(({ queued, waiting, slots }) => queued > waiting.length || slots.some(hidesRequests));
 }
 
-/** @param knownBy the replicas that have the request */
 function whyNotProposed(s: Situation, knownBy: readonly number[]): Point {
   const { primary, words, sections } = s;
   const problem = primaryProblem(s);
   const machine = primary?.status?.machine;
-  if (problem !== null || primary === null || machine === undefined)
-    return problem ?? { text: "there is no leader", section: null };
+  if (problem !== null) return problem;
+  if (primary === null || machine === undefined) return { text: "there is no leader", section: null };
   const name = `${words.primary} ${primary.id}`;
   if (knownBy.includes(primary.id))
     return whyFull(s, machine, name) ?? { text: `${name} has it, but has not proposed it`, section: sections.order };
@@ -159,7 +158,6 @@ function whyUnknown({ refusals, replicas, words }: Situation, primary: number, k
   return `does not have it, although ${from} forwarded it: it was lost, or the ${words.primary} ignores it`;
 }
 
-/** Explains why the primary must wait with its next proposal, or returns null. */
 function whyFull(s: Situation, machine: MachineStatus, name: string): Point | null {
   const { config, sections } = s;
   const { lastExecuted, highWaterMark, slots } = machine;

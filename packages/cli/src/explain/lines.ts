@@ -5,12 +5,12 @@ import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan, wra
 import type { Explanation, ReplicaProgress } from "./explain.js";
 import { KINDS, type Point, type Refusal, type Upcoming } from "./situation.js";
 
-/** The limit for causes, refusals and next steps. The JSON output has no limit. */
+/** The text shows at most this many causes, refusals and next steps. The JSON output has no limit. */
 const SHOWN_MAX = 5;
 const REQUESTS_SHOWN = 4;
 const INDENT = 2;
 const IDS_LISTED_MAX = 5;
-/** With fewer columns beside a phase, its details go on the next row. */
+/** If fewer columns than this are left in a replica's row, its details go on the next row. */
 const DETAIL_WIDTH_MIN = 24;
 
 export function explainLines(explanation: Explanation, width: number): readonly Line[] {
@@ -34,9 +34,7 @@ export function explainLines(explanation: Explanation, width: number): readonly 
   ];
 }
 
-/** Explains in at most three lines why a request was not answered. */
-export function shortLines({ verdict, causes, next, advice }: Explanation): readonly string[] {
-  const cause = causes.find(({ text }) => !verdict.text.includes(text));
+export function shortLines({ verdict, causes: [cause], next, advice }: Explanation): readonly string[] {
   const soon = advice === null ? next.find(({ inMs }) => inMs !== null) : undefined;
   return truthy([withSection(verdict), cause && `why: ${withSection(cause)}`, soon && `next: ${nextText(soon)}`]).map(printable);
 }
@@ -87,7 +85,6 @@ const STATE_TONES: Partial<Readonly<Record<ReplicaProgress["state"], Tone>>> = {
   ended: "dim",
 };
 
-/** Names the view and the digest only if they differ between replicas. */
 function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress): string {
   const { state, votes, contrary, note, digest, view, phase } = progress;
   const differ = (field: "view" | "digest") => new Set(replicas.flatMap((each) => each[field] ?? [])).size > 1;
@@ -110,6 +107,7 @@ function idsText(ids: readonly number[]): string {
 }
 
 function refusalTexts(refusals: readonly Refusal[]): readonly { readonly text: string; readonly tone: Tone }[] {
+  // It is normal that replicas refuse a message that they already have.
   const useful = refusals.filter(({ kind }) => kind !== "repeat");
   const groups = [...groupBy(useful, ({ from, message, reason }) => `${from} ${message} ${reason}`).values()];
   return groups.slice(0, SHOWN_MAX).map((group) => {
@@ -124,7 +122,7 @@ function refusalTexts(refusals: readonly Refusal[]): readonly { readonly text: s
   });
 }
 
-function nextText({ text, section, inMs }: Upcoming): string {
-  const when = inMs === null ? "" : inMs === 0 ? "now: " : `in ${timeSpan(inMs)}: `;
-  return `${when}${withSection({ text, section })}`;
+function nextText({ inMs, ...step }: Upcoming): string {
+  if (inMs === null) return withSection(step);
+  return `${inMs === 0 ? "now" : `in ${timeSpan(inMs)}`}: ${withSection(step)}`;
 }

@@ -2,10 +2,10 @@ import { bound, fault, type ProtocolName, type ReasonKind, type ReasonTable, typ
 import { protocolNamed } from "@bft/core/protocols";
 import type { CloseReason, ReceiveRefusal } from "@bft/net";
 
-/** Normal reasons for a connection to end. They are not counted. */
+/** The normal reasons for a connection to end. Replicas do not count them as refusals. */
 type Ordinary = "peer-silent" | "closed-by-peer" | "socket-error" | "closed";
 
-/** What the network counts besides refused frames and closed connections. */
+/** Further events that replicas count as refusals, besides refused frames and closed connections. */
 type Counted =
   | "client-rate"
   | "replica-rate"
@@ -14,7 +14,6 @@ type Counted =
   | "no-such-replica"
   | "client-not-connected";
 
-/** These explanations apply to every protocol. */
 export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordinary> | Counted> = {
   "envelope-truncated": fault("it is shorter than any message"),
   "envelope-version": fault("its sender uses another version of the protocol"),
@@ -80,7 +79,6 @@ const NORMAL: Readonly<Record<ReasonKind, string>> = {
   fault: "This is never normal. The sender lies, or does not belong to this cluster.",
 };
 
-/** Returns null if there is no such reason. */
 export function reasonText(protocol: ProtocolName, reason: string): string | null {
   const { kind, words, section } = wordsOfReason(protocol, reason);
   return words === reason ? null : `refused because ${words}${section === null ? "" : ` (${section})`}. ${NORMAL[kind]}`;
@@ -88,7 +86,7 @@ export function reasonText(protocol: ProtocolName, reason: string): string | nul
 
 export function wordsOfReason(protocol: ProtocolName, reason: string): ReasonWords {
   const tables: readonly ReasonTable<string>[] = [protocolNamed(protocol).explanations.reasons, NET_REASONS];
-  // Reasons come from files that anyone can edit, so a reason could be `constructor`.
+  // Reasons come from files that anyone can edit. So ignore inherited fields, such as `constructor`.
   const table = tables.find((each) => Object.hasOwn(each, reason));
   return table?.[reason] ?? { kind: "bound", words: reason, section: null };
 }

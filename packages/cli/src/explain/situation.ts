@@ -38,15 +38,22 @@ export function situationOf({ dir, config }: Cluster, replicas: readonly Observa
     heard,
     machines: heard.map(({ status }) => status.machine),
     voters: replicas.filter(votes),
-    /** A connected quorum of voters, or an empty list. */
+    /** A quorum of voters without cut links between them, or an empty list. */
     core: coreOf({ replicas, facts: { protocol: config.protocol, quorum } }),
     view,
-    primary: currentPrimary(replicas) ?? (leader === null ? null : (replicas[leader] ?? null)),
+    primary: currentPrimary(replicas) ?? replicas.find(({ id }) => id === leader) ?? null,
   };
 }
 
 export function slotOf({ status, answers }: Observation, seq: number): SlotStatus | null {
-  return (answers ? status?.machine.slots.find((slot) => slot.seq === seq) : undefined) ?? null;
+  if (!answers) return null;
+  return status?.machine.slots.find((slot) => slot.seq === seq) ?? null;
+}
+
+export function voteAwaited({ toleratesLies }: Situation, slot: SlotStatus) {
+  return toleratesLies && !slot.prepared
+    ? ({ of: "prepare", have: slot.prepares } as const)
+    : ({ of: "commit", have: slot.commits } as const);
 }
 
 export function shownSeq(replicas: readonly Observation[], request: RequestName): number | null {
@@ -56,13 +63,13 @@ export function shownSeq(replicas: readonly Observation[], request: RequestName)
 
 interface KindFacts {
   readonly tone: "good" | "warn" | "bad";
-  /** True if the current faults of the cluster no longer matter. */
+  /** True if nothing in the cluster can change this outcome. The explanation then omits the cluster's faults and next steps. */
   readonly isFinal?: true;
   /** False if the chart would be empty. */
   readonly hasChart?: false;
 }
 
-/** See docs/explain.md. */
+/** The outcomes of `bft explain`. docs/explain.md describes each one. */
 const kinds = {
   executed: { tone: "good", isFinal: true },
   behind: { tone: "warn" },
@@ -98,7 +105,7 @@ export interface Point {
   readonly section: string | null;
 }
 
-/** The text omits the subject's name, as in `waits for one more commit`. */
+/** The text continues a sentence that begins with the request's name, as in `waits for one more commit`. */
 export interface Judgement extends Point {
   readonly kind: ExplainKind;
   readonly causes?: readonly (Point | null)[];
@@ -106,7 +113,6 @@ export interface Judgement extends Point {
 
 /** Something that will happen even if the user does nothing. */
 export interface Upcoming extends Point {
-  /** The replicas whose timers will fire, earliest first. */
   readonly replicas: readonly number[];
   readonly inMs: number | null;
 }

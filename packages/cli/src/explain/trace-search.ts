@@ -30,10 +30,10 @@ const NOT_TRACED =
   "this cluster records no traces, so this shows only what the replicas report now; to record traces: bft up --trace full";
 const DELETED = "the oldest part of the traces has been deleted";
 
-/** Never throws. `seq` is the subject's sequence number, if it is known. */
+/** Searches the traces for the request or sequence number in `subject`. `seq` is its number, if that is known. Never throws. */
 export function readTrace(cluster: Cluster, subject: Subject, seq: number | null): TraceFacts {
   try {
-    // Replicas exchange messages only for the 2K sequence numbers in the window (§4.3).
+    // Replicas work on at most two checkpoint intervals at once (§4.3). So all messages about `seq` are within this distance of it.
     const ahead = 2 * cluster.config.limits.checkpointInterval;
     if (seq !== null) return readWindow(cluster, subject, seq, { kind: "seq", seq, ahead });
     const recent = readWindow(cluster, subject, null, { kind: "end", bytes: END_BYTES });
@@ -48,17 +48,18 @@ function readWindow({ dir, config }: Cluster, subject: Subject, seq: number | nu
   const trace = new ClusterTrace(dir, config, traceNow(), window);
   const search = searchFor(subject, seq);
   const deadline = performance.now() + READ_MS_MAX;
-  let [count, isLate] = [0, false];
+  let count = 0;
+  let isLate = false;
   for (const event of trace.events()) {
     count += 1;
     search.observe(event);
     isLate = count % EVENTS_PER_CHECK === 0 && performance.now() > deadline;
     if (isLate) break;
   }
-  // Ignore all histories if a client has stopped writing its own, because answers might be missing.
+  // If any client has stopped writing its history, answers might be missing. Then ignore the histories of all clients.
   if (!trace.histories.ended) for (const event of trace.histories.events) search.observeClient(event);
   const facts = search.facts(isLate ? "the traces are so long that only their beginning was read" : gapIn(trace, count));
-  // If tracing is off, the traces are old.
+  // If tracing is off, any traces are from an earlier run, so they do not show the replicas' progress.
   return config.trace === "full" ? facts : { ...facts, gap: NOT_TRACED, lastExecuted: new Map() };
 }
 
@@ -130,7 +131,7 @@ export function searchFor(subject: Subject, seq: number | null) {
       if (event.kind === "dropped" && event.id !== null) {
         const { id, replica, from, message, reason } = event;
         dropped.push({ id, refusal: { replica, from, message, reason } });
-        // Removing messages one by one would copy the list each time.
+        // Remove many messages at once, because each removal copies the list.
         if (dropped.length > 2 * DROPPED_KEPT) dropped = dropped.slice(-DROPPED_KEPT);
       }
       // Answers are compared as strings, so the order of the fields must be fixed.
@@ -149,7 +150,7 @@ export function searchFor(subject: Subject, seq: number | null) {
       const refusals = dropped.flatMap(({ id, refusal }) => (ids.has(id) ? refusal : []));
       return {
         gap,
-        /** Null for a request that is not executed yet, because replicas might lie about its number. */
+        /** Null for a request that is not executed yet, because a liar could name any sequence number. */
         seq: subject.kind === "seq" || views.size > 0 ? found : null,
         requests,
         executed: [...views].map(([replica, view]) => ({ replica, view })),

@@ -1,31 +1,29 @@
 import { groupBy, type MachineStatus, requestText, viewName } from "@bft/core";
-import type { Reporter } from "../cluster/model/model.js";
+import { protocolNamed } from "@bft/core/protocols";
+import type { ClusterModel, Reporter } from "../cluster/model/model.js";
 import { idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
 import type { Situation, Upcoming } from "./situation.js";
 
 interface Awaited {
-  /** The sequence number, if some replicas have already executed it. */
+  /** The explained sequence number, if some replicas have already executed it. */
   readonly executed: number | null;
   /** True if messages are missing or late. */
   readonly messages: boolean;
 }
 
-/** `names` is text such as `replicas 1 and 2`. */
+type Explanations = Situation["protocol"]["explanations"];
+
+/** Says what a timer makes some replicas do. `names` is text such as `replicas 1 and 2`. */
 type Describe = (names: string, many: boolean) => string;
 
-/** Lists what happens when each timer fires, earliest first. */
 export function upcoming(s: Situation, awaited: Awaited): readonly Upcoming[] {
-  const { sections, protocol } = s;
-  const { catchUp, leader } = protocol.explanations.timers;
-  const timers = s.heard
-    .flatMap((replica) =>
-      replica.status.timers.flatMap(({ timer, dueInMs }) => {
-        const describe = consequenceOf(s, replica, timer, awaited);
-        const section = timer === catchUp || timer === leader ? sections.retransmission : sections.patience;
-        return describe === null ? [] : { replica: replica.id, dueInMs, describe, section };
-      }),
-    )
-    .sort((a, b) => a.dueInMs - b.dueInMs);
+  const timers = s.heard.flatMap((replica) =>
+    replica.status.timers.flatMap(({ timer, dueInMs }) => {
+      const describe = consequenceOf(s, replica, timer, awaited);
+      return describe ? { replica: replica.id, dueInMs, describe, section: sectionOf(s.protocol.explanations, timer) } : [];
+    }),
+  );
+  timers.sort((a, b) => a.dueInMs - b.dueInMs);
   const timed = [...groupBy(timers, ({ describe }) => describe("", true)).values()].map((group): Upcoming => {
     const [{ dueInMs: inMs, describe, section }] = group;
     const replicas = idsOf(group);
@@ -37,45 +35,59 @@ export function upcoming(s: Situation, awaited: Awaited): readonly Upcoming[] {
   const all = [...timed, ...(awaited.executed === null ? afterwards(s) : [])];
   if (all.length > 0 || awaited.executed !== null) return all;
   const text = "nothing happens by itself, because no running timer would change this";
-  return [{ replicas: [], inMs: null, text, section: sections.patience }];
+  return [{ replicas: [], inMs: null, text, section: s.sections.patience }];
 }
 
-/** Returns null if the timer does not matter for the subject. */
+/** Returns null if the timer has no effect on the explained request. */
 function consequenceOf(s: Situation, { status }: Reporter, timer: string, { executed, messages }: Awaited): Describe | null {
-  const { machines, slotWords } = s;
-  const { timers } = s.protocol.explanations;
-  const { lastExecuted, isPrimary, view } = status.machine;
+  const { machines, protocol, replicas } = s;
+  const { timers } = protocol.explanations;
+  const { lastExecuted, isPrimary } = status.machine;
   const isBehind = lastExecuted < (executed ?? Math.max(...machines.map((machine) => machine.lastExecuted)));
-  if (timer === timers.catchUp && (isBehind || (messages && s.toleratesLies)))
-    return (names, many) => `${names} ${many ? "report their" : "reports its"} progress, and the others send what is missing`;
-  if (timer === timers.leader && isPrimary && (messages || executed !== null))
-    return (names) =>
-      `leader ${names.replace(/^replica /, "")} tells the others what is ${slotWords.decided}, and resends what they are missing`;
-  if (executed !== null) return null;
+  if (timer === timers.catchUp && (isBehind || (messages && s.toleratesLies))) return catchingUp;
+  if (timer === timers.leader && isPrimary && (messages || executed !== null)) return leading(protocol.explanations);
+  return executed === null ? givingUp(timer, status.machine, replicas.length) : null;
+}
+
+export function timerEffect({ facts, replicas }: ClusterModel, id: number, machine: MachineStatus, timer: string): string | null {
+  const { explanations } = protocolNamed(facts.protocol);
+  let describe = timer === explanations.timers.catchUp ? catchingUp : givingUp(timer, machine, replicas.length);
+  if (timer === explanations.timers.leader && machine.isPrimary) describe = leading(explanations);
+  const section = sectionOf(explanations, timer);
+  return describe && describe(`replica ${id}`, false) + (section === "" ? "" : ` (${section})`);
+}
+
+function sectionOf({ timers, sections }: Explanations, timer: string): string {
+  return timer === timers.catchUp || timer === timers.leader ? sections.retransmission : sections.patience;
+}
+
+const catchingUp: Describe = (names, many) =>
+  `${names} ${many ? "report their" : "reports its"} progress, and the others send what is missing`;
+
+function leading({ slot }: Explanations): Describe {
+  return (names) =>
+    `leader ${names.replace(/^replica /, "")} tells the others what is ${slot.decided}, and resends what they are missing`;
+}
+
+/** Describes how a replica gives up on its leader (§4.4 in PBFT). Returns null for other timers. */
+function givingUp(timer: string, { view, viewChange, transfer, waiting }: MachineStatus, replicas: number): Describe | null {
   const unless = "unless a leader sends something first";
-  if (timer === "view-change") return patience(s, status.machine);
   if (timer === "silence") return (names, many) => `${names} ${many ? "begin" : "begins"} phase 1 of a higher ballot, ${unless}`;
   if (timer === "election")
     return (names, many) => `${names} ${many ? "stand" : "stands"} for election in term ${viewName(view + 1)}, ${unless}`;
-  return null;
-}
-
-/** Describes what happens when a view-change timer fires (§4.4). */
-function patience({ replicas }: Situation, { view, viewChange, transfer, waiting }: MachineStatus): Describe {
+  if (timer !== "view-change") return null;
   const [oldest] = waiting;
   const request = oldest === undefined ? "the waiting request" : `request ${requestText(oldest)}`;
-  const missing =
-    viewChange === null ? `${request} is not executed` : `replica ${view % replicas.length} has not sent a new-view`;
+  const missing = viewChange === null ? `${request} is not executed` : `replica ${view % replicas} has not sent a new-view`;
   return (names, many) => {
     const fire = `the view-change ${many ? "timers" : "timer"} of ${names} ${many ? "fire" : "fires"}`;
     if (viewChange === null && transfer !== null)
       return `${fire} and ${many ? "restart, because the replicas are" : "restarts, because the replica is"} behind`;
-    const asks = `${many ? "they ask" : "it asks"} for view ${viewName(view + 1)} with primary ${(view + 1) % replicas.length}`;
+    const asks = `${many ? "they ask" : "it asks"} for view ${viewName(view + 1)} with primary ${(view + 1) % replicas}`;
     return `${fire}; if ${missing} by then, ${asks}`;
   };
 }
 
-/** Describes how a new view begins once enough replicas have asked for it. */
 function afterwards(s: Situation): readonly Upcoming[] {
   const { quorum, weakQuorum, replicas, sections, core } = s;
   const canAsk = ({ status: { machine, timers } }: Reporter) =>

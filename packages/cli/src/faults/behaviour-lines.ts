@@ -5,12 +5,11 @@ import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { counted, countsText, fit, replicasNamed, replicasThat } from "../terminal/text.js";
 import type { ClientLies } from "./client-lies.js";
 
-/** The groups keep the order in which they first appear. */
 export function grouped<B extends { readonly group: string }>(behaviours: readonly B[]): readonly B[] {
   return [...groupBy(behaviours, ({ group }) => group).values()].flat();
 }
 
-/** The behaviours must be `grouped`. */
+/** `behaviours` must be in the order that `grouped` returns. */
 export function behaviourLines(behaviours: readonly BehaviourInfo[], columns: number, protocol: ProtocolName): readonly Line[] {
   const width = Math.max(0, ...behaviours.map(({ name }) => name.length));
   const indent = span(" ".repeat(width + 4));
@@ -25,13 +24,13 @@ export function behaviourLines(behaviours: readonly BehaviourInfo[], columns: nu
   });
 }
 
-/** All protocols tolerate lying clients. */
+/** A lying replica breaks the promises of Raft and Multi-Paxos. A lying client breaks no protocol. */
 function holdsWord(protocol: ProtocolName, { group }: BehaviourInfo): "must hold" | "breaks" {
   return protocolNamed(protocol).toleratesLies || group === "clients" ? "must hold" : "breaks";
 }
 
-function row(label: string, text: string, tone: Tone = "plain"): Line {
-  return [span(`  ${label.padEnd(9)}  `, "dim"), span(text, tone)];
+function rows(label: string, text: string, tone: Tone = "plain", width = Number.POSITIVE_INFINITY): readonly Line[] {
+  return paragraph(text, width, tone, span(`  ${label.padEnd(9)}  `, "dim"));
 }
 
 export function lieLines(
@@ -43,17 +42,15 @@ export function lieLines(
   width = Number.POSITIVE_INFINITY,
 ): readonly Line[] {
   const { name, summary, holds } = behaviour;
-  const wrappedRow = (label: string, text: string, tone: Tone = "plain") =>
-    paragraph(text, width, tone, span(`  ${label.padEnd(9)}  `, "dim"));
   const [lie, it] = replicas.length === 1 ? ["now lies", "it"] : ["now lie by a shared plan", "each"];
   const mustWait = primary !== undefined && !replicas.includes(primary) && behaviourOf(protocol, name).occasion.onlyLeaders;
   const notYet = `only the ${protocolNamed(protocol).words.primary} can tell this lie, and that is replica ${primary} now`;
   return [
     [span(`${replicasNamed(replicas)} ${lie}: `), span(name, "lying")],
-    ...wrappedRow(it, summary),
-    ...(holds === "" ? [] : wrappedRow(holdsWord(protocol, behaviour), holds)),
-    ...(mustWait ? wrappedRow("not yet", notYet, "warn") : []),
-    row("undo", undo),
+    ...rows(it, summary, "plain", width),
+    ...(holds === "" ? [] : rows(holdsWord(protocol, behaviour), holds, "plain", width)),
+    ...(mustWait ? rows("not yet", notYet, "warn", width) : []),
+    ...rows("undo", undo),
   ];
 }
 
@@ -77,11 +74,11 @@ export function clientLiesLines(lies: ClientLies, { name, summary, holds }: Beha
   const answers = `${answered} of ${timestamps}${answered === 0 ? "" : `, ${equal}`}${refused}`;
   return [
     [span(`client ${client} told ${counted(liesTold, "lie")}: `), span(name, "lying")],
-    row("it", summary),
-    row("must hold", holds),
-    row("sent", `${counted(requests, "request")} with ${timestamps}, in ${counted(messages, "message")}`),
-    row("answered", `${answers} (${counted(replies, "reply", "replies")})`),
-    row("refused", countsText(lies.reasons) || "nothing"),
-    ...(contradicted === 0 ? [] : [row("broken", `${counted(contradicted, "timestamp")} with two answers, ${equal}`, "bad")]),
+    ...rows("it", summary),
+    ...rows("must hold", holds),
+    ...rows("sent", `${counted(requests, "request")} with ${timestamps}, in ${counted(messages, "message")}`),
+    ...rows("answered", `${answers} (${counted(replies, "reply", "replies")})`),
+    ...rows("refused", countsText(lies.reasons) || "nothing"),
+    ...(contradicted === 0 ? [] : rows("broken", `${counted(contradicted, "timestamp")} with two answers, ${equal}`, "bad")),
   ];
 }

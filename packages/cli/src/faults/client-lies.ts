@@ -11,7 +11,6 @@ import { lookAt } from "../status/status.js";
 const REQUESTS_AT_ONCE = 10;
 /** Replicas often ignore a liar, so the replies might never come. */
 const ANSWER_TIMEOUT_MS = 1_000;
-/** The time to wait for late messages after the last request. */
 const LINGER_MS = 100;
 
 export type ClientLies = Awaited<ReturnType<typeof runLyingClient>>;
@@ -37,7 +36,7 @@ export async function runLyingClient(cluster: Cluster, behaviour: string, count:
   for (let from = 0; from < count; from += REQUESTS_AT_ONCE) {
     const length = Math.min(REQUESTS_AT_ONCE, count - from);
     const all = Array.from({ length }, (_, index) => answered(client, operation(from + index)));
-    // The liar might replace the honest requests, so also let `monitor` wait for the requests that were really sent.
+    // The lie might send other requests instead of these. So also continue once the requests that were really sent are answered.
     await Promise.race([Promise.all(all), monitor.allAnswered()]);
   }
   await setTimeout(LINGER_MS);
@@ -49,7 +48,6 @@ async function answered(client: ClusterClient, operation: string): Promise<void>
   try {
     await client.submit([operation], { timeoutMs: ANSWER_TIMEOUT_MS });
   } catch (error) {
-    // These errors are expected, because replicas can ignore a liar.
     if (!(error instanceof ClusterError) || !["no-quorum", "window-full", "refused"].includes(error.code)) throw error;
   }
 }
@@ -74,7 +72,9 @@ export function monitorClient(needed: number) {
   const timestamps = new Set<number>();
   const open = new Set<number>();
   let onAllAnswered: () => void = () => undefined;
-  let [liesTold, messages, replies] = [0, 0, 0];
+  let liesTold = 0;
+  let messages = 0;
+  let replies = 0;
 
   function onSent({ signed: { kind, message, payload } }: Extract<ClientEffect, { kind: "send" }>): void {
     messages++;

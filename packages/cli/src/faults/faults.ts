@@ -17,17 +17,20 @@ import {
 } from "@bft/replica";
 import type { Fault, Parsed } from "@bft/sim/faults";
 import { faultAt, type Selector } from "@bft/sim/perf";
-import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
+import { type Cluster, groupOf, idsIn, isHere, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
 import type { StartReport } from "../cluster/replicas.js";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { lookAt } from "../status/status.js";
 import { replicasNamed } from "../terminal/text.js";
-import { groupOf, heal, idsIn, impair, linksBetween, partition, planPartition } from "./link-faults.js";
+import { heal, impair, linksBetween, partition, planPartition } from "./link-faults.js";
 
 const POLL_MS = 50;
 
-/** Replaces words such as `primary` in `fault` by ids, and updates `liars`. Until `isOver`, it waits for a replica that matches. */
+/**
+ * Replaces words such as `primary` in `fault` by ids. If no replica is what the word says, it tries again until `isOver` returns true.
+ * If the fault starts or ends a lie, it adds the replicas to `liars`, or removes them.
+ */
 export async function whenPossible(
   cluster: Cluster,
   fault: Fault<Selector>,
@@ -43,7 +46,7 @@ export async function whenPossible(
   }
 }
 
-/** @param ignoresDown true if the caller applies link faults again after a replica restarts */
+/** @param ignoresDown if true, a link fault skips replicas that are down instead of failing */
 export async function makeFault(cluster: Cluster, fault: Fault, ignoresDown = false): Promise<void> {
   const existing = (ids: readonly number[]) => groupOf(ids.join(), cluster.config);
   if (fault.kind === "byzantine") return behave(cluster, existing(fault.replicas), fault.behaviour);
@@ -77,7 +80,10 @@ export async function kill(cluster: Cluster, id: number): Promise<void> {
   if (!(await killReplica(cluster.dir, id))) throw notRunning(cluster, id);
 }
 
-/** On several machines, `restart` never works, because only the terminal or tool that started `bft run` can start it again. */
+/**
+ * `pause` and `resume` work only on the replica's machine. In a cluster on several machines, `restart` works nowhere,
+ * because only the terminal or tool that started `bft run` can start the replica again.
+ */
 export function refuseElsewhere(cluster: Cluster, id: number, command: "restart" | "pause" | "resume"): void {
   const host = cluster.config.replicas[id]?.host;
   if (command === "restart" && isSpread(cluster.config)) {
@@ -89,7 +95,6 @@ export function refuseElsewhere(cluster: Cluster, id: number, command: "restart"
   throw new CliError("other-machine", `${what}: use it on ${host}, in the replica's folder`);
 }
 
-/** Returns the `run` function of `bft kill`, `bft pause` or `bft resume`. */
 export function actingOn(act: (cluster: Cluster, id: number) => Promise<void>, did: string, undo: string | null) {
   return async ({ args, cluster, output }: { args: { replica: string | string[] }; cluster: Cluster; output: Output }) => {
     for (const replica of idsIn(args.replica, cluster.config)) {

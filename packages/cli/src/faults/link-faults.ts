@@ -1,27 +1,23 @@
-import { ascending, distinct, groupBy } from "@bft/core";
-import { LINK_DELAY_MS_MAX, type LinkFault, type LinkImpairment } from "@bft/net";
+import { ascending } from "@bft/core";
+import type { LinkImpairment } from "@bft/net";
 import {
   AdminClient,
   accessTo,
   type ClusterConfig,
   ClusterError,
-  dirFlag,
   type LinkChange,
   NotOperatorError,
   replicaProcess,
   UnreachableError,
 } from "@bft/replica";
 import { allGroups } from "@bft/sim/faults";
-import { type Cluster, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
-import { faultWords } from "../cluster/model/links.js";
+import { type Cluster, groupOf, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import type { Output } from "../command-line/output.js";
-import { type Line, span } from "../terminal/line.js";
-import { idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
+import { idsOf } from "../terminal/text.js";
 
-type Links = readonly Readonly<Record<"from" | "to", number>>[];
+export type Links = readonly Readonly<Record<"from" | "to", number>>[];
 
-type PartitionPlan = ReturnType<typeof planPartition>;
+export type PartitionPlan = ReturnType<typeof planPartition>;
 
 export function planPartition(texts: readonly string[], oneWay: boolean, config: ClusterConfig) {
   const named = texts.map((text) => groupOf(text, config));
@@ -42,18 +38,6 @@ export function planPartition(texts: readonly string[], oneWay: boolean, config:
   return { groups, notNamed, oneWay, cuts };
 }
 
-/** Reads a list such as `0,1`. */
-export function groupOf(text: string, config: ClusterConfig): number[] {
-  const ids = text.split(",").map((id) => id.trim());
-  if (ids.includes("")) throw misuse(`"${text}" is not a group of replicas; separate their ids with commas, such as 0,1`);
-  return ascending(ids.map((id) => parseReplicaId(id, config)));
-}
-
-/** Reads arguments such as `0,1` or `0 1`. */
-export function idsIn(words: string | readonly string[], config: ClusterConfig): readonly number[] {
-  return distinct(groupOf([words].flat().join(), config));
-}
-
 export function directionsOf(from: string, to: string, oneWay: boolean, config: ClusterConfig): Links {
   const [a, b] = [parseReplicaId(from, config), parseReplicaId(to, config)];
   if (a === b) throw new CliError("no-link", `replica ${a} has no link to itself; name two replicas`, 2);
@@ -63,15 +47,6 @@ export function directionsOf(from: string, to: string, oneWay: boolean, config: 
 export function linksBetween(from: readonly number[], to: readonly number[], oneWay: boolean): Links {
   const links = from.flatMap((a) => to.filter((b) => b !== a).map((b) => ({ from: a, to: b })));
   return oneWay ? links : [...links, ...linksBetween(to, from, true)];
-}
-
-export function impairmentOf(asked: Partial<Record<keyof LinkImpairment, number | undefined>>): LinkImpairment {
-  if (Object.values(asked).every((value) => value === undefined))
-    throw misuse("name a fault, such as --delay 50ms or --drop 0.1, or use --off to remove all faults");
-  const { delayMs = 0, jitterMs = 0, drop = 0, duplicate = 0, reorder = 0 } = asked;
-  for (const [flag, ms] of Object.entries({ delay: delayMs, jitter: jitterMs }))
-    if (ms > LINK_DELAY_MS_MAX) throw misuse(`--${flag} can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
-  return { delayMs, jitterMs, drop, duplicate, reorder };
 }
 
 /** Cuts exactly the links in the plan, and restores all others. */
@@ -87,7 +62,7 @@ export async function impair(cluster: Cluster, links: Links, impairment: LinkImp
     return changeLinks(cluster, links, (towards) => ({ kind: "impair", towards, impairment }));
   }
   const result = await changeLinks(cluster, links, (towards) => ({ kind: "clear", towards }));
-  // A replica's faults end with its process.
+  // A replica that is down need not be told, because its link faults ended with its process.
   return { ...result, done: result.notTold.every(({ state }) => state === "down") };
 }
 
@@ -119,7 +94,7 @@ async function changeLinks(
   return {
     told,
     notTold: outcomes.flatMap(({ replica, state }) => (state === null ? [] : [{ replica, state }])),
-    /** A fault in both directions counts as done if it takes effect in one. */
+    /** A change to both directions of a link counts as done if at least one direction has changed. */
     done: links.every((link) => told.includes(link.from) || (isBack(link) && told.includes(link.to))),
   };
 }
@@ -138,70 +113,4 @@ async function applyChange(dir: string, id: number, change: LinkChange): Promise
     if (error instanceof ClusterError && error.code === "no-answer") return "silent";
     throw error;
   }
-}
-
-export function partitionLines({ groups, notNamed, oneWay }: PartitionPlan, flag: string): readonly Line[] {
-  const [first = [], second = []] = groups;
-  const what = oneWay
-    ? `cut one way: messages from ${replicasNamed(first)} do not reach ${replicasNamed(second)}`
-    : `cut: ${groups.map(replicasNamed).join(" | ")}`;
-  return [
-    [span(what, "warn")],
-    ...(notNamed.length === 0 ? [] : [[span(notNamedText(groups, notNamed), "dim")]]),
-    [span(`the links of clients do not change; undo it with: bft heal${flag}`)],
-  ];
-}
-
-function notNamedText(groups: PartitionPlan["groups"], notNamed: readonly number[]): string {
-  const isGroup = groups.flat().some((id) => id === notNamed[0]);
-  const one = isGroup ? "it is alone" : "its links do not change";
-  const several = isGroup ? "they form another group" : "their links do not change";
-  const what = notNamed.length === 1 ? `was not named, so ${one}` : `were not named, so ${several}`;
-  return `${replicasNamed(notNamed)} ${what}`;
-}
-
-export function linkLines(links: Links, fault: LinkFault | null, flag: string): readonly Line[] {
-  const [{ from, to } = { from: 0, to: 0 }] = links;
-  const which = links.length === 1 ? `from replica ${from} to replica ${to}` : `between replicas ${from} and ${to}`;
-  const what = fault === null ? "link faults removed" : faultWords(fault);
-  const undo = links.length === 1 ? `bft link ${from} ${to} --off --one-way` : `bft link ${from} ${to} --off`;
-  const lines: Line[] = [[span(`${which}: `), span(what, fault === null ? "good" : "warn")]];
-  return fault === null ? lines : [...lines, [span(`undo it with: ${undo}${flag}`)]];
-}
-
-/** Says which replicas a change has missed, and returns the exit code. */
-export function concluded(output: Output, result: LinkChangeResult, dir: string, isRepair: boolean): number {
-  output.warn(...unreachedNotes(result, dirFlag(dir), isRepair));
-  return result.done ? 0 : 1;
-}
-
-export function healLines({ told, notTold }: LinkChangeResult): readonly Line[] {
-  if (told.length > 0) return [[span(`${replicasNamed(told)}: link faults removed`, "good")]];
-  return notTold.every(({ state }) => state === "down") ? [[span("no replica is running, so there are no link faults")]] : [];
-}
-
-const UNREACHABLE = { down: "down", paused: "paused", silent: "too busy to answer", unknown: "out of reach" } as const;
-
-/** @param isRepair whether the change removes faults */
-export function unreachedNotes({ notTold, done }: LinkChangeResult, flag: string, isRepair: boolean): readonly string[] {
-  // A replica that is down has no link faults to remove.
-  const missed = notTold.filter(({ state }) => !isRepair || state !== "down");
-  const byState = missed.toSorted((a, b) => a.state.localeCompare(b.state));
-  const notes = [...groupBy(byState, ({ state }) => state)].map(([state, group]) => {
-    const [its, keeps] = group.length === 1 ? ["its", "it keeps its"] : ["their", "they keep their"];
-    const might = state === "unknown" ? keeps.replace(/keeps?/, "might keep") : keeps;
-    const kept = isRepair ? `so ${might} link faults` : `so ${its} link faults do not change`;
-    const consequence = state === "down" ? "and will start without link faults" : kept;
-    return `${replicasThat(group, "is", "are")} ${UNREACHABLE[state]}, ${consequence}`;
-  });
-  if (done) return notes;
-  return [...notes, `${isRepair ? "" : "the change is incomplete; "}${remedy(missed, flag)}`];
-}
-
-function remedy(missed: LinkChangeResult["notTold"], flag: string): string {
-  const [first] = missed;
-  if (first === undefined || first.state === "silent" || first.state === "unknown") return "run the command again";
-  const ids = idsOf(missed.filter(({ state }) => state === first.state));
-  const next = first.state === "paused" ? "resume" : "restart";
-  return `${next} ${ids.length === 1 ? "it" : "them"} with: bft ${next} ${ids.join(",")}${flag}, then run the command again`;
 }

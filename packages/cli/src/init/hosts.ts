@@ -7,7 +7,6 @@ import { IMAGE_FOLDER } from "./deployment/deployment.js";
 /** A program can listen on these addresses, but they do not name a machine. */
 const ANY = ["0.0.0.0", "::"];
 
-/** Reads the list after `--hosts`, and names a folder for each host. `port` is the default. */
 export function hostsOf(list: string, port: number): readonly ReplicaHost[] {
   const texts = list.split(",").map((text) => text.trim());
   const addresses = texts.filter((text) => text !== "").map((text) => addressOf(text, port, "--hosts"));
@@ -42,7 +41,7 @@ function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
   return folders;
 }
 
-/** If the folder `to` exists on the host, `scp` copies into it. */
+/** The folder `to` must not exist on the host yet, or `scp` creates a subfolder in it. */
 export function copyCommand({ host, folder }: Pick<ReplicaHost, "host" | "folder">, to = "bft"): string {
   return `scp -r ${shellWord(folder)} ${isIPv6(host) ? `[${host}]` : host}:${to}`;
 }

@@ -34,7 +34,7 @@ export async function runInit(request: InitRequest, output: Pick<Output, "object
     kept === null || request.service !== undefined ? await serviceToReplicate(request.service ?? "kv") : kept.service;
   // Never keep `--auth none` from a backup, because any machine could then speak for all others.
   const auth = kept?.auth === "none" ? "signatures" : kept?.auth;
-  // After a backup, the hosts probably still have the folders of the old cluster.
+  // If the data comes from a backup, the hosts probably still have the folders of the old cluster. So use other names.
   const suffixOf = (clusterId: string) => (kept === null ? "" : `-${clusterId.slice(0, 6)}`);
   const config = await createHostFolders({
     ...request,

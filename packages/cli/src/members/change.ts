@@ -29,10 +29,9 @@ import { changeAlone } from "../up/lock.js";
 import { isDone, type NewHost, readyHosts } from "./hosts.js";
 import { caughtUp, type Notes, presentIn } from "./present.js";
 
-/** Short, so that a liar cannot delay its own replacement by sending its records slowly. */
+/** This is short, so that a liar cannot delay its own replacement by sending its records slowly. */
 const COLLECT_MS_MAX = 30_000;
 
-/** @param hosts where new replicas run, if the cluster runs on several machines */
 export async function changeMembers(cluster: Cluster, change: MemberChange, output: Output, hosts?: string): Promise<void> {
   const { config } = cluster;
   const { tookMs, ...present } = await withOtherMembers(cluster, change, output, hosts);
@@ -45,9 +44,9 @@ export async function changeMembers(cluster: Cluster, change: MemberChange, outp
     const state = change.kind === "resize" ? size : change.replicas.map(runsOn).join(", ");
     return output.answer(json, `an earlier command has already made this change: ${state}`);
   }
-  const [did, whom] =
-    change.kind === "replace" ? ["replaced", removed] : added.length > 0 ? ["added", added] : ["removed", removed];
-  output.answer(json, `${did} ${replicasNamed(whom)} in ${timeSpan(tookMs)}; ${size}`);
+  const resized = added.length > 0 ? `added ${replicasNamed(added)}` : `removed ${replicasNamed(removed)}`;
+  const did = change.kind === "replace" ? `replaced ${replicasNamed(removed)}` : resized;
+  output.answer(json, `${did} in ${timeSpan(tookMs)}; ${size}`);
 }
 
 /** Works like a change of the members (docs/adr/0077): the replicas stay, but the new configuration lacks this client's key. */
@@ -58,7 +57,7 @@ export async function revokeClient(cluster: Cluster, name: string): Promise<{ re
   if (client === undefined) throw misuse(`no program has the name "${name}"; list them with: bft client list${dirFlag(dir)}`);
   return changeAlone(cluster, async (present) => {
     const { config } = present;
-    // A release without `refusesForGood` would let the client keep its rights.
+    // Replicas of earlier releases would let the client keep its rights. Their status lacks `refusesForGood`.
     const plan = await planChange(dir, config, { kind: "replace", replicas: [] }, await presentIn(present, "refusesForGood"));
     const next = await orderChange(dir, config, { ...plan, endedClients: [client] });
     if (isSpread(config)) adoptInHostFolders(dir, next);
@@ -81,7 +80,6 @@ export async function withOtherMembers(
   const named = hosts === undefined ? [] : hostsOf(hosts, config.replicas[0]?.port ?? 0);
   return changeAlone(cluster, async (present) => {
     if (isLocal) return inSteps(present, change, output, changeHere);
-    // An earlier run of this command might have been interrupted after its change took effect.
     const now = { ...present, config: await presentCluster(present.dir) };
     if (isDone(now, change, named)) {
       adoptInHostFolders(now.dir, now.config);
@@ -111,7 +109,7 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
   const plan = await planChange(dir, config, change, await presentIn(cluster, "canChangeMembers", leaving));
   const added = plan.keys.map(({ principal }): number => principal.id);
   const early = added.filter((id) => config.replicas[id] === undefined);
-  // An interrupted command can have left a new replica that is still waiting.
+  // An interrupted command can have left a new replica running, so stop that process first.
   const restart = async (id: number) => {
     await stopReplica(dir, id);
     await startReplica({ dir, id, command });
@@ -127,13 +125,13 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
     // Keep the new replicas if the change might still take effect. If it never does, the next `bft up` removes them.
     const isRefused = error instanceof ClusterError && error.code === "refused";
     if (isOrdering && !isRefused) throw error;
-    // Also keep them if the change of an earlier, interrupted command has taken effect.
+    // Also keep the new replicas if the change of an earlier, interrupted command has taken effect.
     if ((await loadCluster(dir)).clusterId !== config.clusterId) throw error;
     await Promise.all(early.map((id) => stopReplica(dir, id)));
     forgetNewcomers(dir, plan);
     throw error;
   }
-  // Swap replaced replicas only now. An old replica helps with the change, and its successor begins with its data.
+  // Stop replaced replicas only now, because they help with the change. Each successor begins with the old replica's data.
   await Promise.all(added.filter((id) => !early.includes(id)).map(restart));
   return next;
 }
@@ -146,9 +144,9 @@ async function changeThere(cluster: Cluster, change: MemberChange, ready: readon
   const hosts = change.kind === "replace" ? ready : ready.filter(({ id }) => id >= first && id < count);
   const leaving = idsOf(config.replicas).filter((id) => id >= count || hosts.some((host) => host.id === id));
   const [present] = await Promise.all([
-    // A release without `refusesForGood` would keep accepting the clients' old keys.
+    // Replicas of earlier releases would keep accepting the clients' old keys. Their status lacks `refusesForGood`.
     presentIn(cluster, "refusesForGood", leaving),
-    // Nobody can ask the leaving replicas for their records later.
+    // Copy the records of the leaving replicas now, because nobody can ask for them after the change.
     collectParts(cluster, { wanted: ["trace", "recording", "evidence"], replicas: leaving, timeoutMs: COLLECT_MS_MAX }),
   ]);
   const waiting = ready.filter((host) => !hosts.includes(host)).map(({ key }) => key);
@@ -160,7 +158,6 @@ async function changeThere(cluster: Cluster, change: MemberChange, ready: readon
   return next;
 }
 
-/** Part of the help of every command that changes the members. */
 export const ABOUT_CHANGE = [
   "The cluster keeps running. Clients notice a short pause, and no request is lost or repeated. Sequence numbers continue, and so do programs that use bft-cli/client or bft gateway. docs/members.md explains what happens.",
   "First restart replicas that are down. The change needs a quorum of the old replicas. If the new cluster tolerates f faults, at least f+1 of these must stay. The command makes a large change in several steps, so that enough replicas always have the data. Until the new replicas have caught up, the cluster tolerates fewer faults.",

@@ -34,7 +34,7 @@ export interface NewHost extends ReplicaHost {
 
 /**
  * Writes a folder for each new replica, which somebody must copy to its host. Resolves when all new replicas have a copy of the data.
- * After an interruption, the same command continues.
+ * If the user interrupts the command and runs it again, it reuses the folders that it has written.
  */
 export async function readyHosts(
   cluster: Cluster,
@@ -46,7 +46,7 @@ export async function readyHosts(
   const first = config.replicas.length;
   const last = change.kind === "replace" ? 0 : protocolNamed(config.protocol).replicasFor(change.faults);
   const ids = change.kind === "replace" ? change.replicas : range(Math.max(0, last - first), first);
-  // After an interruption between two steps, members already run on some of the named hosts.
+  // A large change takes several steps. If an earlier command was interrupted between two, some named hosts are already members.
   const isTaken = (host: ReplicaHost) => config.replicas.some((replica) => isAt(host, replica));
   const hosts = named.length > ids.length ? named.filter((host) => !isTaken(host)) : named;
   if (hosts.length !== ids.length) {
@@ -83,7 +83,7 @@ export function isDone({ dir, config }: Folder, change: MemberChange, hosts: rea
   const [host] = hosts;
   const member = config.replicas[id];
   if (host === undefined || member === undefined || !isAt(host, member)) return false;
-  // The command's last step, `adoptInHostFolders`, renames the new key. So a key with its temporary name shows an interruption.
+  // The command's last step, `adoptInHostFolders`, renames the new key. If the key still has its first name, that step is missing.
   const paths = new ClusterPaths(folderFor({ dir, config }, change, host));
   const next = paths.nextReplicaKey(id);
   return keysIn(paths, id).some(({ path: file, publicKey }) => file === next && toHex(publicKey) === member.publicKey);
@@ -130,7 +130,6 @@ export function addUnit({ replicas }: ClusterConfig, { host, port, folder, id }:
   return file;
 }
 
-/** True if an interrupted command has begun to write this folder. */
 function isUnfinished(folder: string): boolean {
   return existsSync(new ClusterPaths(folder).keys) && replicaKeyFiles(folder).length === 0;
 }

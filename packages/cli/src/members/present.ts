@@ -17,7 +17,7 @@ type Ability = "canChangeMembers" | "refusesForGood";
 
 type Seen = { readonly id: number; readonly status: Pick<ReplicaStatus, Ability> | null };
 
-/** Skips the `leaving` replicas, because a liar could otherwise prevent its own replacement. */
+/** Refuses if a replica's release lacks `ability`. Skips the `leaving` replicas, or a liar could prevent its own replacement. */
 export function refuseIfOld(replicas: readonly Seen[], ability: Ability, leaving: readonly number[]): void {
   const old = replicas.find(({ id, status }) => status !== null && status[ability] !== true && !leaving.includes(id));
   if (old === undefined) return;
@@ -26,7 +26,6 @@ export function refuseIfOld(replicas: readonly Seen[], ability: Ability, leaving
   throw new CliError("earlier-release", `${what}; ${next}`);
 }
 
-/** Returns the leader, and all replicas that answer. */
 export async function presentIn(
   cluster: Cluster,
   ability: Ability,
@@ -42,7 +41,7 @@ export async function presentIn(
   }
 }
 
-/** True if at most f replicas lack the data with which the cluster began, and no new replica says that it lacks the data. */
+/** True if at most f replicas lack the data from before the last change, and every new replica that answers has that data. */
 export function haveData(now: ClusterConfig, before: ClusterConfig, executed: readonly (number | null)[]): boolean {
   const added = newMembers(before, now);
   const without = now.replicas.filter(({ id }) => (executed[id] ?? -1) < (now.start?.seq ?? 0));
@@ -50,7 +49,7 @@ export function haveData(now: ClusterConfig, before: ClusterConfig, executed: re
   return without.length <= now.faults && !without.some(({ id }) => added.includes(id) && executed[id] !== null);
 }
 
-/** Waits until the next change can follow. @param before the cluster before the first change */
+/** Waits until enough replicas have the data for the next step of a change. `before` is the cluster before the first step. */
 export async function caughtUp(cluster: Cluster, before: ClusterConfig, output: Notes): Promise<void> {
   const start = cluster.config.start?.seq ?? 0;
   let said = "";

@@ -23,17 +23,13 @@ export function stateSpan(replica: Observation): Span {
   if (isRole && status?.machine.viewChange) {
     // In PBFT, nobody is primary or backup during a view change (§4.4).
     if (!trustsLeader(status.protocol)) return span(`${glyphs.busy} changing view`, "warn");
+    // In Raft and Multi-Paxos, a replica joins a term before its leader is known.
     if (state === "backup") return span(`${glyphs.busy} in ${words.viewChange}`, "warn");
   }
   if (replay !== null) return span(`${sign} replays ${Math.floor((100 * replay.replayed) / replay.records)}%`, tone);
   const role = status?.machine.isPrimary ? words.primary : words.backup;
-  const text = state === "lying" ? `lying ${role}` : isRole ? role : state;
-  return span(`${sign} ${text.replace("-", " ")}`, tone);
-}
-
-export function stateGlyph(replica: Observation): Span {
-  const { text, tone } = stateSpan(replica);
-  return span([...text][0] ?? "", tone);
+  if (state === "lying") return span(`${sign} lying ${role}`, tone);
+  return span(`${sign} ${(isRole ? role : state).replace("-", " ")}`, tone);
 }
 
 export function idSpans(id: number, convictions: Convictions): readonly Span[] {
@@ -51,12 +47,12 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
   const convictions = convictionsOf(replicas);
   const areFaulty = replicas.some(({ status }) => status?.links.some(({ fault }) => fault !== null));
   const stateWidth = `${glyphs.lying} lying `.length + Math.max(words.primary.length, words.backup.length);
+  // Leave room for the mark of a proven liar.
+  const gap = convictions.size === 0 ? "" : " ";
   const all = truthy<ReplicaColumn>([
-    // Leave room for the mark of a proven liar.
-    column(convictions.size === 0 ? "id" : "id ", convictions.size === 0 ? 2 : 3, 100, ({ id }) => {
-      if (convictions.has(id)) return span(`${id}${glyphs.convicted}`, "lying");
-      return span(convictions.size === 0 ? `${id}` : `${id} `, "strong");
-    }),
+    column(`id${gap}`, 2, 100, ({ id }) =>
+      convictions.has(id) ? span(id + glyphs.convicted, "lying") : span(id + gap, "strong"),
+    ),
     column("state", stateWidth, 99, stateSpan, "left"),
     reported(trusting ? words.view : "view", trusting ? 6 : 5, 98, viewText),
     reported("executed", 8, 97, ({ machine }) => machine.lastExecuted),
@@ -97,10 +93,10 @@ function linksCell({ status, answers }: Observation): Span {
   const { links } = status;
   const up = links.filter(({ connected }) => connected).length;
   const cut = links.filter(({ fault }) => fault?.cut).length;
-  const bad = links.filter(({ fault }) => fault !== null).length - cut;
-  const faults = cut > 0 ? ` ${cut} cut` : bad > 0 ? ` ${bad} bad` : "";
-  const sound = up === links.length && faults === "";
-  return span(`${up}/${links.length}${faults}`, !answers ? "dim" : sound ? "plain" : "warn");
+  const faulty = links.filter(({ fault }) => fault !== null).length;
+  const faults = cut > 0 ? ` ${cut} cut` : ` ${faulty} bad`;
+  const tone = up === links.length && faulty === 0 ? "plain" : "warn";
+  return span(`${up}/${links.length}${faulty === 0 ? "" : faults}`, answers ? tone : "dim");
 }
 
 function refusedCell({ status, answers }: Observation): Span {

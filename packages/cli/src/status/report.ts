@@ -1,9 +1,10 @@
-import { groupBy, sum, truthy, viewName } from "@bft/core";
+import { sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaLink } from "@bft/replica";
-import { faultWords, ONLY_OPERATOR, unknownText } from "../cluster/model/links.js";
+import { absenceDetail } from "../cluster/model/absence.js";
+import { linksByFault, ONLY_OPERATOR } from "../cluster/model/links.js";
 import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "../cluster/model/model.js";
-import { replayText, toneOf, type Verdict, verdictOf } from "../cluster/model/verdict.js";
+import { toneOf, type Verdict, verdictOf } from "../cluster/model/verdict.js";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { type Line, span, type Tone } from "../terminal/line.js";
 import { tableLines } from "../terminal/table.js";
@@ -37,30 +38,34 @@ function servesText({ kind, serves, up, of, quorum, headline, why }: Verdict): s
   return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed("; ", why)}`;
 }
 
-/** Returns lines such as `replica 0 to replicas 1, 2 and 3: cut (120 messages lost)`. */
-function faultyLinkLines({ id, status, answers }: Observation): Line[] {
-  const faulty = (status?.links ?? []).flatMap((link) => (link.fault === null ? [] : { ...link, words: faultWords(link.fault) }));
-  return [...groupBy(faulty, ({ words }) => words)].map(([words, links]) => {
-    const done = happened(links);
+/** Returns lines such as `replica 0 to replicas 1, 2 and 3: cut (120 messages cut off)`. */
+export function faultyLinkLines({ id, status, answers }: Observation): Line[] {
+  return linksByFault(status?.links).map(([words, links]) => {
+    const effects = faultEffects(links);
     return [
       span(`replica ${id} to ${replicasNamed(links)}: `, "dim"),
       span(words, answers ? "warn" : "dim"),
-      span(done === "" ? "" : ` (${done})`, "dim"),
+      span(effects === "" ? "" : ` (${effects})`, "dim"),
     ];
   });
 }
 
-function happened(links: readonly ReplicaLink[]): string {
-  const total = (kind: keyof ReplicaLink["faultCounts"]) => sum(links, ({ faultCounts }) => faultCounts[kind]);
-  const lost = total("cut") + total("dropped") + total("overflowed");
-  const others = (["delayed", "duplicated", "reordered"] as const).map(
-    (kind) => total(kind) > 0 && `${compact(total(kind))} ${kind}`,
-  );
-  return truthy([lost > 0 && `${compact(lost)} ${lost === 1 ? "message" : "messages"} lost`, ...others]).join(", ");
+export function faultEffects(links: readonly ReplicaLink[]): string {
+  const texts: string[] = [];
+  for (const kind of ["cut", "dropped", "overflowed", "delayed", "duplicated", "reordered"] as const) {
+    const count = sum(links, ({ faultCounts }) => faultCounts[kind]);
+    const noun = count === 1 ? "message " : "messages ";
+    if (count > 0) texts.push(`${compact(count)} ${texts.length === 0 ? noun : ""}${EFFECTS[kind] ?? kind}`);
+  }
+  const queued = sum(links, ({ queuedBytes }) => queuedBytes);
+  return truthy([...texts, queued > 0 && `${compact(queued)}B queued`]).join(", ");
 }
 
+const EFFECTS: Readonly<Record<string, string>> = { cut: "cut off", overflowed: "lost to a full queue" };
+
 function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): readonly Line[] {
-  const { id, status, process, replay, whyDown, whyUnknown } = replica;
+  const { id, status, whyUnknown } = replica;
+  const detail = whyUnknown === ONLY_OPERATOR ? null : absenceDetail(replica, replicas);
   const note = (text: string, tone: Tone = "warn") => [span(printable(`replica ${id} ${text}`), tone)];
   const refused = countsText(status?.refused ?? {});
   const megabytes = Math.round((status?.memory.heapLimitBytes ?? 0) / 2 ** 20);
@@ -71,8 +76,7 @@ function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): re
     status?.metrics && note(`serves metrics at ${status.metrics}`, "dim"),
     status?.machine.abstaining && note(LOST_DISK),
     status?.memory.heapAlmostFull && note(`${isFull}; give it more: ${more}`),
-    replay === null ? whyDown !== null && note(`is down: ${whyDown}`) : [span(replayText(id, replay))],
-    process === "elsewhere" && whyUnknown !== ONLY_OPERATOR && note(`is out of reach: ${unknownText(replica, replicas)}`),
+    detail !== null && [span(printable(detail), "warn")],
   ]);
 }
 
@@ -86,7 +90,8 @@ export function statusJson(model: ClusterModel) {
     verdict: verdictOf(model),
     replicas: model.replicas.map((replica) => {
       const { id, pid, replay, whyDown, whyUnknown, status, answers } = replica;
-      const role = !answers || status === null ? null : status.machine.isPrimary ? "primary" : "backup";
+      const reportedRole = status?.machine.isPrimary ? "primary" : "backup";
+      const role = answers ? reportedRole : null;
       return { id, address: addresses[id] ?? "", state: stateOf(replica), role, pid, replay, whyDown, whyUnknown, status };
     }),
   };

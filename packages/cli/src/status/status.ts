@@ -25,7 +25,6 @@ async function lookAtReplica({ dir, config }: Cluster, id: number): Promise<read
   const asking = ask(ANSWER_TIMEOUT_MS).catch(() => null);
   const answer = await Promise.race([asking, setTimeout(ANSWER_TIMEOUT_MS, null, { ref: false })]);
   if (answer !== null) return [seen, answer];
-  // The process has ended since we first looked, or it is busy.
   const after = lookAtProcess(dir, id);
   return after.process === "running" ? [after, { kind: "lost", id, atMs: after.atMs }] : [after];
 }

@@ -5,7 +5,7 @@ import { misuse } from "../command-line/errors.js";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
 
-/** The usage text lists further operations, which only the gateway needs. */
+/** Errors name only this many operations. The key-value store has more, but only the gateway needs those. */
 const NAMED_MAX = 5;
 
 export function submitToTry({ dir, config }: Cluster): string {
@@ -24,11 +24,11 @@ export function refuseMistyped({ dir, config }: Cluster, operations: readonly st
   const forms = formsIn(usage);
   for (const operation of operations) {
     const words = operation.split(" ");
-    // Only the last part of an operation can be free text.
+    // The last argument can be free text, so look for no-break spaces only before that argument and at its very end.
     refuseOddSpace(operation, words.slice(0, forms.get(words[0] ?? "") ?? 1).join(""));
     refuseOddSpace(operation, operation.slice(-1));
   }
-  // Users' services can have operations that they do not describe.
+  // Suggest corrections only for built-in services. A user's service can have operations that its usage omits.
   const known = SERVICES.get(name)?.usage === usage ? forms : null;
   const [first = "", second] = operations;
   const isStrange = known !== null && second !== undefined && !known.has(first) && !first.includes(" ");

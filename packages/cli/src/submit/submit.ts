@@ -8,7 +8,10 @@ import { refuseOddSpace } from "../command-line/pasted.js";
 import { type Line, span, type Tone } from "../terminal/line.js";
 import { counted, printable, replicasNamed, timeSpan } from "../terminal/text.js";
 
-/** Submits requests in order, as many at once as the cluster allows. Stops sending after the first failure. */
+/**
+ * Submits requests in order, as many at once as the cluster allows. Stops sending after the first failure.
+ * The first `answered` requests were executed. The `unanswered` ones after them might still be executed.
+ */
 export async function submitAll(
   dir: string,
   requestsUntil: (stop: AbortSignal) => Iterable<readonly string[]> | AsyncIterable<readonly string[]>,
@@ -16,7 +19,9 @@ export async function submitAll(
   onOutcome: (outcome: SubmitOutcome) => void,
 ) {
   const client = await ClusterClient.open(dir);
-  let [sent, answered, accepted] = [0, 0, true];
+  let sent = 0;
+  let answered = 0;
+  let accepted = true;
   let failure: unknown = null;
   const stopping = new AbortController();
   const fail = (error: unknown) => {
@@ -55,7 +60,8 @@ export async function submitAll(
 export function tooFewWarning(cluster: Cluster): string | null {
   refuseIfStopped(cluster);
   const { config } = cluster;
-  const [running, needed] = [runningReplicas(cluster).length, quorumOf(config)];
+  const running = runningReplicas(cluster).length;
+  const needed = quorumOf(config);
   if (running >= needed) return null;
   return `${running} of ${config.replicas.length} replicas are running, and ${needed} are needed; waiting for more ...`;
 }
@@ -108,10 +114,11 @@ export function outcomeLines(outcome: SubmitOutcome, protocol: string): readonly
   const { operations, results, seq, ordered, view, agreed, disagreed, silent, latencyMs } = outcome;
   const words = wordsOf(protocol);
   const row = (label: string, text: string, tone: Tone = "plain") => [span(`${label.padEnd(8)} `, "dim"), span(text, tone)];
+  const valueTone = ({ value }: OperationResult) => (value === null ? "dim" : "strong");
   const changed = seq === 0 ? "before the last checkpoint" : `at ${words.seq} ${seq}`;
   return [
     ...results.map((result, index) => [
-      ...row("result", resultText(result), !result.ok ? "bad" : result.value === null ? "dim" : "strong"),
+      ...row("result", resultText(result), result.ok ? valueTone(result) : "bad"),
       span(operations.length > 1 ? `   ${printable(operations[index] ?? "")}` : "", "dim"),
     ]),
     ordered

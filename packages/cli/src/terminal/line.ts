@@ -36,7 +36,6 @@ export function merged(line: Line): Line {
   return spans;
 }
 
-/** If the line is too long, it ends with an ellipsis. */
 export function fitLine(line: Line, columns: number): Line {
   if (lineWidth(line) <= columns) return line;
   const kept: Span[] = [];
@@ -78,7 +77,6 @@ export function painter(kind: "text" | "plain" | "colour", ascii = false) {
 chalk.level = 1;
 const asIs = (text: string) => text;
 
-/** The colours of a terminal in a picture. */
 export const FOREGROUND = "#d4d4d4";
 export const BACKGROUND = "#1e1e1e";
 

@@ -1,7 +1,10 @@
 import { ascending, listed, runsOf } from "@bft/core";
 import stringWidth from "fast-string-width";
 
-/** Control characters, invisible characters, direction marks and non-characters. Malicious clients and replicas can send them. */
+/**
+ * Matches control characters, invisible characters, direction marks and non-characters. Malicious clients and replicas can send them.
+ * They would also break SVG files, because XML allows hardly any control characters.
+ */
 const unprintable =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: this must match control characters
   /[\u0000-\u001f\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb\p{Surrogate}\p{Noncharacter_Code_Point}]/gu;
@@ -66,8 +69,12 @@ export function counted(count: number, thing: string, things = `${thing}s`): str
 
 type Replicas = readonly (number | { readonly id: number } | { readonly replica: number })[];
 
+/** If an object has both an `id` and a `replica`, its `id` counts. */
 export function idsOf(replicas: Replicas): number[] {
-  return replicas.map((each) => (typeof each === "number" ? each : "id" in each ? each.id : each.replica));
+  return replicas.map((each) => {
+    if (typeof each === "number") return each;
+    return "id" in each ? each.id : each.replica;
+  });
 }
 
 /** Returns text such as `replica 2`, `replicas 0, 1 and 3` or `replicas 0 to 6 and 9`. */
@@ -82,7 +89,6 @@ export function replicasThat(replicas: Replicas, one: string, many: string): str
   return `${replicasNamed(replicas)} ${replicas.length === 1 ? one : many}`;
 }
 
-/** Returns an empty string if `text` is null. */
 export function prefixed(prefix: string, text: string | number | null): string {
   return text === null ? "" : prefix + text;
 }

@@ -9,7 +9,7 @@ const UP_ENDS_WITHIN_MS = 10_000;
 const END_POLL_MS = 20;
 const DOWN_POLL_MS = 300;
 
-/** Only one command at a time may create, start or change a cluster. A second one would delete the keys of new replicas as leftovers. */
+/** Only one command at a time may create, start or change a cluster. A second one would delete the new keys of the first. */
 export function lockCluster(dir: string): { release(): void } & Disposable {
   const paths = new ClusterPaths(dir);
   const lock = takeLock(paths.start);
@@ -34,7 +34,7 @@ export async function changeAlone<T>(cluster: Cluster, change: (present: Cluster
   return await change({ ...cluster, config });
 }
 
-/** Gives up after a while, because `bft up` could be suspended. */
+/** Stops waiting after a while, because a suspended `bft up` would never end. */
 export async function waitUntilUpEnds(dir: string): Promise<void> {
   const paths = new ClusterPaths(dir);
   for (let waitedMs = 0; waitedMs < UP_ENDS_WITHIN_MS; waitedMs += END_POLL_MS) {

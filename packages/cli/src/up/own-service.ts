@@ -29,7 +29,7 @@ export function runsService(dir: string, config: ClusterConfig, service: string)
   return isMadeFrom(dir, config.module, service);
 }
 
-/** Returns null if either service is built in, because an upgrade is then impossible. */
+/** Suggests an upgrade to `service`. Returns null unless both the old and the new service are the user's own. */
 export function whyOtherCode(dir: string, { module }: ClusterConfig, service: string): string | null {
   if (module === null || !isOwnModule(service)) return null;
   const [file, at] = [shellWord(service), dirFlag(dir)];
@@ -46,7 +46,7 @@ export function sourceChanged(dir: string, { module }: ClusterConfig): string | 
   return `${fromHere(changed)} has changed, but this cluster still uses the old version; ${next}`;
 }
 
-/** A cluster runs its own copy of the user's protocol. */
+/** A cluster runs a copy of the user's protocol. Returns a warning if the original has changed since. */
 export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "protocol">): string | null {
   if (!isOwnModule(protocol) || !existsSync(protocol) || isSame(protocol, new ClusterPaths(dir).protocol)) return null;
   const next = `to use the new one, and delete the data: bft up --protocol ${shellWord(protocol)} --fresh${dirFlag(dir)}`;
@@ -56,7 +56,7 @@ export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "
 function isSame(name: string, copy: string): boolean {
   // The build adds comments with paths that depend on the current folder.
   const plain = (code: string) => code.replace(/^\s*\/\/.*$/gm, "");
-  // Skip the build in the usual case.
+  // Usually, the file has not been touched since the cluster made its copy. Then skip the slow build.
   const isOlder = () => statSync(name).mtimeMs < statSync(copy).mtimeMs;
   return orNull(() => isOlder() || plain(builtModule(name)) === plain(readFileSync(copy, "utf8"))) ?? false;
 }

@@ -40,7 +40,7 @@ import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { submitToTry } from "../submit/mistyped.js";
 import { span } from "../terminal/line.js";
 import type { Signals } from "../terminal/signals.js";
-import { counted, replicasNamed, timeSpan } from "../terminal/text.js";
+import { counted, idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
 import { type DownWatch, lockCluster, watchDown } from "./lock.js";
 import { protocolChanged, runsService, serviceToReplicate, sourceChanged, whyOtherCode } from "./own-service.js";
 
@@ -98,7 +98,7 @@ async function leaveRunning(start: Start): Promise<boolean> {
   const some = `${started.length} of ${of} replicas are ${after}, which is enough to serve`;
   const up = first === undefined ? `all replicas are ${after}` : some;
   const what = voting < quorum ? `no quorum: ${voting} of ${of} replicas can vote, and ${quorum} are needed` : up;
-  const back = first && `; restart ${replicasNamed(failed)} with: bft restart ${first.id}${at}`;
+  const back = first && `; restart ${replicasNamed(failed)} with: bft restart ${idsOf(failed).join(",")}${at}`;
   output.note(span(`${what}${back ?? ""}; watch: bft dashboard${at}; stop: bft down${at}`, voting < quorum ? "bad" : "dim"));
   return voting >= quorum;
 }
@@ -120,7 +120,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
   try {
     const report = startReport(output, quorum, showsDashboard ? "problems" : "all");
     const starting = startReplicas(start, report, stopping.signal).finally(unlock);
-    // The dashboard can show replicas that are still starting.
+    // Open the dashboard as soon as a quorum is up, because it can show the replicas that are still starting.
     if (showsDashboard) await Promise.race([starting, report.quorumUp]);
     else output.object(upJson(start, await starting));
     report.end();
@@ -129,7 +129,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
     await starting;
     await stop(cluster, signals, output, down.isAsked());
   } finally {
-    // This stops all replicas that are still running.
+    // Each replica holds a connection to the lifeline, and stops when that connection closes.
     await lifeline.close();
   }
 }
@@ -143,7 +143,7 @@ async function stayWith(cluster: Cluster, showsDashboard: boolean, until: Promis
   return printFeed(cluster, output, until);
 }
 
-/** A second signal kills the replicas. */
+/** Stops the replicas in an orderly way. If the user sends another signal meanwhile, it kills them. */
 async function stop(cluster: Cluster, signals: Signals, output: Output, byDown: boolean): Promise<void> {
   const stopping = stopAll(cluster);
   const inOrder = await Promise.race([stopping.then(() => true), signals.second.then(() => false)]);
@@ -168,7 +168,6 @@ export interface UpRequest extends ClusterChanges, Pick<CreateClusterOptions, "p
   readonly backup?: Backup;
 }
 
-/** Returns the existing cluster or a new one. */
 export async function prepareCluster(
   request: UpRequest,
   onNote: (text: string) => void = () => undefined,
@@ -183,7 +182,7 @@ export async function prepareCluster(
   const kept = fresh ? null : await convertFormat2(dir);
   if (kept !== null) onNote(`converted this cluster from an earlier release of bft; its old files are in ${fromHere(kept)}`);
   const exists = clusterExists(dir);
-  // Even with a damaged cluster.json, `refuseIfRunning` can report running replicas.
+  // Do not fail yet if cluster.json is damaged, because `refuseIfRunning` might have a more useful error.
   const known = exists ? await loadCluster(dir).catch(() => null) : null;
   if (exists) refuseIfSpread(dir, known);
   if (known !== null && !fresh) refuseIfOther(request, known);
@@ -191,7 +190,7 @@ export async function prepareCluster(
   if (exists && !fresh) {
     const there = known ?? (await loadCluster(dir));
     refuseReads(there.protocol, request.reads);
-    // This folder might be a copy. Look for the running original before the ports change.
+    // This folder might be a copy of a cluster that is running. Check the old ports for that cluster before changing them.
     await refuseIfRunningElsewhere(dir, there);
     return { config: await changeCluster(dir, request), created: false };
   }
@@ -205,7 +204,7 @@ export async function prepareCluster(
   return { config, created: true };
 }
 
-/** Refuses even with --fresh, because the folder can have the only copy of a key. */
+/** Refuses a cluster on several machines even with --fresh, because the folder can have the only copy of a key. */
 function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   if (config === null ? !isOfOneMachine(dir) : !isSpread(config)) return;
   const isOperators = existsSync(new ClusterPaths(dir).operatorKey);
@@ -215,10 +214,10 @@ function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   throw new CliError("several-machines", `the cluster in ${dir} runs on several machines; ${next}`);
 }
 
-/** A new cluster would never read the data of replicas whose cluster.json is missing. */
+/** Refuses a folder with replicas' data but without cluster.json, because a new cluster would ignore that data. */
 function refuseIfNameless(dir: string): void {
   const { config, copyOf } = new ClusterPaths(dir);
-  // Deleting a cluster removes the folder of copies first. Without that folder, the data is only left from an interrupted deletion.
+  // Deleting a cluster first removes the folder with the spare cluster.json. Without that folder, the data is a leftover.
   if (!existsSync(dirname(copyOf(config)))) return;
   const ids = replicasIn(dir);
   if (!ids.some((id) => readdirSync(join(dir, `replica-${id}`)).some(isLogName))) return;
@@ -276,7 +275,6 @@ function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
   }
 }
 
-/** Reads `--regions`. */
 export function regionsOf(text: string | undefined): Required<Pick<ClusterChanges, "regions" | "timeouts">> {
   if (text === undefined) return { regions: undefined, timeouts: undefined };
   if (text === "off") return { regions: null, timeouts: DEFAULT_TIMEOUTS };

@@ -205,7 +205,9 @@ describe("the dashboard", () => {
     expect(screen).to.contain("state        view 3, primary 3; executed up to 40");
     expect(screen).to.match(/window {7}h 0 ━+─+ H 256 {2}40 executed, 0 in progress/);
     expect(screen).to.contain("queue        1 waiting request, oldest first: 2:17");
-    expect(screen).to.match(/timers {7}view-change: in 1.8 s it asks for view 4, unless the oldest\n +request is executed first/);
+    expect(screen.replace(/\s+/g, " ")).to.contain(
+      "timers view-change in 1.8 s: the view-change timer of replica 1 fires; if request 2:17 is not executed by then, it asks for view 4 with primary 0 (§4.5.2)",
+    );
     expect(screen).to.contain("links        all 3 are up");
     expect(screen).to.contain("refused      replica 3: signature-invalid 12\n").and.contain("not needed   duplicate 4");
     expect(screen).to.contain("proofs       against replica 2").and.contain("metrics      off");
@@ -236,9 +238,9 @@ describe("the dashboard", () => {
     expect(screen).to.match(/from +to 0 +to 1 +to 2 +to 3/);
     expect(screen).to.match(/▸ ◆ {2}0 +◌ late ● up +○ down/);
     expect(screen).to.match(/ {2}● {2}2 +× cut +● up +○ down/);
-    expect(screen).to.match(/to {2}1 {2}◌ 50 ms late {2}7 delayed\n/);
+    expect(screen).to.match(/to {2}1 {2}◌ 50 ms late {2}7 messages delayed\n/);
     expect(screen).to.match(/to {2}3 {2}○ down {2}42.6kB queued\n/);
-    expect(screen).to.match(/ 2 to {2}0 {2}× cut {2}120 cut off/);
+    expect(screen).to.contain("replica 2 to replica 0: cut (120 messages cut off)");
   });
 
   it("has help for every page", () => {

@@ -5,7 +5,7 @@ import { entryText } from "../../src/cluster/model/feed.js";
 import { faultWords } from "../../src/cluster/model/links.js";
 import { verdictOf } from "../../src/cluster/model/verdict.js";
 import type { LinkChangeResult } from "../../src/faults/link-faults.js";
-import { healLines, linkLines, partitionLines, unreachedNotes } from "../../src/faults/link-faults.js";
+import { healLines, linkLines, partitionLines, unreachedNotes } from "../../src/faults/link-lines.js";
 import { statusLines } from "../../src/status/report.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 import { allUp, dashboard, isDown, reported, START_MS, screenOf, seen, status } from "../support/fixtures.js";
@@ -122,8 +122,8 @@ describe("the display of faulty links", () => {
     expect(lines[2]).to.match(/ 3\/3 1 bad /);
     expect(lines[3]).to.match(/ 3\/3 {2}/);
     expect(lines[5]).to.match(/ 3\/3 3 cut /);
-    expect(lines).to.include("replica 0 to replica 2: 10% dropped, 50% reordered (1 message lost, 7 reordered)");
-    expect(lines).to.include("replica 3 to replicas 0, 1 and 2: cut (120k messages lost)");
+    expect(lines).to.include("replica 0 to replica 2: 10% dropped, 50% reordered (1 message dropped, 7 reordered)");
+    expect(lines).to.include("replica 3 to replicas 0, 1 and 2: cut (120k messages cut off)");
   });
 
   it("never makes the `bft status` table wider than the terminal", () => {

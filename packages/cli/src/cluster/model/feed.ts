@@ -8,11 +8,11 @@ import { faultWords } from "./links.js";
 import { type ExecutedRange, type Feed, type FeedEntry, LOST_DISK } from "./model.js";
 
 const ENTRIES_MAX = 200;
-/** Equal entries from different replicas are merged within this time. */
+/** If several replicas report the same event within this time, the feed shows one entry. */
 const MERGE_WITHIN_MS = 10_000;
 /** Batches executed within this time share an entry, because a busy cluster executes hundreds per second. */
 const RANGE_WITHIN_MS = 700;
-/** The feed keeps the first operation of this many batches. A replica reports up to 32 slots. */
+/** The feed keeps the first operation of this many batches. That covers the 32 slots that a replica reports at most. */
 const FIRSTS_MAX = 48;
 
 export const emptyFeed: Feed = { entries: [], executedTo: 0, firsts: [] };
@@ -30,7 +30,7 @@ export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "p
   return append(feed, { atMs, tone, key: "note", replicas: [], text, executed: null });
 }
 
-/** All replicas reconnect when the members change. The feed omits reconnections for this long before and after. */
+/** All replicas reconnect when the members change. The feed omits reconnections for this long before and after the change. */
 const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
@@ -57,7 +57,7 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   if (same?.key !== key || atMs - same.atMs > MERGE_WITHIN_MS)
     return append(feed, { atMs, tone, key, replicas: [replica], text, executed: null });
   const replicas = ascending(new Set([...same.replicas, replica]));
-  // A replica that only joins a view change does not know the reason, so keep the earlier text.
+  // A replica that only joins a view change does not know why the change began. So keep the text of the earlier report.
   const joins = /: \d+ replicas ask for /.test(text);
   return replace(feed, same, { ...same, replicas, text: joins ? same.text : text });
 }
@@ -107,7 +107,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
       return entry("plain", `entered ${words.view} ${viewName(event.view)} with ${words.primary} ${event.primary}`);
     case "evidence": {
       const text = `proof that replica ${event.accused} lied: two conflicting ${event.message} messages${prefixed(" for ", event.seq)}`;
-      // A liar usually keeps lying. The key omits the sequence number, so that such proofs share an entry.
+      // A liar usually keeps lying. The key omits the sequence number, so that its further proofs share this entry.
       return entry("lying", text, `evidence ${event.accused} ${event.message}`);
     }
     case "link": {

@@ -1,6 +1,7 @@
-import { truthy } from "@bft/core";
+import { groupBy, truthy } from "@bft/core";
 import type { LinkFault } from "@bft/net";
-import { replicasThat, timeSpan } from "../../terminal/text.js";
+import type { ReplicaLink } from "@bft/replica";
+import { timeSpan } from "../../terminal/text.js";
 import { isHonest, type Observation, type Reporter } from "./model.js";
 
 export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder }: LinkFault): string {
@@ -12,11 +13,16 @@ export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder }:
   return truthy([delayMs + jitterMs > 0 && late, ...others]).join(", ") || "no faults";
 }
 
+export function linksByFault(links: readonly ReplicaLink[] = []) {
+  const faulty = links.flatMap((link) => (link.fault === null ? [] : { ...link, words: faultWords(link.fault) }));
+  return [...groupBy(faulty, ({ words }) => words)];
+}
+
 export function linkOf(from: Observation, to: Pick<Observation, "id">) {
   return from.status?.links.find(({ replica }) => replica === to.id);
 }
 
-export function isCut(from: Observation, to: Observation): boolean {
+export function isCut(from: Observation, to: Pick<Observation, "id">): boolean {
   const fault = linkOf(from, to)?.fault ?? null;
   return fault !== null && (fault.cut || fault.drop === 1);
 }
@@ -30,22 +36,14 @@ export function isIsolated(id: number, replicas: readonly Observation[]): boolea
   return replica !== undefined && replicas.every((other) => other === replica || areCut(replica, other));
 }
 
-/** Why a host's folder shows nothing about the replicas on other hosts. */
+/** The reason why a command in the folder of one host cannot ask the replicas on other hosts. */
 export const ONLY_OPERATOR = "only the operator can ask it";
 
-function connectedTo(id: number, replicas: readonly Observation[]): readonly Reporter[] {
+export function connectedTo(id: number, replicas: readonly Observation[]): readonly Reporter[] {
   return replicas.filter(isHonest).filter((from) => linkOf(from, { id })?.connected);
 }
 
 /** True if neither this program nor any honest replica has a connection to the replica. */
 export function isUnreached({ id, process }: Observation, replicas: readonly Observation[]): boolean {
   return process === "elsewhere" && connectedTo(id, replicas).length === 0;
-}
-
-/** Says why this program cannot ask a replica on another machine, and whether the other replicas reach it. */
-export function unknownText({ id, whyUnknown }: Observation, replicas: readonly Observation[]): string {
-  const [asked, connected] = [replicas.filter(isHonest), connectedTo(id, replicas)];
-  if (connected.length > 0) return `${whyUnknown}; ${replicasThat(connected, "has", "have")} a connection to it`;
-  if (asked.length > 0) return `${whyUnknown}; ${replicasThat(asked, "has", "have")} no connection to it either`;
-  return `${whyUnknown}`;
 }

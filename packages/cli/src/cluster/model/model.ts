@@ -15,7 +15,7 @@ export interface ObservedProcess {
   readonly whyDown: string | null;
 }
 
-/** All times are from this machine's clock. */
+/** What this program has seen of one replica. All times are from this machine's clock. */
 export interface Observation extends ObservedProcess {
   readonly id: number;
   readonly whyUnknown: string | null;
@@ -26,7 +26,7 @@ export interface Observation extends ObservedProcess {
   readonly answers: boolean;
   /** True if the process is running but did not answer in time. */
   readonly busy: boolean;
-  /** Stays true after a restart. */
+  /** Stays true even after the replica restarts. */
   readonly hasLied: boolean;
   readonly samples: readonly Sample[];
   readonly slots: readonly SlotStatus[];
@@ -36,15 +36,16 @@ export type Sample = Readonly<Record<"atMs" | "messages" | "operations", number>
 
 export interface Past {
   readonly moments: readonly Moment[];
-  /** The milliseconds of each client round trip since the newest moment. */
+  /** The milliseconds that clients waited for each answer since the last entry of `moments`. */
   readonly roundTrips: readonly number[];
 }
 
 interface Moment {
   /** Unix time. */
   readonly second: number;
+  /** Operations per second, measured at the end of this second. */
   readonly operations: number | null;
-  /** The median of this second. */
+  /** The median time that clients waited for an answer in this second. */
   readonly roundTripMs: number | null;
 }
 
@@ -54,7 +55,6 @@ export interface FeedEntry {
   readonly tone: Tone;
   /** Entries with equal keys report the same event. */
   readonly key: string;
-  /** The replicas that reported the event. */
   readonly replicas: readonly number[];
   readonly text: string;
   readonly executed: ExecutedRange | null;
@@ -66,7 +66,7 @@ export type ExecutedRange = Readonly<Record<"from" | "to" | "view" | "operations
 export interface Feed {
   readonly entries: readonly FeedEntry[];
   readonly executedTo: number;
-  /** The first operation of each recent batch, which serves as the batch's name. */
+  /** The first operation of each recent batch. The dashboard shows that operation as the batch's name. */
   readonly firsts: readonly { readonly seq: number; readonly operation: string }[];
 }
 
@@ -79,7 +79,6 @@ export interface ClusterModel {
   readonly waitingSinceMs: number | null;
   readonly changingSinceMs: number | null;
   readonly past: Past;
-  /** The highest executed sequence number. */
   readonly executedTo: number;
 }
 
@@ -105,28 +104,35 @@ export function credible(replicas: readonly Observation[]): readonly Reporter[] 
   return honest.length > 0 ? honest : replicas.filter(isLying);
 }
 
-/** True if the replica has no records, and is still asking the other replicas whether it has voted before. */
-export function asks({ answers, status }: Observation): boolean {
-  return answers && status?.asks === true;
-}
-
 export function votes(replica: Observation): replica is Reporter {
-  return isHonest(replica) && replica.status.machine.abstaining === null && !asks(replica);
+  return isHonest(replica) && replica.status.machine.abstaining === null && !replica.status.asks;
 }
 
 export function lastExecutedBy({ status }: Observation): number {
   return status?.machine.lastExecuted ?? 0;
 }
 
+/** Says why nobody can count on the replica's vote. Returns null if the replica answers, is honest and votes. */
+export function absenceOf(replica: Observation) {
+  const { process, status, answers, busy } = replica;
+  if (process === "down" || process === "paused") return process;
+  if (process === "elsewhere") return "out of reach";
+  if (busy || (status !== null && !answers)) return "busy";
+  if (status === null || status.asks) return "starting";
+  if (status.behaviour !== null) return "lying";
+  return status.machine.abstaining === null ? null : "abstaining";
+}
+
+/** Like `absenceOf`, but a replica also counts as absent if it is not in the `connected` group. */
+export function absenceFrom(connected: readonly Observation[], replica: Observation) {
+  return absenceOf(replica) ?? (connected.includes(replica) ? null : "cut off");
+}
+
 export function stateOf(replica: Observation) {
-  if (replica.process === "paused" || replica.process === "down" || replica.process === "starting") return replica.process;
-  if (replica.process === "elsewhere") return "unknown";
-  if (replica.busy) return "busy";
-  if (replica.status === null || asks(replica)) return "starting";
-  if (isLying(replica)) return "lying";
-  if (replica.status.machine.abstaining) return "abstaining";
-  if (replica.status.machine.transfer) return "catching-up";
-  return replica.status.machine.isPrimary ? "primary" : "backup";
+  const absence = absenceOf(replica);
+  if (absence !== null) return absence === "out of reach" ? "unknown" : absence;
+  if (replica.status?.machine.transfer) return "catching-up";
+  return replica.status?.machine.isPrimary ? "primary" : "backup";
 }
 
 export const LOST_DISK = "has no record of its earlier votes, so it does not vote until the others have let it join again";
@@ -150,20 +156,19 @@ export function rateOf({ samples }: Observation, counter: "messages" | "operatio
   return ((last[counter] - first[counter]) * 1000) / (last.atMs - first.atMs);
 }
 
-/** Operations per second. The median ignores a single outlier. */
+/** Operations per second. This is the median of all honest replicas, so a single outlier has no effect. */
 export function throughput(replicas: readonly Observation[]): number | null {
   return median(replicas.filter(isHonest).flatMap((replica) => rateOf(replica, "operations") ?? []));
 }
 
-/** In PBFT, replicas in the middle of a view change do not count. */
+/** The view that most honest replicas are in. A PBFT replica is in no view during a view change. */
 export function currentView(replicas: readonly Observation[]): number | null {
-  const views = replicas
-    .filter(isHonest)
-    .flatMap(({ status: { protocol, machine } }) => (trustsLeader(protocol) || machine.viewChange === null ? machine.view : []));
-  return commonestView(views);
+  const isInView = ({ status }: Reporter) => trustsLeader(status.protocol) || status.machine.viewChange === null;
+  const inView = replicas.filter(isHonest).filter(isInView);
+  return commonestView(inView.map(({ status }) => status.machine.view));
 }
 
-/** In a tie, the later view wins. */
+/** If several views are equally common, returns the highest one. */
 export function commonestView(views: readonly number[]): number | null {
   const count = (view: number) => views.filter((each) => each === view).length;
   return views.toSorted((a, b) => count(b) - count(a) || b - a)[0] ?? null;
@@ -171,8 +176,7 @@ export function commonestView(views: readonly number[]): number | null {
 
 export function currentPrimary(replicas: readonly Observation[]): Observation | null {
   const view = currentView(replicas);
-  const [leader] = replicas
-    .filter(isHonest)
-    .flatMap(({ status: { machine } }) => (machine.view === view ? (machine.primary ?? []) : []));
-  return replicas[leader ?? -1] ?? null;
+  const machines = replicas.filter(isHonest).map(({ status }) => status.machine);
+  const leader = machines.find((machine) => machine.view === view && machine.primary !== null)?.primary;
+  return replicas.find(({ id }) => id === leader) ?? null;
 }

@@ -23,9 +23,9 @@ export type WatchAction<Kind = Observed["kind"]> = Readonly<Extract<Observed, { 
 
 const SILENT_AFTER_MS = 3000;
 const RATE_OVER_MS = 2000;
-/** Reports within this time count as one sample. Old reports arrive all at once after this program was suspended. */
+/** After this program was suspended, old reports arrive all at once. So reports within this time count as one sample. */
 const TOGETHER_MS = 100;
-/** A status contains fewer slots, but users can look back at older ones. */
+/** The model keeps this many slots per replica. That is more than a status contains, so that users can look at older slots. */
 const REMEMBERED_MAX = 256;
 const MOMENTS_MAX = 180;
 const ROUND_TRIPS_MAX = 1000;
@@ -106,12 +106,12 @@ function onUnreached(model: ClusterModel, { id, atMs, why, isNews }: WatchAction
   return isNews ? noted(next, atMs, `replica ${id} is out of reach: ${why}`, "warn") : next;
 }
 
-/** A lower counter means that the replica has restarted. */
 function withSample(samples: readonly Sample[], sample: Sample): readonly Sample[] {
   const last = samples.at(-1);
+  // If a counter has decreased, the replica has restarted.
   if (last && (sample.messages < last.messages || sample.operations < last.operations)) return [sample];
-  const [from, to] = [sample.atMs - RATE_OVER_MS, sample.atMs - TOGETHER_MS];
-  return [...samples.filter(({ atMs }) => atMs >= from && atMs <= to), sample];
+  const recent = samples.filter(({ atMs }) => atMs >= sample.atMs - RATE_OVER_MS && atMs <= sample.atMs - TOGETHER_MS);
+  return [...recent, sample];
 }
 
 export function remembered(before: readonly SlotStatus[], { slots, lowWaterMark }: MachineStatus): readonly SlotStatus[] {
@@ -135,7 +135,7 @@ function onProcess(model: ClusterModel, { kind: _, id, atMs, ...seen }: WatchAct
   if (process === "paused") return note("is paused", "warn");
   if (process === "starting") return note("is starting", "plain");
   if (before.process === "paused") return note("continues", "plain");
-  // A replica whose earlier state is unknown might have been up for a long time.
+  // If the earlier state is unknown, add no note, because the replica might have been up for a long time.
   return before.process === "down" || before.process === "starting" ? note("is up", "plain") : next;
 }
 
@@ -150,8 +150,8 @@ function unanswered(replica: Observation): Observation {
 function onTick(model: ClusterModel, atMs: number): ClusterModel {
   const replicas = model.replicas.map((replica) => {
     const { process, busy, heardAtMs, stateSinceMs } = replica;
-    const silentMs = atMs - Math.max(heardAtMs ?? 0, stateSinceMs ?? heardAtMs ?? atMs);
-    return process === "running" && !busy && silentMs > SILENT_AFTER_MS ? unanswered(replica) : replica;
+    const lastNewsMs = Math.max(heardAtMs ?? 0, stateSinceMs ?? heardAtMs ?? atMs);
+    return process === "running" && !busy && atMs - lastNewsMs > SILENT_AFTER_MS ? unanswered(replica) : replica;
   });
   return { ...model, replicas, nowMs: atMs, past: withTime(model.past, throughput(replicas), atMs) };
 }
@@ -160,7 +160,7 @@ export function withRoundTrips(past: Past, roundTripsMs: readonly number[]): Pas
   return { ...past, roundTrips: [...past.roundTrips, ...roundTripsMs].slice(-ROUND_TRIPS_MAX) };
 }
 
-/** Adds at most one moment, even if this program was suspended for several seconds. */
+/** Adds the current second to `moments`. Seconds in which this program was suspended are left out. */
 export function withTime(past: Past, operations: number | null, atMs: number): Past {
   const second = Math.floor(atMs / 1000);
   const last = past.moments.at(-1)?.second;
@@ -172,7 +172,7 @@ export function withTime(past: Past, operations: number | null, atMs: number): P
 function withProgress(model: ClusterModel): ClusterModel {
   const machines = model.replicas.flatMap(({ answers, status }) => (answers && status !== null ? [status.machine] : []));
   const executedTo = Math.max(0, ...machines.map(({ lastExecuted }) => lastExecuted));
-  // A replica that is behind can still hold requests that the others have already executed.
+  // Ignore replicas that are behind, because their queues can hold requests that the others have already executed.
   const waits = machines.some(({ queued, lastExecuted }) => queued > 0 && lastExecuted >= executedTo);
   const waitingSinceMs = executedTo > model.executedTo ? model.nowMs : (model.waitingSinceMs ?? model.nowMs);
   // If the whole cluster has lost its state, sequence numbers start from 1 again.

@@ -1,3 +1,4 @@
+import { without } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { isCut, isUnreached, linkOf } from "./links.js";
 import { type ClusterModel, currentPrimary, isHonest, type Observation, type Reporter, votes } from "./model.js";
@@ -13,29 +14,29 @@ const SLOW_MS = 500;
 const LOSSY = 0.3;
 
 /**
- * Nobody can know whether a liar votes, what a lossy link does next, or what an unreachable replica does. A quorum is `certain` if it
- * depends on none of these. It is `impossible` if votes are missing even in the best case.
+ * Says whether a quorum can vote. Nobody can know what a liar, a lossy link or an unreachable replica does next.
+ * A quorum is `certain` if it needs none of those. A quorum is `impossible` if votes are missing even in the best case.
  */
 export function quorumOutlook({ replicas, facts }: Cluster) {
   const { quorum } = facts;
   const connected = connectedGroup({ replicas, facts }, isSound);
   const possible = replicas.filter(mightVote);
-  // Replicas that no honest replica reaches might still reach each other.
   const unreached = possible.filter((replica) => isUnreached(replica, replicas));
+  // An unreached replica has no link to an honest replica that answers. But two unreached replicas might reach each other.
   const areApart = (a: Observation, b: Observation) =>
     (unreached.includes(a) && isHonest(b)) || (unreached.includes(b) && isHonest(a));
   const isLost = possible.some((from) => possible.some((to) => isSilent(from, to)));
   // A decision needs a replica that receives a quorum of votes, including its own.
   const canCount = (to: Observation) =>
     possible.filter((from) => from === to || (mightReach(from, to) && !areApart(from, to))).length >= quorum;
+  const otherwise = () => (possible.some(canCount) ? "unknown" : "impossible");
   return {
-    certainty: connected.length >= quorum ? "certain" : possible.some(canCount) ? "unknown" : "impossible",
+    certainty: connected.length >= quorum ? "certain" : otherwise(),
     /** The honest replicas that can certainly exchange votes with each other. */
     connected,
-    /** The replicas that might vote. */
     possible,
     unreached,
-    /** True if the real network drops all messages of a link. */
+    /** True if the real network, and not a fault from `bft link`, drops all messages of a link. */
     isLost,
   } as const;
 }
@@ -46,11 +47,13 @@ export function coreOf(cluster: Cluster): readonly Reporter[] {
   return group.length < cluster.facts.quorum ? [] : group;
 }
 
+/** Maps each voter to the voters with which it has no working link. */
 type Broken = ReadonlyMap<Reporter, readonly Reporter[]>;
 
 /**
  * Returns the largest group of voters whose links all work in both directions. PBFT promises progress only to such a quorum (§2).
- * Prefers a group with the primary, because that group needs no view change. Replicas that trust a leader need only links to the leader.
+ * Prefers a quorum that includes the primary, because such a quorum needs no view change.
+ * In Raft and Multi-Paxos, the voters of that quorum need links only to the leader.
  */
 function connectedGroup({ replicas, facts }: Cluster, works: (from: Reporter, to: Reporter) => boolean): readonly Reporter[] {
   const voters = replicas.filter(votes);
@@ -59,28 +62,28 @@ function connectedGroup({ replicas, facts }: Cluster, works: (from: Reporter, to
   const isChanging = ({ status }: Reporter) => Number(status.machine.viewChange !== null);
   const candidates = voters.toSorted((a, b) => isChanging(a) - isChanging(b));
   const primary = voters.find((voter) => voter === currentPrimary(replicas));
-  const reached = primary === undefined ? [] : without(candidates, broken.get(primary));
+  const reached = primary === undefined ? [] : reachedBy(primary, candidates, broken);
   const led = trustsLeader(facts.protocol) ? reached : largestGroup(reached, broken);
   const group = led.length >= facts.quorum ? led : largestGroup(candidates, broken);
   return voters.filter((voter) => group.includes(voter));
 }
 
-/** An exact search. It branches only at replicas with several broken links. */
+/** Finds the largest group without a broken link. The search is exact. */
 function largestGroup(voters: readonly Reporter[], broken: Broken): readonly Reporter[] {
   const counts = voters.map((voter) => broken.get(voter)?.filter((other) => voters.includes(other)).length ?? 0);
   const single = voters[counts.indexOf(1)];
-  // If a replica has exactly one broken link, leaving out the other end is always best.
-  if (single !== undefined) return largestGroup(without(voters, broken.get(single)), broken);
+  // If a replica has exactly one broken link, it is always best to leave out the replica at the other end.
+  if (single !== undefined) return largestGroup(reachedBy(single, voters, broken), broken);
   const most = Math.max(0, ...counts);
   const worst = voters[counts.indexOf(most)];
   if (most === 0 || worst === undefined) return voters;
-  const withIt = largestGroup(without(voters, broken.get(worst)), broken);
-  const withoutIt = largestGroup(without(voters, [worst]), broken);
+  const withIt = largestGroup(reachedBy(worst, voters, broken), broken);
+  const withoutIt = largestGroup(without(voters, worst), broken);
   return withIt.length > withoutIt.length ? withIt : withoutIt;
 }
 
-function without(voters: readonly Reporter[], others: readonly Reporter[] = []): readonly Reporter[] {
-  return voters.filter((voter) => !others.includes(voter));
+function reachedBy(voter: Reporter, voters: readonly Reporter[], broken: Broken): readonly Reporter[] {
+  return without(voters, ...(broken.get(voter) ?? []));
 }
 
 function isSound(from: Reporter, to: Reporter): boolean {
@@ -94,7 +97,7 @@ function mightReach(from: Observation, to: Observation): boolean {
   return !isCut(from, to) && !isSilent(from, to) && (linkOf(from, to)?.fault?.delayMs ?? 0) < PATIENCE_MS;
 }
 
-/** The errors of a link whose messages the network discards. A restart causes other errors. */
+/** These errors mean that the network discards the messages of a link. A replica that only restarts causes other errors. */
 const SILENCE = ["ETIMEDOUT", "peer-silent", "EHOSTUNREACH", "ENETUNREACH"];
 
 function isSilent(from: Observation, to: Observation): boolean {

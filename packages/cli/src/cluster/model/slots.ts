@@ -23,7 +23,6 @@ export function executorsOf(replicas: readonly Observation[], seq: number): read
   return idsOf(replicas.filter((replica) => replica.answers && lastExecutedBy(replica) >= seq));
 }
 
-/** Combines what the replicas have reported about a slot. */
 export function slotView(replicas: readonly Observation[], seq: number) {
   const reports = credible(replicas).flatMap(({ id, status, slots }) => {
     const slot = slots.find((each) => each.seq === seq);
@@ -33,7 +32,7 @@ export function slotView(replicas: readonly Observation[], seq: number) {
   if (furthest === undefined) return null;
   const { slot, status } = furthest;
   const sameView = reports.filter((each) => each.slot.view === slot.view);
-  // In Multi-Paxos and Raft, only the leader knows all votes. If it does not answer, combine what the followers know.
+  // In Multi-Paxos and Raft, only the leader knows all votes. If the leader does not answer, combine what the followers know.
   const areVotesMissing = slot.committed && slot.commits.length < status.machine.quorum;
   const known = sameView.flatMap((each) => (each.slot.digest === slot.digest ? each.slot.commits : []));
   const commits = areVotesMissing ? ascending(new Set(known)) : slot.commits;
@@ -55,19 +54,21 @@ function primaryIn(view: number, { protocol, machine }: Reporter["status"], repl
   return leaderOf(protocol, view, replicas) ?? (machine.view === view ? machine.primary : null);
 }
 
-/** A completed phase counts more than any number of votes. */
+/** Ranks the reports about a slot: first by completed phases, then by votes, and then by view. */
 function progress({ prePrepared, prepared, committed, executed, view, prepares, commits }: SlotStatus): number {
   const phases = [prePrepared, prepared, committed, executed].filter(Boolean).length;
   return phases * 10_000 + view * 0.001 + prepares.length + commits.length;
 }
 
-/** Finds two honest replicas that executed different batches with the same sequence number. */
 export function divergence(replicas: readonly Observation[]) {
   const honest = replicas.filter(isHonest);
-  const executed = honest.flatMap(({ id, status }) =>
+  return conflictIn(executedBatches(honest)) ?? stateConflict(honest);
+}
+
+export function executedBatches(replicas: readonly Reporter[]) {
+  return replicas.flatMap(({ id, status }) =>
     status.machine.slots.flatMap(({ seq, digest, executed }) => (executed && digest !== null ? [{ id, seq, digest }] : [])),
   );
-  return conflictIn(executed) ?? stateConflict(honest);
 }
 
 export function stateConflict(replicas: readonly Reporter[]) {
@@ -85,12 +86,11 @@ function conflictIn(entries: readonly { id: number; seq: number; digest: string 
   return null;
 }
 
-/** The steps of a slot that the dashboard shows, in the words of the protocol. */
 export function stepsOf(protocol: string) {
   return [...wordsOf(protocol).phases, { name: "executed", shows: "executed" } as const];
 }
 
-/** Returns the replicas that have taken a step. `of` is the number to show beside their count. */
+/** Returns the replicas that have taken a step. `of` is the 3 in a count such as `2 of 3`. */
 export function tallyOf(
   { slot, executedBy }: SlotView,
   step: "prepares" | "commits" | "executed",
@@ -108,7 +108,7 @@ export function tallyOf(
 export function checkpointOf({ status }: Observation) {
   if (status === null || trustsLeader(status.protocol)) return null;
   const { lowWaterMark, highWaterMark, lastExecuted, checkpointVotes } = status.machine;
-  // H = h + L, and L is two checkpoint intervals.
+  // The water marks are two checkpoint intervals apart.
   const interval = Math.floor((highWaterMark - lowWaterMark) / 2);
   if (interval <= 0) return null;
   const seq = lowWaterMark + interval;
@@ -132,7 +132,6 @@ export type SlotPhase = "nothing" | "pre-prepared" | "prepared" | "committed" | 
 
 export type GridRange = Readonly<Record<"first" | "last", number>>;
 
-/** How far the cursor can go back. */
 const BACK_MAX = 255;
 
 export function selectableRange(replicas: readonly Observation[], quorum: number, columns: number): GridRange | null {
@@ -140,7 +139,7 @@ export function selectableRange(replicas: readonly Observation[], quorum: number
   const latest = replicas.map(latestOf).sort((a, b) => b - a);
   const highest = latest[0] ?? 0;
   if (highest === 0) return null;
-  // Replicas report at different times, so one can seem far ahead. Such a replica gets at most a quarter of the columns.
+  // Replicas report at different times, so one can seem far ahead of the quorum. Show its lead in at most a quarter of the columns.
   const agreed = latest[quorum - 1] || highest;
   const last = Math.min(highest, agreed + Math.max(1, Math.floor(columns / 4)));
   return { first: Math.max(1, last - BACK_MAX), last };
@@ -182,20 +181,20 @@ function splitAt(
     (slot.committed ? replicas.length + 1 : 0) + held.filter((other) => other.slot.digest === slot.digest).length;
   const [best] = held.toSorted((a, b) => weight(b) - weight(a));
   if (best === undefined) return new Map();
-  const { slot: counts, status } = best;
+  const { slot: usual, status } = best;
   const contrary = held.flatMap(({ id, slot }) => {
-    if (slot.digest === counts.digest) return slot.contrary;
-    return slot.view === counts.view && slot.prePrepared ? [id] : [];
+    if (slot.digest === usual.digest) return slot.contrary;
+    return slot.view === usual.view && slot.prePrepared ? [id] : [];
   });
-  const primary = primaryIn(counts.view, status, replicas.length);
+  const primary = primaryIn(usual.view, status, replicas.length);
   const convicted = convictionsOf(replicas);
   const isProven = (id: number | null) => id !== null && convicted.has(id);
-  /** Ignores whether the replica lies now, because the slot can be old. */
+  // The slot can be old, so it does not matter whether the replica is lying now.
   const liedHere = (id: number) => {
     if (id === primary) return true;
     const own = slotOf(id);
-    // Even a liar's log contains only what the primary proposed.
-    const wasDeceived = own?.prePrepared && own.view === counts.view && own.digest !== counts.digest;
+    // A liar changes only what it sends. So another batch in its log shows that the primary has deceived it.
+    const wasDeceived = own?.prePrepared && own.view === usual.view && own.digest !== usual.digest;
     if (wasDeceived || !(replicas[id]?.hasLied || isProven(id))) return false;
     return isProven(id) || !isProven(primary);
   };

@@ -1,23 +1,23 @@
-import { listed, viewName } from "@bft/core";
+import { listed, viewName, without } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { dirFlag, type ReplayProgress } from "@bft/replica";
-import { counted, exact, idsOf, replicasNamed, timeSpan } from "../../terminal/text.js";
+import { dirFlag } from "@bft/replica";
+import { counted, replicasNamed, timeSpan } from "../../terminal/text.js";
+import { absences, both, remedyFor, replayText } from "./absence.js";
 import { isUnreached, ONLY_OPERATOR } from "./links.js";
 import {
-  asks,
+  absenceFrom,
+  absenceOf,
   type ClusterModel,
   currentPrimary,
   currentView,
-  hasNotReported,
-  isHonest,
   isLying,
-  lastExecutedBy,
   type Observation,
   type Reporter,
   votes,
 } from "./model.js";
 import { PATIENCE_MS, type QuorumOutlook, quorumOutlook } from "./quorum.js";
 import { divergence } from "./slots.js";
+import { awaitedView } from "./view-change.js";
 
 export type Verdict = ReturnType<typeof verdictOf>;
 
@@ -32,6 +32,7 @@ interface Judgement {
     | "diverged"; // honest replicas executed different batches
   /** Whether a request sent now gets an answer that can be trusted. Null if that cannot be known. */
   readonly serves: boolean | null;
+  /** The dashboard shows `headline` and `why` in one row, so together they must fit into 80 columns. */
   readonly headline: string;
   readonly why: string | null;
 }
@@ -44,50 +45,28 @@ export function verdictOf(model: ClusterModel) {
 }
 
 export function toneOf({ serves }: Pick<Verdict, "serves">): "good" | "warn" | "bad" {
-  return serves === null ? "warn" : serves ? "good" : "bad";
+  if (serves === null) return "warn";
+  return serves ? "good" : "bad";
 }
 
 function judged(model: ClusterModel, up: number): Judgement {
   const { replicas, facts } = model;
-  const { protocol, faults, quorum } = facts;
+  const untrusted = distrust(model);
+  if (untrusted !== null) return untrusted;
   const of = `of ${replicas.length}`;
-  const diverged = divergence(replicas);
-  if (diverged !== null) {
-    const why = `replicas ${diverged.replicas.join(" and ")} executed different batches; see: bft check${dirFlag(facts.dir)}`;
-    return { kind: "diverged", serves: false, headline: `DIVERGED at ${diverged.seq}`, why };
-  }
-  const liars = replicas.filter(isLying);
-  // A replica that was told to lie might not have lied yet.
-  const hasLied = liars.some(({ status }) => status.liesTold > 0);
-  const [lies, lie] = hasLied ? ["lies", "lie"] : ["is set to lie", "are set to lie"];
-  const lying = `${liars.length} ${of} ${liars.length === 1 ? lies : lie}`;
-  if (liars.length > 0 && trustsLeader(protocol)) {
-    const why = `${titleOf(protocol)} tolerates crashes, but not lies`;
-    return { kind: "beyond", serves: false, headline: `BEYOND THE MODEL: ${lying}`, why };
-  }
-  if (liars.length > faults) {
-    const why = `f = ${faults} tolerates only ${counted(faults, "liar")}`;
-    return { kind: "beyond", serves: false, headline: `BEYOND f: ${lying}`, why };
-  }
   const outlook = quorumOutlook(model);
-  const { certainty, connected, possible, unreached } = outlook;
-  const starting = (why: string | null): Judgement => ({
-    kind: "waits",
-    serves: false,
-    headline: `STARTING: ${up} ${of} up`,
-    why,
-  });
-  if (certainty !== "certain" && replicas.some(asks))
-    return starting(`replicas without records first ask ${trustsLeader(protocol) ? "all" : "the"} others whether they are new`);
-  if (certainty === "impossible") {
-    const reached = possible.length - unreached.length;
-    const state = up > reached ? "vote" : unreached.length > 0 ? "can be reached" : "up";
-    const have = reached < quorum ? `${reached} ${of} ${state}` : "links are cut or slow";
-    return { kind: "stalled", serves: false, headline: `STALLED: ${have}, quorum ${quorum}`, why: whyStalled(model, outlook) };
+  const { certainty, connected } = outlook;
+  const starting = { kind: "waits", serves: false, headline: `STARTING: ${up} ${of} up` } as const;
+  if (certainty !== "certain" && replicas.some(({ answers, status }) => answers && status?.asks)) {
+    const others = trustsLeader(facts.protocol) ? "all others" : "the others";
+    return { ...starting, why: `replicas without records first ask ${others} whether they are new` };
   }
+  if (certainty === "impossible") return stalled(model, outlook, up);
   if (certainty === "unknown") {
-    const willHaveQuorum = connected.length + replicas.filter(isStarting).length >= quorum;
-    return willHaveQuorum ? starting(slowestReplay(replicas)) : doubt(model, outlook);
+    const coming = replicas.filter((replica) => absenceOf(replica) === "starting");
+    return connected.length + coming.length >= facts.quorum
+      ? { ...starting, why: slowestReplay(replicas) }
+      : doubt(model, outlook);
   }
   const delay = waiting(model, connected);
   if (delay !== null) return delay;
@@ -96,13 +75,45 @@ function judged(model: ClusterModel, up: number): Judgement {
   return { kind: "serves", serves: true, headline: `SERVES with ${connected.length} ${of}`, why: missing(replicas, connected) };
 }
 
-function whyStalled(model: ClusterModel, { possible, unreached, isLost }: QuorumOutlook): string {
-  const canVote = possible.length - unreached.length >= model.facts.quorum;
-  if (!canVote && unreached.length > 0) return `nobody reaches ${replicasNamed(unreached)}`;
-  return canVote && isLost ? "check the network between the machines" : remedyFor(model, possible);
+function distrust({ replicas, facts: { protocol, faults, dir } }: ClusterModel): Judgement | null {
+  const diverged = divergence(replicas);
+  if (diverged !== null) {
+    const why = `replicas ${diverged.replicas.join(" and ")} executed different batches; see: bft check${dirFlag(dir)}`;
+    return { kind: "diverged", serves: false, headline: `DIVERGED at ${diverged.seq}`, why };
+  }
+  const liars = replicas.filter(isLying);
+  // A replica that was told to lie might not have lied yet.
+  const hasLied = liars.some(({ status }) => status.liesTold > 0);
+  const [lies, lie] = hasLied ? ["lies", "lie"] : ["is set to lie", "are set to lie"];
+  const lying = `${liars.length} of ${replicas.length} ${liars.length === 1 ? lies : lie}`;
+  const beyond = (limit: string, why: string): Judgement => ({
+    kind: "beyond",
+    serves: false,
+    headline: `${limit}: ${lying}`,
+    why,
+  });
+  if (liars.length > 0 && trustsLeader(protocol))
+    return beyond("BEYOND THE MODEL", `${titleOf(protocol)} tolerates crashes, but not lies`);
+  return liars.length > faults ? beyond("BEYOND f", `f = ${faults} tolerates only ${counted(faults, "liar")}`) : null;
 }
 
-function doubt(model: ClusterModel, { connected, possible: all, unreached }: QuorumOutlook): Judgement {
+function stalled({ replicas, facts }: ClusterModel, { possible, unreached, isLost }: QuorumOutlook, up: number): Judgement {
+  const { quorum, dir } = facts;
+  const because = (what: string, why: string): Judgement => {
+    return { kind: "stalled", serves: false, headline: `STALLED: ${what}, quorum ${quorum}`, why };
+  };
+  const reached = possible.length - unreached.length;
+  if (reached >= quorum) {
+    const next = isLost ? "check the network between the machines" : `repair them with: bft heal${dirFlag(dir)}`;
+    return because("links are cut or slow", next);
+  }
+  const have = (state: string) => `${reached} of ${replicas.length} ${up > reached ? "vote" : state}`;
+  if (unreached.length > 0) return because(have("can be reached"), `nobody reaches ${replicasNamed(unreached)}`);
+  const remedy = remedyFor(replicas, quorum, quorum - reached);
+  return because(have("up"), remedy ? `${remedy.purpose}: ${remedy.command}${dirFlag(dir)}` : missing(replicas, replicas));
+}
+
+function doubt(model: ClusterModel, { connected, possible, unreached }: QuorumOutlook): Judgement {
   const { replicas, facts } = model;
   const unknown = (what: string, why: string): Judgement => ({
     kind: "unknown",
@@ -110,109 +121,70 @@ function doubt(model: ClusterModel, { connected, possible: all, unreached }: Quo
     headline: `UNKNOWN: ${what}`,
     why,
   });
-  // Count unreachable replicas only if the reachable ones are fewer than a quorum.
-  const others = all.filter((replica) => !unreached.includes(replica));
-  const possible = others.length >= facts.quorum ? others : all;
   const own = replicas.filter(({ whyUnknown }) => whyUnknown !== ONLY_OPERATOR);
   if (own.length < replicas.length)
     return unknown(`this folder shows only ${replicasNamed(own)}`, "the operator's folder shows the whole cluster");
   if (replicas.every(({ process }) => process === "elsewhere"))
     return unknown("no replica answers here", "they might still serve others");
-  const doubtful = possible.filter((replica) => !votes(replica));
-  const lies = !doubtful.every(isLying) ? "" : doubtful.length === 1 ? ", which lies" : ", which lie";
-  const on = doubtful.length === 0 ? "faulty links" : `${replicasNamed(doubtful)}${lies}`;
+  // The cluster depends on unreachable replicas only if the reachable ones are fewer than a quorum.
+  const reached = without(possible, ...unreached);
+  const doubtful = (reached.length >= facts.quorum ? reached : possible).filter((replica) => !votes(replica));
+  let needs = doubtful.length === 0 ? "faulty links" : replicasNamed(doubtful);
+  if (doubtful.length > 0 && doubtful.every(isLying)) needs += doubtful.length === 1 ? ", which lies" : ", which lie";
   const waitedMs = waitedFor(model);
-  if (waitedMs >= PATIENCE_MS) {
-    const why = doubtful.length === 0 ? `repair the links with: bft heal${dirFlag(facts.dir)}` : `a quorum needs ${on}`;
-    return { kind: "stalled", serves: false, headline: `STALLED for ${timeSpan(waitedMs)}`, why };
-  }
-  const sure = `${connected.length} of ${replicas.length} are sure to vote, quorum ${facts.quorum}`;
-  return unknown(`depends on ${on}`, sure);
+  if (waitedMs < PATIENCE_MS)
+    return unknown(`depends on ${needs}`, `${connected.length} of ${replicas.length} are sure to vote, quorum ${facts.quorum}`);
+  const why = doubtful.length === 0 ? `repair the links with: bft heal${dirFlag(facts.dir)}` : `a quorum needs ${needs}`;
+  return { kind: "stalled", serves: false, headline: `STALLED for ${timeSpan(waitedMs)}`, why };
 }
 
 function waitedFor({ waitingSinceMs, nowMs }: ClusterModel): number {
   return waitingSinceMs === null ? 0 : nowMs - waitingSinceMs;
 }
 
-function remedyFor({ replicas, facts }: ClusterModel, possible: readonly Observation[]): string {
-  const at = dirFlag(facts.dir);
-  if (possible.length >= facts.quorum) return `repair them with: bft heal${at}`;
-  const down = replicas.filter(({ process }) => process === "down");
-  if (down.length === replicas.length) return `start the cluster with: bft up${at}`;
-  const sound = down.filter(({ whyDown }) => whyDown === null).slice(0, facts.quorum - possible.length);
-  if (sound.length > 0) return `bring ${sound.length === 1 ? "one" : sound.length} back with: bft restart ${idsOf(sound)}${at}`;
-  const paused = replicas.find(({ process }) => process === "paused");
-  if (paused) return `resume one with: bft resume ${paused.id}${at}`;
-  // A replica that has lost its disk can rejoin only while a quorum still has its disks.
-  const lost = replicas.filter(({ status }) => status?.machine.abstaining);
-  const [first] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
-  if (replicas.length - lost.length < facts.quorum && first !== undefined)
-    return `disks are lost; save the data: bft backup rescued --from ${first.id}${at}`;
-  const [broken] = down;
-  if (broken) return `to see why replica ${broken.id} is down: bft restart ${broken.id}${at}`;
-  return missing(replicas, replicas);
-}
-
 function slowestReplay(replicas: readonly Observation[]): string | null {
   const left = ({ replay }: Observation) => (replay === null ? 0 : replay.records - replay.replayed);
   const [last] = replicas.toSorted((a, b) => left(b) - left(a));
-  return last === undefined || last.replay === null ? null : replayText(last.id, last.replay);
+  return last?.replay ? replayText(last.id, last.replay) : null;
 }
 
-export function replayText(id: number, { replayed, records }: ReplayProgress): string {
-  return `replica ${id} is replaying its log: ${exact(replayed)} of ${exact(records)} records`;
-}
-
-/** Explains why requests must wait although an honest quorum is up. */
-function waiting(model: ClusterModel, core: readonly Reporter[]): Judgement | null {
+/** Explains why requests must wait although the honest replicas in `connected` are a quorum, or returns null. */
+function waiting(model: ClusterModel, connected: readonly Reporter[]): Judgement | null {
   const { replicas, facts } = model;
   const words = wordsOf(facts.protocol);
-  const changes = core.flatMap(({ status }) => status.machine.viewChange ?? []);
-  const queued = Math.max(...core.map(({ status }) => status.machine.queued));
-  if (core.length - changes.length < facts.quorum) {
-    const wanted = Math.max(...changes.map(({ view }) => view));
-    const asking = `${Math.max(...changes.map((change) => change.votes.length))} of ${facts.quorum}`;
-    const why = trustsLeader(facts.protocol)
-      ? `${asking} votes for a ${words.primary}`
-      : `${asking} replicas ask for ${words.view} ${viewName(wanted)}`;
-    return { kind: "waits", serves: true, headline: `CHANGING to ${words.view} ${viewName(wanted)}`, why };
+  const trusting = trustsLeader(facts.protocol);
+  const machines = connected.map(({ status }) => status.machine);
+  const waits = (headline: string, why: string): Judgement => ({ kind: "waits", serves: true, headline, why });
+  const awaited = awaitedView(connected, facts.quorum);
+  if (awaited !== null) {
+    const view = `${words.view} ${viewName(awaited)}`;
+    const most = Math.max(...machines.map(({ viewChange }) => viewChange?.votes.length ?? 0));
+    const asking = trusting ? `votes for a ${words.primary}` : `replicas ask for ${view}`;
+    return waits(`CHANGING to ${view}`, `${most} of ${facts.quorum} ${asking}`);
   }
   const primary = currentPrimary(replicas);
   if (primary === null) {
-    const why = `${words.view} ${viewName(currentView(replicas) ?? 0)} has no ${words.primary} yet, so requests wait`;
-    return { kind: "waits", serves: true, headline: `WAITING for a ${words.primary}`, why };
+    const view = `${words.view} ${viewName(currentView(replicas) ?? 0)}`;
+    return waits(`WAITING for a ${words.primary}`, `${view} has no ${words.primary} yet, so requests wait`);
   }
-  const isCutOff = votes(primary) && !core.includes(primary);
+  const queued = Math.max(...machines.map((machine) => machine.queued));
+  const absence = absenceFrom(connected, primary);
   // A primary on another machine can serve the others without answering this program.
   const isGone = primary.process === "elsewhere" ? isUnreached(primary, replicas) : !primary.answers;
-  if (isGone || isCutOff) {
-    const states: Partial<Record<Observation["process"], string>> = { running: "busy", elsewhere: "out of reach" };
-    const how = isCutOff ? "cut off" : (states[primary.process] ?? primary.process);
-    const next = queued > 0 ? "the backups will soon ask for a new view" : "the next request starts a view change";
-    const why = trustsLeader(facts.protocol) ? `the others will soon elect another ${words.primary}` : next;
-    return { kind: "waits", serves: true, headline: `WAITING: ${words.primary} ${primary.id} is ${how}`, why };
+  if (isGone || absence === "cut off") {
+    const headline = `WAITING: ${words.primary} ${primary.id} is ${absence}`;
+    if (trusting) return waits(headline, `the others will soon elect another ${words.primary}`);
+    return waits(headline, queued > 0 ? "the backups will soon ask for a new view" : "the next request starts a view change");
   }
   const waitedMs = waitedFor(model);
   if (waitedMs < WAITING_MS) return null;
-  const why = `${counted(queued, "request")} not executed yet`;
-  return { kind: "waits", serves: null, headline: `WAITING for ${timeSpan(waitedMs)}`, why };
+  return { ...waits(`WAITING for ${timeSpan(waitedMs)}`, `${counted(queued, "request")} not executed yet`), serves: null };
 }
 
-function isStarting(replica: Observation): boolean {
-  return replica.process === "starting" || hasNotReported(replica) || asks(replica);
-}
-
-function missing(replicas: readonly Observation[], core: readonly Observation[]): string {
-  const reasons: Readonly<Record<string, (replica: Observation) => boolean>> = {
-    down: ({ process }) => process === "down",
-    paused: ({ process }) => process === "paused",
-    "out of reach": ({ process }) => process === "elsewhere",
-    starting: isStarting,
-    busy: ({ busy }) => busy,
-    lying: isLying,
-    abstaining: (replica) => isHonest(replica) && replica.status.machine.abstaining !== null,
-    "cut off": (replica) => votes(replica) && !core.includes(replica),
+function missing(replicas: readonly Observation[], connected: readonly Observation[]): string {
+  const whyOf = (replica: Observation) => {
+    const absence = absenceFrom(connected, replica);
+    return absence && both(absence);
   };
-  const groups = Object.entries(reasons).filter(([, applies]) => replicas.some(applies));
-  return listed(groups.map(([reason, applies]) => `${replicasNamed(replicas.filter(applies))} ${reason}`));
+  return listed(absences(replicas, whyOf));
 }

@@ -6,10 +6,15 @@ export type ViewChange = NonNullable<ReturnType<typeof viewChangeOf>>;
 
 type WantedView = Readonly<Record<"replica" | "view", number>>;
 
-/** The timers that start a view change or an election, in any protocol. */
 const TIMERS: readonly string[] = ["view-change", "election", "silence"];
 
 type Cluster = Pick<ClusterModel, "replicas" | "facts">;
+
+/** Returns the view that `group` is changing to. Returns null if a quorum of the group is not changing its view. */
+export function awaitedView(group: readonly Reporter[], quorum: number): number | null {
+  const wanted = group.flatMap(({ status }) => status.machine.viewChange?.view ?? []);
+  return group.length - wanted.length >= quorum ? null : Math.max(...wanted);
+}
 
 export function viewChangeOf({ replicas, facts }: Cluster) {
   const wanted = wantedViews({ replicas, facts });
@@ -18,14 +23,14 @@ export function viewChangeOf({ replicas, facts }: Cluster) {
   const honest = replicas.filter(isHonest).map(({ id, status }) => ({ id, ...status.machine }));
   const candidates = honest.filter(({ viewChange }) => viewChange?.view === view);
   // In Raft, a term does not determine its leader, so any candidate can win.
-  const next = leaderOf(facts.protocol, view, replicas.length);
-  const primary = next ?? (candidates.length === 1 ? (candidates[0]?.id ?? null) : null);
+  const onlyCandidate = candidates.length === 1 ? candidates[0]?.id : undefined;
+  const primary = leaderOf(facts.protocol, view, replicas.length) ?? onlyCandidate ?? null;
   const joined = candidates.find(({ id }) => id === primary);
   return {
     view,
     wanting: idsOf(wanted.filter((each) => each.view === view)),
     primary,
-    /** How many view-changes the new primary has. Null if it lies or has not joined. */
+    /** How many view-changes the new primary has. Null if that primary lies, or has not asked for the view itself. */
     heard: joined === undefined ? null : new Set([joined.id, ...(joined.viewChange?.votes ?? [])]).size,
     entered: idsOf(honest.filter((each) => each.viewChange === null && each.view >= view)),
     others: wanted.filter((each) => each.view !== view),
@@ -38,12 +43,10 @@ function wantedViews({ replicas, facts }: Cluster): readonly WantedView[] {
   const reports = replicas.filter(isHonest).flatMap(reportedBy);
   return replicas.flatMap((replica) => {
     const own = isHonest(replica) ? replica.status.machine : undefined;
-    const views = reports.flatMap((report) => {
-      if (report.replica !== replica.id) return [];
-      // Other replicas' reports can be out of date, so the replica's own status wins.
-      const isCurrent = own === undefined ? report.view > present : own.viewChange?.view === report.view;
-      return isCurrent || trustsLeader(facts.protocol) ? [report.view] : [];
-    });
+    // Reports of other replicas can be out of date. So if the replica answers, its own status must confirm the view.
+    const isCurrent = (view: number) => (own === undefined ? view > present : own.viewChange?.view === view);
+    const reported = reports.filter((report) => report.replica === replica.id).map(({ view }) => view);
+    const views = trustsLeader(facts.protocol) ? reported : reported.filter(isCurrent);
     return views.length === 0 ? [] : [{ replica: replica.id, view: Math.max(...views) }];
   });
 }

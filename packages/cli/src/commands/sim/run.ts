@@ -57,6 +57,7 @@ export default command({
     const { jobs = availableParallelism(), "keep-going": keepGoing, out } = flags;
     const texts = pinTextsOf(flags);
     const pins = await pinsOf(texts);
+    // This throws if the flags allow no plan.
     planOf(from, pins);
     const { mode = "random", like, protocol = DEFAULT_PROTOCOL } = pins;
     const { first: stop, stopped } = signals();
@@ -67,7 +68,7 @@ export default command({
     const steering = new Steering(from, mode === "random" && like === undefined);
     const pool = startWorkers(bundled(root, "sim-worker.js"), Math.min(jobs, seeds), texts);
     const found: ReturnType<typeof saved>[] = [];
-    // A hunt can take hours, so save and print each violation at once.
+    // The search can take hours, so save and print each violation at once.
     const show = (violation: SeedViolation) => {
       const each = saved(violation, texts, folder);
       found.push(each);

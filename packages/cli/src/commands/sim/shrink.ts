@@ -42,7 +42,7 @@ export default command({
     const { violation } = explaining(name, () => simulate(whole));
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
-    // Catch signals before the note, so that Ctrl-C after it leaves a transcript.
+    // Catch signals before printing anything. If the user presses Ctrl-C after the first line, a transcript must still be saved.
     const caught = signals();
     output.note(span(`${name}: `), ...verdictLine(violation));
     const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, caught).finally(caught.dispose);

@@ -2,8 +2,9 @@ import { listed, truthy } from "@bft/core";
 import type { ReplicaLink } from "@bft/replica";
 import { faultWords, linkOf } from "../../cluster/model/links.js";
 import { convictionsOf, type Observation } from "../../cluster/model/model.js";
+import { faultEffects, faultyLinkLines } from "../../status/report.js";
 import { type Line, span, type Tone } from "../../terminal/line.js";
-import { compact, fit, glyphs, idsOf } from "../../terminal/text.js";
+import { fit, glyphs, idsOf } from "../../terminal/text.js";
 import { headOf, Rows, Scrolled, section } from "./parts.js";
 
 /** The width of the marks and the id before each row. */
@@ -30,18 +31,16 @@ export const LinksPage = section(({ cluster: { replicas }, selected, size: { col
   const legend = isWide
     ? " late: delayed  drop: lossy  dup: duplicated  swap: reordered  bad: several"
     : ` ${on} up  ${down} down  ${cut} cut  ${busy} delayed, lossy, duplicated or reordered`;
-  const faulty = replicas.flatMap(({ id, status }) =>
-    (status?.links ?? []).filter(({ fault }) => fault !== null).map((link) => ({ id, link })),
-  );
-  const others = faulty.filter(({ id }) => id !== selected);
+  const hasFaults = replicas.some(({ status }) => status?.links.some(({ fault }) => fault !== null));
+  const others = replicas.filter(({ id }) => id !== selected).flatMap(faultyLinkLines);
   const lines = [
     [span(fit("  from", HEAD) + ids.join(""), "dim")],
     ...rows,
     [],
-    ...(isWide && faulty.length === 0 ? [] : [[span(legend, "dim")], []]),
+    ...(isWide && !hasFaults ? [] : [[span(legend, "dim")], []]),
     ...selectedLines(replicas[selected]),
     ...(others.length === 0 ? [] : [[], [span(" other link faults", "strong"), span("  remove them with: bft heal", "dim")]]),
-    ...others.map(({ id, link }) => linkLine(`   ${String(id).padStart(2)} to ${String(link.replica).padStart(2)}  `, link)),
+    ...others.map((line) => [span("   "), ...line]),
   ];
   return (
     <Scrolled>
@@ -58,10 +57,10 @@ function selectedLines(from: Observation | undefined): Line[] {
 }
 
 export function linkLines(links: readonly ReplicaLink[]): readonly Line[] {
-  const sound = links.filter((link) => link.connected && link.fault === null && faultEffects(link) === "");
+  const sound = links.filter((link) => link.connected && link.fault === null && faultEffects([link]) === "");
   const others = links.filter((link) => !sound.includes(link));
   const up = others.length === 0 ? `all ${links.length} are up` : `up: to ${listed(idsOf(sound))}`;
-  const each = others.map((link) => linkLine(`to ${String(link.replica).padStart(2)}  `, link));
+  const each = others.map(linkLine);
   return sound.length === 0 ? each : [[span(up, "good")], ...each];
 }
 
@@ -74,16 +73,9 @@ function linkSymbol({ connected, fault }: ReplicaLink): { readonly sign: string;
   return { sign: glyphs.busy, word: wrong.length > 1 ? "bad" : (wrong[0] ?? "up"), tone: "warn" };
 }
 
-function linkLine(label: string, link: ReplicaLink): Line {
-  const { connected, fault } = link;
+function linkLine(link: ReplicaLink): Line {
+  const { replica, connected, fault } = link;
   const { sign, tone } = linkSymbol(link);
   const state = truthy([!connected && "down", fault && faultWords(fault)]).join(", ") || "up";
-  return [span(label), span(`${sign} ${state}`, tone), span(`  ${faultEffects(link)}`, "dim")];
-}
-
-function faultEffects({ faultCounts, queuedBytes }: ReplicaLink): string {
-  const { cut, dropped, overflowed, delayed, duplicated, reordered } = faultCounts;
-  const counts = { "cut off": cut, dropped, "lost to a full queue": overflowed, delayed, duplicated, reordered };
-  const happened = Object.entries(counts).map(([what, count]) => count > 0 && `${compact(count)} ${what}`);
-  return truthy([...happened, queuedBytes > 0 && `${compact(queuedBytes)}B queued`]).join(", ");
+  return [span(`to ${String(replica).padStart(2)}  `), span(`${sign} ${state}`, tone), span(`  ${faultEffects([link])}`, "dim")];
 }

@@ -23,7 +23,7 @@ export const Overview = section<Height>(({ cluster }, { rows }) => {
   const below = spare > 11 ? 1 : 0;
   const progress = progressLines(cluster);
   const left = Math.max(0, spare - 1 - gap - progress.length - below);
-  // Divide the rows here. Ink would split an odd row between the slots and the events, and cut off the newest event.
+  // Compute the height of the slots here. Ink would give half a row each to the slots and the events, which hides the newest event.
   const slots = Math.min(SLOTS_MAX + 1, spare > 5 ? Math.ceil(left / 2) : left);
   return (
     <>
@@ -49,8 +49,10 @@ const ReplicaTable = section<Height>(({ cluster, selected, busy, size }, { rows 
   );
   const shown = Math.max(1, rows - 1);
   const first = firstShown(cluster.replicas.length, shown, selected);
-  const lines = tableLines(columns, cluster.replicas.slice(first, first + shown)).map(([id = span(""), ...others], row) =>
-    first + row - 1 === selected ? [span(`${glyphs.chosen} ${id.text}`, "chosen"), ...others] : [span("  "), id, ...others],
+  const table = tableLines(columns, cluster.replicas.slice(first, first + shown));
+  const selectedRow = 1 + selected - first;
+  const lines = table.map(([id = span(""), ...others], row) =>
+    row === selectedRow ? [span(`${glyphs.chosen} ${id.text}`, "chosen"), ...others] : [span("  "), id, ...others],
   );
   return <Rows of={rows > 1 ? lines : lines.slice(1)} />;
 });

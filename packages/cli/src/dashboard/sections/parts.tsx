@@ -1,9 +1,9 @@
-import { clamp } from "@bft/core";
+import { clamp, range } from "@bft/core";
 import { Box, type DOMElement, Text, Transform, useBoxMetrics, useInput } from "ink";
 import { createContext, createElement, memo, type ReactNode, use, useRef, useState } from "react";
 import isEqual from "react-fast-compare";
 import type { Convictions, Observation } from "../../cluster/model/model.js";
-import { idSpans, stateGlyph } from "../../status/replica-cells.js";
+import { idSpans, stateSpan } from "../../status/replica-cells.js";
 import { type Line, merged, type Span, span, styles, type Tone } from "../../terminal/line.js";
 import { fit, glyphs, printable, wrapped } from "../../terminal/text.js";
 import type { DashboardState } from "../state.js";
@@ -14,7 +14,7 @@ export type Height = { readonly rows: number };
 
 export const Shown = createContext<DashboardState | null>(null);
 
-/** Makes a component that draws a part of the state. It reuses an unchanged drawing, so that React and Ink do no work. */
+/** Makes a component that draws a part of the state. If the drawing is unchanged, it returns the old one, so React skips it. */
 export function section<P extends object>(draw: (state: DashboardState, props: P) => ReactNode) {
   return (props: P): ReactNode => {
     const state = use(Shown);
@@ -27,7 +27,7 @@ export function section<P extends object>(draw: (state: DashboardState, props: P
 
 export const Palette = createContext<"colour" | "plain">("colour");
 
-/** One row. Escapes control characters, because replicas, clients and traces can supply them. */
+/** Draws one row. It escapes control characters, because the texts can come from replicas, clients and traces. */
 export const Texts = memo(function Texts({ of }: { readonly of: Line }) {
   const palette = use(Palette);
   const texts = merged(of).map(({ text, tone }) => {
@@ -74,20 +74,20 @@ export function fieldLine(label: string, ...value: Line): Line {
 
 export function headOf(replica: Observation, isSelected: boolean, convictions: Convictions): Line {
   const mark = span(isSelected ? `${glyphs.chosen} ` : "  ", "strong");
-  return [mark, stateGlyph(replica), span(" "), ...idSpans(replica.id, convictions), span(" ")];
+  const { text, tone } = stateSpan(replica);
+  return [mark, span(text.charAt(0), tone), span(" "), ...idSpans(replica.id, convictions), span(" ")];
 }
 
 /** The bar is empty only if nothing is done, and full only if everything is. */
 export function bar(done: number, of: number, width: number, tone: Tone = "good"): Line {
   const share = of <= 0 ? 0 : clamp(done / of, 0, 1);
-  const filled = share >= 1 ? width : share > 0 ? clamp(Math.round(share * width), 1, width - 1) : 0;
+  const filled = share === 0 || share === 1 ? share * width : clamp(Math.round(share * width), 1, width - 1);
   return [span(glyphs.done.repeat(filled), tone), span(glyphs.rule.repeat(width - filled), "dim")];
 }
 
 export function lights(ids: readonly number[], replicas: number, primary: number | null, tone: Tone): Span {
-  const row = Array.from({ length: replicas }, (_, id) =>
-    !ids.includes(id) ? glyphs.off : id === primary ? glyphs.primary : glyphs.on,
-  );
+  const lit = (id: number) => (id === primary ? glyphs.primary : glyphs.on);
+  const row = range(replicas).map((id) => (ids.includes(id) ? lit(id) : glyphs.off));
   return span(row.join(""), tone);
 }
 
@@ -95,7 +95,7 @@ export function voteTone(votes: readonly number[], areEnough: boolean): Tone {
   return areEnough ? "good" : votes.length > 0 ? "warn" : "dim";
 }
 
-/** Returns the first of `shown` rows, so that row `chosen` is in the middle. */
+/** If only `shown` rows of a list fit, returns the row to begin with, so that row `chosen` is in the middle. */
 export function firstShown(total: number, shown: number, chosen: number): number {
   return clamp(chosen - Math.floor(shown / 2), 0, total - shown);
 }
@@ -108,7 +108,6 @@ export function Newest({ of }: { readonly of: readonly Line[] }) {
   );
 }
 
-/** PgUp and PgDn scroll the rows. With `arrows`, so do the arrow keys. */
 export function Scrolled({ arrows = false, children }: { readonly arrows?: boolean; readonly children: ReactNode }) {
   const [view, content] = [useRef<DOMElement>(null), useRef<DOMElement>(null)];
   const [{ height: rows }, { height }] = [useBoxMetrics(view), useBoxMetrics(content)];
@@ -116,8 +115,10 @@ export function Scrolled({ arrows = false, children }: { readonly arrows?: boole
   const hidden = Math.max(0, height - rows);
   const first = Math.min(wanted, hidden);
   useInput((_, { pageDown, pageUp, downArrow, upArrow }) => {
-    const steps = pageDown ? rows : pageUp ? -rows : arrows && downArrow ? 1 : arrows && upArrow ? -1 : 0;
-    setWanted(clamp(first + steps, 0, hidden));
+    const scroll = (steps: number) => setWanted(clamp(first + steps, 0, hidden));
+    if (pageDown || pageUp) scroll(pageDown ? rows : -rows);
+    else if (arrows && (downArrow || upArrow)) scroll(downArrow ? 1 : -1);
+    else scroll(0);
   });
   return (
     <>

@@ -34,7 +34,7 @@ export function viewChangeLines(cluster: ClusterModel): Line[] {
   const words = wordsOf(facts.protocol);
   const trusting = trustsLeader(facts.protocol);
   if (!trusting && entered.length > 0) {
-    // The replicas that still ask have not received the new-view.
+    // The view has begun. The replicas that still ask for it have not received the new-view message.
     const late = replicasThat(wanting, "still asks", "still ask");
     const areIn = `: ${replicasThat(entered, "is", "are")} in it, `;
     return [fieldLine("view change", span(`to view ${viewName(view)}`, "strong"), span(areIn), span(late, "warn"))];
@@ -86,7 +86,7 @@ function pendingChangeLines({ facts, replicas, waitingSinceMs, nowMs }: ClusterM
   return [fieldLine(words.viewChange, span(text, "warn"))];
 }
 
-/** Below a second, the digits would change too fast to read. */
+/** Shows no exact time below one second, because the digits would change too fast to read. */
 export function dueIn(ms: number): string {
   return ms < 1000 ? "in under 1 s" : `in ${timeSpan(ms)}`;
 }

@@ -7,13 +7,12 @@ import { blocks, compact, glyphs, timeSpan } from "../../terminal/text.js";
 import { bar, type Height, Rows, section, Texts } from "./parts.js";
 
 const SECONDS = 120;
-/** Narrower screens omit the next checkpoint. */
 const CHECKPOINT_FROM = 140;
-/** The columns that the graphs leave free. */
+/** The graphs leave this many columns for their labels, and for the next checkpoint. */
 const TEXTS = 53;
 const CHECKPOINT = 50;
 const WIDTH_MAX = 60;
-/** The lowest top of a scale, so that a single operation does not look like a peak. */
+/** Each scale goes at least up to this value, so that a single operation does not look like a peak. */
 const TOP_MIN = 10;
 
 export const Pulse = section<Height>(({ cluster, size: { columns } }, { rows }) => {
@@ -43,7 +42,7 @@ function checkpoint({ replicas, facts }: ClusterModel): Line {
   return [span(`  checkpoint ${seq} `, "dim"), ...bar(executed - from, seq - from, 16), state];
 }
 
-/** Periods begin at fixed times, so their means do not change as the graph moves. */
+/** Each column shows the mean of a period. Periods begin at fixed times, so a column's height does not change as the graph moves. */
 function means({ past, nowMs }: ClusterModel, width: number, measure: "operations" | "roundTripMs"): (number | null)[] {
   const seconds = Math.max(1, Math.ceil(SECONDS / width));
   const last = Math.floor((past.moments.at(-1)?.second ?? Math.floor(nowMs / 1000)) / seconds);
@@ -68,7 +67,8 @@ function graph(values: readonly (number | null)[], rows: number, tone: Tone, tex
       const height = Math.max(1, Math.round((value / top) * (rows * 8 - 1)));
       return span(blocks[clamp(height - below, 0, 8)] ?? "", tone);
     });
-    const label = row === 0 ? text(top) : row === rows - 1 ? "0" : "";
+    const lowerLabel = row === rows - 1 ? "0" : "";
+    const label = row === 0 ? text(top) : lowerLabel;
     return merged([...cells, span(`${glyphs.axis} ${label.padEnd(SCALE)}`, "dim")]);
   });
   return <Rows of={lines} />;

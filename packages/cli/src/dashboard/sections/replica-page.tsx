@@ -1,14 +1,14 @@
-import { clamp, type MachineStatus, requestText, viewName } from "@bft/core";
+import { clamp, type MachineStatus, requestText, truthy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { ReplicaStatus } from "@bft/replica";
 import { Box } from "ink";
-import { unknownText } from "../../cluster/model/links.js";
+import { absenceDetail, whyAbsent } from "../../cluster/model/absence.js";
 import { type ClusterModel, convictionsOf, LOST_DISK, type Observation, rateOf } from "../../cluster/model/model.js";
 import { checkpointOf } from "../../cluster/model/slots.js";
-import { replayText } from "../../cluster/model/verdict.js";
+import { timerEffect } from "../../explain/upcoming.js";
 import { idSpans, stateSpan } from "../../status/replica-cells.js";
 import { type Line, span } from "../../terminal/line.js";
-import { compact, counted, countsText, replicasNamed, replicasThat, timeSpan } from "../../terminal/text.js";
+import { compact, counted, countsText, prefixed, replicasNamed, replicasThat, timeSpan } from "../../terminal/text.js";
 import { linkLines } from "./links-page.js";
 import { bar, Fitting, field, fieldLine, LABEL, lights, Rows, Scrolled, section, voteTone } from "./parts.js";
 import { dueIn, transferred, viewChangeLines } from "./progress.js";
@@ -54,16 +54,14 @@ function head({ replicas, facts }: ClusterModel, replica: Observation, doing: st
 }
 
 function whySilent(replica: Observation, replicas: readonly Observation[]): string {
-  const { process, heardAtMs, id, busy, replay, whyDown } = replica;
-  const next: Readonly<Record<Observation["process"], string>> = {
-    down: `it is down${whyDown === null ? "" : ` (${whyDown})`}; press R, or run: bft restart ${id}`,
-    starting: replay === null ? "it is starting" : replayText(id, replay),
-    paused: `it is paused; press P, or run: bft resume ${id}`,
-    running: busy ? "it is running, but too busy to answer" : "it is starting",
-    unknown: "nothing is known about it yet",
-    elsewhere: `it is out of reach: ${unknownText(replica, replicas)}`,
-  };
-  return next[process] + (heardAtMs === null ? "" : "; below is its last report");
+  const { id, process, heardAtMs } = replica;
+  const parts = [
+    absenceDetail(replica, replicas) ?? `replica ${id} ${whyAbsent(replica)?.one}`,
+    process === "down" && `press R, or run: bft restart ${id}`,
+    process === "paused" && `press P, or run: bft resume ${id}`,
+    heardAtMs !== null && "below is its last report",
+  ];
+  return truthy(parts).join("; ");
 }
 
 function agreementLines(cluster: ClusterModel, replica: Observation, status: ReplicaStatus, width: number): Line[] {
@@ -88,7 +86,6 @@ function agreementLines(cluster: ClusterModel, replica: Observation, status: Rep
   ];
 }
 
-/** Returns text such as `h 0 ━━━━━━──── H 256`. */
 function windowLine({ lowWaterMark: low, highWaterMark: high, lastExecuted, slots }: MachineStatus, width: number): Line {
   const inProgress = Math.max(0, (slots.at(-1)?.seq ?? 0) - lastExecuted);
   const before = `h ${low} `;
@@ -121,36 +118,19 @@ function checkpointLine({ replicas, facts }: ClusterModel, replica: Observation,
   );
 }
 
-function timerLines({ nowMs }: ClusterModel, { heardAtMs, answers }: Observation, status: ReplicaStatus, width: number): Line[] {
+function timerLines(
+  cluster: ClusterModel,
+  { id, heardAtMs, answers }: Observation,
+  status: ReplicaStatus,
+  width: number,
+): Line[] {
   if (status.timers.length === 0) return [fieldLine("timers", span("none is running", "dim"))];
-  const since = answers && heardAtMs !== null ? Math.max(0, nowMs - heardAtMs) : 0;
-  const text = (timer: string, dueInMs: number) => `${timer}: ${dueIn(dueInMs - since)} it ${timerMeaning(timer, status)}`;
-  const texts = status.timers.map(({ timer, dueInMs }) => text(timer, dueInMs));
+  const since = answers && heardAtMs !== null ? Math.max(0, cluster.nowMs - heardAtMs) : 0;
+  const texts = status.timers.map(
+    ({ timer, dueInMs }) =>
+      `${timer} ${dueIn(dueInMs - since)}${prefixed(": ", timerEffect(cluster, id, status.machine, timer))}`,
+  );
   return field("timers", texts, width);
-}
-
-function timerMeaning(timer: string, { protocol, machine: { view, primary, viewChange, isPrimary } }: ReplicaStatus): string {
-  const leader = primary === null ? "a leader" : `leader ${primary}`;
-  switch (timer) {
-    case "view-change":
-      return viewChange === null
-        ? `asks for view ${viewName(view + 1)}, unless the oldest request is executed first (§4.4)`
-        : `asks for view ${viewName(viewChange.view + 1)}, unless the new-view for view ${viewName(viewChange.view)} arrives first (§4.4)`;
-    case "status":
-      return "reports its progress, so the others send what it is missing";
-    case "election":
-      return viewChange === null
-        ? `stands for election in term ${viewName(view + 1)}, unless it hears from ${leader} first (§5.2)`
-        : `stands again in term ${viewName(view + 1)}, unless another replica wins first (§5.2)`;
-    case "heartbeat":
-      return "sends a heartbeat to its followers (§5.2)";
-    case "silence":
-      return `begins its own ballot, unless it hears from ${leader} first (§3)`;
-    case "tick":
-      return isPrimary ? "confirms that it leads, and resends what was not accepted" : "asks for what it is missing";
-    default:
-      return `${timer} of its ${wordsOf(protocol).view}`;
-  }
 }
 
 function otherLines(replica: Observation, status: ReplicaStatus, width: number): Line[] {

@@ -26,7 +26,7 @@ import { Fitting, fieldLine, firstShown, type Height, headOf, lights, Rows, sect
 
 /** The width of the marks and the id before each row. */
 const HEAD = 8;
-/** The rows for the title, the ruler, the marks and the legend. */
+/** The title, the ruler, the marks and the legend take this many rows. */
 const AROUND = 4;
 /** With more spare rows than this, the page begins with a blank one. */
 const ROOMY = 24;
@@ -50,14 +50,14 @@ function slotsAcross(columns: number): number {
   return Math.max(1, Math.floor((columns - HEAD - 1) / pitch(columns)));
 }
 
-/** How many columns a slot takes. */
 function pitch(columns: number): 1 | 2 {
   return columns >= 110 ? 2 : 1;
 }
 
 export const SlotsPage = section<Height>((state, { rows }) => {
   const { cluster, cursor } = state;
-  const [{ columns }, { length }] = [state.size, cluster.replicas];
+  const { columns } = state.size;
+  const { length } = cluster.replicas;
   const reach = reachOf(state);
   if (reach === null) return <Texts of={[span(` ${noSlotsText(cluster)}`, "dim")]} />;
   const range = rangeOf(reach, slotsAcross(columns), cursor);
@@ -91,7 +91,6 @@ function furthestOf(replicas: readonly Observation[]): Observation | undefined {
   return replicas.filter(({ answers }) => answers).sort((a, b) => lowOf(b) - lowOf(a))[0];
 }
 
-/** Shows the first sequence number and all multiples of 10. */
 function rulerLine({ first, last }: GridRange, columns: number): Line {
   let text = `${" ".repeat(HEAD)}${first}`;
   for (let seq = Math.ceil((first + 1) / 10) * 10; seq <= last; seq += 10) {
@@ -207,7 +206,7 @@ function replicaLine(replica: Observation, { seq, primary }: SlotView, { facts, 
   const label = `replica ${replica.id}`;
   const hasExecuted = lastExecutedBy(replica) >= seq;
   if (slot === undefined) return fieldLine(label, replica.answers && hasExecuted ? span("executed", "good") : span("–", "dim"));
-  // `slot` can come from an older report.
+  // The model can remember `slot` from a report before its execution, so also use `hasExecuted`.
   const { text, tone } = progressSpan({ ...slot, executed: slot.executed || hasExecuted }, facts.protocol);
   const votes = wordsOf(facts.protocol).phases.flatMap(({ name, shows }): Line => {
     if (shows === "prePrepared") return [];

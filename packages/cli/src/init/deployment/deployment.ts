@@ -1,22 +1,21 @@
 import type { ReplicaHost } from "@bft/replica";
 
 export interface Deployment {
-  /** Contains one folder for each host. */
   readonly dir: string;
   readonly hosts: readonly ReplicaHost[];
-  /** Added to the folder names on the hosts, which might still have the folders of another cluster. */
+  /** The end of each folder's name on the hosts. It keeps the new folders apart from those of an older cluster. */
   readonly suffix?: string;
   readonly clusterId?: string;
 }
 
 export type DeploymentFiles = Readonly<Record<string, string>>;
 
-/** A separate folder without keys, because Docker reads the whole folder to build the image. */
+/** Docker reads a whole folder to build the image. So the image has its own folder, which contains no keys. */
 export const IMAGE_FOLDER = "image";
 
 export const STATE = "/var/lib/bft";
 
-/** Open only inside the container. */
+/** This port is open only inside the container. */
 const HEALTH_PORT = 9464;
 export const RUN = ["bft", "run", "--dir", STATE, "--metrics", `${HEALTH_PORT}`];
 

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { OPERATOR_FOLDER, type ReplicaHost } from "@bft/replica";
@@ -14,7 +14,7 @@ const PACKED_STATE = `${INITIAL_STATE}.gz.base64`;
 /** A secret holds at most 1 MiB, including the configuration and the keys. */
 const PACKED_BYTES_MAX = 900_000;
 
-/** The pods of a StatefulSet share their secrets. Each replica has its own set, so that a stolen pod cannot speak for the others. */
+/** Each replica gets its own StatefulSet, because the pods of one set share their secrets. A hacked pod would then have all keys. */
 export function kubernetesFiles({ dir, hosts, clusterId = "" }: Deployment): DeploymentFiles {
   for (const { host } of hosts) {
     const isFree = host !== OPERATOR_FOLDER && hosts.filter((other) => other.host === host).length === 1;
@@ -36,7 +36,7 @@ export function kubernetesFiles({ dir, hosts, clusterId = "" }: Deployment): Dep
     }),
     secret(OPERATOR_FOLDER, path.join(dir, OPERATOR_FOLDER), operators),
     operator(volume, operators),
-    budget(),
+    BUDGET,
   ];
   const copies = places.map(
     ({ folder, pod }) => `#   kubectl cp ${folder}/${INITIAL_STATE} ${pod}:${STATE}/${INITIAL_STATE} --container files\n`,
@@ -80,8 +80,9 @@ interface InitialState {
 function stateIn(folder: string): InitialState | null {
   const file = path.join(folder, INITIAL_STATE);
   if (!existsSync(file)) return null;
-  const packed = gzipSync(readFileSync(file)).toString("base64");
-  return { bytes: statSync(file).size, packed: packed.length <= PACKED_BYTES_MAX ? packed : null };
+  const state = readFileSync(file);
+  const packed = gzipSync(state).toString("base64");
+  return { bytes: state.length, packed: packed.length <= PACKED_BYTES_MAX ? packed : null };
 }
 
 function service({ host, port }: ReplicaHost): string {
@@ -153,7 +154,10 @@ ${pod(OPERATOR_FOLDER, 2, volume, initial)}
 `;
 }
 
-/** bft refuses keys that other users can read, and Kubernetes shares secrets with a group. So each pod first makes its own copies. */
+/**
+ * Kubernetes makes the files of a secret readable for a whole group of users, but bft refuses keys that other users can read.
+ * So each pod first copies the files to its volume, where only its own user can read them.
+ */
 function pod(name: string, indent: number, volume: string, initial: InitialState | null): string {
   const state = `${STATE}/${INITIAL_STATE}`;
   const unpack = initial?.packed ? `${PACKED_STATE}) base64 -d $file | gzip -d > ${state}; continue;; ` : "";
@@ -172,10 +176,8 @@ volumes:
 }
 
 /** Kubernetes must not move several replicas at the same time. */
-function budget(): string {
-  return `apiVersion: policy/v1
+const BUDGET = `apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: bft }
 spec: { maxUnavailable: 1, selector: { matchLabels: { app: bft } } }
 `;
-}

@@ -14,7 +14,7 @@ export function unitName(replicas: readonly Address[], id: number, host: string,
   return replicas.every((other, at) => at === id || other.host !== host) ? "bft" : `bft-${port}`;
 }
 
-/** A restored cluster's units have the same names as the old cluster's. They replace those, so the old replicas don't start again. */
+/** A restored cluster's units have the same names as the old cluster's. They overwrite the old units, so the old replicas stay down. */
 export function unit(id: number, name: string, folder = name): string {
   return `# Copy this folder to /var/lib/${folder} on its host, and this file to /etc/systemd/system. Then run there:
 #   useradd --system bft

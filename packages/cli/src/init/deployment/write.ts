@@ -14,7 +14,6 @@ export const MAIN_FILES: Readonly<Record<Tool, string>> = {
   kubernetes: "kubernetes.yaml",
 };
 
-/** Returns the tools for which `bft init` has written files into this folder. */
 export function toolsIn(dir: string): readonly Tool[] {
   const units = namesIn(dir).flatMap((name) => namesIn(path.join(dir, name)).filter((file) => /^bft.*\.service$/.test(file)));
   const tools = Object.keys(MAIN_FILES) as Tool[];

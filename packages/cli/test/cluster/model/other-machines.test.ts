@@ -78,7 +78,7 @@ describe("a replica on another machine that does not answer", () => {
     const text = screenOf({ ...state, page: "replica", selected: 3 })
       .join(" ")
       .replace(/\s+/g, " ");
-    expect(text).to.contain(`it is out of reach: ${REFUSED}; replica 0 has a connection to it; below is its last report`);
+    expect(text).to.contain(`replica 3 is out of reach: ${REFUSED}; replica 0 has a connection to it; below is its last report`);
   });
 });
 

@@ -14,6 +14,16 @@ export const NUMBERS: readonly Case[] = [
     advice: "bft restart 2",
   },
   {
+    title: "a request that waits for two more replicas",
+    subject: REQUEST,
+    replicas: [waits, "down", "down", "down"],
+    kind: "too-few",
+    verdict:
+      "request 3:17 has no sequence number yet: 1 of 4 replicas take part, but a quorum of 3 is needed: replicas 1, 2 and 3 are down",
+    section: "§3",
+    advice: "bft restart 1,2",
+  },
+  {
     title: "the silence of all replicas",
     subject: SEQ,
     replicas: allFour("down"),

@@ -1,0 +1,70 @@
+import { groupBy, type Said } from "@bft/core";
+import type { ReplayProgress } from "@bft/replica";
+import { exact, idsOf, printable, replicasNamed, replicasThat } from "../../terminal/text.js";
+import { connectedTo } from "./links.js";
+import { absenceOf, isHonest, lastExecutedBy, type Observation } from "./model.js";
+
+export const both = (words: string): Said => ({ one: words, many: words });
+export const being = (words: string): Said => ({ one: `is ${words}`, many: `are ${words}` });
+
+/** Puts `absenceOf` into words. Returns null for a replica that only abstains, because that replica still executes requests. */
+export function whyAbsent(replica: Observation): Said | null {
+  const absence = absenceOf(replica);
+  if (absence === null || absence === "abstaining") return null;
+  if (absence === "busy") return { one: "is busy and does not answer", many: "are busy and do not answer" };
+  if (absence !== "lying") return being(absence);
+  const how = printable(replica.status?.behaviour ?? "");
+  return { one: `lies (${how})`, many: `lie (${how})` };
+}
+
+export function whyNotVoting(replica: Observation): Said | null {
+  return absenceOf(replica) === "abstaining" ? { one: "abstains from voting", many: "abstain from voting" } : whyAbsent(replica);
+}
+
+/** Returns one text per reason, such as `replicas 1 and 2 are down`. */
+export function absences(
+  replicas: readonly Observation[],
+  whyOf: (replica: Observation) => Said | null,
+  name: (ids: readonly number[]) => string = replicasNamed,
+): string[] {
+  const absent = replicas.flatMap((replica) => {
+    const why = whyOf(replica);
+    return why === null ? [] : { id: replica.id, ...why };
+  });
+  const groups = [...groupBy(absent, ({ one }) => one).values()];
+  return groups.map((group) => `${name(idsOf(group))} ${group.length === 1 ? group[0].one : group[0].many}`);
+}
+
+/** Says why the replica does not answer. Returns null if nothing more than its state is known. */
+export function absenceDetail({ id, process, replay, whyDown, whyUnknown }: Observation, replicas: readonly Observation[]) {
+  if (replay !== null) return replayText(id, replay);
+  if (whyDown !== null) return `replica ${id} is down: ${whyDown}`;
+  if (process !== "elsewhere") return null;
+  const text = `replica ${id} is out of reach: ${whyUnknown}`;
+  const connected = connectedTo(id, replicas);
+  if (connected.length > 0) return `${text}; ${replicasThat(connected, "has", "have")} a connection to it`;
+  const asked = replicas.filter(isHonest);
+  return asked.length === 0 ? text : `${text}; ${replicasThat(asked, "has", "have")} no connection to it either`;
+}
+
+export function replayText(id: number, { replayed, records }: ReplayProgress): string {
+  return `replica ${id} is replaying its log: ${exact(replayed)} of ${exact(records)} records`;
+}
+
+/** Returns the command that helps most if `needed` more replicas must vote, or null if no command helps. */
+export function remedyFor(replicas: readonly Observation[], quorum: number, needed: number) {
+  const down = replicas.filter(({ process }) => process === "down");
+  if (down.length === replicas.length) return { purpose: "start the cluster with", command: "bft up" };
+  const sound = idsOf(down.filter(({ whyDown }) => whyDown === null)).slice(0, needed);
+  if (sound.length > 0)
+    return { purpose: `bring ${sound.length === 1 ? "one" : sound.length} back with`, command: `bft restart ${sound.join(",")}` };
+  const paused = replicas.find(({ process }) => process === "paused");
+  if (paused) return { purpose: "resume one with", command: `bft resume ${paused.id}` };
+  // A replica that has lost its disk can rejoin only while a quorum still has its disks.
+  const withDisks = replicas.filter(({ status }) => !status?.machine.abstaining);
+  const [furthest] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
+  if (withDisks.length < quorum && furthest !== undefined)
+    return { purpose: "disks are lost; save the data", command: `bft backup rescued --from ${furthest.id}` };
+  const [broken] = down;
+  return broken ? { purpose: `to see why replica ${broken.id} is down`, command: `bft restart ${broken.id}` } : null;
+}

@@ -1,0 +1,72 @@
+import { groupBy } from "@bft/core";
+import type { LinkFault } from "@bft/net";
+import { dirFlag } from "@bft/replica";
+import { faultWords } from "../cluster/model/links.js";
+import type { Output } from "../command-line/output.js";
+import { type Line, span } from "../terminal/line.js";
+import { idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
+import type { LinkChangeResult, Links, PartitionPlan } from "./link-faults.js";
+
+export function partitionLines({ groups, notNamed, oneWay }: PartitionPlan, flag: string): readonly Line[] {
+  const [first = [], second = []] = groups;
+  const what = oneWay
+    ? `cut one way: messages from ${replicasNamed(first)} do not reach ${replicasNamed(second)}`
+    : `cut: ${groups.map(replicasNamed).join(" | ")}`;
+  return [
+    [span(what, "warn")],
+    ...(notNamed.length === 0 ? [] : [[span(notNamedText(groups, notNamed), "dim")]]),
+    [span(`the links of clients do not change; undo it with: bft heal${flag}`)],
+  ];
+}
+
+function notNamedText(groups: PartitionPlan["groups"], notNamed: readonly number[]): string {
+  const isGroup = groups.flat().some((id) => notNamed.includes(id));
+  if (isGroup) return replicasThat(notNamed, "was not named, so it is alone", "were not named, so they form another group");
+  return replicasThat(notNamed, "was not named, so its links do not change", "were not named, so their links do not change");
+}
+
+export function linkLines(links: Links, fault: LinkFault | null, flag: string): readonly Line[] {
+  const [{ from, to } = { from: 0, to: 0 }] = links;
+  const which = links.length === 1 ? `from replica ${from} to replica ${to}` : `between replicas ${from} and ${to}`;
+  const what = fault === null ? "link faults removed" : faultWords(fault);
+  const undo = links.length === 1 ? `bft link ${from} ${to} --off --one-way` : `bft link ${from} ${to} --off`;
+  const lines: Line[] = [[span(`${which}: `), span(what, fault === null ? "good" : "warn")]];
+  return fault === null ? lines : [...lines, [span(`undo it with: ${undo}${flag}`)]];
+}
+
+/** Says which replicas a change has missed, and returns the exit code. */
+export function concluded(output: Output, result: LinkChangeResult, dir: string, isRepair: boolean): number {
+  output.warn(...unreachedNotes(result, dirFlag(dir), isRepair));
+  return result.done ? 0 : 1;
+}
+
+export function healLines({ told, notTold }: LinkChangeResult): readonly Line[] {
+  if (told.length > 0) return [[span(`${replicasNamed(told)}: link faults removed`, "good")]];
+  return notTold.every(({ state }) => state === "down") ? [[span("no replica is running, so there are no link faults")]] : [];
+}
+
+const UNREACHABLE = { down: "down", paused: "paused", silent: "too busy to answer", unknown: "out of reach" } as const;
+
+/** Says what follows for each replica that was not told of a change. `isRepair` is true if the change removes faults. */
+export function unreachedNotes({ notTold, done }: LinkChangeResult, flag: string, isRepair: boolean): readonly string[] {
+  // A replica that is down has no link faults to remove.
+  const missed = notTold.filter(({ state }) => !isRepair || state !== "down");
+  const byState = missed.toSorted((a, b) => a.state.localeCompare(b.state));
+  const notes = [...groupBy(byState, ({ state }) => state)].map(([state, group]) => {
+    const what = `${replicasThat(group, "is", "are")} ${UNREACHABLE[state]}`;
+    if (state === "down") return `${what}, and will start without link faults`;
+    const [it, keeps, its] = group.length === 1 ? ["it", "keeps", "its"] : ["they", "keep", "their"];
+    if (!isRepair) return `${what}, so ${its} link faults do not change`;
+    return `${what}, so ${it} ${state === "unknown" ? "might keep" : keeps} ${its} link faults`;
+  });
+  if (done) return notes;
+  return [...notes, `${isRepair ? "" : "the change is incomplete; "}${remedy(missed, flag)}`];
+}
+
+function remedy(missed: LinkChangeResult["notTold"], flag: string): string {
+  const [first] = missed;
+  if (first === undefined || first.state === "silent" || first.state === "unknown") return "run the command again";
+  const ids = idsOf(missed.filter(({ state }) => state === first.state));
+  const next = first.state === "paused" ? "resume" : "restart";
+  return `${next} ${ids.length === 1 ? "it" : "them"} with: bft ${next} ${ids.join(",")}${flag}, then run the command again`;
+}
