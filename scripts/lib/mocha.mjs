@@ -93,7 +93,11 @@ export function runMocha(args) {
     const child = spawn(
       process.execPath,
       ["--enable-source-maps", ...lateOptimization, cli, ...reporter, ...ci, ...given, ...files],
-      { cwd: root, env: { ...process.env, ...temporaryFolder(), ...compileCache }, stdio: ["ignore", "inherit", "inherit", "ipc"] },
+      {
+        cwd: root,
+        env: { ...process.env, ...temporaryFolder(), ...compileCache },
+        stdio: ["ignore", "inherit", "inherit", "ipc"],
+      },
     );
     /** @type {Counts | null} */
     let counts = null;
