@@ -6,6 +6,7 @@ import { accessTo, ClusterPaths, isRemote } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
 import { addressText, connected } from "../ports.js";
 import { replicaProcess } from "../processes/process-file.js";
+import { withResolvers } from "../promises.js";
 import { earlierClustersOf } from "../succession/earlier-clusters.js";
 import { readAs } from "../text.js";
 import { type Answer, type Asked, REQUESTS, type RequestName, readJsonLines, writeJsonLine } from "./protocol.js";
@@ -90,11 +91,11 @@ export class AdminClient {
 
   /** @throws ClusterError `refused` with the replica's reason, or `no-answer` */
   async ask<Name extends RequestName>(command: Name, asked: Asked<Name>, timeoutMs = this.#timeoutMs): Promise<Answer<Name>> {
-    let request = 0;
-    const line = await new Promise<Line | null>((resolve) => {
-      setTimeout(resolve, timeoutMs, null).unref();
-      request = this.#send({ command, ...asked }, resolve, () => resolve(null));
-    });
+    const { promise, resolve } = withResolvers<Line | null>();
+    const timer = setTimeout(resolve, timeoutMs, null).unref();
+    const request = this.#send({ command, ...asked }, resolve, () => resolve(null));
+    const line = await promise;
+    clearTimeout(timer);
     this.#requests.delete(request);
     if (line === null) throw this.#noAnswer();
     if (!line.ok) throw new ClusterError("refused", plainText(line.error));

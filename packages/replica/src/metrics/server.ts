@@ -94,7 +94,7 @@ export async function serveMetrics(
       if (input.kind !== "message" || input.signed.kind !== "request") return;
       const request = requestText(input.signed.message as Request);
       if (!arrivals.has(request)) arrivals.set(request, performance.now());
-      for (const oldest of arrivals.keys()) if (arrivals.size > TIMED_MAX) arrivals.delete(oldest);
+      if (arrivals.size > TIMED_MAX) arrivals.delete(arrivals.keys().next().value as string);
     },
     note(effect: Effect<MessageBase>): void {
       if (effect.kind === "view-change-started") noted.viewChangesStarted += 1;

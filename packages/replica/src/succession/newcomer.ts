@@ -32,7 +32,7 @@ export class Newcomer {
       () => onAnswer(client.config),
       // Ignore the error if the replica is already a member, because the change has then revoked its client.
       (error) => {
-        if (replicaKeyIn(paths, client.config, id) === null) throw whyNotReady(error, id, client);
+        if (replicaKeyIn(paths, client.config, id) === undefined) throw whyNotReady(error, id, client);
       },
     );
     return new Newcomer(paths, id, client);
