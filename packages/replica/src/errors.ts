@@ -69,8 +69,9 @@ export function refusalOf(error: unknown): string | null {
   if (path === undefined) return refusal.join("; ");
   const [what, remedy] = refusal;
   const isMissing = orNull(() => lstatSync(path, { throwIfNoEntry: false }) === undefined);
-  const isNew = what === "permission denied" && isMissing;
-  return `${path}: ${what}; ${isNew ? `use another folder, or change the permissions of ${dirname(resolve(path))}` : remedy}`;
+  if (what === "permission denied" && isMissing)
+    return `${path}: ${what}; use another folder, or change the permissions of ${dirname(resolve(path))}`;
+  return `${path}: ${what}; ${remedy}`;
 }
 
 export function dirFlag(dir: string): string {

@@ -1,15 +1,12 @@
-export { AdminClient } from "./admin/client.js";
+export { AdminClient, NotOperatorError, UnreachableError, whyUnreachable } from "./admin/client.js";
 export type { LinkChange } from "./admin/protocol.js";
 export type { ReplicaEvent, ReplicaLink, ReplicaStatus } from "./admin/status.js";
-export * from "./admin/unreachable.js";
 export { ClusterClient, rulesForClients, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";
-export { refuseIfRunningElsewhere } from "./client/copied-cluster.js";
 export { followExecuted } from "./client/executed.js";
-export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/file.js";
 export * from "./client/folder-client.js";
+export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/home.js";
 export { NoQuorumError } from "./client/request-failures.js";
 export { changeServiceCode } from "./client/service-upgrade.js";
-export { allowCode } from "./cluster/code-in-folder.js";
 export {
   CLIENTS_MAX,
   type ClusterConfig,
@@ -30,14 +27,14 @@ export {
   removeCluster,
   replicasIn,
 } from "./cluster/directory.js";
-export { initialState } from "./cluster/initial-state.js";
+export { keysIn } from "./cluster/keys.js";
 export * from "./cluster/new-cluster.js";
 export * from "./cluster/own-module.js";
 export * from "./cluster/paths.js";
-export { keysIn } from "./cluster/replica-keys.js";
 export {
   buildUserService,
   changedSource,
+  initialState,
   isMadeFrom,
   openUserService,
   serviceInUse,
@@ -52,7 +49,6 @@ export { crossExamine } from "./evidence/cross-examination.js";
 export { EvidenceFolder, type KeptProof, PROOF_BYTES_MAX, type ProofFileVerdict, verifyProofText } from "./evidence/proofs.js";
 export { convertFormat2 } from "./format-2/convert.js";
 export { addressText, bearerOf, isLoopback, tokenCheck } from "./ports.js";
-export * from "./processes/lifeline.js";
 export { lockHolder, takeLock } from "./processes/lock.js";
 export {
   ENGINE,

@@ -25,11 +25,7 @@ const DISTANCE = 16;
 type PortFlag = "--port" | "--metrics";
 
 /** Returns consecutive ports that are free and not in `taken`. */
-export async function freePorts(
-  count: number,
-  taken: readonly number[] = [],
-  flag: PortFlag = "--port",
-): Promise<readonly number[]> {
+export async function freePorts(count: number, taken: readonly number[] = [], flag: PortFlag = "--port"): Promise<number[]> {
   const start = randomInt(FREE_PORTS.count);
   for (const distance of [DISTANCE, 0]) {
     let inRow = 0;
@@ -38,8 +34,9 @@ export async function freePorts(
       const port = FREE_PORTS.first + offset;
       // A row of ports cannot wrap around.
       if (offset === 0) inRow = 0;
-      inRow = !taken.includes(port) && (await whyTaken(port)) === null ? inRow + 1 : 0;
-      if (inRow === count + 2 * distance) return portsFrom(port - distance - count + 1, count);
+      const isFree = !taken.includes(port) && (await whyTaken(port)) === null;
+      inRow = isFree ? inRow + 1 : 0;
+      if (inRow === count + 2 * distance) return range(count, port - distance - count + 1);
     }
   }
   throw new ClusterError("port-busy", `there are no ${count} consecutive free ports; choose some with ${flag}`);
@@ -50,15 +47,11 @@ export async function givenPorts(basePort: number, count: number, flag: PortFlag
   const last = basePort + count - 1;
   if (basePort < 1 || last > 65_535)
     throw new ClusterError("refused", `ports ${basePort} to ${last} do not exist; choose a base from 1 to ${65_536 - count}`);
-  const ports = portsFrom(basePort, count);
+  const ports = range(count, basePort);
   const next = `${flag === "--port" ? "omit --port" : `use ${flag} auto`} to get free ports`;
   const whys = await Promise.all(ports.map(whyTaken));
   for (const [i, why] of whys.entries()) if (why !== null) throw portBusy(`${ports[i]}`, why, next);
   return ports;
-}
-
-function portsFrom(first: number, count: number): readonly number[] {
-  return range(count, first);
 }
 
 export function portBusy(port: string, error: unknown, next: string): ClusterError {
@@ -72,7 +65,9 @@ export async function listening(server: Server): Promise<void> {
   server.on("error", () => undefined);
 }
 
-export async function serveSocket(path: string, serve: (socket: Socket) => void): Promise<{ close(): Promise<void> }> {
+export type SocketServer = { close(): Promise<void> };
+
+export async function serveSocket(path: string, serve: (socket: Socket) => void): Promise<SocketServer> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket);

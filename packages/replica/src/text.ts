@@ -1,14 +1,17 @@
 import { isUtf8 } from "node:buffer";
 import { randomBytes } from "node:crypto";
 import {
+  chmodSync,
   closeSync,
   fsyncSync,
+  mkdirSync,
   openSync,
   readdirSync,
   readFileSync,
   readlinkSync,
   renameSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { ascending } from "@bft/core";
@@ -130,9 +133,24 @@ export function textIfThere(path: string): string | null {
   return readIfThere(path)?.toString() ?? null;
 }
 
+/** Returns 0 if the file is missing. */
+export function sizeOfFile(path: string): number {
+  return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+}
+
 export function openFile(path: string, flags: string | number = "r"): { readonly fd: number } & Disposable {
   const fd = openSync(path, flags, 0o600);
   return { fd, [Symbol.dispose]: () => closeSync(fd) };
+}
+
+export function makeFolder(path: string): void {
+  mkdirSync(path, { recursive: true, mode: 0o700 });
+  try {
+    chmodSync(path, 0o700);
+  } catch (error) {
+    // If the file system ignores permissions, `refuseOpenFolder` explains the problem.
+    if (statSync(path).uid !== process.getuid?.()) throw error;
+  }
 }
 
 /** Makes the names of new files in a folder durable. */

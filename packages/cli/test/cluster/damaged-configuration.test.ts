@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ClusterPaths, createCluster } from "@bft/replica";
 import { expect } from "chai";
-import { writeConfig } from "../../../replica/src/cluster/files.js";
+import { writeConfig } from "../../../replica/src/cluster/directory.js";
 import Down from "../../src/commands/down.js";
 import Restart from "../../src/commands/restart.js";
 import Status from "../../src/commands/status.js";

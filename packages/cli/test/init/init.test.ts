@@ -5,7 +5,7 @@ import { sameEntries, treeOf } from "@bft/core";
 import { createHostFolders, loadCluster, writeBackup } from "@bft/replica";
 import { expect } from "chai";
 import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../../replica/src/cluster/config.js";
-import { initialState } from "../../../replica/src/cluster/initial-state.js";
+import { initialState } from "../../../replica/src/cluster/service.js";
 import Init from "../../src/commands/init.js";
 import { copyCommand, hostsOf } from "../../src/init/hosts.js";
 import { runInit } from "../../src/init/init.js";

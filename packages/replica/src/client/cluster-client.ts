@@ -1,18 +1,6 @@
 import { randomInt } from "node:crypto";
-import {
-  Client,
-  type ClientEffect,
-  type ClientId,
-  type ClientInput,
-  type ClientRules,
-  clientCodecWithSuccession,
-  clientId,
-  isWireText,
-  type Outcome,
-  type Ports,
-  type SessionId,
-  type Timestamp,
-} from "@bft/core";
+import type { ClientEffect, ClientId, ClientInput, ClientRules, Outcome, Ports, SessionId, Timestamp } from "@bft/core";
+import { Client, clientCodecWithSuccession, clientId, isWireText, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { ClientHost, type Keyring, portsOf, type TimeAhead } from "@bft/net";
 import { type ClusterConfig, peersOf, quorumsOf } from "../cluster/config.js";
@@ -22,8 +10,7 @@ import { replyComparison } from "../evidence/proofs.js";
 import { adoptNext } from "../succession/earlier-clusters.js";
 import { nextCluster } from "../succession/next-cluster.js";
 import { ClientHistory } from "../trace/client-history.js";
-import { homeInFile } from "./file.js";
-import { type ClientHome, homeInFolder } from "./home.js";
+import { type ClientHome, homeInFile, homeInFolder } from "./home.js";
 import { NoQuorumError, noQuorum, whyTooLarge } from "./request-failures.js";
 
 const LINKS_TIMEOUT_MS = 300;
@@ -200,11 +187,12 @@ export class ClusterClient {
     const pending = this.#submit(operations, options);
     try {
       await this.#conditions.until(() => pending.accepted !== null || this.#hasStopped, timeoutMs);
-      if (pending.accepted === null && this.#fatal !== null) throw this.#stopped();
-      const request = { client: this.id, timestamp: pending.timestamp };
-      if (pending.accepted === null && this.#isClosed)
-        throw new NoQuorumError(CLOSED, "the request might still take effect", request);
-      if (pending.accepted === null) throw this.#noQuorum(timeoutMs, request);
+      if (pending.accepted === null) {
+        if (this.#fatal !== null) throw this.#stopped();
+        const request = { client: this.id, timestamp: pending.timestamp };
+        if (this.#isClosed) throw new NoQuorumError(CLOSED, "the request might still take effect", request);
+        throw this.#noQuorum(timeoutMs, request);
+      }
       if (linger) await this.#conditions.until(() => this.#isComplete(pending.timestamp), LINGER_MS);
       const outcome = (linger ? this.#machine.outcome(pending.timestamp) : null) ?? pending.accepted.outcome;
       // `...outcome` comes last, because Node.js then copies it much faster.
@@ -335,7 +323,7 @@ export class ClusterClient {
   }
 
   #noQuorum(timeoutMs: number, request: NoQuorumError["request"]): NoQuorumError {
-    const unreachable = this.config.replicas.map(({ id }) => id).filter((id) => !this.#linksUp.has(id));
+    const unreachable = without(range(this.config.replicas.length), ...this.#linksUp);
     return noQuorum({ dir: this.#home.dir, config: this.config, rules: this.#rules, unreachable, timeoutMs, request });
   }
 }
@@ -368,7 +356,9 @@ class Conditions {
         this.#checks.delete(check);
         resolve();
       };
-      const check = () => holds() && end();
+      const check = () => {
+        if (holds()) end();
+      };
       const timer = setTimeout(end, ms);
       this.#checks.add(check);
     });

@@ -1,7 +1,7 @@
 import { addAbortListener, EventEmitter, once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { ascending } from "@bft/core";
+import { ascending, getOrCreate } from "@bft/core";
 import { AdminClient } from "../admin/client.js";
 import type { Answer } from "../admin/protocol.js";
 import type { ExecutedBatch } from "../admin/status.js";
@@ -145,15 +145,14 @@ export class AgreedOrder extends EventEmitter {
     this.#reached.set(replica, seq);
     if (this.#next !== null) return;
     const start = ascending(this.#begins.values())[this.#quorum - 1];
-    if (start === undefined || [...this.#reached.values()].filter((each) => each >= start).length < this.#needed) return;
+    if (start === undefined || this.#countAt(start) < this.#needed) return;
     this.#next = start + 1;
     this.emit("report");
   }
 
   reports(replica: number, batch: ExecutedBatch): void {
     this.#reach(replica, batch.seq);
-    const waiting = this.#waiting.get(replica) ?? [];
-    this.#waiting.set(replica, waiting);
+    const waiting = getOrCreate(this.#waiting, replica, (): ExecutedBatch[] => []);
     if (waiting.length < WAITING_MAX) waiting.push(batch);
     this.emit("report");
   }
@@ -176,8 +175,12 @@ export class AgreedOrder extends EventEmitter {
 
   /** True if a quorum has reached the next batch, but too few equal reports have arrived. */
   get hasGap(): boolean {
-    const next = this.#next ?? Number.POSITIVE_INFINITY;
-    return this.#agreed() === null && [...this.#reached.values()].filter((seq) => seq >= next).length >= this.#quorum;
+    return this.#next !== null && this.#agreed() === null && this.#countAt(this.#next) >= this.#quorum;
+  }
+
+  /** The number of replicas that have executed `seq`. */
+  #countAt(seq: number): number {
+    return [...this.#reached.values()].filter((each) => each >= seq).length;
   }
 
   #agreed(): ExecutedBatch | null {

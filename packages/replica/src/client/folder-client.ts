@@ -118,7 +118,8 @@ export class FolderClient
       try {
         const next = await ClusterClient.open(this.#dir);
         void this.#client.close();
-        [this.#client, this.#version] = [next, version];
+        this.#client = next;
+        this.#version = version;
       } finally {
         // The old cluster won't answer, even if we can't connect to the new one.
         for (const fail of this.#open) fail(new ReplacedError(this.#dir, clusterId, true));

@@ -1,11 +1,16 @@
-import { existsSync, writeFileSync } from "node:fs";
-import { clientId, clientPrincipal, range } from "@bft/core";
-import type { Keyring } from "@bft/net";
-import { CLIENTS_MAX, type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
+import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { clientId, clientPrincipal, isOwnModule, range, without } from "@bft/core";
+import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
+import { type Keyring, parseKeyFile } from "@bft/net";
+import * as v from "valibot";
+import { CLIENTS_MAX, type ClusterConfig, isSpread, keyringOf, openKeyring, parseClusterConfig } from "../cluster/config.js";
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
+import { defaultExportOf, readCode } from "../cluster/own-module.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { ClusterError, dirFlag } from "../errors.js";
+import { serviceInUse } from "../cluster/service.js";
+import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
 import { type Lock, takeLock } from "../processes/lock.js";
+import { decodeText, jsonOf, namesIn, natural, numbersIn, openFile, readJson, textIfThere } from "../text.js";
 
 /** Where a client gets its identity from. */
 export interface ClientHome {
@@ -29,32 +34,31 @@ export async function homeInFolder(dir: string, lies: boolean, except: ReadonlyS
       "no-free-client",
       `${dir} is the folder of a replica's host, and has no client identity; use the operator's folder, or a file made there with: bft client add <name>`,
     );
-  const { id, release } = (lies ? leaseLyingClient : leaseClient)(paths, config.clients.length, except);
+  const lease = lies ? leaseLyingClient : leaseClient;
+  const { id, release } = lease(paths, config.clients.length, except);
   const keyringIn = (cluster: ClusterConfig) => openKeyring(cluster, clientPrincipal(clientId(id)), paths.clientKey(id));
   const inUse = `programs on other machines use the client identities of this folder; give each its own file: bft client add <name>${dirFlag(dir)}`;
   return { config, id, keyringIn, dir, inUse, release };
 }
 
-const NONE: ReadonlySet<number> = new Set();
-
 type ClientLease = Lock & { readonly id: number };
 
 /** Reserves an identity, because two processes with the same identity would get each other's replies. */
-export function leaseClient(paths: ClusterPaths, clients: number, except: ReadonlySet<number> = NONE): ClientLease {
-  const ids = range(clients).filter((id) => !except.has(id));
-  return leaseFirst(paths, ids, whyNoClient(paths, clients));
+export function leaseClient(paths: ClusterPaths, clients: number, except: Iterable<number> = []): ClientLease {
+  return leaseFirst(paths, without(range(clients), ...except), whyNoClient(paths, clients));
 }
 
-export function whyNoClient({ dir }: ClusterPaths, clients: number): string {
-  const more = `, or stop the cluster and restart it with: bft up --clients ${Math.min(2 * clients, CLIENTS_MAX)}${dirFlag(dir)}`;
-  const fewer = `, or end the rights of one that has a file: bft client revoke <name>${dirFlag(dir)}`;
-  const other = isOfOneMachine(dir) ? fewer : clients < CLIENTS_MAX ? more : "";
-  return `all ${clients} client identities of this cluster are in use; stop a program that uses one${other}`;
+function whyNoClient({ dir }: ClusterPaths, clients: number): string {
+  const why = `all ${clients} client identities of this cluster are in use; stop a program that uses one`;
+  if (isOfOneMachine(dir)) return `${why}, or end the rights of one that has a file: bft client revoke <name>${dirFlag(dir)}`;
+  if (clients >= CLIENTS_MAX) return why;
+  return `${why}, or stop the cluster and restart it with: bft up --clients ${Math.min(2 * clients, CLIENTS_MAX)}${dirFlag(dir)}`;
 }
 
 /** Liars use only the upper half of the identities, because honest clients start with the lowest one. */
-export function leaseLyingClient(paths: ClusterPaths, clients: number, except: ReadonlySet<number> = NONE): ClientLease {
-  const upper = Array.from({ length: Math.ceil(clients / 2) }, (_, index) => clients - 1 - index).filter((id) => !except.has(id));
+export function leaseLyingClient(paths: ClusterPaths, clients: number, except: Iterable<number> = []): ClientLease {
+  const upperHalf = range(clients).slice(Math.floor(clients / 2));
+  const upper = without(upperHalf, ...except).reverse();
   // An identity might no longer work after a liar has used it.
   const fresh = upper.filter((id) => !existsSync(paths.clientLied(id)));
   const why = "all identities for lying clients are in use; wait until another lying client ends";
@@ -70,4 +74,98 @@ function leaseFirst(paths: ClusterPaths, ids: readonly number[], whyNone: string
     if (lock !== null) return { ...lock, id };
   }
   throw new ClusterError("no-free-client", whyNone);
+}
+
+/** Lets a program on another machine use the cluster. Whoever has the file is that client. */
+const clientFileSchema = v.object({
+  version: v.literal(1),
+  name: v.string(),
+  id: natural,
+  cluster: v.unknown(),
+  key: v.unknown(),
+  usage: v.string(),
+  /** The code of the user's own protocol, which contains the rules for clients. */
+  protocol: v.nullable(v.string()),
+});
+
+/** Clients that have a file, by name. */
+export function clientsElsewhere(dir: string): ReadonlyMap<string, number> {
+  const paths = new ClusterPaths(dir);
+  const ids = numbersIn(namesIn(paths.clients), /^client-(\d+)\.given$/);
+  return new Map(ids.map((id) => [textIfThere(paths.clientGiven(id)) ?? "", id]));
+}
+
+/** The names that people can give to clients. `bft` uses others for new replicas and revoked clients. */
+export const PROGRAM_NAME = /^[\w.-]{1,64}$/;
+
+export function programsElsewhere(dir: string): ReadonlyMap<string, number> {
+  return new Map([...clientsElsewhere(dir)].filter(([name]) => PROGRAM_NAME.test(name)));
+}
+
+/** A name always gets the same identity, so that a lost file can be replaced. */
+export async function clientFile(dir: string, name: string): Promise<{ readonly id: number; readonly text: string }> {
+  const config = await loadCluster(dir);
+  const paths = new ClusterPaths(dir);
+  if (isSpread(config) && !existsSync(paths.operatorKey))
+    throw new ClusterError("refused", `${dir} has no client's key; use this command in the operator's folder`);
+  const id = clientsElsewhere(dir).get(name) ?? giveAway(paths, config.clients.length, name);
+  const protocol = isOwnModule(config.protocol) ? readCode(dir, paths.protocol).toString() : null;
+  const key = jsonOf(readFileSync(paths.clientKey(id), "utf8"));
+  const { usage } = serviceInUse(dir, config);
+  const file: v.InferInput<typeof clientFileSchema> = { version: 1, name, id, cluster: config, key, usage, protocol };
+  return { id, text: `${JSON.stringify(file, null, 2)}\n` };
+}
+
+function giveAway(paths: ClusterPaths, clients: number, name: string): number {
+  // The operator needs one identity to revoke the others.
+  if (clientsElsewhere(paths.dir).size >= clients - 1) throw new ClusterError("no-free-client", whyNoClient(paths, clients));
+  using lease = leaseClient(paths, clients);
+  writeFileSync(paths.clientGiven(lease.id), name, { mode: 0o600, flush: true });
+  return lease.id;
+}
+
+export function homeInFile(path: string): ClientHome & { readonly usage: string } {
+  const { text, isPublic } = readSecret(path);
+  const file = readJson(clientFileSchema, text);
+  if (file === null) throw bad(path, "is not a client file; make one in the operator's folder with: bft client add <name>");
+  if (isPublic) throw bad(path, `contains a secret key, but all users can read it; run: chmod 600 ${shellWord(path)}`);
+  const { name, id, cluster, key, usage, protocol } = file;
+  const parsed = v.safeParse(v.object({ protocol: v.string() }), cluster);
+  if (protocol !== null && parsed.success) addProtocol(parsed.output.protocol, defaultExportOf(protocol, path) as OwnProtocol);
+  const config = parseClusterConfig(cluster);
+  if ("problem" in config) throw bad(path, `does not fit this release of bft (${config.problem})`);
+  const secret = parseKeyFile(path, JSON.stringify(key));
+  const keyringIn = (cluster: ClusterConfig) => keyringOf(cluster, clientPrincipal(clientId(id)), secret, path);
+  const inUse = `another program uses ${path} (client ${name}); each program needs its own file: bft client add <name>`;
+  return { config, id, keyringIn, dir: null, usage, inUse, release: () => undefined };
+}
+
+function readSecret(path: string): { readonly text: string; readonly isPublic: boolean } {
+  try {
+    using file = openFile(path);
+    // Allow access for the file's group, because Kubernetes lets a group read secrets.
+    const { mode, uid } = fstatSync(file.fd);
+    const isPublic = process.platform !== "win32" && (mode & 0o007) !== 0 && !isMounted(path, uid);
+    return { text: decodeText(readFileSync(file.fd)), isPublic };
+  } catch (error) {
+    throw bad(path, systemCode(error) === "ENOENT" ? "does not exist" : `cannot be read (${reasonOf(error)})`);
+  }
+}
+
+/**
+ * True if the file seems to be a secret of Kubernetes or Docker, whose permissions the user can't change. Such files belong
+ * to root, are read-only, or are links into a folder whose name begins with two dots.
+ */
+function isMounted(path: string, owner: number): boolean {
+  if (owner === 0 && process.getuid?.() !== 0) return true;
+  try {
+    accessSync(path, constants.W_OK);
+    return realpathSync(path).includes("/..");
+  } catch (error) {
+    return systemCode(error) === "EROFS";
+  }
+}
+
+function bad(path: string, what: string): ClusterError {
+  return new ClusterError("bad-client-file", `${path} ${what}`);
 }

@@ -1,4 +1,4 @@
-import { type ClientRules, listed, requestText, utf8Length } from "@bft/core";
+import { type ClientRules, listed, requestText, sum, utf8Length } from "@bft/core";
 import type { ClusterConfig } from "../cluster/config.js";
 import { isRemote } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
@@ -12,7 +12,7 @@ export function whyTooLarge(operations: readonly string[], limits: ClusterConfig
   const sizes = operations.map(utf8Length);
   const largest = Math.max(0, ...sizes);
   if (largest > operationBytesMax) return `an operation can have at most ${operationBytesMax} bytes, but this one has ${largest}`;
-  const bytes = sizes.reduce((sum, size) => sum + size, 0);
+  const bytes = sum(sizes, (size) => size);
   if (bytes > batchBytesMax)
     return `a request can have at most ${batchBytesMax} bytes, but this one has ${bytes}; split it into several requests`;
   return null;
@@ -66,33 +66,35 @@ export function whyTooFew(
   const reached = length - unreachable.length;
   if (reached >= needed) return null;
   const what = `${statesOf(dir, unreachable)}; ${reached} of ${length} replicas can be reached, but ${needed} are needed`;
-  if (dir === null || unreachable.some((id) => stateOf(dir, id) === "remote")) {
+  const thoseIn = (state: State) => unreachable.filter((id) => stateOf(dir, id) === state);
+  if (dir === null || thoseIn("remote").length > 0) {
     const check = "check their machines and the network between you and them";
     if (reached > 0) return { what, next: check };
     const newer = dir === null ? "get a new file from bft client add" : "use a newer copy of this folder";
     return { what, next: `${check}; if all of them have been replaced, ${newer}` };
   }
   const at = dirFlag(dir);
-  const down = unreachable.filter((id) => stateOf(dir, id) === "down");
+  const down = thoseIn("down");
   if (down.length === length) return { what, next: `start the cluster with: bft up${at}` };
   if (down.length > 0) {
     const first = down.slice(0, needed - reached);
     const count = first.length === 1 ? "one" : first.length;
     return { what, next: `bring ${count} back with: bft restart ${first.join(",")}${at}` };
   }
-  if (unreachable.some((id) => stateOf(dir, id) === "elsewhere")) return { what, next: "use this command there" };
-  const paused = unreachable.find((id) => stateOf(dir, id) === "paused");
+  if (thoseIn("elsewhere").length > 0) return { what, next: "use this command there" };
+  const [paused] = thoseIn("paused");
   return { what, next: paused === undefined ? "wait and submit again" : `resume one with: bft resume ${paused}${at}` };
 }
 
 /** Returns, for example, `replicas 1 and 3 are down, replica 2 is busy`. */
 function statesOf(dir: string | null, unreachable: readonly number[]): string {
-  const named = (Object.keys(WORDS) as State[]).flatMap((state) => {
+  const clauses: string[] = [];
+  for (const [state, words] of Object.entries(WORDS)) {
     const ids = unreachable.filter((id) => stateOf(dir, id) === state);
-    if (ids.length < 2) return ids.map((id) => `replica ${id} is ${WORDS[state]}`);
-    return `replicas ${listed(ids)} are ${WORDS[state]}`;
-  });
-  return named.join(", ");
+    if (ids.length === 1) clauses.push(`replica ${ids[0]} is ${words}`);
+    if (ids.length > 1) clauses.push(`replicas ${listed(ids)} are ${words}`);
+  }
+  return clauses.join(", ");
 }
 
 function stateOf(dir: string | null, id: number): State {

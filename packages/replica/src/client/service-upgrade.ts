@@ -1,8 +1,9 @@
+import { existsSync } from "node:fs";
 import { CODE_VERSION_OPERATION, codeOperations } from "@bft/core";
 import { operatorSigning, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { codeDigest, hasOwnCode, noteServiceInUse } from "../cluster/service.js";
+import { codeDigest, noteServiceInUse } from "../cluster/service.js";
 import { ClusterError } from "../errors.js";
 import type { BuiltService } from "../user-service/build.js";
 import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
@@ -13,7 +14,9 @@ import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
  */
 export async function changeServiceCode(dir: string, built: BuiltService) {
   const config = await loadCluster(dir);
-  if (!hasOwnCode(dir, config))
+  const paths = new ClusterPaths(dir);
+  // Earlier releases could give a built-in service the user's code. Such a service can still be upgraded.
+  if (config.module === null && !existsSync(paths.serviceInUse))
     throw new ClusterError(
       "refused",
       `the service ${config.service} is part of bft, so its code cannot change; to continue with your own, use bft backup, then bft restore --service`,
@@ -21,7 +24,7 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
   requireOperator(dir, config);
   // Open the client first, because `open` explains the problem if the folder lacks the operator's key.
   await using client = await ClusterClient.open(dir);
-  const sign = operatorSigning(new ClusterPaths(dir), config);
+  const sign = operatorSigning(paths, config);
   const digest = codeDigest(built.code);
   let last = await client.submit([CODE_VERSION_OPERATION]);
   const [before = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];

@@ -30,9 +30,8 @@ import {
 import * as v from "valibot";
 import { ClusterError, dirFlag } from "../errors.js";
 import { isLoopback, LOOPBACK } from "../ports.js";
-import { natural, readAs } from "../text.js";
+import { natural } from "../text.js";
 import type { ClusterPaths } from "./paths.js";
-import { regionsSchema } from "./regions.js";
 
 export const CLIENTS_MAX = 1000;
 
@@ -45,7 +44,7 @@ export const CLUSTER_VERSION = 3;
 /** Earlier releases do not know `initial` and `start`, so they must refuse clusters that have these settings. */
 export const VERSION_WITH_INITIAL_STATE = 4;
 export const VERSION_WITH_START = 5;
-const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START];
+export const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START];
 
 /** Refuses unknown settings, which are usually misspelt. `bft up` would otherwise drop them silently. */
 function settings<Entries extends v.ObjectEntries>(entries: Entries) {
@@ -53,6 +52,20 @@ function settings<Entries extends v.ObjectEntries>(entries: Entries) {
     expected === "never" ? `there is no such setting; known settings are ${Object.keys(entries).join(", ")}` : message,
   );
 }
+
+const ROUND_TRIP_MS_MAX = 10_000;
+const REGIONS_MAX = 256;
+const roundTrip = v.pipe(v.number(), v.minValue(0), v.maxValue(ROUND_TRIP_MS_MAX));
+
+/** Delays messages on one machine as if the replicas and clients were spread over these regions. */
+const regionsSchema = v.pipe(
+  v.strictObject({ names: v.array(v.string()), roundTripMs: v.array(v.array(roundTrip)) }),
+  v.check(({ names, roundTripMs }) => {
+    const isSquare = roundTripMs.length === names.length && roundTripMs.every((row) => row.length === names.length);
+    return isSquare && names.length > 0 && names.length <= REGIONS_MAX;
+  }, "there must be one round trip from each region to each region"),
+);
+export type Regions = v.InferOutput<typeof regionsSchema>;
 
 /** `cluster.json` contains everything public about a cluster. */
 const clusterConfigSchema = settings({
@@ -158,12 +171,6 @@ export function noService(name: string): string {
   return `unknown service ${name}; available services: ${[...SERVICES.keys()].join(", ")}`;
 }
 
-/** Returns the configuration's version if this release can't use it. */
-export function otherVersion(json: unknown): number | null {
-  const version = readAs(v.object({ version: v.number() }), json)?.version ?? CLUSTER_VERSION;
-  return VERSIONS.includes(version) ? null : version;
-}
-
 export function parseClusterConfig(json: unknown): ClusterConfig | { readonly problem: string } {
   const parsed = v.safeParse(clusterConfigSchema, json);
   if (!parsed.success) {
@@ -248,10 +255,11 @@ export function publicKeysOf(config: ClusterConfig): PublicKeys {
 }
 
 function publicOptions({ clusterId, replicas, clients, operator, crypto }: ClusterConfig): PublicKeysOptions {
+  const keyOf = (principal: Member, hex: string) => ({ principal, publicKey: fromHex(hex) });
   const keys = [
-    ...(operator === null ? [] : [{ principal: OPERATOR, publicKey: fromHex(operator) }]),
-    ...replicas.map(({ id, publicKey }) => ({ principal: replicaPrincipal(replicaId(id)), publicKey: fromHex(publicKey) })),
-    ...clients.map(({ id, publicKey }) => ({ principal: clientPrincipal(clientId(id)), publicKey: fromHex(publicKey) })),
+    ...(operator === null ? [] : [keyOf(OPERATOR, operator)]),
+    ...replicas.map(({ id, publicKey }) => keyOf(replicaPrincipal(replicaId(id)), publicKey)),
+    ...clients.map(({ id, publicKey }) => keyOf(clientPrincipal(clientId(id)), publicKey)),
   ];
   return { scheme: selectScheme(crypto === "noble" ? "noble" : "auto"), clusterId: fromHex(clusterId), keys };
 }

@@ -1,15 +1,15 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename } from "node:path";
-import { isOwnModule } from "@bft/core";
+import { isOwnModule, objectOf, range, truthy } from "@bft/core";
 import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
 import { OPERATOR } from "@bft/net";
+import * as v from "valibot";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
 import { freePorts, givenPorts } from "../ports.js";
-import { decodeText, jsonOf, jsonProblem, namesIn, numbersIn, TextError } from "../text.js";
-import { readCode } from "./code-in-folder.js";
-import { CLUSTER_VERSION, type ClusterConfig, otherVersion, parseClusterConfig } from "./config.js";
-import { newClientKeys, newKey, publicPart, writeConfig, writeKeys } from "./files.js";
-import { defaultExportOf } from "./own-module.js";
+import { decodeText, jsonOf, jsonProblem, makeFolder, namesIn, numbersIn, readAs, replaceFile, TextError } from "../text.js";
+import { CLUSTER_VERSION, type ClusterConfig, parseClusterConfig, VERSIONS } from "./config.js";
+import { newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
+import { defaultExportOf, readCode } from "./own-module.js";
 import { ClusterPaths, hasEnded, replicaKeyFiles } from "./paths.js";
 
 /** Also true if only the copy of `cluster.json` is left, or if a conversion from format 2 was interrupted. */
@@ -36,14 +36,12 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
     throw new ClusterError("cluster-damaged", `the cluster cannot be read; ${reasonOf(error)}`, { cause: error });
   }
   const json = jsonOf(text);
-  const version = otherVersion(json);
-  if (version !== null)
-    throw new ClusterError(
-      "cluster-version",
-      version < CLUSTER_VERSION
-        ? `the cluster in ${dir} comes from an earlier release of bft; to convert it, start it with: bft up${dirFlag(dir)}`
-        : `the cluster in ${dir} comes from a later release of bft; use that release`,
-    );
+  const version = readAs(v.object({ version: v.number() }), json)?.version ?? CLUSTER_VERSION;
+  if (!VERSIONS.includes(version)) {
+    const earlier = `an earlier release of bft; to convert it, start it with: bft up${dirFlag(dir)}`;
+    const origin = version < CLUSTER_VERSION ? earlier : "a later release of bft; use that release";
+    throw new ClusterError("cluster-version", `the cluster in ${dir} comes from ${origin}`);
+  }
   loadOwnProtocol(paths, json);
   const config = parseClusterConfig(json);
   if (!("problem" in config)) return config;
@@ -61,8 +59,8 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
 }
 
 function loadOwnProtocol(paths: ClusterPaths, json: unknown): void {
-  const name = (json as { readonly protocol?: unknown } | null | undefined)?.protocol;
-  if (typeof name !== "string" || !isOwnModule(name)) return;
+  const name = readAs(v.object({ protocol: v.string() }), json)?.protocol;
+  if (name === undefined || !isOwnModule(name)) return;
   try {
     addProtocol(name, defaultExportOf(readCode(paths.dir, paths.protocol).toString(), name) as OwnProtocol);
   } catch (error) {
@@ -70,6 +68,18 @@ function loadOwnProtocol(paths: ClusterPaths, json: unknown): void {
     const why = `the protocol cannot be read from ${paths.protocol} (${reasonOf(error)})`;
     throw new ClusterError("cluster-damaged", why, { cause: error });
   }
+}
+
+export function writeConfig(paths: ClusterPaths, { start, earlier, ...config }: ClusterConfig): void {
+  // Omit unused settings, because earlier releases refuse settings that they don't know.
+  const all = start === null ? config : { ...config, start, earlier };
+  writeWithCopy(paths, paths.config, `${JSON.stringify(all, null, 2)}\n`);
+}
+
+/** After a crash or a power failure, the file and its copy are each either new or unchanged. */
+export function writeWithCopy(paths: ClusterPaths, file: string, text: string): void {
+  makeFolder(paths.copies);
+  for (const path of [file, paths.copyOf(file)]) replaceFile(path, text, true);
 }
 
 /** Returns a clause that says how to repair `file`. */
@@ -89,7 +99,8 @@ function withoutCopy(dir: string, file: string): string {
 
 /** True if the folder belongs to one of several machines. Works even if the configuration is damaged. */
 export function isOfOneMachine(dir: string): boolean {
-  return replicaKeyFiles(dir).length === (existsSync(new ClusterPaths(dir).operatorKey) ? 0 : 1);
+  const isOfOperator = existsSync(new ClusterPaths(dir).operatorKey);
+  return replicaKeyFiles(dir).length === (isOfOperator ? 0 : 1);
 }
 
 /** Returns the command that restores the file from an intact copy. */
@@ -106,8 +117,8 @@ export type Settings<Name extends keyof ClusterConfig> = { readonly [Field in Na
 
 /** Picks the settings in `names` that are not undefined. */
 export function given<Name extends keyof ClusterConfig>(settings: Settings<Name>, names: readonly Name[]) {
-  const entries = names.flatMap((name) => (settings[name] === undefined ? [] : [[name, settings[name]]]));
-  return Object.fromEntries(entries) as Partial<Pick<ClusterConfig, Name>>;
+  const present = names.filter((name) => settings[name] !== undefined);
+  return objectOf(present, (name) => settings[name as Name]) as Partial<Pick<ClusterConfig, Name>>;
 }
 
 const CHANGEABLE = ["reads", "durability", "trace", "regions", "timeouts"] as const;
@@ -131,9 +142,10 @@ export async function changeCluster(dir: string, changes: ClusterChanges): Promi
   const metrics = await chooseMetrics(wish, ports, old.metrics);
   const added = newClientKeys(old.clients.length, clients);
   // Clusters of earlier releases have no operator.
-  const operators = old.operator === null ? [newKey(OPERATOR)] : [];
-  if (added.length + operators.length > 0) await writeKeys(paths, [...added, ...operators]);
-  const operator = operators.map(publicPart)[0]?.publicKey ?? old.operator;
+  const operatorKey = old.operator === null ? newKey(OPERATOR) : null;
+  const keys = truthy([...added, operatorKey]);
+  if (keys.length > 0) await writeKeys(paths, keys);
+  const operator = operatorKey === null ? old.operator : publicPart(operatorKey).publicKey;
   const members = { replicas, clients: [...old.clients, ...added.map(publicPart)], operator };
   const changed = { ...old, ...given(changes, CHANGEABLE), ...members, metrics };
   writeConfig(paths, changed);
@@ -148,18 +160,14 @@ export async function chooseMetrics(
   if (wish === "off") return null;
   if (wish === "auto") return { basePort: (await freePorts(ports.length, ports, "--metrics"))[0] ?? 0 };
   const metrics = wish === undefined ? old : { basePort: wish };
-  const shared = ports.find((port) => metrics !== null && port >= metrics.basePort && port < metrics.basePort + ports.length);
+  if (metrics === null) return null;
+  const shared = range(ports.length, metrics.basePort).find((port) => ports.includes(port));
   if (shared !== undefined) {
     const why = `port ${shared} cannot serve both a replica's messages and its metrics`;
     throw new ClusterError("refused", `${why}; choose other ports with ${wish === undefined ? "--port" : "--metrics"}`);
   }
   if (wish !== undefined) await givenPorts(wish, ports.length, "--metrics");
   return metrics;
-}
-
-/** True if the deletion or the creation of a cluster in `dir` was interrupted. */
-export function hasRemains(dir: string): boolean {
-  return !clusterExists(dir) && existsSync(new ClusterPaths(dir).replicaKey(0));
 }
 
 /** Deletes the files that the cluster created, and no others. Its replicas must be down. */

@@ -1,57 +1,29 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import {
-  isOwnModule,
-  NEVER_VOTED,
-  replicaId,
-  rootDigest,
-  SERVICES,
-  type Snapshot,
-  toHex,
-  unknownFields,
-  windowOf,
-} from "@bft/core";
+import { isOwnModule, NEVER_VOTED, rootDigest, SERVICES, type Snapshot, toHex, unknownFields, windowOf } from "@bft/core";
 import { addProtocol, DEFAULT_PROTOCOL, type OwnProtocol, protocolNamed } from "@bft/core/protocols";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeRecord } from "../disk/replica-record.js";
 import { writeState } from "../disk/state-file.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { freePorts, givenPorts, LOOPBACK } from "../ports.js";
-import { syncFolder } from "../text.js";
+import { makeFolder, syncFolder, unfinishedFor } from "../text.js";
 import type { BuiltService } from "../user-service/build.js";
+import type { ClusterConfig, ServiceModule } from "./config.js";
 import {
   CLUSTER_VERSION,
-  type ClusterConfig,
   DEFAULT_LIMITS,
   DEFAULT_TIMEOUTS,
   isSpread,
   noService,
-  type ServiceModule,
+  replicaConfigOf,
   VERSION_WITH_INITIAL_STATE,
   whyNotRead,
 } from "./config.js";
-import {
-  type ClusterChanges,
-  chooseMetrics,
-  clusterExists,
-  given,
-  hasRemains,
-  loadCluster,
-  removeCluster,
-  type Settings,
-} from "./directory.js";
-import {
-  makeFolder,
-  newClientKeys,
-  newKey,
-  newReplicaKey,
-  publicPart,
-  refuseOpenFolder,
-  writeConfig,
-  writeKeys,
-  writeWithCopy,
-} from "./files.js";
+import type { ClusterChanges, Settings } from "./directory.js";
+import { chooseMetrics, clusterExists, given, loadCluster, removeCluster, writeConfig, writeWithCopy } from "./directory.js";
+import { newClientKeys, newKey, newReplicaKey, publicPart, writeKeys } from "./keys.js";
 import { builtModule, defaultExportOf } from "./own-module.js";
 import { ClusterPaths } from "./paths.js";
 import { codeDigest, relativeTo } from "./service.js";
@@ -103,12 +75,12 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
     );
   const plan = planOf(options);
   const count = protocolNamed(plan.settings.protocol).replicasFor(faults);
-  refuseUnusable(plan, faults, count);
   const ports = basePort === null ? await freePorts(count) : await givenPorts(basePort, count);
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
   const { config, keys } = withMembers(plan, faults, addresses);
-  if (exists || hasRemains(dir)) await removeCluster(dir);
+  // A key without a configuration remains if the deletion or the creation of a cluster was interrupted.
+  if (exists || existsSync(new ClusterPaths(dir).replicaKey(0))) await removeCluster(dir);
   await writeFolder(dir, { ...config, metrics }, keys, plan);
   return loadCluster(dir);
 }
@@ -141,28 +113,23 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
   // All folders are directly in `dir`, so the same relative paths lead to the service's sources.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
   const faults = faultsFor(plan, hosts.length, options.faults);
-  refuseUnusable(plan, faults, hosts.length);
   const { config: plain, keys } = withMembers(plan, faults, hosts);
   const config = { ...plain, encryption: "tls" } as const;
   mkdirSync(dirname(dir), { recursive: true });
-  const unfinished = mkdtempSync(join(dirname(dir), `.${basename(dir)}.new-`));
-  try {
-    const operators = keys.filter(({ principal }) => principal.role !== "replica");
-    await writeFolder(join(unfinished, OPERATOR_FOLDER), config, operators, plan);
-    for (const [id, { folder }] of hosts.entries()) {
-      const own = keys.filter(({ principal }) => principal.role === "replica" && principal.id === id);
-      await writeFolder(join(unfinished, folder), config, own, plan);
-    }
-    const written = await loadCluster(join(unfinished, OPERATOR_FOLDER));
-    options.finish?.(unfinished, written);
-    syncFolder(unfinished);
-    renameSync(unfinished, dir);
-    syncFolder(dirname(dir));
-    return written;
-  } catch (error) {
-    rmSync(unfinished, { recursive: true, force: true });
-    throw error;
+  using unfinished = unfinishedFor(join(dirname(dir), `.${basename(dir)}`));
+  const operatorFolder = join(unfinished.path, OPERATOR_FOLDER);
+  const operatorKeys = keys.filter(({ principal }) => principal.role !== "replica");
+  await writeFolder(operatorFolder, config, operatorKeys, plan);
+  for (const [id, { folder }] of hosts.entries()) {
+    const own = keys.filter(({ principal }) => principal.role === "replica" && principal.id === id);
+    await writeFolder(join(unfinished.path, folder), config, own, plan);
   }
+  const written = await loadCluster(operatorFolder);
+  options.finish?.(unfinished.path, written);
+  syncFolder(unfinished.path);
+  renameSync(unfinished.path, dir);
+  syncFolder(dirname(dir));
+  return written;
 }
 
 /** What all folders of a new cluster have in common. */
@@ -198,6 +165,7 @@ function withMembers(plan: Plan, faults: number, addresses: readonly Omit<Replic
     metrics: null,
     ...settings,
   };
+  refuseUnusable(config);
   return { config, keys: [operator, ...replicas.map(({ key }) => key), ...clientKeys] };
 }
 
@@ -223,6 +191,13 @@ async function writeFolder(dir: string, config: ClusterConfig, keys: readonly Pr
   syncFolder(paths.dir);
 }
 
+/** Call this after `makeFolder`. Windows folders under WSL stay open to other users. */
+export function refuseOpenFolder(path: string): void {
+  if ((statSync(path).mode & 0o077) === 0) return;
+  const why = "its file system ignores permissions, so the cluster's keys would not be secret";
+  throw new ClusterError("refused", `${path} cannot hold a cluster: ${why}; under WSL, use a folder inside Linux, such as ~/bft`);
+}
+
 function faultsFor({ settings }: Plan, hosts: number, wish: number | undefined): number {
   const { title, replicasFor } = protocolNamed(settings.protocol);
   let most = 0;
@@ -238,13 +213,11 @@ function faultsFor({ settings }: Plan, hosts: number, wish: number | undefined):
 }
 
 /** A backup can contain settings with which no replica could start. */
-function refuseUnusable({ settings, clients }: Plan, faults: number, replicas: number): void {
-  const { protocol, reads, timeouts, limits } = settings;
-  const noReads = whyNotRead(protocol, reads);
+function refuseUnusable(config: ClusterConfig): void {
+  const noReads = whyNotRead(config.protocol, config.reads);
   if (noReads !== null) throw new ClusterError("refused", noReads);
-  const members = { self: replicaId(0), replicas, faults, clients };
   try {
-    windowOf({ ...members, viewChangeTimeoutMs: timeouts.viewChangeMs, statusIntervalMs: timeouts.statusMs, ...limits });
+    windowOf(replicaConfigOf(config, 0));
   } catch (error) {
     throw new ClusterError("refused", `these settings do not work: ${reasonOf(error)}`, { cause: error });
   }

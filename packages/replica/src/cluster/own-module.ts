@@ -1,10 +1,13 @@
-import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { fstatSync, lstatSync, mkdirSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { createRequire, SourceMap } from "node:module";
-import { resolve } from "node:path";
+import { homedir } from "node:os";
+import { dirname, join, resolve } from "node:path";
 import { Script } from "node:vm";
+import { truthy } from "@bft/core";
 import type { BuildFailure } from "esbuild";
-import { requireUtf8, TextError } from "../text.js";
-import type { ClusterPaths } from "./paths.js";
+import { ClusterError, dirFlag } from "../errors.js";
+import { openFile, requireUtf8, TextError, textIfThere } from "../text.js";
+import { ClusterPaths } from "./paths.js";
 
 const BUILD = { bundle: true, write: false, platform: "node", format: "cjs", target: "node20", logLevel: "silent" } as const;
 
@@ -61,4 +64,39 @@ export function defaultExportOf(code: string, name: string): unknown {
     throw new RangeError(`${name} cannot be loaded: ${String(error)}`, { cause: error });
   }
   return module.exports.default;
+}
+
+/** Lets the code in `dir` run with the user's rights, even if that code belongs to another user. */
+export function allowCode(dir: string): void {
+  const folder = realpathSync(dir);
+  const list = allowedFolders();
+  if (list.includes(folder)) return;
+  mkdirSync(dirname(listFile()), { recursive: true });
+  writeFileSync(listFile(), `${[...list, folder].join("\n")}\n`);
+}
+
+/** Refuses a file of another user, unless `allowCode` was called for `dir`. */
+export function readCode(dir: string, file: string): Buffer {
+  using opened = openFile(file);
+  // Check both owners, because `file` can be a link, or might just have been replaced.
+  const owner = [lstatSync(file).uid, fstatSync(opened.fd).uid].find((uid) => !isTrusted(uid));
+  if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened.fd);
+  throw new ClusterError(
+    "refused",
+    `${file} belongs to another user (id ${owner}), and would run with your rights; if you trust it, first run: bft allow${dirFlag(dir)}`,
+  );
+}
+
+/** Root and the user who ran `sudo` can do anything anyway. */
+function isTrusted(uid: number): boolean {
+  const self = process.getuid?.() ?? uid;
+  return uid === 0 || uid === self || (self === 0 && `${uid}` === process.env["SUDO_UID"]);
+}
+
+function listFile(): string {
+  return join(process.env["XDG_CONFIG_HOME"] || join(homedir(), ".config"), "bft", "allowed-folders");
+}
+
+function allowedFolders(): readonly string[] {
+  return truthy(textIfThere(listFile())?.split("\n") ?? []);
 }

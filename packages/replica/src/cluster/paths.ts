@@ -86,8 +86,8 @@ export class ClusterPaths extends Folder {
   #socketFolder(name: string): string {
     const known = linkAt(this.sockets);
     if (known !== null && existsSync(known)) return checkedFolder(known);
-    const own = join(tmpdir(), OWN_FOLDER);
-    const folder = checkedFolder(Buffer.byteLength(join(own, name)) <= SOCKET_PATH_BYTES_MAX ? own : join("/tmp", OWN_FOLDER));
+    const fits = Buffer.byteLength(join(tmpdir(), OWN_FOLDER, name)) <= SOCKET_PATH_BYTES_MAX;
+    const folder = checkedFolder(join(fits ? tmpdir() : "/tmp", OWN_FOLDER));
     // These calls fail if the cluster does not exist, or if another process has just created the link.
     orNull(() => rmSync(this.sockets, { force: true }));
     orNull(() => symlinkSync(folder, this.sockets));

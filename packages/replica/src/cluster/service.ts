@@ -1,15 +1,16 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { OperationError, SERVICES, type Service, type ServiceBuilder } from "@bft/core";
-import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
+import { DamageError, OperationError, rootDigest, SERVICES, type Service, type ServiceBuilder, type Snapshot } from "@bft/core";
+import { OPERATOR, sha256 } from "@bft/net";
 import * as v from "valibot";
+import { readState } from "../disk/state-file.js";
 import { ClusterError, orNull, reasonOf } from "../errors.js";
 import { readJson } from "../text.js";
 import type { BuiltService } from "../user-service/build.js";
 import { ModuleError, UserService } from "../user-service/user-service.js";
-import { readCode } from "./code-in-folder.js";
 import { type ClusterConfig, publicKeysOf, type ServiceModule } from "./config.js";
 import { remedyOf } from "./directory.js";
+import { readCode } from "./own-module.js";
 import { ClusterPaths } from "./paths.js";
 
 type OnEngineError = ((message: string) => void) | undefined;
@@ -55,11 +56,9 @@ export function firstServiceOf(
 function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
-  const keys = new Map<string, PublicKeys>();
   const isSigned = (clusterId: string, text: string, signature: string) => {
-    const known = keys.get(clusterId) ?? publicKeysOf({ ...config, clusterId });
-    keys.set(clusterId, known);
-    return known.verify("bft operator", OPERATOR, Buffer.from(text), Buffer.from(signature, "hex"));
+    const operatorOnly = publicKeysOf({ ...config, clusterId, replicas: [], clients: [] });
+    return operatorOnly.verify("bft operator", OPERATOR, Buffer.from(text), Buffer.from(signature, "hex"));
   };
   return {
     // The state can have code that was signed before the members changed. A replay is impossible, because each command names
@@ -118,11 +117,6 @@ export function serviceInUse(dir: string, config: ClusterConfig): Pick<Service, 
   return found === null ? firstServiceOf(dir, config) : openUserService(found);
 }
 
-/** False for a built-in service, unless an earlier release has replaced its code. */
-export function hasOwnCode(dir: string, { module }: ClusterConfig): boolean {
-  return module !== null || existsSync(new ClusterPaths(dir).serviceInUse);
-}
-
 function readInUse(dir: string): v.InferOutput<typeof inUseSchema> | null {
   const file = new ClusterPaths(dir).serviceInUse;
   return existsSync(file) ? readJson(inUseSchema, readCode(dir, file).toString()) : null;
@@ -151,4 +145,20 @@ export function changedSource(dir: string, module: ServiceModule | null): string
   const digestOf = (path: string) => orNull(() => sha256(readFileSync(resolve(dir, path))));
   const changed = sourcesInUse(dir, module).find(({ path, digest }) => (digestOf(path) ?? digest) !== digest);
   return changed === undefined ? null : resolve(dir, changed.path);
+}
+
+/** The state with which the cluster began. A replica needs it until its first checkpoint, and again after a lost disk. */
+export function initialState(dir: string, { initial }: Pick<ClusterConfig, "initial">): Snapshot {
+  if (initial === null) return null;
+  const { initialState: path } = new ClusterPaths(dir);
+  const next = "if the other replicas run, save their data with: bft backup, and restore it to a new folder";
+  const damaged = (what: string) => new ClusterError("cluster-damaged", `${path} ${what}; ${next}`);
+  try {
+    const state = readState(path);
+    if (state === null) throw damaged("is missing");
+    if (rootDigest(state.root, sha256) !== initial) throw damaged("is not the state with which this cluster began");
+    return state.root;
+  } catch (error) {
+    throw error instanceof DamageError ? damaged("is damaged") : error;
+  }
 }

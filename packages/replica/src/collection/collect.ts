@@ -4,15 +4,14 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import { inflateRaw } from "node:zlib";
-import { AdminClient, invalidAnswer } from "../admin/client.js";
-import { UnreachableError } from "../admin/unreachable.js";
+import { AdminClient, invalidAnswer, UnreachableError } from "../admin/client.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { accessTo, ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, reasonOf } from "../errors.js";
 import { EvidenceFolder, PROOF_BYTES_MAX } from "../evidence/proofs.js";
 import { takeLock } from "../processes/lock.js";
-import { keepLostRecords } from "../succession/kept-records.js";
-import { namesIn } from "../text.js";
+import { keepLostRecords } from "../succession/earlier-clusters.js";
+import { namesIn, sizeOfFile } from "../text.js";
 import { isPacked } from "../trace/packing.js";
 import { keepClock, type MeasuredClock, wallClockMs } from "../trace/replica-clock.js";
 import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "./offered-files.js";
@@ -79,7 +78,7 @@ const LOCK_LOOK_MS = 50;
 /** More files than a correct replica has in one folder. */
 const FILES_MAX = 2_500;
 
-export interface CollectorOptions {
+interface CollectorOptions {
   readonly dir: string;
   readonly config: ClusterConfig;
   readonly replica: number;
@@ -106,10 +105,8 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   /** True if the replica's trace does not continue our copy. */
   async function hasBegunAnew(): Promise<boolean> {
     const folder = paths.trace(replica);
-    const name = namesIn(folder)
-      .filter((each) => each.endsWith(".jsonl"))
-      .sort()
-      .at(-1);
+    const unpacked = namesIn(folder).filter((each) => each.endsWith(".jsonl"));
+    const name = unpacked.sort().at(-1);
     if (name === undefined) return false;
     const offered = await listed("trace");
     const same = offered.find((file) => file.name === name);
@@ -152,14 +149,13 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   async function listed(place: PlaceName): Promise<readonly Remote[]> {
     const { names, bytesMax } = PLACES[place];
     const valid = (await admin.ask("files", { place })).files.filter(({ name }) => names.test(name));
+    const within: Remote[] = [];
     let bytes = 0;
-    const within = newestFirst(valid)
-      .slice(0, FILES_MAX)
-      .filter((file) => {
-        bytes += file.bytes;
-        return bytes <= bytesMax;
-      });
-    return within.map((file) => ({ ...file, place }));
+    for (const file of newestFirst(valid).slice(0, FILES_MAX)) {
+      bytes += file.bytes;
+      if (bytes <= bytesMax) within.push({ ...file, place });
+    }
+    return within;
   }
 
   /**
@@ -212,7 +208,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 
   async function copy(file: Remote, path: string): Promise<void> {
-    const before = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+    const before = sizeOfFile(path);
     await using handle = await open(path, before > 0 && before <= file.bytes ? "r+" : "w", 0o600);
     const kept = before <= file.bytes && (await continues(admin, file, handle, before)) ? before : 0;
     onBytes(0, file.bytes - kept);

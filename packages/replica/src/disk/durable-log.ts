@@ -97,7 +97,8 @@ export class FileLog {
       if (part !== parts[0]) await setImmediate();
       this.#writeGroup(part, mustSync);
     }
-    const [end, began] = [this.#end, performance.now()];
+    const end = this.#end;
+    const began = performance.now();
     if (mustSync) await promisify(fdatasync)(this.#file);
     this.#noteWritten(end, mustSync, began);
   }
@@ -180,8 +181,12 @@ function* recordsIn(path: string, bytes: number): Generator<Buffer> {
 /** Cuts off a torn last write. At least `durableBytes` must be intact. @throws DamageError for any other damage */
 export function readLog(path: string, durableBytes = 0): { readonly records: LogRecords; readonly tornBytes: number } {
   using log = new GroupFile(path);
-  let [count, goodBytes] = [0, 0];
-  for (const { records, end } of log.groups()) [count, goodBytes] = [count + records.length, end];
+  let count = 0;
+  let goodBytes = 0;
+  for (const { records, end } of log.groups()) {
+    count += records.length;
+    goodBytes = end;
+  }
   if (goodBytes === 0 || goodBytes < durableBytes || log.wasDurable(goodBytes))
     throw new DamageError(`${basename(path)} ${goodBytes < log.bytes ? "is damaged" : "is truncated"} at byte ${goodBytes}`);
   const tornBytes = log.dataEnd(goodBytes) - goodBytes;

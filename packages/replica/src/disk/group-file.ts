@@ -48,7 +48,8 @@ export class GroupFile {
     this.#file = openSync(path, "r");
     this.bytes = fstatSync(this.#file).size;
     const header = this.from(0, HEADER_BYTES);
-    this.mark = (header.length < HEADER_BYTES ? 0 : header.readUInt32BE(MARK_AT)) || MAGIC;
+    const mark = header.length < HEADER_BYTES ? 0 : header.readUInt32BE(MARK_AT);
+    this.mark = mark === 0 ? MAGIC : mark;
   }
 
   [Symbol.dispose](): void {
@@ -103,8 +104,11 @@ export class GroupFile {
     if (at >= 0 && at + least <= this.#piece.length) return this.#piece.subarray(at);
     const piece = Buffer.allocUnsafe(clamp(Math.max(least, PIECE_BYTES), 0, this.bytes - position));
     let length = 0;
-    for (let read = -1; read !== 0 && length < piece.length; length += read)
-      read = readSync(this.#file, piece, length, piece.length - length, position + length);
+    while (length < piece.length) {
+      const read = readSync(this.#file, piece, length, piece.length - length, position + length);
+      if (read === 0) break;
+      length += read;
+    }
     this.#piece = piece.subarray(0, length);
     this.#pieceAt = position;
     return this.#piece;

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import {
   type Change,
@@ -17,14 +17,12 @@ import {
 import { protocolNamed } from "@bft/core/protocols";
 import { SIGNATURE_BYTES, sha256 } from "@bft/net";
 import { type ClusterConfig, isSpread, publicKeysOf, replicaConfigOf } from "../cluster/config.js";
-import { makeFolder } from "../cluster/files.js";
-import { initialState } from "../cluster/initial-state.js";
+import { keysIn } from "../cluster/keys.js";
 import type { ClusterPaths } from "../cluster/paths.js";
-import { keysIn } from "../cluster/replica-keys.js";
-import { serviceOf } from "../cluster/service.js";
+import { initialState, serviceOf } from "../cluster/service.js";
 import { ClusterError, orNull } from "../errors.js";
 import { clustersUpTo } from "../succession/earlier-clusters.js";
-import { namesIn, syncFolder } from "../text.js";
+import { makeFolder, namesIn, sizeOfFile, syncFolder } from "../text.js";
 import { readWholeLog } from "./durable-log.js";
 import { readRecord, recordPath, replaceRecord, writeRecord } from "./replica-record.js";
 import { createLog, readLogEnd, segmentPath, segmentsIn } from "./segmented-log.js";
@@ -151,8 +149,8 @@ export class ReplicaDisk implements Disk {
 
   /** The size of the largest saved state. */
   get stateBytes(): number {
-    const sizes = this.logs().map((name) => statSync(join(this.logFolder(name), "state"), { throwIfNoEntry: false })?.size ?? 0);
-    return Math.max(0, ...sizes);
+    const files = this.logs().map((name) => join(this.logFolder(name), "state"));
+    return Math.max(0, ...files.map(sizeOfFile));
   }
 
   #remove(name: string): void {

@@ -1,9 +1,9 @@
-import { closeSync, mkdirSync, openSync, rmSync, type Stats, statfsSync, statSync, write, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, rmSync, statfsSync, statSync, write, writeSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { sum } from "@bft/core";
 import { isDiskFull, orNull } from "../errors.js";
-import { namesIn } from "../text.js";
+import { namesIn, sizeOfFile } from "../text.js";
 
 /** One of the numbered files in a folder. The oldest files are deleted to make room for new ones. */
 export type RingSegment = Readonly<{ number: number; path: string }>;
@@ -24,16 +24,11 @@ export function ringSegments(folder: string): readonly RingSegment[] {
     .sort((a, b) => a.number - b.number);
 }
 
-/** Undefined if the segment has just been packed. */
-function statOf(path: string): Stats | undefined {
-  return statSync(path, { throwIfNoEntry: false });
-}
-
 /** With less free space, a new segment replaces older ones, because the logs need the space. */
 const FREE_BYTES_MIN = 100_000_000;
 
 function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void {
-  const segments = ringSegments(folder).map(({ path }) => ({ path, bytes: statOf(path)?.size ?? 0 }));
+  const segments = ringSegments(folder).map(({ path }) => ({ path, bytes: sizeOfFile(path) }));
   let total = sum(segments, ({ bytes }) => bytes);
   const { bavail, bsize } = statfsSync(folder);
   let free = bavail * bsize;
@@ -56,7 +51,8 @@ export function makesRoom(dataFolder: string, error: unknown): boolean {
   // The first log of an earlier release is in the replica's folder itself.
   const replicaFolder = /^(log|data)-/.test(basename(dataFolder)) ? dirname(dataFolder) : dataFolder;
   const closed = ["trace", "recording"].flatMap((name) => ringSegments(join(replicaFolder, name)).slice(0, -1));
-  const [oldest] = closed.map(({ path }) => ({ path, at: statOf(path)?.mtimeMs ?? 0 })).sort((a, b) => a.at - b.at);
+  const dated = closed.map(({ path }) => ({ path, at: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }));
+  const [oldest] = dated.sort((a, b) => a.at - b.at);
   if (oldest !== undefined) rmSync(oldest.path, { force: true });
   return oldest !== undefined;
 }
@@ -225,8 +221,8 @@ export class RingWriter {
   async #writeAll(): Promise<void> {
     try {
       this.#catchUp();
-      for (let [first] = this.#groups; first !== undefined; [first] = this.#groups) {
-        const { segment } = first;
+      while (this.#groups[0] !== undefined) {
+        const { segment } = this.#groups[0];
         const end = this.#groups.findIndex((group) => group.segment !== segment || group.needs > this.recordsDurable);
         const groups = this.#groups.splice(0, end < 0 ? this.#groups.length : end);
         if (groups.length === 0) return;

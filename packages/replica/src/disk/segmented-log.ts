@@ -70,13 +70,14 @@ export class SegmentedLog {
     const segments = segmentsIn(folder);
     const last = segments.at(-1);
     if (last === undefined) throw new DamageError("its log is missing");
-    if (segments[0] !== undefined && segments[0] > from) throw new DamageError("its saved state is missing");
+    if (segments.every((seq) => seq > from)) throw new DamageError("its saved state is missing");
     const read: LogRecords[] = [];
     let tornBytes = 0;
     const unread = new Set(segments.filter((seq) => seq >= from));
     const end = readLogEnd(folder, durability);
     // After a crash, `protocol.end` can still point to an earlier segment.
-    for (let place = end.seq < last ? { seq: last, bytes: 0 } : end; ; ) {
+    let place: LogPlace = end.seq < last ? { seq: last, bytes: 0 } : end;
+    for (;;) {
       const path = segmentPath(folder, place.seq);
       if (!unread.delete(place.seq)) throw new DamageError(`${basename(path)} is missing`);
       const { records, tornBytes: torn } = readLog(path, place.bytes);

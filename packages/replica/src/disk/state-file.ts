@@ -48,13 +48,14 @@ export async function writeState(path: string, { seq, root, head = [], signal }:
       if (Math.floor(bytes / BYTES_BETWEEN_SYNCS) > synced) await file.datasync();
     };
     if (head.length > 0) await append(head);
-    let digests: string | null = "";
+    const digests: (Digest | null)[] = [];
     for (const group of leafGroups(root)) {
       const about = group.map(({ leaf }) => [leaf.sample, leaf.size]);
       await append([Buffer.from(JSON.stringify({ leaves: about })), ...group.map(({ encoded }) => encoded)]);
-      for (const { leaf } of group) digests = leaf.digest === null || digests === null ? null : digests + leaf.digest;
+      for (const { leaf } of group) digests.push(leaf.digest);
     }
-    await append([Buffer.from(JSON.stringify({ seq, entries: sizeOf(root), ...(digests !== null && { digests }) }))]);
+    const end = { seq, entries: sizeOf(root), digests: digests.includes(null) ? undefined : digests.join("") };
+    await append([Buffer.from(JSON.stringify(end))]);
     await file.datasync();
   } catch (error) {
     // The disk might be full.

@@ -22,14 +22,6 @@ import { readOwnState, writeState } from "./state-file.js";
 const STATE = "state";
 const FETCHED_STATE = /^fetched-(\d+)$/;
 
-export interface OpenedStorage<Recovered> {
-  readonly storage: Storage;
-  readonly saved: SavedState;
-  readonly recovered: Recovered;
-  /** The size of an unfinished last write, which was removed. */
-  readonly tornBytes: number;
-}
-
 /** The state is saved when the new records reach this fraction of its size. */
 const SAVE_AT_PART = 1 / 8;
 const SAVE_AT_CHECKPOINTS = 64;
@@ -69,10 +61,7 @@ export class Storage implements DurableLog {
   waitedMs = 0;
 
   /** @throws DamageError, a system error, or the errors of `recover` */
-  static open<Recovered>(
-    options: StorageOptions,
-    recover: (saved: SavedState, records: number) => Recovered,
-  ): OpenedStorage<Recovered> {
+  static open<Recovered>(options: StorageOptions, recover: (saved: SavedState, records: number) => Recovered) {
     const { folder, durability, initial = () => null, start = 0, lost = false } = options;
     finishSaving(folder);
     const state = readOwnState(join(folder, STATE));
@@ -81,7 +70,7 @@ export class Storage implements DurableLog {
     try {
       const begins = state === null ? initial() : { seq: state.seq as SeqNum, root: state.root };
       const session = randomInt(1, 2 ** 48 - 1) as SessionId;
-      const saved = { state: begins, records, lost, powerFailed, session };
+      const saved: SavedState = { state: begins, records, lost, powerFailed, session };
       const storage = new Storage(options, state?.bytes ?? options.earlierBytes ?? 0, log);
       // Count the old records too, or the log of a replica that often restarts could grow forever.
       storage.#recordBytes = records.bytes;

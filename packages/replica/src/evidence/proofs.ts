@@ -118,8 +118,8 @@ export class EvidenceFolder {
 
   /** Keeps a proof from an untrusted source if it is valid. */
   keepText(text: string, foundAtMs: number): void {
-    const proof = verifyProofText(text, this.#config).ok ? readJson(proofFileSchema, text) : null;
-    const file = proof === null ? null : this.keep(proof as FoundProof);
+    if (!verifyProofText(text, this.#config).ok) return;
+    const file = this.keep(readJson(proofFileSchema, text) as FoundProof);
     if (file !== null) utimesSync(file, foundAtMs / 1000, foundAtMs / 1000);
   }
 

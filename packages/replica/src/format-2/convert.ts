@@ -11,7 +11,7 @@ import { ClusterError, orNull, reasonOf } from "../errors.js";
 import { givenPorts } from "../ports.js";
 import { lockHolder } from "../processes/lock.js";
 import { type Backup, restoreBackup } from "../succession/backup.js";
-import { jsonOf, syncFolder, textIfThere } from "../text.js";
+import { jsonOf, readAs, syncFolder, textIfThere } from "../text.js";
 import { readTables } from "./lmdb.js";
 import { ReplayedState } from "./log.js";
 
@@ -37,9 +37,9 @@ export async function convertFormat2(dir: string): Promise<string | null> {
   const json = jsonOf(textIfThere(paths.config) ?? "");
   // After a crash, the new cluster might already be complete.
   if (!existsSync(new ClusterPaths(converted).config)) {
-    const old = v.safeParse(configSchema, json);
-    if (!old.success) return null;
-    const { replicas, metrics } = old.output;
+    const old = readAs(configSchema, json);
+    if (old === null) return null;
+    const { replicas, metrics } = old;
     const running = replicas.find(({ id }) => lockHolder(paths.process(id)) !== null);
     if (running !== undefined)
       throw new ClusterError(

@@ -1,5 +1,5 @@
 import type { ClientId, Entry, SeqNum, Service, Snapshot } from "@bft/core";
-import { ascending, DamageError, decodeWire, MerkleStore, PrefixStore, StepBudget, treeOf } from "@bft/core";
+import { ascending, DamageError, decodeWire, getOrCreate, MerkleStore, PrefixStore, StepBudget, treeOf } from "@bft/core";
 import * as v from "valibot";
 import type { KeptSettings } from "../cluster/config.js";
 import { entriesIn } from "../disk/state-file.js";
@@ -83,8 +83,9 @@ function raftReader(): Read {
     if (code === 2) {
       const [index, term, value, writtenIn] = as(v.looseTuple([integer, integer, bytes, integer]), fields);
       const at = log.findIndex((entry) => entry.index >= index);
+      if (index <= Math.max(executed, installed) || log[at]?.term === term) return;
       // A repeated record must not overwrite the entry that has replaced it.
-      if (index <= Math.max(executed, installed) || log[at]?.term === term || writtenIn < (log.at(-1)?.writtenIn ?? 0)) return;
+      if (writtenIn < (log.at(-1)?.writtenIn ?? 0)) return;
       if (at >= 0) log.length = at;
       log.push({ index, term, value, writtenIn });
     } else if (code === 3) {
@@ -112,7 +113,7 @@ function as<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.I
 }
 
 /** The first release refused all other operations, so the replay must not execute them. */
-const OPERATIONS: Readonly<Record<string, RegExp>> = { kv: /^(?:get|set|del|cas|scan)(?: |$)/ };
+const KV_OPERATIONS = /^(?:get|set|del|cas|scan)(?: |$)/;
 
 /** Timestamps up to `floor` count as executed, and so do those in `replied`, which is sorted. */
 type ClientRow = { floor: number; replied: number[] };
@@ -165,16 +166,13 @@ export class ReplayedState {
   }
 
   #row(client: number): ClientRow {
-    const row = this.#clients.get(client) ?? { floor: 0, replied: [] };
-    this.#clients.set(client, row);
-    return row;
+    return getOrCreate(this.#clients, client, () => ({ floor: 0, replied: [] }));
   }
 
   #execute([client, timestamp, operations, oldest]: Command, seq: number): void {
     const row = this.#row(client);
     if (timestamp <= row.floor || row.replied.includes(timestamp)) return;
-    for (const operation of operations)
-      if (OPERATIONS[this.#service.name]?.test(operation) !== false) this.#run(operation, client, seq);
+    for (const operation of operations) this.#run(operation, client, seq);
     row.replied = ascending([...row.replied, timestamp]);
     const isFull = row.replied.length > this.#settings.limits.clientWindow;
     row.floor = Math.max(row.floor, oldest - 1, isFull ? (row.replied[0] as number) : 0);
@@ -183,8 +181,10 @@ export class ReplayedState {
 
   /** A failed operation changes nothing. */
   #run(operation: string, client: number, seq: number): void {
+    if (this.#service.name === "kv" && !KV_OPERATIONS.test(operation)) return;
     const before = this.#store.snapshot();
     const context = { client: client as ClientId, seq: seq as SeqNum, steps: new StepBudget() };
-    if (orNull(() => this.#service.execute(this.#serviceStore, operation, context))?.ok !== true) this.#store.restore(before);
+    const result = orNull(() => this.#service.execute(this.#serviceStore, operation, context));
+    if (!result?.ok) this.#store.restore(before);
   }
 }

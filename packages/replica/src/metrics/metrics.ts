@@ -1,6 +1,6 @@
-import { ascending, epochOf, viewInEpoch } from "@bft/core";
+import { ascending, epochOf, sum, viewInEpoch } from "@bft/core";
 import { Counter, Gauge, Histogram, Registry } from "prom-client";
-import type { ReplicaStatus } from "../admin/status.js";
+import type { ReplicaLink, ReplicaStatus } from "../admin/status.js";
 
 export interface Observed extends ReplicaStatus {
   readonly viewChangesStarted: number;
@@ -96,25 +96,13 @@ const TABLE: Readonly<Record<string, Metric>> = {
   ],
   bft_peer_rejections_total: [
     "Refused and dropped messages, by the peer that delivered them",
-    ({ againstPeers }) => Object.entries(rejectionsByPeer(againstPeers)),
+    ({ againstPeers }) => Object.entries(againstPeers).map(rejectionsOf),
     "peer",
   ],
   bft_clients_connected: ["Connected clients", ({ clientsConnected }) => clientsConnected],
-  bft_link_up: [
-    "1 while the outgoing link to the peer is connected",
-    ({ links }) => links.map(({ replica, connected }) => [`replica ${replica}`, connected]),
-    "peer",
-  ],
-  bft_link_queued_bytes: [
-    "Bytes that are waiting for the link to the peer",
-    ({ links }) => links.map(({ replica, queuedBytes }) => [`replica ${replica}`, queuedBytes]),
-    "peer",
-  ],
-  bft_link_faulty: [
-    "1 while the link to the peer has an injected fault",
-    ({ links }) => links.map(({ replica, fault }) => [`replica ${replica}`, fault !== null]),
-    "peer",
-  ],
+  bft_link_up: perLink("1 while the outgoing link to the peer is connected", ({ connected }) => connected),
+  bft_link_queued_bytes: perLink("Bytes that are waiting for the link to the peer", ({ queuedBytes }) => queuedBytes),
+  bft_link_faulty: perLink("1 while the link to the peer has an injected fault", ({ fault }) => fault !== null),
   bft_link_faults_total: [
     "Frames to the peer that an injected fault affected, by fault: cut, dropped, delayed, …",
     ({ links }) =>
@@ -165,14 +153,13 @@ const DURATION = {
 
 export const METRICS = [...READ, { ...DURATION, type: "histogram", labels: [] }];
 
-/** Counts all clients together, because each label value creates a new series. */
-function rejectionsByPeer(againstPeers: ReplicaStatus["againstPeers"]): Record<string, number> {
-  const totals: Record<string, number> = {};
-  for (const [peer, reasons] of Object.entries(againstPeers)) {
-    const key = peer.startsWith("client ") ? "clients" : peer;
-    totals[key] = Object.values(reasons).reduce((sum, count) => sum + count, totals[key] ?? 0);
-  }
-  return totals;
+function perLink(help: string, read: (link: ReplicaLink) => number | boolean): Metric {
+  return [help, ({ links }) => links.map((link) => [`replica ${link.replica}`, read(link)]), "peer"];
+}
+
+/** All clients share one label, because each label value creates a new series. The page adds up samples with equal labels. */
+function rejectionsOf([peer, reasons]: [string, Record<string, number>]): Sample {
+  return [peer.startsWith("client ") ? "clients" : peer, sum(Object.values(reasons), (count) => count)];
 }
 
 export type MetricsLabels = Readonly<Record<"cluster" | "replica", string>>;
@@ -182,12 +169,13 @@ export function metricsPage(labels: MetricsLabels) {
   registry.setDefaultLabels(labels);
   const duration = new Histogram({ ...DURATION, registers: [registry] });
   const updates = READ.map(({ name, type, help, read, labels: labelNames }) => {
-    const made = new (type === "counter" ? Counter : Gauge)({ name, help, labelNames, registers: [registry] });
+    const Kind = type === "counter" ? Counter : Gauge;
+    const made = new Kind({ name, help, labelNames, registers: [registry] });
     return (observed: Observed) => {
       made.reset();
       const found = read(observed);
-      for (const sample of typeof found === "object" ? found : [[found]])
-        made.labels(...sample.slice(0, -1).map(String)).inc(Number(sample.at(-1)));
+      const samples = typeof found === "object" ? found : [[found]];
+      for (const sample of samples) made.labels(...sample.slice(0, -1).map(String)).inc(Number(sample.at(-1)));
     };
   });
   return {

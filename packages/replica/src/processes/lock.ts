@@ -41,9 +41,8 @@ function selfIdentity(path: string): ProcessIdentity {
   const self = lookUpProcess(process.pid);
   if (self === null) throw new Error("the operating system does not know this process");
   const identity = { pid: process.pid, started: self.started, folder: folderOf(path) };
-  return CONTAINER === null
-    ? identity
-    : { ...identity, container: CONTAINER, socket: `${basename(path)}.${randomUUID().slice(0, 8)}.sock` };
+  if (CONTAINER === null) return identity;
+  return { ...identity, container: CONTAINER, socket: `${basename(path)}.${randomUUID().slice(0, 8)}.sock` };
 }
 
 /** Returns null if the process has ended, or if `path` is only a copy of the file that the process wrote. */
@@ -64,9 +63,9 @@ export function isElsewhere({ container }: ProcessIdentity): boolean {
 }
 
 function containerOfSelf(): string | null {
-  // Some sandboxes imitate only a part of /proc.
-  const [boot, namespace] = process.platform === "linux" ? [bootId(), linkAt("/proc/self/ns/pid")] : [];
-  return boot && namespace ? `${boot} ${namespace}` : null;
+  // The link is missing on macOS, and in sandboxes that imitate only a part of /proc.
+  const namespace = linkAt("/proc/self/ns/pid");
+  return namespace && bootId() ? `${bootId()} ${namespace}` : null;
 }
 
 /** A folder that is moved keeps its inode, and a copy gets another one. */
@@ -180,7 +179,9 @@ function removeAll(): void {
   for (const path of openPaths) rmSync(path, { force: true });
 }
 
-/** Answers with 1 if the socket accepts a connection, and with 2 if no process has it open. */
+/** The worker that runs `PROBE` answers with one of these. */
+const OPEN = 1;
+const CLOSED = 2;
 const PROBE = `
   const { connect } = require("node:net");
   const { parentPort, workerData: answer } = require("node:worker_threads");
@@ -191,8 +192,8 @@ const PROBE = `
       Atomics.store(answer, 0, found);
       Atomics.notify(answer, 0);
     };
-    socket.on("connect", () => tell(1));
-    socket.on("error", ({ code }) => tell(["ENOENT", "ECONNREFUSED"].includes(code) ? 2 : 1));
+    socket.on("connect", () => tell(${OPEN}));
+    socket.on("error", ({ code }) => tell(["ENOENT", "ECONNREFUSED"].includes(code) ? ${CLOSED} : ${OPEN}));
   });`;
 const PROBE_TIMEOUT_MS = 10_000;
 
@@ -211,7 +212,7 @@ function isProcessSocketOpen(path: string): boolean {
   return throughFolder(path, (short) => {
     worker.postMessage(short);
     Atomics.wait(answer, 0, 0, PROBE_TIMEOUT_MS);
-    return Atomics.load(answer, 0) !== 2;
+    return Atomics.load(answer, 0) !== CLOSED;
   });
 }
 

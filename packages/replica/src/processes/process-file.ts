@@ -47,8 +47,8 @@ export function replicaProcess(dir: string, id: number) {
   const { phase, ...process } = file;
   const starts = phase.kind === "starting";
   const replay = starts && phase.records > 0 ? { replayed: phase.replayed, records: phase.records } : null;
-  const state = found.paused ? "paused" : starts ? "starting" : "running";
-  return { ...process, state, replay, elsewhere: isElsewhere(file) } as const;
+  const activity = starts ? "starting" : "running";
+  return { ...process, state: found.paused ? "paused" : activity, replay, elsewhere: isElsewhere(file) } as const;
 }
 
 /** Returns the error that stopped the replica, if it reported one. */
@@ -119,13 +119,11 @@ export function refuseOtherResults(dir: string, id: number, config: ClusterConfi
     const running = other.id === id ? null : replicaProcess(dir, other.id);
     if (running === null) continue;
     const { execution, node = process.version, engine = ENGINE } = running;
-    let what: string | null = null;
-    if (execution !== EXECUTION_VERSION) what = "another version of bft, which executes some operations differently";
-    else if (runsOwnCode(config) && (majorOf(node) !== majorOf(process.version) || engine !== ENGINE))
-      what = `Node.js ${node}, with which your code can give other results than with ${process.version} (${ENGINE})`;
-    if (what === null) continue;
     const next = `restart all replicas: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`;
-    throw new ClusterError("refused", `replica ${other.id} still runs ${what}; ${next}`);
+    const refuse = (what: string) => new ClusterError("refused", `replica ${other.id} still runs ${what}; ${next}`);
+    if (execution !== EXECUTION_VERSION) throw refuse("another version of bft, which executes some operations differently");
+    if (runsOwnCode(config) && (majorOf(node) !== majorOf(process.version) || engine !== ENGINE))
+      throw refuse(`Node.js ${node}, with which your code can give other results than with ${process.version} (${ENGINE})`);
   }
 }
 

@@ -2,9 +2,13 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { truthy } from "@bft/core";
+import { ClusterClient } from "../client/cluster-client.js";
+import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
+import { connected, type SocketServer, serveSocket } from "../ports.js";
 import { lookUpProcess } from "./lock.js";
 import { type ReplayProgress, type RunningReplica, refuseOtherResults, replicaProcess } from "./process-file.js";
 
@@ -77,9 +81,9 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
     for (const end of ["disconnect", "error"]) child.once(end, () => resolve(null));
   });
   const watching = new AbortController();
-  const signals = options.signal === undefined ? [watching.signal] : [watching.signal, options.signal];
+  const signal = AbortSignal.any(truthy([watching.signal, options.signal]));
   try {
-    const answer = await Promise.race([report, watchStart(options, AbortSignal.any(signals))]);
+    const answer = await Promise.race([report, watchStart(options, signal)]);
     if (answer === null) throw new Error(`its process ended (${await ended}); see ${paths.textLog(id)}`);
     if ("failure" in answer) throw new Error(answer.failure);
     return { pid: child.pid ?? 0, recovers: answer.recovers };
@@ -134,7 +138,8 @@ export async function stopReplica(dir: string, id: number, others: "go-on" | "st
   const running = replicaHere(dir, id);
   if (running === null) return false;
   if (running.state === "paused") return killReplica(dir, id);
-  await signalAndWait(dir, id, others === "go-on" ? "SIGTERM" : "SIGINT", SHUTDOWN_TIMEOUT_MS).catch(() => killReplica(dir, id));
+  const signal = others === "go-on" ? "SIGTERM" : "SIGINT";
+  await signalAndWait(dir, id, signal, SHUTDOWN_TIMEOUT_MS).catch(() => killReplica(dir, id));
   return true;
 }
 
@@ -157,4 +162,32 @@ async function signalAndWait(dir: string, id: number, name: NodeJS.Signals, time
     await setTimeout(POLL_MS);
   }
   return true;
+}
+
+/** `bft up` keeps this socket open while it runs in the foreground. When it closes, the replicas stop. */
+export async function openLifeline(dir: string): Promise<SocketServer> {
+  return serveSocket(new ClusterPaths(dir).lifeline, (socket) => socket.resume());
+}
+
+export async function holdLifeline(dir: string, onBroken: () => void): Promise<{ close(): void } | null> {
+  const socket = await connected({ path: new ClusterPaths(dir).lifeline });
+  if (socket === null) return null;
+  socket.on("error", () => undefined).on("close", onBroken);
+  return { close: () => void socket.off("close", onBroken).destroy() };
+}
+
+/** People copy folders, with all keys. If replicas from two copies ran at the same time, they could vote twice. */
+export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
+  const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
+  if (!answers.some(Boolean)) return;
+  // Only a handshake shows whether the ports belong to this cluster.
+  const client = await ClusterClient.open(dir).catch(() => null);
+  const reachable = client?.reachable ?? 0;
+  await client?.close();
+  // A replica writes its process file before it listens. So read these files last, to find replicas that have just started.
+  if (reachable === 0 || config.replicas.some(({ id }) => replicaProcess(dir, id) !== null)) return;
+  throw new ClusterError(
+    "refused",
+    `${dir} is a copy of a cluster that is running from another folder; stop that one first, because replicas with the same keys could contradict each other`,
+  );
 }

@@ -6,22 +6,18 @@ const EVENTS_KEPT = 400;
 
 export class EventFeed {
   #events: ReplicaEvent[] = [];
-  #end = 0;
+  count = 0;
 
   add(event: ReplicaEvent["event"]): void {
     this.#events.push({ atMs: Date.now(), event });
-    this.#end += 1;
+    this.count += 1;
     if (this.#events.length > 2 * EVENTS_KEPT) this.#events = this.#events.slice(-EVENTS_KEPT);
   }
 
-  /** Returns a function that returns the events since its last call. */
-  reader(): () => readonly ReplicaEvent[] {
-    let read = 0;
-    return () => {
-      const wanted = Math.min(this.#end - read, EVENTS_KEPT);
-      read = this.#end;
-      return wanted === 0 ? [] : this.#events.slice(-wanted);
-    };
+  /** Returns the events after the first `count`. */
+  since(count: number): readonly ReplicaEvent[] {
+    const wanted = Math.min(this.count - count, EVENTS_KEPT);
+    return wanted === 0 ? [] : this.#events.slice(-wanted);
   }
 }
 
@@ -62,6 +58,8 @@ export function eventOfRefusal(peer: Principal | null, reason: string, count: nu
 type OnExecuted = (batch: ExecutedBatch) => void;
 
 const CHARACTERS_MAX = 4 << 20;
+/** The memory for a batch or a text itself, in characters. */
+const OVERHEAD = 100;
 
 /**
  * Tells subscribers what the replica executes. Subscribers must reconnect when the members change (docs/adr/0077). So once it has
@@ -69,7 +67,7 @@ const CHARACTERS_MAX = 4 << 20;
  */
 export class ExecutedFeed {
   readonly #followers = new Set<OnExecuted>();
-  #recent: { readonly batch: ExecutedBatch; readonly characters: number }[] = [];
+  readonly #recent: { readonly batch: ExecutedBatch; readonly characters: number }[] = [];
   #characters = 0;
   #isWanted = false;
 
@@ -80,12 +78,10 @@ export class ExecutedFeed {
       ...operations,
       ...results.map(({ value }) => value ?? ""),
     ]);
-    const characters = texts.reduce((sum, { length }) => sum + length + 100, 100);
+    const characters = OVERHEAD + sum(texts, ({ length }) => length + OVERHEAD);
     this.#recent.push({ batch, characters });
     this.#characters += characters;
-    let old = 0;
-    while (this.#characters > CHARACTERS_MAX) this.#characters -= this.#recent[old++]?.characters ?? 0;
-    if (old > 0) this.#recent = this.#recent.slice(old);
+    while (this.#characters > CHARACTERS_MAX) this.#characters -= this.#recent.shift()?.characters ?? 0;
   }
 
   /** First repeats the batches after `since`. Returns a function that ends the subscription. */

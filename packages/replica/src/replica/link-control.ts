@@ -1,7 +1,8 @@
-import { type ReplicaId, replicaId } from "@bft/core";
-import { type HostStats, type LinkFault, LinkFaults, SOUND_LINK, sameFault } from "@bft/net";
+import { groupBy, type ReplicaId, range, replicaId, without } from "@bft/core";
+import { type HostStats, type LinkFault, LinkFaults, type OutgoingFilter, SOUND_LINK, sameFault } from "@bft/net";
 import type { LinkChange } from "../admin/protocol.js";
 import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
+import type { Regions } from "../cluster/config.js";
 
 type LinkFaultEvent = Extract<ReplicaEvent["event"], { kind: "link-fault" }>;
 
@@ -14,7 +15,7 @@ export class LinkControl extends LinkFaults {
   constructor(self: number, replicas: number, report: (event: LinkFaultEvent) => void) {
     super();
     this.#self = self;
-    this.#others = Array.from({ length: replicas }, (_, id) => replicaId(id)).filter((id) => id !== self);
+    this.#others = without(range(replicas), self).map(replicaId);
     this.#report = report;
   }
 
@@ -28,12 +29,9 @@ export class LinkControl extends LinkFaults {
       return !sameFault(before, this.faultOf(id));
     });
     // Report all links with the same fault in one event.
-    for (let left = changed; left.length > 0; ) {
-      const fault = this.faultOf(left[0] as ReplicaId);
-      const isAlike = (id: ReplicaId) => sameFault(this.faultOf(id), fault);
-      this.#report({ kind: "link-fault", replicas: left.filter(isAlike), fault });
-      left = left.filter((id) => !isAlike(id));
-    }
+    const firstAlike = (id: ReplicaId) => changed.find((other) => sameFault(this.faultOf(other), this.faultOf(id)));
+    for (const replicas of groupBy(changed, firstAlike).values())
+      this.#report({ kind: "link-fault", replicas, fault: this.faultOf(replicas[0]) });
   }
 
   copy(before: LinkControl): void {
@@ -64,4 +62,14 @@ export function faultText({ cut, ...impairment }: LinkFault): string {
   if (cut) return "cut";
   const wrong = Object.entries(impairment).filter(([, value]) => value > 0);
   return wrong.map(([name, value]) => `${name} ${value}`).join(", ");
+}
+
+/** Clients' requests are not delayed, so each answer to a client is delayed by the whole round trip. */
+export function withDistance({ names, roundTripMs }: Regions, self: number, filter: OutgoingFilter): OutgoingFilter {
+  return (to, frame, deliver) => {
+    const bothWays = roundTripMs[self % names.length]?.[to.id % names.length] ?? 0;
+    const delayMs = Math.round(to.role === "client" ? bothWays : bothWays / 2);
+    // Timers with equal delays fire in order, so messages keep their order.
+    filter(to, frame, delayMs === 0 ? deliver : () => void setTimeout(deliver, delayMs));
+  };
 }

@@ -1,6 +1,6 @@
 import { constants, PerformanceObserver } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import type { Service } from "@bft/core";
+import { getOrCreate, type Service } from "@bft/core";
 import type { ReplicaStatus } from "../admin/status.js";
 
 export function timedService(service: Service, onExecuted: (ms: number) => void): Service {
@@ -14,9 +14,7 @@ export function timedService(service: Service, onExecuted: (ms: number) => void)
       ...builder,
       serviceOf: (version, code) => {
         const built = builder.serviceOf(version, code);
-        const timed = versions.get(built) ?? timedService(built, onExecuted);
-        versions.set(built, timed);
-        return timed;
+        return getOrCreate(versions, built, () => timedService(built, onExecuted));
       },
     },
     execute: (store, operation, context) => {

@@ -7,16 +7,15 @@ import { protocolNamed } from "@bft/core/protocols";
 import { type DurableLog, Host, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
 import type { Asked } from "../admin/protocol.js";
 import { type AdminHandlers, serveAdmin } from "../admin/server.js";
-import type { ReplicaStatus } from "../admin/status.js";
+import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 import { type ClusterConfig, isSpread, metricsPorts, peersOf, replicaConfigOf } from "../cluster/config.js";
 import { writeLie } from "../cluster/own-module.js";
-import { withDistance } from "../cluster/regions.js";
 import { serviceOf } from "../cluster/service.js";
 import { offering } from "../collection/offered-files.js";
 import { Storage, type StorageOptions } from "../disk/storage.js";
 import { isDiskFull, reasonOf, systemCode } from "../errors.js";
 import type { MetricsServer } from "../metrics/server.js";
-import { isLoopback, LOOPBACK, serveSocket } from "../ports.js";
+import { isLoopback, LOOPBACK, type SocketServer, serveSocket } from "../ports.js";
 import { resultsDependOn } from "../processes/process-file.js";
 import { withResolvers } from "../promises.js";
 import { answersOf, beginningAfter } from "../succession/earlier-clusters.js";
@@ -24,7 +23,7 @@ import { type AuditTrail, auditTrail } from "./audit-trail.js";
 import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
 import { FirstStart } from "./first-start.js";
 import { HeldState } from "./held-state.js";
-import { faultText, LinkControl } from "./link-control.js";
+import { faultText, LinkControl, withDistance } from "./link-control.js";
 import { timedService } from "./load.js";
 import type { ReplicaParts, Succeeded } from "./options.js";
 
@@ -56,7 +55,7 @@ export class ReplicaProcess {
   readonly #storage: Storage | null;
   readonly #firstStart = new FirstStart();
   readonly #handlers: AdminHandlers;
-  #admin: Awaited<ReturnType<typeof serveSocket>> | null = null;
+  #admin: SocketServer | null = null;
   #metrics: MetricsServer | null = null;
   readonly #events = new EventFeed();
   readonly #held: HeldState;
@@ -144,10 +143,14 @@ export class ReplicaProcess {
     };
     const forgetState = () => rmSync(paths.heldState(id), { force: true });
     this.#handlers = {
-      status: () => ({ status: this.#status(), events: this.#events.reader()() }),
+      status: () => ({ status: this.#status(), events: this.#events.since(0) }),
       watch: ({ intervalMs }, { socket, send }) => {
-        const newEvents = this.#events.reader();
-        const report = () => ({ status: this.#status(), events: newEvents() });
+        let reported = 0;
+        const report = () => {
+          const events = this.#events.since(reported);
+          reported = this.#events.count;
+          return { status: this.#status(), events };
+        };
         const timer = setInterval(() => send(report()), intervalMs);
         socket.on("close", () => clearInterval(timer));
         return report();
@@ -247,15 +250,15 @@ export class ReplicaProcess {
 
   /** Returns why the replica cannot help to answer requests, or null. */
   whyWaiting(): string | null {
+    const links = this.links();
     if (!this.#hasStarted) {
-      const silent = this.links().flatMap(({ replica, connected }) => (connected ? [] : replica));
+      const silent = links.filter(({ connected }) => !connected).map(({ replica }) => replica);
       const missing = silent.length === 0 ? "" : `; no answer yet from ${silent.join(", ")}`;
       return `it has no records, so it first asks the others whether it has voted before${missing}`;
     }
     const { abstaining, transfer, quorum } = this.#machine.inspect();
     if (abstaining !== null) return "it does not know its earlier votes, so it must join again before it votes";
     if (transfer !== null) return "it fetches the state from the other replicas";
-    const links = this.links();
     const reached = links.filter(({ connected }) => connected).length;
     return reached + 1 >= quorum ? null : `it reaches ${reached} of the ${links.length} other replicas, and needs ${quorum - 1}`;
   }
@@ -280,10 +283,9 @@ export class ReplicaProcess {
   async handOver(): Promise<void> {
     if (!this.#hasStarted) return;
     this.#host.handOver();
-    for (let waitedMs = 0; waitedMs < TAKE_OVER_MS_MAX; ) {
+    for (let waitedMs = HAND_OVER_POLL_MS; waitedMs <= TAKE_OVER_MS_MAX; waitedMs += HAND_OVER_POLL_MS) {
       // Wait at least once. If leaders take turns, even a replica that doesn't lead announces that it stops.
       await setTimeout(HAND_OVER_POLL_MS);
-      waitedMs += HAND_OVER_POLL_MS;
       const { isPrimary, primary, viewChange } = this.#machine.inspect();
       const isDone = isPrimary ? waitedMs >= HAND_OVER_MS_MAX : primary !== null && viewChange === null;
       if (isDone || this.#ending || this.whyWaiting() !== null) return;
@@ -332,7 +334,7 @@ export class ReplicaProcess {
     this.#report(eventOfEffect(effect));
   }
 
-  #report(event: Parameters<EventFeed["add"]>[0] | null): void {
+  #report(event: ReplicaEvent["event"] | null): void {
     if (event === null) return;
     this.#events.add(event);
     this.#parts.onEvent?.(event);

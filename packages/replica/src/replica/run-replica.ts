@@ -13,13 +13,12 @@ import { KeyFileError, type Keyring } from "@bft/net";
 import { type DestinationStream, pino } from "pino";
 import { type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
+import { keyFileOf, removeKey } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { keyFileOf, removeKey } from "../cluster/replica-keys.js";
 import { ReplicaDisk } from "../disk/replica-disk.js";
 import { ClusterError, orNull } from "../errors.js";
-import { holdLifeline } from "../processes/lifeline.js";
 import { OwnProcessFile } from "../processes/process-file.js";
-import { reportStart } from "../processes/start-and-stop.js";
+import { holdLifeline, reportStart } from "../processes/start-and-stop.js";
 import { withResolvers } from "../promises.js";
 import { adoptNext, clusterAfter } from "../succession/earlier-clusters.js";
 import { Newcomer } from "../succession/newcomer.js";
@@ -37,7 +36,9 @@ function endWithFolder(dir: string): void {
   // Some file systems always report 0 links.
   if (!isLinked()) return;
   // Use SIGKILL. A clean shutdown would write files, perhaps into a new cluster's folder at the same path.
-  setInterval(() => isLinked() || process.kill(process.pid, "SIGKILL"), FOLDER_MS).unref();
+  setInterval(() => {
+    if (!isLinked()) process.kill(process.pid, "SIGKILL");
+  }, FOLDER_MS).unref();
 }
 
 /** Runs in the process that `startReplica` has started. */
@@ -138,23 +139,24 @@ class RunningReplica {
   async enter(cluster: ClusterConfig, before: ReplicaProcess | null): Promise<void> {
     const { id, disk, identity } = this.#parts;
     disk.cluster = cluster;
-    let logs = 0;
-    for (let isNew: boolean | null = null; !this.#isClosing; ) {
+    let damagedLogs = 0;
+    let isNew: boolean | null = null;
+    while (!this.#isClosing) {
       const decision = identity.enter(clusterHere(cluster, id), isNew);
-      if (decision.role === "asks") isNew = await this.#ask(cluster);
-      else if (decision.role === "member") {
-        if (await this.#runAs(decision.record.logs.at(-1), cluster, before)) return;
-        // The log was unreadable, so the next round creates a new one.
-        logs += 1;
-        if (logs === LOGS_MAX) throw new ClusterError("start-failed", `it cannot read a new log: ${identity.whyLost}`);
-      } else return this.#stayOut(decision, cluster);
+      if (decision.role === "asks") {
+        isNew = await this.#ask(cluster);
+        continue;
+      }
+      if (decision.role !== "member") return this.#stayOut(decision, cluster);
+      if (await this.#runAs(decision.record.logs.at(-1), cluster, before)) return;
+      // The log was unreadable, so the next round creates a new one.
+      damagedLogs += 1;
+      if (damagedLogs === LOGS_MAX) throw new ClusterError("start-failed", `it cannot read a new log: ${identity.whyLost}`);
     }
   }
 
   async #ask(cluster: ClusterConfig): Promise<boolean> {
-    const replica = this.#open(cluster, null);
-    await replica.listen();
-    this.#onListening(replica);
+    const replica = await this.#listen(cluster, null, null);
     const isNew = await replica.isNew();
     await replica.close(isNew ? "this replica is new" : "the cluster has begun without this replica, or its records are lost");
     return isNew;
@@ -164,10 +166,7 @@ class RunningReplica {
     const { identity, text } = this.#parts;
     if (log === undefined) throw new TypeError("the replica's record names no log");
     try {
-      const replica = this.#open(cluster, log);
-      if (before !== null) replica.takeOver(before);
-      await replica.listen();
-      this.#onListening(replica);
+      const replica = await this.#listen(cluster, log, before);
       this.#follow(cluster, replica);
       replica.start();
       return true;
@@ -179,10 +178,14 @@ class RunningReplica {
     }
   }
 
-  #open(cluster: ClusterConfig, log: NamedLog | null): ReplicaProcess {
+  async #listen(cluster: ClusterConfig, log: NamedLog | null, before: ReplicaProcess | null): Promise<ReplicaProcess> {
     const keyring = openOwnKeyring(this.#parts, cluster);
-    this.#replica = new ReplicaProcess({ ...this.#parts, cluster, log, keyring });
-    return this.#replica;
+    const replica = new ReplicaProcess({ ...this.#parts, cluster, log, keyring });
+    this.#replica = replica;
+    if (before !== null) replica.takeOver(before);
+    await replica.listen();
+    this.#onListening(replica);
+    return replica;
   }
 
   async #stayOut(decision: Exclude<Decision, { role: "member" | "asks" }>, cluster: ClusterConfig): Promise<void> {

@@ -27,6 +27,7 @@ import { codeDigest, sourcesInUse } from "../cluster/service.js";
 import { collectFrom } from "../collection/collect.js";
 import { entryGroups, readState, writeState } from "../disk/state-file.js";
 import { ClusterError, dirFlag, reasonOf } from "../errors.js";
+import { withResolvers } from "../promises.js";
 import { readJson, textIfThere } from "../text.js";
 
 /** What a new cluster needs to continue with the data of another. Contains no keys. */
@@ -94,9 +95,10 @@ type SavedByReplica = Readonly<{ file: string; seq: number; digest: string }>;
 async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: SavedByReplica) => T | null): Promise<T> {
   await using client = await ClusterClient.open(dir);
   const failures: unknown[] = [];
-  for (let attempt = 0, seq = 0; attempt < ATTEMPTS; attempt++) {
+  let seq = 0;
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     // Followers execute the no-op later than their leader, so every second attempt asks for the same state again.
-    if (attempt % 2 === 0) ({ seq } = await client.submit([NO_OPERATION]));
+    if (attempt % 2 === 0) seq = (await client.submit([NO_OPERATION])).seq;
     else await setTimeout(FOLLOW_MS);
     const { digest, holders } = await agreedState(dir, config, seq);
     const used = await useFirst(holders, failures, (id, signal) => useStateOf(dir, config, { id, seq, digest }, use, signal));
@@ -106,18 +108,20 @@ async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: Sav
   throw failures.at(-1) ?? new ClusterError("no-answer", busy);
 }
 
-/** `holders` is empty if too few replicas hold the state after `seq`. */
+/** Returns the digest of the state after `seq`, and the replicas that hold that state. `holders` is empty if they are too few. */
 async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   const { liars } = rulesForClients(config);
   const holders = new Map<string, number[]>();
+  const enough = withResolvers<void>();
   const answers = config.replicas.map(async ({ id }) => {
     const { digest } = await AdminClient.use(dir, id, (admin) => admin.ask("state", { seq, save: false }));
-    const ids = [...(holders.get(digest ?? "") ?? []), id];
-    if (digest !== null) holders.set(digest, ids);
-    if (digest === null || liars === 0 || ids.length <= liars) throw new Error("the other answers are needed, too");
+    if (digest === null) return;
+    const ids = [...(holders.get(digest) ?? []), id];
+    holders.set(digest, ids);
+    // f+1 equal states include the state of a correct replica. If no replica can lie, wait for all answers, which must agree.
+    if (liars > 0 && ids.length > liars) enough.resolve();
   });
-  // If no replica can lie, all must agree. Otherwise, f+1 equal states include that of a correct replica.
-  await Promise.any(answers).catch(() => undefined);
+  await Promise.race([enough.promise, Promise.allSettled(answers)]);
   if (liars === 0 && holders.size > 1) {
     const why = "the replicas have different states, so nobody knows which one is right";
     throw new ClusterError("diverged", `${why}; see: bft check${dirFlag(dir)}`);
@@ -144,7 +148,11 @@ async function useFirst<T>(
       const used = await Promise.race([attempt, setTimeout(NEXT_SOURCE_MS, null, { ref: false })]);
       if (used !== null) return used;
     }
-    const found = attempts.map(async (attempt) => (await attempt) ?? Promise.reject(new Error("no state")));
+    const found = attempts.map(async (attempt) => {
+      const used = await attempt;
+      if (used === null) throw new Error("no state");
+      return used;
+    });
     return await Promise.any(found).catch(() => null);
   } finally {
     ending.abort();
@@ -207,7 +215,7 @@ function hasValidEntries(state: Snapshot): boolean {
   for (const group of entryGroups(state))
     for (const [key, value] of group) {
       const valueLengthMax = key.startsWith("s/") ? VALUE_LENGTH_MAX : REPLY_LENGTH_MAX;
-      const isShort = key.length <= KEY_LENGTH_MAX + 2 && value.length <= valueLengthMax;
+      const isShort = key.length <= "s/".length + KEY_LENGTH_MAX && value.length <= valueLengthMax;
       if (!isShort || !isWireText(key) || !isWireText(value)) return false;
     }
   return true;

@@ -1,17 +1,16 @@
 import { rmSync } from "node:fs";
-import { isOwnModule, listed, NEVER_VOTED, NO_OPERATION, range, toHex, whyNoSuccession } from "@bft/core";
+import { isOwnModule, listed, NEVER_VOTED, NO_OPERATION, range, toHex, whyNoSuccession, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { PrincipalKey } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
 import { type ClusterConfig, metricsPorts, quorumsOf, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
-import { makeFolder, newReplicaKey, replaceKey } from "../cluster/files.js";
+import { keysIn, newReplicaKey, nextKeyIn, renameKeys, replaceKey } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { keysIn, nextKeyIn, renameKeys } from "../cluster/replica-keys.js";
 import { writeRecord } from "../disk/replica-record.js";
 import { ClusterError } from "../errors.js";
 import { freePorts, LOOPBACK } from "../ports.js";
-import { namesIn, numbersIn, syncFolder } from "../text.js";
+import { makeFolder, namesIn, numbersIn, syncFolder } from "../text.js";
 import { copyState } from "./backup.js";
 import { hasBeenMember, latestCluster } from "./earlier-clusters.js";
 import { type MemberAddress, type NextMembers, orderFor, whoStays } from "./next-cluster.js";
@@ -30,10 +29,11 @@ export function stepsTo(config: ClusterConfig, change: MemberChange): readonly M
   if (change.kind === "replace") return [change];
   const { replicasFor, quorums } = protocolNamed(config.protocol);
   const fewer = config.faults - change.faults;
-  if (fewer > 0) return Array.from({ length: fewer }, (_, i) => ({ kind: "resize", faults: config.faults - 1 - i }));
+  if (fewer > 0) return range(fewer, 1).map((step) => ({ kind: "resize", faults: config.faults - step }));
   const steps: MemberChange[] = [];
   const count = replicasFor(change.faults);
-  for (let present = config.replicas.length; quorums(count, change.faults).quorum > present; ) {
+  let present = config.replicas.length;
+  while (quorums(count, change.faults).quorum > present) {
     let next = count;
     while (quorums(next, config.faults).quorum > present) next -= 1;
     steps.push({ kind: "resize", faults: config.faults, count: next });
@@ -73,17 +73,15 @@ export async function planChange(
   const faults = change.kind === "resize" ? change.faults : config.faults;
   const count = change.kind === "resize" ? (change.count ?? protocol.replicasFor(faults)) : config.replicas.length;
   const isNew = (id: number) => id >= config.replicas.length || (change.kind === "replace" && change.replicas.includes(id));
-  const ids = range(count);
-  const added = ids.filter(isNew);
+  const added = range(count).filter(isNew);
   if (hosts !== undefined && hosts.length !== added.length)
     throw refuse(`${added.length} new replicas need as many hosts, not ${hosts.length}`);
   const keys = added.map((id, i) => hosts?.[i]?.key ?? unusedKey(dir, config, id) ?? newReplicaKey(id));
   const places = hosts ?? (await placesHere(config, added));
-  const replicas = ids.map((id): MemberAddress => {
-    const at = added.indexOf(id);
-    const { host, port } = (places[at] ?? config.replicas[id]) as MemberAddress;
-    const key = keys[at];
-    return { host, port, publicKey: key === undefined ? (config.replicas[id]?.publicKey ?? "") : toHex(key.publicKey) };
+  const newcomers = keys.map((key, i) => ({ ...places[i], publicKey: toHex(key.publicKey) }));
+  const replicas = range(count).map((id) => {
+    const { host, port, publicKey } = (newcomers[added.indexOf(id)] ?? config.replicas[id]) as MemberAddress;
+    return { host, port, publicKey };
   });
   const stay = whoStays(config.replicas, replicas);
   // Keep the leader if possible, because it is known to work.
@@ -91,12 +89,10 @@ export async function planChange(
   const why = whyNoSuccession(quorumsOf(config), { replicas: count, faults, stay, leader, about: "" });
   if (why !== null) throw refuse(why);
   // If too few of the staying replicas are up, this cluster would end, but the next one could not begin (`isEnough`).
-  const silent = stay.filter((id) => !up.includes(id));
-  if (stay.length - silent.length <= faults)
-    throw refuse(
-      `${faults + 1} of the replicas that stay must be up, and there is no answer from ${silent.length === 1 ? "replica" : "replicas"} ${listed(silent)}; first start or replace what is down`,
-    );
-  return { faults, replicas, leader, keys };
+  const silent = without(stay, ...up);
+  if (stay.length - silent.length > faults) return { faults, replicas, leader, keys };
+  const noAnswer = `there is no answer from ${silent.length === 1 ? "replica" : "replicas"} ${listed(silent)}`;
+  throw refuse(`${faults + 1} of the replicas that stay must be up, and ${noAnswer}; first start or replace what is down`);
 }
 
 /** On one machine, a replica takes over the port of its predecessor. */

@@ -1,16 +1,14 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
-import { type Beginning, provenBeginning, replicaId, replicaPrincipal, successionCodec, toHex } from "@bft/core";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { type Beginning, provenBeginning, range, replicaId, replicaPrincipal, successionCodec, toHex } from "@bft/core";
 import { type EndedCluster, encodeEnvelopeFrame, type PrincipalKey, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKeysOf, quorumsOf } from "../cluster/config.js";
-import { remedyOf } from "../cluster/directory.js";
-import { makeFolder, writeConfig } from "../cluster/files.js";
+import { remedyOf, writeConfig } from "../cluster/directory.js";
+import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/replica-keys.js";
 import { ClusterError } from "../errors.js";
-import { jsonOf, namesIn, readIfThere, readJson, syncFolder, textIfThere, unfinishedFor } from "../text.js";
-import { keepRecords } from "./kept-records.js";
+import { jsonOf, linkAt, makeFolder, namesIn, readIfThere, readJson, syncFolder, textIfThere, unfinishedFor } from "../text.js";
 import { nextCluster } from "./next-cluster.js";
 
 /** A cluster that ended when its members changed, and the message that proves how it continues. */
@@ -23,9 +21,9 @@ export interface EarlierCluster {
 export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: ClusterConfig): void {
   const paths = new ClusterPaths(dir);
   const folder = paths.earlier(next.earlier.length);
-  if (clusterIdIn(new ClusterPaths(folder)) !== config.clusterId) writeEarlier(paths, folder, { config, proof });
+  if (clusterIdIn(folder) !== config.clusterId) writeEarlier(paths, folder, { config, proof });
   // Skip this step if another process has already adopted `next`, because the records can then be those of new replicas.
-  if (clusterIdIn(paths) === config.clusterId) keepRecords(paths, config, next);
+  if (clusterIdIn(dir) === config.clusterId) keepRecords(paths, config, next);
   // If `dir` is an older copy of the operator's folder, its programs must not use the keys of revoked clients.
   for (const client of next.clients) {
     const { id, publicKey } = client;
@@ -75,13 +73,14 @@ export function adoptInHostFolders(dir: string, now: ClusterConfig): void {
   for (const name of namesIn(home)) {
     const host = new ClusterPaths(join(home, name));
     if (!existsSync(host.config)) continue;
-    const at = clusters.findIndex(({ config }) => config.clusterId === clusterIdIn(host));
+    const at = clusters.findIndex(({ config }) => config.clusterId === clusterIdIn(host.dir));
     if (at < 0 || existsSync(host.operatorKey)) continue;
     for (const [i, ended] of clusters.entries()) if (i >= at) adoptNext(host.dir, ended, clusters[i + 1]?.config ?? now);
   }
 }
 
-function clusterIdIn({ config }: ClusterPaths): string | null {
+function clusterIdIn(dir: string): string | null {
+  const { config } = new ClusterPaths(dir);
   return readJson(v.object({ clusterId: v.string() }), textIfThere(config) ?? "")?.clusterId ?? null;
 }
 
@@ -111,7 +110,8 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   writeConfig(before, config);
   syncFolder(before.dir);
   // An interrupted `bft up --fresh` of an earlier release can have left the folder of a deleted cluster.
-  if (![null, config.clusterId].includes(clusterIdIn(new ClusterPaths(folder)))) rmSync(folder, { recursive: true });
+  const found = clusterIdIn(folder);
+  if (found !== null && found !== config.clusterId) rmSync(folder, { recursive: true });
   renameIfThere(unfinished.path, folder);
   syncFolder(dirname(folder));
 }
@@ -125,11 +125,11 @@ export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "e
     const folder = paths.earlier(index + 1);
     // A host lacks the clusters that ended before it joined.
     if (!existsSync(folder)) return [];
-    const { config: file } = new ClusterPaths(folder);
+    const { config: file, proofOfEnd } = new ClusterPaths(folder);
     const config = parseClusterConfig(jsonOf(textIfThere(file) ?? ""));
     if ("problem" in config || config.clusterId !== clusterId)
       throw new ClusterError("cluster-damaged", `${file} is missing or damaged; ${remedyOf(folder, file, isWhole)}`);
-    return [{ config, proof: new Uint8Array(readFileSync(new ClusterPaths(folder).proofOfEnd)) }];
+    return [{ config, proof: new Uint8Array(readFileSync(proofOfEnd)) }];
   });
 }
 
@@ -161,4 +161,45 @@ export function answersOf(paths: ClusterPaths, cluster: ClusterConfig, id: numbe
 /** Returns no bytes if the proof is missing. */
 export function proofOfEnd(dir: string): Uint8Array {
   return readIfThere(new ClusterPaths(dir).proofOfEnd) ?? new Uint8Array();
+}
+
+/**
+ * The operator's folder has copies of the replicas' records. Moves the copies of each leaving replica aside, because the next
+ * replica with the same id would overwrite them. The call can be repeated after a crash.
+ */
+function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConfig): void {
+  if (!isSpread(last) || !existsSync(paths.operatorKey)) return;
+  for (const { id, publicKey } of last.replicas) {
+    const kept = `${paths.replica(id)}-${publicKey.slice(0, 8)}`;
+    if (next.replicas[id]?.publicKey === publicKey || existsSync(kept) || !existsSync(paths.replica(id))) continue;
+    moveRecords(paths, next, id, kept);
+  }
+}
+
+/** Without this limit, a liar could fill our disk: it could claim to lose its disk again and again. */
+const LOST_DISKS_MAX = 4;
+
+/** Moves the operator's copies aside after a replica has lost its disk. */
+export function keepLostRecords(paths: ClusterPaths, config: ClusterConfig, id: number): void {
+  const names = range(LOST_DISKS_MAX, 1).map((number) => `${paths.replica(id)}-lost-${number}`);
+  const free = names.find((name) => !existsSync(name));
+  if (free !== undefined) moveRecords(paths, config, id, free);
+}
+
+function moveRecords(paths: ClusterPaths, { earlier }: ClusterConfig, id: number, to: string): void {
+  for (const index of earlier.keys()) {
+    const before = new ClusterPaths(paths.earlier(index + 1));
+    redirect(before.trace(id), paths.trace(id), to);
+    redirect(before.recording(id), paths.recording(id), to);
+  }
+  renameSync(paths.replica(id), to);
+}
+
+/** If `link` leads to `target`, makes it lead to the same name in the folder `to`. */
+function redirect(link: string, target: string, to: string): void {
+  const linkTo = (path: string) => relative(dirname(link), path);
+  if (linkAt(link) !== linkTo(target)) return;
+  using unfinished = unfinishedFor(link);
+  symlinkSync(linkTo(join(to, basename(target))), unfinished.path);
+  renameSync(unfinished.path, link);
 }

@@ -2,11 +2,12 @@ import { copyFileSync, existsSync, writeFileSync } from "node:fs";
 import { NO_OPERATION, toHex } from "@bft/core";
 import { type PrincipalKey, readKeyFile, writeKeyFile } from "@bft/net";
 import { followExecuted } from "../client/executed.js";
-import { clientFile, clientsElsewhere } from "../client/file.js";
+import { clientFile, clientsElsewhere } from "../client/home.js";
 import type { ClusterConfig } from "../cluster/config.js";
-import { makeFolder, newReplicaKey, writeConfig, writeWithCopy } from "../cluster/files.js";
+import { writeConfig, writeWithCopy } from "../cluster/directory.js";
+import { newReplicaKey } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { textIfThere } from "../text.js";
+import { makeFolder, textIfThere } from "../text.js";
 import { copyState } from "./backup.js";
 
 const FOLLOW_TIMEOUT_MS = 10_000;
@@ -47,7 +48,8 @@ export async function createNewcomerFolder(
   id: number,
 ): Promise<PrincipalKey> {
   const key = newReplicaKey(id);
-  const [from, to] = [new ClusterPaths(dir), new ClusterPaths(folder)];
+  const from = new ClusterPaths(dir);
+  const to = new ClusterPaths(folder);
   for (const path of [to.dir, to.keys, to.replica(id)]) makeFolder(path);
   for (const file of ["service", "protocol"] as const) {
     const text = textIfThere(from[file]);

@@ -3,9 +3,9 @@ import { listed, NO_OPERATION } from "@bft/core";
 import { ClusterClient } from "../client/cluster-client.js";
 import { NoQuorumError } from "../client/request-failures.js";
 import type { ClusterConfig } from "../cluster/config.js";
-import { writeConfig } from "../cluster/files.js";
+import { writeConfig } from "../cluster/directory.js";
+import { renameKeys, replicaKeyIn } from "../cluster/keys.js";
 import type { ClusterPaths } from "../cluster/paths.js";
-import { renameKeys, replicaKeyIn } from "../cluster/replica-keys.js";
 import { ClusterError } from "../errors.js";
 import { addressText } from "../ports.js";
 

@@ -2,9 +2,8 @@ import { type Beginning, readSuccession, type Succession, successionOperation } 
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, operatorSigning, parseClusterConfig, VERSION_WITH_START } from "../cluster/config.js";
-import { publicPart } from "../cluster/files.js";
+import { nextClientKeyIn, publicPart } from "../cluster/keys.js";
 import type { ClusterPaths } from "../cluster/paths.js";
-import { nextClientKeyIn } from "../cluster/replica-keys.js";
 import { natural, readJson } from "../text.js";
 
 export type MemberAddress = Pick<ClusterConfig["replicas"][number], "host" | "port" | "publicKey">;

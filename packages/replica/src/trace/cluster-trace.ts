@@ -1,6 +1,6 @@
 import { groupBy, NO_OPERATION, requestText, rootDigest, type Snapshot, type TraceEvent } from "@bft/core";
 import { sha256 } from "@bft/net";
-import { clientsElsewhere } from "../client/file.js";
+import { clientsElsewhere } from "../client/home.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/machine-clock.js";

@@ -28,8 +28,9 @@ export function instrument(text: MagicString, program: Program, meter: string): 
   }
 
   function handler({ param, body }: CatchClause): void {
-    if (!param) text.prependRight(body.start, `(${meter}e)`);
-    const error = !param ? `${meter}e` : param.type === "Identifier" ? param.name : "null";
+    let error = `${meter}e`;
+    if (param) error = param.type === "Identifier" ? param.name : "null";
+    else text.prependRight(body.start, `(${error})`);
     text.appendLeft(body.start + 1, `${meter}.caught(${error});`);
   }
 

@@ -5,6 +5,7 @@ import {
   type OperationContext,
   OperationError,
   type OperationResult,
+  range,
   refused,
   type Service,
   STORE_CALL_STEPS,
@@ -32,10 +33,7 @@ interface UserServiceOptions {
   readonly onEngineError?: ((message: string) => void) | undefined;
 }
 
-type Module = Readonly<{ self: unknown; execute: (...args: unknown[]) => unknown }>;
-
-/** The text of `failure` is the same on every replica. */
-type Outcome<T> = { readonly value: T } | { readonly error: unknown; readonly failure: OperationError };
+type Module = Readonly<{ exports: unknown; self: unknown; execute: (...args: unknown[]) => unknown }>;
 
 const HOW = "write: export default (store, operation, context) => …";
 const NAME = /^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,39}$/u;
@@ -64,54 +62,45 @@ export class UserService implements Service {
   }
 
   execute(store: Store, operation: string, { client, seq, steps }: OperationContext): OperationResult {
-    const outcome = this.#metered(steps, (): OperationResult => {
-      const { self, execute } = moduleOf(this.#evaluate(this.#meter));
+    return this.#run(steps, ({ self, execute }) => {
       const args = [this.#viewOf(store), operation, this.#realm.frozen({ client, seq })];
       return resultOf(Reflect.apply(execute, self, args));
     });
-    if ("value" in outcome) return outcome.value;
-    throw outcome.failure;
   }
 
   migrate(store: Store, steps: StepBudget): void {
-    const outcome = this.#metered(steps, () => {
-      const exports = this.#evaluate(this.#meter);
-      const { self } = moduleOf(exports);
-      const owner = [exports, self].find((each) => isRecord(each) && each["migrate"] !== undefined);
-      if (!isRecord(owner)) return;
+    this.#run(steps, (module) => {
+      const owner = ownerOf("migrate", module);
+      if (owner === undefined) return;
       const migrate = owner["migrate"];
       if (typeof migrate !== "function") throw this.#realm.error("migrate is not a function");
       Reflect.apply(migrate, owner, [this.#viewOf(store)]);
     });
-    if ("failure" in outcome) throw outcome.failure;
   }
 
   #describe() {
-    const outcome = this.#metered(new StepBudget(), () => {
-      const exports = this.#evaluate(this.#meter);
-      const { self } = moduleOf(exports);
-      const { name, usage }: Partial<Service> = isRecord(self) ? self : {};
-      if (name !== undefined && (typeof name !== "string" || !NAME.test(name)))
-        throw new ModuleError("has an invalid name; use up to 40 letters, digits, spaces, dots, underscores and dashes");
-      if (usage !== undefined && (typeof usage !== "string" || usage.length > USAGE_LENGTH_MAX))
-        throw new ModuleError(`has an invalid usage; it must be a string of at most ${USAGE_LENGTH_MAX} characters`);
-      return { name, usage, examples: examplesIn(exports, self) };
-    });
-    if ("value" in outcome) return outcome.value;
-    throw outcome.error instanceof ModuleError ? outcome.error : new ModuleError(`cannot be loaded: ${outcome.failure.message}`);
+    try {
+      return this.#run(new StepBudget(), descriptionOf);
+    } catch (error) {
+      if (!(error instanceof OperationError)) throw error;
+      throw error.cause instanceof ModuleError ? error.cause : new ModuleError(`cannot be loaded: ${error.message}`);
+    }
   }
 
-  #metered<T>(steps: StepBudget, run: () => T): Outcome<T> {
+  /** Evaluates the module, and passes it to `use`. @throws OperationError, whose message is the same on every replica */
+  #run<T>(steps: StepBudget, use: (module: Module) => T): T {
     this.#meter.begin(steps);
     this.#realm.forgetMatch();
-    let outcome: Outcome<T>;
+    let value: T;
     try {
-      outcome = { value: run() };
+      value = use(moduleOf(this.#evaluate(this.#meter)));
     } catch (error) {
-      outcome = { error, failure: new OperationError(this.#reasonOf(error)) };
+      const failure = new OperationError(this.#reasonOf(error), { cause: error });
+      throw this.#meter.end(error) ?? failure;
     }
-    const stopped = this.#meter.end("error" in outcome ? outcome.error : null);
-    return stopped === null ? outcome : { error: null, failure: stopped };
+    const stopped = this.#meter.end(null);
+    if (stopped !== null) throw stopped;
+    return value;
   }
 
   #viewOf(store: Store): object {
@@ -136,24 +125,32 @@ export class UserService implements Service {
   }
 }
 
-function examplesIn(exports: unknown, self: unknown): readonly string[] {
-  const given = [exports, self].map((each) => (isRecord(each) ? each["examples"] : undefined)).find((each) => each !== undefined);
-  if (given === undefined) return [];
-  const examples = Array.isArray(given)
-    ? Array.from({ length: Math.min(given.length, EXAMPLES_MAX) }, (_, i): unknown => given[i])
-    : [];
+function descriptionOf(module: Module) {
+  const { name, usage }: Partial<Service> = isRecord(module.self) ? module.self : {};
+  if (name !== undefined && (typeof name !== "string" || !NAME.test(name)))
+    throw new ModuleError("has an invalid name; use up to 40 letters, digits, spaces, dots, underscores and dashes");
+  if (usage !== undefined && (typeof usage !== "string" || usage.length > USAGE_LENGTH_MAX))
+    throw new ModuleError(`has an invalid usage; it must be a string of at most ${USAGE_LENGTH_MAX} characters`);
+  const given = ownerOf("examples", module)?.["examples"];
+  if (given === undefined) return { name, usage, examples: [] };
+  const examples = Array.isArray(given) ? range(Math.min(given.length, EXAMPLES_MAX)).map((i): unknown => given[i]) : [];
   if (examples.length === 0 || !examples.every((each) => typeof each === "string"))
     throw new ModuleError('has invalid examples; write a list of operations: export const examples = ["vote ann"]');
-  return examples;
+  return { name, usage, examples };
+}
+
+/** `field` can be an export of the module, or a field of its default export. */
+function ownerOf(field: string, { exports, self }: Module): Record<string, unknown> | undefined {
+  return [exports, self].filter(isRecord).find((each) => each[field] !== undefined);
 }
 
 function moduleOf(exports: unknown): Module {
   const self = isRecord(exports) && "default" in exports ? exports["default"] : exports;
-  if (typeof self === "function") return { self, execute: self as Module["execute"] };
+  if (typeof self === "function") return { exports, self, execute: self as Module["execute"] };
   if (!isRecord(self) || (self === exports && !("execute" in self))) throw new ModuleError(`has no default export; ${HOW}`);
   const { execute } = self;
   if (typeof execute !== "function") throw new ModuleError(`has a default export without an execute function; ${HOW}`);
-  return { self, execute: execute as Module["execute"] };
+  return { exports, self, execute: execute as Module["execute"] };
 }
 
 function isRecord(value: unknown): value is Record<string, unknown> {
@@ -214,7 +211,8 @@ function textOf(value: unknown): string | null | undefined {
 }
 
 function notAResult(value: unknown): OperationResult {
-  const what = Array.isArray(value) ? "an array" : typeof value === "object" ? "an object" : `a ${typeof value}`;
+  const type = Array.isArray(value) ? "array" : typeof value;
+  const what = type === "array" || type === "object" ? `an ${type}` : `a ${type}`;
   return refused(
     `execute returned ${what}, but it must return a string, a number, a boolean, null or { ok, value }; convert other values with JSON.stringify`,
   );

@@ -1,8 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { clientFile, clientsElsewhere } from "../../src/client/file.js";
-import { homeInFolder, leaseClient, leaseLyingClient } from "../../src/client/home.js";
+import { clientFile, clientsElsewhere, homeInFolder, leaseClient, leaseLyingClient } from "../../src/client/home.js";
 import { createHostFolders } from "../../src/cluster/new-cluster.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";
 import { takeLock } from "../../src/processes/lock.js";

@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { AdminClient } from "../../src/admin/client.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";
 import { ClusterError } from "../../src/errors.js";
-import { openLifeline } from "../../src/processes/lifeline.js";
+import { openLifeline } from "../../src/processes/start-and-stop.js";
 import { Folders } from "../support/folders.js";
 
 const uid = process.getuid?.() ?? 0;

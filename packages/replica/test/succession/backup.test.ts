@@ -4,7 +4,7 @@ import { type Entry, sameEntries, treeOf } from "@bft/core";
 import { expect } from "chai";
 import fc from "fast-check";
 import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../src/cluster/config.js";
-import { initialState } from "../../src/cluster/initial-state.js";
+import { initialState } from "../../src/cluster/service.js";
 import { writeState } from "../../src/disk/state-file.js";
 import { type Backup, readBackup, restoreBackup, writeBackup } from "../../src/succession/backup.js";
 import { Folders } from "../support/folders.js";

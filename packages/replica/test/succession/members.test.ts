@@ -17,11 +17,11 @@ import {
   stepsTo,
 } from "@bft/replica";
 import { expect } from "chai";
-import { clientsElsewhere } from "../../src/client/file.js";
-import { homeInFolder } from "../../src/client/home.js";
-import { makeFolder, writeConfig } from "../../src/cluster/files.js";
+import { clientsElsewhere, homeInFolder } from "../../src/client/home.js";
+import { writeConfig } from "../../src/cluster/directory.js";
 import { adoptNext, earlierClusters } from "../../src/succession/earlier-clusters.js";
 import { nextCluster, orderFor, whoStays } from "../../src/succession/next-cluster.js";
+import { makeFolder } from "../../src/text.js";
 import { keepClock, measuredClock } from "../../src/trace/replica-clock.js";
 
 let dir: string;

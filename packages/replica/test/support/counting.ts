@@ -1,6 +1,6 @@
 import { type LogEntry, type SavedState, type SeqNum, treeOf } from "@bft/core";
 import type { Durability } from "../../src/disk/durable-log.js";
-import { type OpenedStorage, Storage } from "../../src/disk/storage.js";
+import { Storage } from "../../src/disk/storage.js";
 
 /** About eight records are an eighth as large as the state. Storage then saves the state at the next checkpoint. */
 const PADDING = " ".repeat(1000);
@@ -36,7 +36,7 @@ export function recounted({ state, records, lost }: SavedState): number {
   return n;
 }
 
-export function openStorage(folder: string, durability: Durability, executedMs = () => 0): OpenedStorage<SavedState> {
+export function openStorage(folder: string, durability: Durability, executedMs = () => 0) {
   const onError = (error: unknown) => {
     throw error;
   };
