@@ -1,7 +1,7 @@
 export { AdminClient, NotOperatorError, UnreachableError, whyUnreachable } from "./admin/client.js";
 export type { LinkChange } from "./admin/protocol.js";
 export type { ReplicaEvent, ReplicaLink, ReplicaStatus } from "./admin/status.js";
-export { ClusterClient, rulesForClients, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";
+export { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./client/cluster-client.js";
 export { followExecuted } from "./client/executed.js";
 export * from "./client/folder-client.js";
 export { clientFile, PROGRAM_NAME, programsElsewhere } from "./client/home.js";
@@ -16,6 +16,7 @@ export {
   metricsUrl,
   parseClusterConfig,
   publicKeysOf,
+  rulesForClients,
   whyNotRead,
 } from "./cluster/config.js";
 export {
@@ -24,7 +25,6 @@ export {
   clusterExists,
   isOfOneMachine,
   loadCluster,
-  removeCluster,
   replicasIn,
 } from "./cluster/directory.js";
 export { keysIn } from "./cluster/keys.js";
@@ -64,7 +64,6 @@ export * from "./recording/replay.js";
 export * from "./succession/backup.js";
 export * from "./succession/change-members.js";
 export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./succession/earlier-clusters.js";
-export { clientsToEnd, createNewcomerFolder, newcomerIn, newcomersReady } from "./succession/newcomer-folder.js";
 export { decodeText, jsonOf, jsonProblem, LineDecoder, namesIn, requireUtf8, TextError } from "./text.js";
 export { ClusterTrace } from "./trace/cluster-trace.js";
 export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-file.js";

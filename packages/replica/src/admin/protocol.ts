@@ -1,7 +1,9 @@
 import type { Socket } from "node:net";
 import * as v from "valibot";
 import { offeredFileSchema, pieceSchema, placeSchema } from "../collection/offered-files.js";
-import { jsonOf } from "../text.js";
+import { bootId, traceNow } from "../disk/machine-clock.js";
+import { reasonOf } from "../errors.js";
+import { jsonOf, readAs } from "../text.js";
 import { type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";
 
 const LINE_BYTES_MAX = 16 << 20;
@@ -59,7 +61,7 @@ export type RequestName = keyof typeof REQUESTS;
 export type Asked<Name extends RequestName> = v.InferOutput<(typeof REQUESTS)[Name]["asked"]>;
 export type Answer<Name extends RequestName> = v.InferOutput<(typeof REQUESTS)[Name]["answer"]>;
 
-export const headSchema = v.object({ request: integer, command: v.picklist(Object.keys(REQUESTS) as RequestName[]) });
+const headSchema = v.object({ request: integer, command: v.picklist(Object.keys(REQUESTS) as RequestName[]) });
 
 export function readJsonLines(socket: Socket, onLine: (value: unknown) => void): void {
   let rest = "";
@@ -79,4 +81,43 @@ export function readJsonLines(socket: Socket, onLine: (value: unknown) => void):
 
 export function writeJsonLine(socket: Socket, value: object, onWritten?: () => void): void {
   socket.write(`${JSON.stringify(value)}\n`, onWritten);
+}
+
+const UNREAD_BYTES_MAX = 4 << 20;
+/** A replica that must kill itself waits at most this long for its answer to be sent. */
+const LAST_WORDS_MS = 1_000;
+
+/** `send` is for further answers. If a handler throws, the user sees the error. */
+type Handler<Name extends RequestName> = (
+  asked: Asked<Name>,
+  connection: { readonly socket: Socket; readonly send: (answer: Answer<Name>) => void },
+) => keyof Answer<Name> extends never ? unknown : Answer<Name> | Promise<Answer<Name>>;
+
+export type AdminHandlers = { readonly [Name in Exclude<RequestName, "clock" | "kill">]: Handler<Name> };
+
+const killSelf = () => process.kill(process.pid, "SIGKILL");
+
+const OF_PROCESS = {
+  clock: () => ({ clock: { boot: bootId(), nowMs: traceNow() } }),
+  kill: () => void setTimeout(killSelf, LAST_WORDS_MS),
+};
+
+/** Only the owner of the replica's folder and the operator can reach `socket`. */
+export function serveAdmin(socket: Socket, handlers: AdminHandlers): void {
+  readJsonLines(socket, async (value) => {
+    const head = readAs(headSchema, value);
+    const asked = head && readAs(REQUESTS[head.command].asked, value);
+    if (head === null || asked === null) return void socket.destroy();
+    const { request, command } = head;
+    const send = (answer: unknown) => {
+      if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy();
+      else writeJsonLine(socket, { request, ok: true, ...Object(answer) }, command === "kill" ? killSelf : undefined);
+    };
+    const handle = { ...handlers, ...OF_PROCESS }[command];
+    try {
+      send(await handle(asked as never, { socket, send }));
+    } catch (error) {
+      send({ ok: false, error: reasonOf(error) });
+    }
+  });
 }

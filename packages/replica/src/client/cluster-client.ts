@@ -1,9 +1,8 @@
 import { randomInt } from "node:crypto";
 import type { ClientEffect, ClientId, ClientInput, ClientRules, Outcome, Ports, SessionId, Timestamp } from "@bft/core";
 import { Client, clientCodecWithSuccession, clientId, isWireText, range, without } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
 import { ClientHost, type Keyring, portsOf, type TimeAhead } from "@bft/net";
-import { type ClusterConfig, peersOf, quorumsOf } from "../cluster/config.js";
+import { type ClusterConfig, peersOf, rulesForClients } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, reasonOf } from "../errors.js";
 import { replyComparison } from "../evidence/proofs.js";
@@ -324,12 +323,8 @@ export class ClusterClient {
 
   #noQuorum(timeoutMs: number, request: NoQuorumError["request"]): NoQuorumError {
     const unreachable = without(range(this.config.replicas.length), ...this.#linksUp);
-    return noQuorum({ dir: this.#home.dir, config: this.config, rules: this.#rules, unreachable, timeoutMs, request });
+    return noQuorum({ dir: this.#home.dir, config: this.config, unreachable, timeoutMs, request });
   }
-}
-
-export function rulesForClients(config: ClusterConfig): ClientRules {
-  return protocolNamed(config.protocol).clientRules(quorumsOf(config), config.reads);
 }
 
 class Conditions {

@@ -5,10 +5,9 @@ import { ascending, getOrCreate } from "@bft/core";
 import { AdminClient } from "../admin/client.js";
 import type { Answer } from "../admin/protocol.js";
 import type { ExecutedBatch } from "../admin/status.js";
-import type { ClusterConfig } from "../cluster/config.js";
+import { type ClusterConfig, rulesForClients } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterError, dirFlag } from "../errors.js";
-import { rulesForClients } from "./cluster-client.js";
 
 const RECONNECT_MS = 250;
 /** At most this many batches of each replica wait for a slow reader. Later batches are lost. */

@@ -1,5 +1,5 @@
-import { type ClientRules, listed, requestText, sum, utf8Length } from "@bft/core";
-import type { ClusterConfig } from "../cluster/config.js";
+import { listed, requestText, sum, utf8Length } from "@bft/core";
+import { type ClusterConfig, rulesForClients } from "../cluster/config.js";
 import { isRemote } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
 import { type RunningReplica, replicaProcess } from "../processes/process-file.js";
@@ -32,14 +32,13 @@ const WORDS: Readonly<Record<State, string>> = {
 interface Unanswered {
   readonly dir: string | null;
   readonly config: ClusterConfig;
-  readonly rules: ClientRules;
   /** Replicas to which the client has no connection. */
   readonly unreachable: readonly number[];
   readonly timeoutMs: number;
   readonly request: NoQuorumError["request"];
 }
 
-export function noQuorum({ dir, config, rules, unreachable, timeoutMs, request }: Unanswered): NoQuorumError {
+export function noQuorum({ dir, config, unreachable, timeoutMs, request }: Unanswered): NoQuorumError {
   const seconds = `${Math.round(timeoutMs) / 1000} s`;
   const tooFew = whyTooFew(dir, config, unreachable);
   const fate = request === null ? "nothing was submitted" : "the operation might still be executed";
@@ -50,7 +49,7 @@ export function noQuorum({ dir, config, rules, unreachable, timeoutMs, request }
     const what = `too few replicas answered within ${seconds}${without}, so ${fate}`;
     return new NoQuorumError(what, next("look at them with: bft status"), null);
   }
-  const { answers, asks } = rules;
+  const { answers, asks } = rulesForClients(config);
   const missing = asks === "who-answered" ? "no answer from a leader" : `no ${answers} matching answers`;
   const what = `${missing} within ${seconds}${without}; ${fate}`;
   return new NoQuorumError(what, next(`follow it with: bft explain ${requestText(request)}`), request);

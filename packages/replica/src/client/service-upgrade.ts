@@ -27,16 +27,17 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
   const sign = operatorSigning(paths, config);
   const digest = codeDigest(built.code);
   let last = await client.submit([CODE_VERSION_OPERATION]);
-  const [before = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];
+  const [latest = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];
   // An earlier attempt might have succeeded without an answer, and the data must not be migrated twice.
   const isDone = inUse === digest;
-  const operations = isDone ? [] : codeOperations(Number(before), built.code, digest, sign);
+  const operations = isDone ? [] : codeOperations(Number(latest), built.code, digest, sign);
   for (const operation of operations) {
     last = await client.submit([operation]);
     resultOf(last);
   }
   noteServiceInUse(dir, built);
-  return { version: Number(before) - Number(refusals) + (isDone ? 0 : 1), seq: last.seq, isNew: !isDone };
+  const upgrades = Number(latest) - Number(refusals);
+  return { version: isDone ? upgrades : upgrades + 1, seq: last.seq, isNew: !isDone };
 }
 
 function resultOf({ results: [result] }: SubmitOutcome): string | null {

@@ -1,4 +1,5 @@
 import {
+  type ClientRules,
   clientId,
   clientPrincipal,
   type Digest,
@@ -144,9 +145,9 @@ export function isSpread({ encryption }: Pick<ClusterConfig, "encryption">): boo
 }
 
 /** The settings that a backup keeps. */
+const KEPT = ["service", "module", "faults", "reads", "durability", "trace", "auth", "crypto", "timeouts", "limits"] as const;
 export const keptSettingsSchema = v.object({
-  ...v.pick(clusterConfigSchema, ["service", "module", "faults", "reads", "durability", "trace", "auth", "crypto"]).entries,
-  ...v.pick(clusterConfigSchema, ["timeouts", "limits"]).entries,
+  ...v.pick(clusterConfigSchema, KEPT).entries,
   /** Any name is accepted, because the user's own protocol might not be loaded yet. */
   protocol: v.string(),
   /** The number of client identities is kept, because the state contains the clients' sessions. */
@@ -270,6 +271,10 @@ export function peersOf({ replicas }: ClusterConfig): readonly PeerAddress[] {
 
 export function quorumsOf({ protocol, replicas, faults }: ClusterConfig): QuorumSystem {
   return protocolNamed(protocol).quorums(replicas.length, faults);
+}
+
+export function rulesForClients(config: ClusterConfig): ClientRules {
+  return protocolNamed(config.protocol).clientRules(quorumsOf(config), config.reads);
 }
 
 export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaConfig {

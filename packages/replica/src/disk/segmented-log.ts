@@ -54,11 +54,11 @@ export class SegmentedLog {
   #segment: FileLog;
   #seq: number;
 
-  private constructor(folder: string, durability: Durability, end: number, segment: FileLog, seq: number) {
+  private constructor(folder: string, durability: Durability, seq: number) {
     this.#folder = folder;
     this.#durability = durability;
-    this.#end = end;
-    this.#segment = segment;
+    this.#segment = FileLog.open(segmentPath(folder, seq), durability);
+    this.#end = openSync(join(folder, LOG_END), "r+");
     this.#seq = seq;
   }
 
@@ -91,8 +91,7 @@ export class SegmentedLog {
     for (const name of readdirSync(folder)) if (name.endsWith(".log.new")) rmSync(join(folder, name));
     // The previous process might have been killed before the name of its last segment was durable.
     syncFolder(folder);
-    const segment = FileLog.open(segmentPath(folder, last), durability);
-    const log = new SegmentedLog(folder, durability, openSync(join(folder, LOG_END), "r+"), segment, last);
+    const log = new SegmentedLog(folder, durability, last);
     // Replace `CLOSED` by the boot id, because a power failure can now destroy records again.
     if (end.boot === CLOSED) log.#moveEnd(true);
     const powerFailed = end.boot !== CLOSED && (end.boot === null || end.boot !== bootId());

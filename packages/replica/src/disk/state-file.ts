@@ -96,60 +96,47 @@ export function* entryGroups(root: Snapshot): Generator<readonly Entry[]> {
 /** `digests` are those of all leaves, from left to right. Earlier releases did not write them. */
 const endSchema = v.object({ seq: natural, entries: natural, digests: v.optional(v.string(), "") });
 
-/** `bytes` is the size of the file. */
-type ReadState = Readonly<{ seq: number; root: Snapshot; bytes: number }>;
-
 /** The first record of a group lists each leaf's first key and size. The other records are the encoded leaves. */
 const leavesSchema = v.object({ leaves: v.array(v.tuple([v.string(), natural])) });
 
 /** Trusts the tree and the digests in the file, because building them again takes many times as long as reading. */
-export function readOwnState(path: string): ReadState | null {
-  const stored: StoredLeaf[] = [];
-  const state = readWith(path, 0, (_, about, encoded) => {
-    for (const [i, [sample, size]] of about.entries())
-      stored.push(new StoredLeaf(encoded[i] as Buffer, { sample, size, digest: null }));
-    return null;
-  });
-  if (state === null) return null;
-  const { seq, digests, bytes } = state;
-  const root = state.root ?? treeOfLeaves(stored);
-  const leaves = digests === "" ? [] : [...leavesOf(root)];
+export function readOwnState(path: string) {
+  const state = readState(path, 0, true);
+  if (state === null || state.digests === "") return state;
+  const { root, digests } = state;
+  const leaves = [...leavesOf(root)];
   if (digests.length === DIGEST_LENGTH * leaves.length)
     for (const [i, leaf] of leaves.entries()) leaf.digest = digests.slice(DIGEST_LENGTH * i, DIGEST_LENGTH * (i + 1)) as Digest;
-  if (sizeOf(root) !== state.entries) throw new DamageError("the saved state is incomplete");
-  return { seq, root, bytes };
-}
-
-/** Reads an untrusted file, which has `heads` records before the state. @throws DamageError */
-export function readState(path: string, heads = 0): (ReadState & { readonly head: readonly Buffer[] }) | null {
-  const state = readWith(path, heads, (root, _, encoded) => withEntries(root, encoded.flatMap(entriesIn).flat()));
-  if (state !== null && sizeOf(state.root) !== state.entries) throw new DamageError("the saved state is incomplete");
   return state;
 }
 
-type AddLeaves = (root: Snapshot, about: v.InferOutput<typeof leavesSchema>["leaves"], encoded: readonly Buffer[]) => Snapshot;
-
-function readWith(path: string, heads: number, addLeaves: AddLeaves) {
+/** The file has `heads` other records before the state. Unless `isTrusted`, all entries are checked. @throws DamageError */
+export function readState(path: string, heads = 0, isTrusted = false) {
   if (!existsSync(path)) return null;
   using file = new GroupFile(path);
   const head: Buffer[] = [];
+  const stored: StoredLeaf[] = [];
   let root: Snapshot = null;
   let last: v.InferOutput<typeof endSchema> | null = null;
   let goodBytes = 0;
   for (const { records, end } of file.groups()) {
     if (last !== null) break;
-    if (head.length < heads) head.push(...records.map((record) => Buffer.from(record)));
-    else {
-      const [first, ...encoded] = records;
-      const content = jsonOf(String(first));
-      const about = readAs(leavesSchema, content)?.leaves;
-      if (about?.length === encoded.length) root = addLeaves(root, about, encoded);
-      else if (Array.isArray(content)) root = withEntries(root, content);
-      else last = readAs(endSchema, content);
-    }
     goodBytes = end;
+    if (head.length < heads) {
+      head.push(...records.map((record) => Buffer.from(record)));
+      continue;
+    }
+    const [first, ...encoded] = records;
+    const content = jsonOf(String(first));
+    const about = readAs(leavesSchema, content)?.leaves;
+    if (Array.isArray(content)) root = withEntries(root, content);
+    else if (about?.length !== encoded.length) last = readAs(endSchema, content);
+    else if (!isTrusted) root = withEntries(root, encoded.flatMap(entriesIn).flat());
+    else stored.push(...about.map(([sample, size], i) => new StoredLeaf(encoded[i] as Buffer, { sample, size, digest: null })));
   }
   if (goodBytes < file.bytes || last === null) throw new DamageError(`the saved state is damaged at byte ${goodBytes}`);
+  root ??= treeOfLeaves(stored);
+  if (sizeOf(root) !== last.entries) throw new DamageError("the saved state is incomplete");
   return { head, root, ...last, bytes: file.bytes };
 }
 

@@ -5,8 +5,7 @@ import type { Effect, Heritage, Machine, MessageBase, NamedLog, ReplicaId, Saved
 import { ascending, heritageOf, NOTHING_SAVED, replicaId, withLossInLog } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type DurableLog, Host, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
-import type { Asked } from "../admin/protocol.js";
-import { type AdminHandlers, serveAdmin } from "../admin/server.js";
+import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";
 import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 import { type ClusterConfig, isSpread, metricsPorts, peersOf, replicaConfigOf } from "../cluster/config.js";
 import { writeLie } from "../cluster/own-module.js";

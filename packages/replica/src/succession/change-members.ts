@@ -1,16 +1,18 @@
-import { rmSync } from "node:fs";
+import { copyFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { isOwnModule, listed, NEVER_VOTED, NO_OPERATION, range, toHex, whyNoSuccession, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { PrincipalKey } from "@bft/net";
+import { type PrincipalKey, readKeyFile, writeKeyFile } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
+import { followExecuted } from "../client/executed.js";
+import { clientFile, clientsElsewhere } from "../client/home.js";
 import { type ClusterConfig, metricsPorts, quorumsOf, requireOperator } from "../cluster/config.js";
-import { loadCluster } from "../cluster/directory.js";
+import { loadCluster, writeConfig, writeWithCopy } from "../cluster/directory.js";
 import { keysIn, newReplicaKey, nextKeyIn, renameKeys, replaceKey } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { writeRecord } from "../disk/replica-record.js";
 import { ClusterError } from "../errors.js";
 import { freePorts, LOOPBACK } from "../ports.js";
-import { makeFolder, namesIn, numbersIn, syncFolder } from "../text.js";
+import { makeFolder, namesIn, numbersIn, syncFolder, textIfThere } from "../text.js";
 import { copyState } from "./backup.js";
 import { hasBeenMember, latestCluster } from "./earlier-clusters.js";
 import { type MemberAddress, type NextMembers, orderFor, whoStays } from "./next-cluster.js";
@@ -79,10 +81,7 @@ export async function planChange(
   const keys = added.map((id, i) => hosts?.[i]?.key ?? unusedKey(dir, config, id) ?? newReplicaKey(id));
   const places = hosts ?? (await placesHere(config, added));
   const newcomers = keys.map((key, i) => ({ ...places[i], publicKey: toHex(key.publicKey) }));
-  const replicas = range(count).map((id) => {
-    const { host, port, publicKey } = (newcomers[added.indexOf(id)] ?? config.replicas[id]) as MemberAddress;
-    return { host, port, publicKey };
-  });
+  const replicas = range(count).map((id) => (newcomers[added.indexOf(id)] ?? config.replicas[id]) as MemberAddress);
   const stay = whoStays(config.replicas, replicas);
   // Keep the leader if possible, because it is known to work.
   const leader = stay.find((id) => id === leaderNow) ?? stay[0] ?? 0;
@@ -184,4 +183,72 @@ export async function orderChange(dir: string, config: ClusterConfig, plan: Plan
   if (!results[0]?.ok)
     throw new ClusterError("refused", `the replicas refused the change, and nothing has changed: ${results[0]?.value ?? ""}`);
   return await client.nextCluster(config.clusterId, CHANGE_TIMEOUT_MS, timestamp);
+}
+
+const FOLLOW_TIMEOUT_MS = 10_000;
+
+/** Returns the key of the new replica `id` in `folder`, unless the replica's client has been revoked. */
+export function newcomerIn(dir: string, folder: string, id: number): PrincipalKey | null {
+  const path = new ClusterPaths(folder).nextReplicaKey(id);
+  const key = existsSync(path) ? readKeyFile(path) : null;
+  return key !== null && clientFor(dir, key) !== undefined ? key : null;
+}
+
+/** The name includes the key, because an abandoned new replica with the same id might still run. */
+function clientOf({ principal, publicKey }: PrincipalKey): string {
+  return `new replica ${principal.id} (${toHex(publicKey).slice(0, 8)})`;
+}
+
+function clientFor(dir: string, key: PrincipalKey): number | undefined {
+  const clients = clientsElsewhere(dir);
+  // With earlier releases, the name had no key.
+  return clients.get(clientOf(key)) ?? clients.get(`new replica ${key.principal.id}`);
+}
+
+/**
+ * Returns the clients that the next change revokes and frees: those of new replicas, and those marked as `ended`. The replicas
+ * in `waiting` join with a later change, so they keep their clients.
+ */
+export function clientsToEnd(dir: string, waiting: readonly PrincipalKey[]): readonly number[] {
+  const needed = waiting.map((key) => clientFor(dir, key));
+  const given = [...clientsElsewhere(dir)].filter(([name]) => /^(ended|new replica) \d+( \([0-9a-f]{8}\))?$/.test(name));
+  return given.map(([, id]) => id).filter((id) => !needed.includes(id));
+}
+
+/** Writes the folder for the host of a new replica. */
+export async function createNewcomerFolder(
+  dir: string,
+  config: ClusterConfig,
+  folder: string,
+  id: number,
+): Promise<PrincipalKey> {
+  const key = newReplicaKey(id);
+  const from = new ClusterPaths(dir);
+  const to = new ClusterPaths(folder);
+  for (const path of [to.dir, to.keys, to.replica(id)]) makeFolder(path);
+  for (const file of ["service", "protocol"] as const) {
+    const text = textIfThere(from[file]);
+    if (text !== null) writeWithCopy(to, to[file], text);
+  }
+  await copyState(dir, to.copiedState(id));
+  if (existsSync(from.serviceInUse)) copyFileSync(from.serviceInUse, to.serviceInUse);
+  writeFileSync(to.newcomersClient(id), (await clientFile(dir, clientOf(key))).text, { mode: 0o600 });
+  writeConfig(to, config);
+  // The key comes last, because a folder with a key counts as complete.
+  writeKeyFile(to.nextReplicaKey(id), key);
+  return key;
+}
+
+/** Resolves when each of these new replicas has submitted its no-op (newcomer.ts). */
+export async function newcomersReady(dir: string, keys: readonly PrincipalKey[], onReady: (id: number) => void) {
+  const waiting = new Map(keys.map((key) => [clientFor(dir, key), key.principal.id]));
+  for await (const { requests } of await followExecuted(dir, new AbortController().signal, FOLLOW_TIMEOUT_MS)) {
+    for (const { client, operations } of requests) {
+      const id = operations[0] === NO_OPERATION ? waiting.get(client) : undefined;
+      if (id === undefined) continue;
+      waiting.delete(client);
+      onReady(id);
+    }
+    if (waiting.size === 0) return;
+  }
 }

@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect } from "chai";
-import { rulesForClients } from "../../src/client/cluster-client.js";
 import { noQuorum, whyTooFew } from "../../src/client/request-failures.js";
 import type { ClusterConfig } from "../../src/cluster/config.js";
 import { createCluster } from "../../src/cluster/new-cluster.js";
@@ -38,7 +37,7 @@ describe("the explanation for a missing answer", () => {
   });
 
   it("says whether the operation might still be executed", () => {
-    const unanswered = { dir, config, rules: rulesForClients(config), unreachable: [1, 3], timeoutMs: 1_999.9 };
+    const unanswered = { dir, config, unreachable: [1, 3], timeoutMs: 1_999.9 };
     const { what } = noQuorum({ ...unanswered, request: { client: 0, timestamp: 5 } });
     expect(what).to.match(
       /^no answer within 2 s: replicas 1 and 3 are down; .* are needed; the operation might still be executed$/,
@@ -52,8 +51,7 @@ describe("the explanation for a missing answer", () => {
 
   it("suggests a newer file to a program that knows none of the present replicas", () => {
     const unreachable = [0, 1, 2, 3];
-    const rules = rulesForClients(config);
-    const { what, message } = noQuorum({ dir: null, config, rules, unreachable, timeoutMs: 9_999.95267, request: null });
+    const { what, message } = noQuorum({ dir: null, config, unreachable, timeoutMs: 9_999.95267, request: null });
     expect(what).to.match(/^no answer within 10 s: replicas 0, 1, 2 and 3 are out of reach/);
     expect(message).to.match(/; if all of them have been replaced, get a new file from bft client add$/);
     expect(whyTooFew(null, config, [1, 3])?.next).to.equal("check their machines and the network between you and them");

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { METRICS, metricsPage } from "../../src/metrics/metrics.js";
+import { metricsPage } from "../../src/metrics/metrics.js";
 import { OBSERVED } from "./support.js";
 import { type PageMetric, parsePage } from "./text-format.js";
 
@@ -17,6 +17,15 @@ function valuesOf(page: readonly PageMetric[], name: string): Record<string, num
       return [Object.values(own).join(" "), value];
     }),
   );
+}
+
+/** In the order of the docs, which end with the histogram. `labels` omits the labels that all metrics or histograms have. */
+async function allMetrics() {
+  const metrics = parsePage(await newPage().render(OBSERVED)).map(({ name, type, help, samples }) => {
+    const { cluster: _cluster, replica: _replica, le: _le, ...own } = samples[0]?.labels ?? {};
+    return { name, type, help, labels: Object.keys(own) };
+  });
+  return [...metrics.slice(1), ...metrics.slice(0, 1)];
 }
 
 describe("the metrics page", () => {
@@ -91,23 +100,22 @@ describe("the metrics page", () => {
     expect(valuesOf(second, "bft_dropped_total")).to.deep.equal({ duplicate: 2 });
   });
 
-  it("follows the Prometheus naming conventions", () => {
-    for (const { name, type, labels } of METRICS) {
+  it("follows the Prometheus naming conventions", async () => {
+    // The parser refuses a name that occurs twice, and `valuesOf` notices a label that replaces `cluster` or `replica`.
+    for (const { name, type, labels } of await allMetrics()) {
       expect(name).to.match(/^(bft|process|nodejs)_[a-z0-9_]+$/);
       expect(name.endsWith("_total"), name).to.equal(type === "counter");
       expect(name).to.not.match(/_(ms|milliseconds|kilobytes|mb|count)(_|$)/);
       for (const label of labels) expect(label).to.match(/^[a-z]+$/);
-      expect(labels).to.not.include.members(["cluster", "replica"]);
     }
-    expect(new Set(METRICS.map(({ name }) => name)).size).to.equal(METRICS.length);
   });
 
-  it("matches the table in `docs/metrics.md`", () => {
+  it("matches the table in `docs/metrics.md`", async () => {
     const rows = readFileSync(inProject("docs", "metrics.md"), "utf8")
       .split("\n")
       .filter((line) => /^\| `(bft|process|nodejs)_/.test(line));
     expect(rows).to.deep.equal(
-      METRICS.map(({ name, type, labels, help }) => {
+      (await allMetrics()).map(({ name, type, labels, help }) => {
         const names = labels.map((label) => `\`${label}\``).join(", ");
         return `| \`${name}\` | ${type} | ${names} | ${help} |`;
       }),
