@@ -25,6 +25,7 @@ export {
   clusterExists,
   isOfOneMachine,
   loadCluster,
+  removeCluster,
   replicasIn,
 } from "./cluster/directory.js";
 export { keysIn } from "./cluster/keys.js";

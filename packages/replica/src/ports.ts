@@ -16,7 +16,7 @@ export function addressText({ host, port }: { readonly host: string; readonly po
   return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }
 
-/** Systems use higher ports for outgoing connections. A process that dials such a port can connect to itself. */
+/** Systems give higher ports to outgoing connections. A process that dials a higher port could connect to itself. */
 const FREE_PORTS = { first: 15_000, count: 17_000 } as const;
 
 /** If possible, this many ports on each side stay free. A free port next to a used one might belong to a stopped replica. */
@@ -32,7 +32,7 @@ export async function freePorts(count: number, taken: readonly number[] = [], fl
     for (let i = 0; i < FREE_PORTS.count; i++) {
       const offset = (start + i) % FREE_PORTS.count;
       const port = FREE_PORTS.first + offset;
-      // A row of ports cannot wrap around.
+      // The search has wrapped around, so this port does not follow the previous one.
       if (offset === 0) inRow = 0;
       const isFree = !taken.includes(port) && (await whyTaken(port)) === null;
       inRow = isFree ? inRow + 1 : 0;
@@ -59,7 +59,7 @@ export function portBusy(port: string, error: unknown, next: string): ClusterErr
   return new ClusterError("port-busy", `port ${port} ${why}; ${next}`);
 }
 
-/** Ignores later errors, because they affect only new connections. */
+/** Waits until `server` listens. Errors after that are ignored, because they affect only new connections. */
 export async function listening(server: Server): Promise<void> {
   await once(server, "listening");
   server.on("error", () => undefined);
@@ -104,7 +104,7 @@ export async function connected(to: NetConnectOpts, signal?: AbortSignal): Promi
   return isUp ? socket : null;
 }
 
-/** The time that a check takes reveals nothing about the token. */
+/** The returned function compares in constant time, so its speed reveals nothing about `token`. */
 export function tokenCheck(token: string): (sent: string | Uint8Array) => boolean {
   // `timingSafeEqual` needs inputs of the same length.
   const digestOf = (text: string | Uint8Array) => createHash("sha256").update(text).digest();

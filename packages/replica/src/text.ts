@@ -18,7 +18,7 @@ import { ascending } from "@bft/core";
 import * as v from "valibot";
 import { ignoring, orNull } from "./errors.js";
 
-/** The message is a clause that names the line and the column. */
+/** `message` names the line and the column of the mistake. */
 export class TextError extends Error {
   override readonly name = "TextError";
 }
@@ -75,7 +75,7 @@ export class LineDecoder {
   /** Returns the lines that this piece completes. */
   add(piece: Buffer): readonly string[] {
     this.#rest = Buffer.concat([this.#rest, piece]);
-    // In UTF-16, the byte of a line feed can belong to another character, so wait for the end.
+    // In UTF-16, the byte of a line feed can belong to another character, so wait for the end of the input.
     if (this.#count === 0 && utf16Of(this.#rest) !== null) return [];
     return this.#take(this.#rest.lastIndexOf(LINE_FEED) + 1);
   }
@@ -148,7 +148,7 @@ export function makeFolder(path: string): void {
   try {
     chmodSync(path, 0o700);
   } catch (error) {
-    // If the file system ignores permissions, `refuseOpenFolder` explains the problem.
+    // Our own folder can fail only if the file system ignores permissions, which `refuseOpenFolder` explains.
     if (statSync(path).uid !== process.getuid?.()) throw error;
   }
 }
@@ -159,7 +159,7 @@ export function syncFolder(path: string): void {
   fsyncSync(folder.fd);
 }
 
-/** A temporary name, whose file is deleted unless it gets renamed. The name is random, because containers can share a process id. */
+/** Disposing deletes the file, unless it was renamed. The name is random, because containers can share a process id. */
 export function unfinishedFor(final: string): { readonly path: string } & Disposable {
   const path = `${final}.new-${randomBytes(8).toString("hex")}`;
   return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };

@@ -52,7 +52,7 @@ export class AdminClient {
     if (socket !== null) return new AdminClient(socket, error, timeoutMs);
     const config = await loadCluster(dir).catch(() => null);
     const access = config === null ? "here" : accessTo(dir, config, id);
-    // Somebody has added the operator's key to the folder of another replica's host.
+    // This is a host's folder, but somebody has put the operator's key into it.
     if (access === "network") return overNetwork();
     throw access === "none" ? new NotOperatorError(id) : error();
   }
@@ -74,8 +74,8 @@ export class AdminClient {
   }
 
   /**
-   * Tells `replica` that the members have changed. If all other members were replaced while the replica was down, it has
-   * nobody to ask. Only the operator has both the proofs of the changes and a key that the replica knows.
+   * Tells `replica` that the members changed while it was down. If all other members have been replaced, the replica knows nobody
+   * to ask. But it still knows the operator's key, and the operator has the proofs of all changes.
    */
   static async #tellSuccessor(dir: string, now: ClusterConfig, replica: PeerAddress, timeoutMs: number): Promise<void> {
     for (const { config, proof } of earlierClustersOf(dir, now, replica.id)) {

@@ -26,7 +26,7 @@ function request<Asked extends v.ObjectEntries, Answered extends v.ObjectEntries
 }
 
 const text = v.nullable(v.string());
-/** `requests` needs no detailed check, because a batch counts only if enough replicas report it. */
+/** `requests` needs no detailed check, because the reader uses a batch only if enough replicas report the same one. */
 const batch = v.looseObject({ seq: integer, requests: v.custom<ExecutedBatch["requests"]>(Array.isArray) });
 
 /**
@@ -37,7 +37,7 @@ export const REQUESTS = {
   status: request({}, reportSchema.entries),
   /** Answers immediately, and then every `intervalMs`. Later answers include only new events. */
   watch: request({ intervalMs: v.pipe(integer, v.minValue(50), v.maxValue(10_000)) }, reportSchema.entries),
-  /** Answers with the last executed sequence number, and then with each batch. First repeats the batches after `since`. */
+  /** Answers with the kept batches after `since`, then with the last executed sequence number, and then with each new batch. */
   follow: request({ since: v.nullish(integer, null) }, { after: v.optional(integer), executed: v.optional(batch) }),
   /** A null `behaviour` makes the replica honest again. `code` is the user's own lie, for a replica on another machine. */
   behave: request({ behaviour: text, accomplices: replicas, code: v.optional(text, null) }, {}),
@@ -87,7 +87,7 @@ const UNREAD_BYTES_MAX = 4 << 20;
 /** A replica that must kill itself waits at most this long for its answer to be sent. */
 const LAST_WORDS_MS = 1_000;
 
-/** `send` is for further answers. If a handler throws, the user sees the error. */
+/** A handler returns the first answer, and can `send` more. If a handler throws, the user sees the error. */
 type Handler<Name extends RequestName> = (
   asked: Asked<Name>,
   connection: { readonly socket: Socket; readonly send: (answer: Answer<Name>) => void },

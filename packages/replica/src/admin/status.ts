@@ -1,7 +1,9 @@
 import type { ExecutedRequest } from "@bft/core";
 import * as v from "valibot";
 
-/** replica-process.ts fills the status in, and cli/src/status shows it. Make a new value optional: earlier releases lack it. */
+/**
+ * replica-process.ts fills in these values, and cli/src/status shows them. A new value must be optional, for earlier releases.
+ */
 
 const number = v.pipe(v.number(), v.finite());
 /** Refuses control characters, because they could change what a terminal shows. */
@@ -64,9 +66,9 @@ const status = v.object({
   behaviour: v.nullable(word),
   /** True while the replica asks the others whether it has voted before (core/src/disk/first-start.ts). */
   asks: v.optional(v.boolean(), false),
-  /** False in earlier releases, which would pass an order to change the members to the service. */
+  /** False in earlier releases, which would treat the order to change the members as an operation of the service. */
   canChangeMembers: v.optional(v.boolean(), false),
-  /** True if service code that the cluster has refused can never take effect. False in earlier releases. */
+  /** False in earlier releases, where a refused upgrade could still take effect later, and revoked clients kept their rights. */
   refusesForGood: v.optional(v.boolean(), false),
   metrics: v.nullable(word),
   /** `heapUsedBytes` includes garbage. At `heapLimitBytes`, Node.js ends the process. */
@@ -87,7 +89,7 @@ function kind<const Name extends string, Entries extends v.ObjectEntries>(name: 
   return v.object({ kind: v.literal(name), ...entries });
 }
 
-/** For people to read. `atMs` comes from the replica's wall clock. */
+/** Events are only for people. `atMs` comes from the replica's wall clock. */
 const event = v.object({
   atMs: number,
   event: v.variant("kind", [

@@ -13,7 +13,7 @@ import { type ClientHome, homeInFile, homeInFolder } from "./home.js";
 import { NoQuorumError, noQuorum, whyTooLarge } from "./request-failures.js";
 
 const LINKS_TIMEOUT_MS = 300;
-/** The wait for the remaining answers after a result is accepted, in case one of them is a lie. */
+/** After accepting a result, the client waits this long for the remaining answers, in case one of them is a lie. */
 const LINGER_MS = 100;
 const SUBMIT_TIMEOUT_MS = 10_000;
 const CLOSED = "the client was closed before enough replicas had answered";
@@ -115,7 +115,7 @@ export class ClusterClient {
       keyring,
       encryption: config.encryption,
       replicas: peersOf(config),
-      // Keep a late answer only if it contradicts the others, because such an answer can prove a lie.
+      // Drop a late reply that equals the accepted result. A different reply might prove a lie.
       reasonToDrop: (_from, message) =>
         message.kind === "reply" && !this.#pending.has(message.timestamp) && machine.isKnown(message) ? "already-accepted" : null,
       onResult: (effect) => (effect.kind === "succeeded" ? this.#succeed(host, effect) : this.#onEffect(effect)),
@@ -201,7 +201,10 @@ export class ClusterClient {
     }
   }
 
-  /** Waits until another cluster continues `clusterId`. `ordered` is this client's request for that change, if it sent one. */
+  /**
+   * Waits until a change of the members ends the cluster `clusterId`, and returns the next cluster. If this client has ordered
+   * the change, `ordered` is the timestamp of its request, which the error then names.
+   */
   async nextCluster(clusterId: string, timeoutMs: number, ordered: Timestamp | null = null): Promise<ClusterConfig> {
     await this.#conditions.until(() => this.#config.clusterId !== clusterId || this.#fatal !== null, timeoutMs);
     if (this.#config.clusterId !== clusterId) return this.#config;
@@ -270,7 +273,7 @@ export class ClusterClient {
   #onEffect(effect: ClientEffect): void {
     switch (effect.kind) {
       case "submitted":
-        // Without `#submitting`, the client repeats an earlier request with a new timestamp, which `fell-back` reports.
+        // Outside `submit`, the client only repeats a request with a new timestamp. The case `fell-back` handles that.
         if (this.#submitting === null) return;
         this.#submitting.timestamp = effect.timestamp;
         this.#pending.set(effect.timestamp, this.#submitting);
@@ -331,7 +334,7 @@ class Conditions {
   readonly #checks = new Set<() => void>();
   #isQueued = false;
 
-  /** Checks once the host has carried out the effects of its input. */
+  /** Checks all conditions after the host has carried out the effects of the current input. */
   checkSoon(): void {
     if (this.#isQueued || this.#checks.size === 0) return;
     this.#isQueued = true;
@@ -377,6 +380,6 @@ export interface SubmitOptions {
   readonly readOnly?: boolean;
   /** By default, `submit` waits briefly for all answers, in case one is a lie. If false, fewer replicas might answer. */
   readonly linger?: boolean;
-  /** The replicas execute such requests in the order of submission. */
+  /** The replicas execute the requests that have this flag in the order in which they were submitted. */
   readonly inOrder?: boolean;
 }

@@ -13,7 +13,7 @@ const RECONNECT_MS = 250;
 /** At most this many batches of each replica wait for a slow reader. Later batches are lost. */
 const WAITING_MAX = 10_000;
 
-/** The iterator throws ClusterError `missed` if it misses a batch. */
+/** Yields each batch that the cluster executes from now on. The iterator throws ClusterError `missed` if it misses a batch. */
 export async function followExecuted(
   dir: string,
   signal: AbortSignal,
@@ -67,7 +67,7 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
     }
   }
 
-  /** Returns false if `present` is an unrelated cluster. Otherwise, follows `present`. */
+  /** Returns false if the folder now has an unrelated cluster. If only the members have changed, follows the new members. */
   function isSame(present: ClusterConfig): boolean {
     if (present.clusterId === config.clusterId) return true;
     if (!present.earlier.includes(config.clusterId)) return false;
@@ -137,8 +137,9 @@ export class AgreedOrder extends EventEmitter {
   }
 
   /**
-   * Notes how far `replica` is, and chooses the first batch. A quorum must report all batches after `start`, so that enough
-   * honest reports arrive. An honest replica must have executed `start`, so that every new request comes after `start`.
+   * Notes how far `replica` has executed, and chooses the first batch as soon as possible. That batch follows `start`.
+   * - A quorum must report everything after `start`, so that enough honest reports arrive for each batch.
+   * - An honest replica must have executed `start`, so that no request from now on can be in an earlier batch.
    */
   #reach(replica: number, seq: number): void {
     this.#reached.set(replica, seq);

@@ -7,7 +7,7 @@ import { withResolvers } from "../promises.js";
 import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.js";
 import { NoQuorumError } from "./request-failures.js";
 
-/** How often open calls check whether the folder has another cluster. */
+/** While calls are open, the client checks this often whether the folder's cluster has been replaced. */
 const LOOK_EVERY_MS = 500;
 
 export class ReplacedError extends ClusterError {
@@ -32,8 +32,9 @@ export function mightTakeEffect(error: unknown): boolean {
 }
 
 /**
- * A client for programs that run for a long time. If somebody replaces the folder's cluster, for example from a backup, confirmed
- * changes can be lost. So the open calls throw ReplacedError, or the next call if none is open. Later calls use the new cluster.
+ * A client for programs that run for a long time. Somebody might replace the folder's cluster, for example from a backup, and so
+ * lose confirmed changes. Then all open calls throw ReplacedError. If no call is open, the next call throws.
+ * After that, calls use the new cluster.
  */
 export class FolderClient
   implements Pick<ClusterClient, "submit" | "check" | "close" | "window" | "reachable" | "config" | "timesAhead">
@@ -113,7 +114,7 @@ export class FolderClient
 
   async #read(version: string): Promise<void> {
     const { clusterId, earlier } = await loadCluster(this.#dir);
-    // If only the members have changed, the client follows by itself.
+    // After a change of the members, `earlier` has our cluster, and `ClusterClient` moves to the new one by itself.
     if (clusterId !== this.config.clusterId && !earlier.includes(this.config.clusterId)) {
       try {
         const next = await ClusterClient.open(this.#dir);

@@ -25,7 +25,7 @@ export interface ClientHome {
   release(): void;
 }
 
-/** Borrows a free identity. Programs on other machines use those in `except`. */
+/** Borrows a free identity. Skips the identities in `except`, which programs on other machines use. */
 export async function homeInFolder(dir: string, lies: boolean, except: ReadonlySet<number>): Promise<ClientHome> {
   const config = await loadCluster(dir);
   const paths = new ClusterPaths(dir);
@@ -59,7 +59,7 @@ function whyNoClient({ dir }: ClusterPaths, clients: number): string {
 export function leaseLyingClient(paths: ClusterPaths, clients: number, except: Iterable<number> = []): ClientLease {
   const upperHalf = range(clients).slice(Math.floor(clients / 2));
   const upper = without(upperHalf, ...except).reverse();
-  // An identity might no longer work after a liar has used it.
+  // Prefer identities that have not lied yet, because a lie can leave an identity unusable.
   const fresh = upper.filter((id) => !existsSync(paths.clientLied(id)));
   const why = "all identities for lying clients are in use; wait until another lying client ends";
   const lease = leaseFirst(paths, [...fresh, ...upper], why);
@@ -88,14 +88,14 @@ const clientFileSchema = v.object({
   protocol: v.nullable(v.string()),
 });
 
-/** Clients that have a file, by name. */
+/** The ids of all clients that have a client file, by name. */
 export function clientsElsewhere(dir: string): ReadonlyMap<string, number> {
   const paths = new ClusterPaths(dir);
   const ids = numbersIn(namesIn(paths.clients), /^client-(\d+)\.given$/);
   return new Map(ids.map((id) => [textIfThere(paths.clientGiven(id)) ?? "", id]));
 }
 
-/** The names that people can give to clients. `bft` uses others for new replicas and revoked clients. */
+/** People can give only such names. bft's own names, for new replicas and revoked clients, contain spaces. */
 export const PROGRAM_NAME = /^[\w.-]{1,64}$/;
 
 export function programsElsewhere(dir: string): ReadonlyMap<string, number> {
@@ -153,8 +153,8 @@ function readSecret(path: string): { readonly text: string; readonly isPublic: b
 }
 
 /**
- * True if the file seems to be a secret of Kubernetes or Docker, whose permissions the user can't change. Such files belong
- * to root, are read-only, or are links into a folder whose name begins with two dots.
+ * True if the file seems to be a secret of Kubernetes or Docker, whose permissions the user can't change. Such a file belongs to
+ * root, is on a read-only file system, or is a link into a folder whose name begins with two dots.
  */
 function isMounted(path: string, owner: number): boolean {
   if (owner === 0 && process.getuid?.() !== 0) return true;

@@ -32,7 +32,6 @@ const WORDS: Readonly<Record<State, string>> = {
 interface Unanswered {
   readonly dir: string | null;
   readonly config: ClusterConfig;
-  /** Replicas to which the client has no connection. */
   readonly unreachable: readonly number[];
   readonly timeoutMs: number;
   readonly request: NoQuorumError["request"];

@@ -9,8 +9,8 @@ import type { BuiltService } from "../user-service/build.js";
 import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
 
 /**
- * Replaces the code of a running service, and keeps its data. If anything fails, the old code stays. `version` is 1 after the
- * first upgrade. The new code executes everything after `seq`.
+ * Replaces the code of a running service, and keeps its data. If anything fails, the old code stays.
+ * In the result, `version` counts the upgrades, and the new code executes the batches after `seq`.
  */
 export async function changeServiceCode(dir: string, built: BuiltService) {
   const config = await loadCluster(dir);
@@ -28,7 +28,7 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
   const digest = codeDigest(built.code);
   let last = await client.submit([CODE_VERSION_OPERATION]);
   const [latest = "", inUse, refusals = 0] = resultOf(last)?.split(" ") ?? [];
-  // An earlier attempt might have succeeded without an answer, and the data must not be migrated twice.
+  // An earlier attempt might have succeeded although its answer was lost. The data must not be migrated twice.
   const isDone = inUse === digest;
   const operations = isDone ? [] : codeOperations(Number(latest), built.code, digest, sign);
   for (const operation of operations) {

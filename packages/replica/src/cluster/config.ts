@@ -40,9 +40,9 @@ const positive = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 const port = v.pipe(positive, v.maxValue(65_535));
 const hex32 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, "expected 64 hexadecimal digits"));
 
-/** Increase this whenever a file format changes. Otherwise, replicas treat old logs as lost. */
+/** Increase this whenever a file format changes. Otherwise, replicas take logs in the old format for damaged ones. */
 export const CLUSTER_VERSION = 3;
-/** Earlier releases do not know `initial` and `start`, so they must refuse clusters that have these settings. */
+/** A cluster with `initial` or `start` gets a higher version, so that releases without that setting refuse the cluster. */
 export const VERSION_WITH_INITIAL_STATE = 4;
 export const VERSION_WITH_START = 5;
 export const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START];
@@ -86,9 +86,9 @@ const clusterConfigSchema = settings({
   module: v.nullish(settings({ digest: hex32, sources: v.array(settings({ path: v.string(), digest: hex32 })) }), null),
   /** The digest of the state with which the cluster began. Null if that state was empty. */
   initial: v.nullish(hex32, null),
-  /** When the members change, a new cluster continues the old one from this state (docs/adr/0077). */
+  /** A change of the members ends one cluster and begins another (docs/adr/0077). This cluster began with this state. */
   start: v.nullish(settings({ seq: natural, stateDigest: hex32 }), null),
-  /** The ids of the clusters that this cluster continues, oldest first. */
+  /** The ids of the clusters that such changes have ended, oldest first. */
   earlier: v.optional(v.array(v.string()), []),
   faults: natural,
   replicas: v.pipe(
@@ -103,7 +103,7 @@ const clusterConfigSchema = settings({
   reads: v.picklist(["ordered", "fast"]),
   /** `fsync`: records are on disk before messages that depend on them are sent. `buffered`: a power cut can lose records. */
   durability: v.picklist(["fsync", "buffered"]),
-  /** With `off`, nothing can be checked or explained later. */
+  /** With `off`, replicas keep no traces, which `bft check` and `bft explain` need. */
   trace: v.optional(v.picklist(["full", "off"]), "full"),
   /** `macs`: commits and replies carry MACs (docs/adr/0078). `none`: ANYONE CAN SPEAK FOR ANYONE; only for measurements. */
   auth: v.optional(v.picklist(["signatures", "macs", "none"]), "signatures"),
@@ -222,19 +222,18 @@ export function openKeyring(config: ClusterConfig, self: Member, keyFile: string
   return keyringOf(config, self, readKeyFile(keyFile), keyFile);
 }
 
-/** Returns a function that signs as the operator. */
 export function operatorSigning({ operatorKey }: ClusterPaths, config: ClusterConfig): (order: string) => string {
   const keyring = openKeyring(config, OPERATOR, operatorKey);
   return (order) => toHex(keyring.sign("bft operator", Buffer.from(order)));
 }
 
-/** Clusters of earlier releases have no operator until the next `bft up`. */
+/** Earlier releases created clusters without an operator's key. The next `bft up` adds one. */
 export function requireOperator(dir: string, { operator }: ClusterConfig): void {
   const next = `first restart it: bft down${dirFlag(dir)}, then bft up${dirFlag(dir)}`;
   if (operator === null) throw new ClusterError("refused", `this cluster comes from an earlier release of bft; ${next}`);
 }
 
-/** @param source where the key comes from, for messages */
+/** Error messages name `source` as the file of the key. */
 export function keyringOf(config: ClusterConfig, self: Member, { seed }: Pick<PrincipalKey, "seed">, source: string): Keyring {
   const options = publicOptions(config);
   const scheme = config.auth === "none" ? selectScheme("none") : options.scheme;

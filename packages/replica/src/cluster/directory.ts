@@ -12,7 +12,7 @@ import { newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
 import { defaultExportOf, readCode } from "./own-module.js";
 import { ClusterPaths, hasEnded, replicaKeyFiles } from "./paths.js";
 
-/** Also true if only the copy of `cluster.json` is left, or if a conversion from format 2 was interrupted. */
+/** Also true if only the copy of `cluster.json` is left, or if format-2/convert.ts was interrupted. */
 export function clusterExists(dir: string): boolean {
   const { config, copyOf, converted } = new ClusterPaths(dir);
   return [config, copyOf(config), new ClusterPaths(converted).config].some((path) => existsSync(path));
@@ -71,7 +71,7 @@ function loadOwnProtocol(paths: ClusterPaths, json: unknown): void {
 }
 
 export function writeConfig(paths: ClusterPaths, { start, earlier, ...config }: ClusterConfig): void {
-  // Omit unused settings, because earlier releases refuse settings that they don't know.
+  // Earlier releases refuse settings that they don't know, so omit `start` and `earlier` until the members change.
   const all = start === null ? config : { ...config, start, earlier };
   writeWithCopy(paths, paths.config, `${JSON.stringify(all, null, 2)}\n`);
 }
@@ -82,14 +82,14 @@ export function writeWithCopy(paths: ClusterPaths, file: string, text: string): 
   for (const path of [file, paths.copyOf(file)]) replaceFile(path, text, true);
 }
 
-/** Returns a clause that says how to repair `file`. */
+/** Returns a clause that says how to repair `file`. `isWhole` says whether a copy of the file is intact. */
 export function remedyOf(dir: string, file: string, isWhole: (copy: Buffer) => boolean): string {
   const copy = intactCopy(dir, file, isWhole);
   if (copy !== null) return `restore its copy with: ${copy}`;
   return `it has no intact copy; ${withoutCopy(dir, file)}`;
 }
 
-/** On several machines, never suggests `--fresh`, which can delete the only copy of a key. */
+/** Suggests `--fresh` only for a cluster on one machine. On several machines, it could delete the only copy of a key. */
 function withoutCopy(dir: string, file: string): string {
   const paths = new ClusterPaths(dir);
   if (hasEnded(dir)) return `copy ${paths.dir} again from a backup, or from another machine of the cluster`;
@@ -97,7 +97,7 @@ function withoutCopy(dir: string, file: string): string {
   return `copy it again from a backup of the folder, or delete all data and start again with: bft up --fresh${dirFlag(dir)}`;
 }
 
-/** True if the folder belongs to one of several machines. Works even if the configuration is damaged. */
+/** True for the folder of an operator or a host, in a cluster on several machines. Works even if `cluster.json` is damaged. */
 export function isOfOneMachine(dir: string): boolean {
   const isOfOperator = existsSync(new ClusterPaths(dir).operatorKey);
   return replicaKeyFiles(dir).length === (isOfOperator ? 0 : 1);
@@ -107,7 +107,7 @@ export function isOfOneMachine(dir: string): boolean {
 function intactCopy(dir: string, file: string, isWhole: (copy: Buffer) => boolean): string | null {
   const paths = new ClusterPaths(dir);
   const numbers = file === paths.config ? numbersIn(namesIn(paths.allEarlier), /^(\d+)$/).reverse() : [];
-  // A configuration from before a change of the members also serves as a copy, because `clusterAfter` updates it.
+  // The configuration from before a change of the members works too, because replicas repeat the change (`clusterAfter`).
   const earlier = numbers.map((number) => new ClusterPaths(paths.earlier(number)).config);
   const copy = [paths.copyOf(file), ...earlier].find((path) => existsSync(path) && isWhole(readFileSync(path)));
   return copy === undefined ? null : `cp ${shellWord(copy)} ${shellWord(file)}`;
@@ -141,7 +141,7 @@ export async function changeCluster(dir: string, changes: ClusterChanges): Promi
   const replicas = old.replicas.map((replica, id) => ({ ...replica, port: ports[id] ?? replica.port }));
   const metrics = await chooseMetrics(wish, ports, old.metrics);
   const added = newClientKeys(old.clients.length, clients);
-  // Clusters of earlier releases have no operator.
+  // Earlier releases created clusters without an operator's key.
   const operatorKey = old.operator === null ? newKey(OPERATOR) : null;
   const keys = truthy([...added, operatorKey]);
   if (keys.length > 0) await writeKeys(paths, keys);
@@ -175,8 +175,8 @@ export async function removeCluster(dir: string): Promise<void> {
   const paths = new ClusterPaths(dir);
   const replicas = replicasIn(dir);
   const sockets = [paths.lifeline, ...replicas.map((id) => paths.adminSocket(id))];
-  // Delete the configuration after its copy and before the data, or a crash would leave what looks like a damaged cluster.
-  // Delete the keys after the other files of the cluster, because `hasRemains` looks for the keys.
+  // The order matters after a crash. A copy without `cluster.json`, or `cluster.json` without data, looks like a damaged cluster.
+  // The keys stay longer, because they tell `createCluster` to finish an interrupted deletion.
   const folders = [paths.copies, paths.lies, paths.clients];
   const records = [paths.allEarlier, paths.history, paths.evidence];
   const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];

@@ -52,7 +52,7 @@ function pathOfKey(paths: ClusterPaths, { role, id }: Member): string {
 
 type KeyInFile = PrincipalKey & { readonly path: string };
 
-/** A folder can have two keys for an id: that of the member, and that of its replacement. `cluster.json` says which is in use. */
+/** Returns up to two keys: the member's key, and the key of the replica that will replace that member. */
 export function keysIn(paths: ClusterPaths, id: number): readonly KeyInFile[] {
   return truthy([paths.replicaKey(id), paths.nextReplicaKey(id)].map(keyAt));
 }
@@ -77,7 +77,7 @@ export function replicaKeyIn(paths: ClusterPaths, { replicas }: Pick<ClusterConf
   return keysIn(paths, id).find(({ publicKey }) => toHex(publicKey) === replicas[id]?.publicKey);
 }
 
-/** The file can be missing. */
+/** Returns the usual path if no file contains the replica's key. */
 export function keyFileOf(paths: ClusterPaths, config: Pick<ClusterConfig, "replicas">, id: number): string {
   return replicaKeyIn(paths, config, id)?.path ?? paths.replicaKey(id);
 }
@@ -88,7 +88,10 @@ export function clientKeyIn(paths: ClusterPaths, { id, publicKey }: ClusterConfi
   return keys.find((key) => toHex(key.publicKey) === publicKey);
 }
 
-/** Returns a new key for a revoked client. Reuses the key of an interrupted change, which can still take effect. */
+/**
+ * Returns the key that will replace a revoked client's key. If an interrupted change of the members has left such a key, returns
+ * that key, because the change can still take effect.
+ */
 export function nextClientKeyIn(paths: ClusterPaths, id: number): PrincipalKey {
   const file = paths.nextClientKey(id);
   const kept = keyAt(file);
@@ -110,7 +113,7 @@ export function renameKeys(paths: ClusterPaths, config: Pick<ClusterConfig, "rep
   for (const client of config.clients) {
     const file = paths.nextClientKey(client.id);
     if (!existsSync(file) || clientKeyIn(paths, client)?.path !== file) continue;
-    // Only the process that renames the key frees the identity. Otherwise, the identity could be freed after its reuse.
+    // Only the process that renames the key frees the identity. A slower process might free it after another program got it.
     if (renameIfThere(file, paths.clientKey(client.id))) rmSync(paths.clientGiven(client.id), { force: true });
   }
 }
@@ -119,7 +122,7 @@ export function removeKey(paths: ClusterPaths, id: number, publicKey: string | u
   for (const key of keysIn(paths, id)) if (toHex(key.publicKey) === publicKey) rmSync(key.path, { force: true });
 }
 
-/** Returns false if another process was faster. */
+/** Returns false if another process has already done the same. */
 export function renameIfThere(from: string, to: string): boolean {
   return ignoring(["ENOENT", "ENOTEMPTY", "EEXIST"], () => renameSync(from, to)) !== null;
 }

@@ -28,7 +28,7 @@ import { builtModule, defaultExportOf } from "./own-module.js";
 import { ClusterPaths } from "./paths.js";
 import { codeDigest, relativeTo } from "./service.js";
 
-/** The minimum number of client identities. Each connected client borrows one. */
+/** A cluster has at least this many client identities. Each connected client borrows one. */
 const CLIENTS = 32;
 
 export const FAULTS_MAX = 10;
@@ -93,7 +93,6 @@ export interface CreateHostFoldersOptions extends Omit<NewClusterOptions, "fault
 }
 
 export interface ReplicaHost {
-  /** The name of the host's folder. */
   readonly folder: string;
   readonly host: string;
   readonly port: number;
@@ -110,7 +109,7 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
   const dir = resolve(options.dir);
   if (existsSync(dir))
     throw new ClusterError("cluster-exists", `${options.dir} already exists; choose the name of a new folder with --dir`);
-  // All folders are directly in `dir`, so the same relative paths lead to the service's sources.
+  // All new folders are directly in `dir`, so the relative paths of the service's sources are the same for each of them.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
   const faults = faultsFor(plan, hosts.length, options.faults);
   const { config: plain, keys } = withMembers(plan, faults, hosts);
@@ -175,11 +174,11 @@ async function writeFolder(dir: string, config: ClusterConfig, keys: readonly Pr
   makeFolder(paths.dir);
   refuseOpenFolder(paths.dir);
   if (initial !== null) await writeState(paths.initialState, { seq: 0, root: initial });
-  // On several machines, the replicas ask each other whether they are new (core/src/disk/first-start.ts).
+  // This record tells a replica that it is new. On several machines, it asks the others instead (core/src/disk/first-start.ts).
   for (const { id } of isSpread(config) ? [] : config.replicas) {
     const folder = paths.replica(id);
     makeFolder(folder);
-    // An interrupted deletion can have left records. Keep the folder itself, because it can be a mount point.
+    // An interrupted deletion can have left files. Keep the folder itself, because it can be a mount point.
     for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
     writeRecord(folder, NEVER_VOTED);
   }
@@ -191,7 +190,7 @@ async function writeFolder(dir: string, config: ClusterConfig, keys: readonly Pr
   syncFolder(paths.dir);
 }
 
-/** Call this after `makeFolder`. Windows folders under WSL stay open to other users. */
+/** Some file systems let other users in even after `makeFolder`, such as Windows folders under WSL. */
 export function refuseOpenFolder(path: string): void {
   if ((statSync(path).mode & 0o077) === 0) return;
   const why = "its file system ignores permissions, so the cluster's keys would not be secret";

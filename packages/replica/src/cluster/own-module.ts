@@ -11,7 +11,7 @@ import { ClusterPaths } from "./paths.js";
 
 const BUILD = { bundle: true, write: false, platform: "node", format: "cjs", target: "node20", logLevel: "silent" } as const;
 
-/** esbuild is slow to load. */
+/** Loads esbuild only on demand, because that is slow. */
 const esbuild = () => createRequire(import.meta.url)("esbuild") as typeof import("esbuild");
 
 /** Bundles a user's module into a CommonJS script. @throws RangeError that says what is wrong, and where */
@@ -78,7 +78,7 @@ export function allowCode(dir: string): void {
 /** Refuses a file of another user, unless `allowCode` was called for `dir`. */
 export function readCode(dir: string, file: string): Buffer {
   using opened = openFile(file);
-  // Check both owners, because `file` can be a link, or might just have been replaced.
+  // Check the owner of the name, which can be a link, and the owner of the content that we have opened.
   const owner = [lstatSync(file).uid, fstatSync(opened.fd).uid].find((uid) => !isTrusted(uid));
   if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened.fd);
   throw new ClusterError(

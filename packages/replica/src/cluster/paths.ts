@@ -5,9 +5,10 @@ import { sha256 } from "@bft/net";
 import { ClusterError, ignoring, orNull } from "../errors.js";
 import { linkAt, namesIn } from "../text.js";
 
-/** The longest path that works on both Linux and macOS. */
+/** The longest path that a socket can have on both Linux and macOS. */
 const SOCKET_PATH_BYTES_MAX = 103;
 
+/** A base class sets `dir` before the fields of `ClusterPaths` need it. */
 class Folder {
   readonly dir: string;
 
@@ -25,7 +26,7 @@ export class ClusterPaths extends Folder {
   readonly serviceInUse = join(this.dir, "service-in-use.json");
   readonly protocol = join(this.dir, "protocol.js");
   readonly initialState = join(this.dir, "initial-state");
-  /** The new cluster during a conversion from format 2. */
+  /** format-2/convert.ts builds the new cluster here. */
   readonly converted = join(this.dir, "converted");
   readonly evidence = join(this.dir, "evidence");
   readonly history = join(this.dir, "history");
@@ -34,7 +35,7 @@ export class ClusterPaths extends Folder {
   readonly lies = join(this.dir, "lies");
   readonly allEarlier = join(this.dir, "earlier");
   readonly operatorKey = join(this.keys, "operator.json");
-  /** The message that proves how this cluster ended when its members changed (docs/adr/0077). */
+  /** Exists only in the folders in `earlier`. This signed message proves which cluster came next (docs/adr/0077). */
   readonly proofOfEnd = join(this.dir, "successor");
   /** A link to the folder with the sockets, if this folder's path is too long for them. */
   readonly sockets = join(this.dir, "sockets");
@@ -45,12 +46,12 @@ export class ClusterPaths extends Folder {
   readonly lie = (name: string): string => join(this.lies, basename(name));
 
   readonly clientKey = (id: number): string => join(this.keys, `client-${id}.json`);
-  /** Replaces the key of a revoked client. */
+  /** This key will replace the key of a revoked client. */
   readonly nextClientKey = (id: number): string => join(this.keys, `next-client-${id}.json`);
   readonly clientLease = (id: number): string => join(this.clients, `client-${id}.json`);
   readonly clientLied = (id: number): string => join(this.clients, `client-${id}.lied`);
 
-  /** Exists if a program elsewhere has this identity, and contains the program's name. */
+  /** Exists if `bft client add` has given this identity to a program, and contains the program's name. */
   readonly clientGiven = (id: number): string => join(this.clients, `client-${id}.given`);
 
   readonly replicaKey = (id: number): string => join(this.keys, `replica-${id}.json`);
@@ -58,7 +59,7 @@ export class ClusterPaths extends Folder {
   /** Each change of the members ends a cluster, which then gets such a folder. The oldest cluster has the number 1. */
   readonly earlier = (number: number): string => join(this.allEarlier, String(number));
   readonly nextReplicaKey = (id: number): string => join(this.keys, `next-replica-${id}.json`);
-  /** A replica that is not a member yet has a recent state and a client file. */
+  /** Before it becomes a member, a new replica has a copy of a recent state, and a client file. */
   readonly copiedState = (id: number): string => join(this.replica(id), "copy");
   readonly newcomersClient = (id: number): string => join(this.keys, `next-replica-${id}-client.json`);
   readonly heldState = (id: number): string => join(this.replica(id), "backup");
@@ -82,7 +83,7 @@ export class ClusterPaths extends Folder {
     return join(this.#socketFolder(name), name);
   }
 
-  /** All commands must find the same folder, even if another shell has another TMPDIR. */
+  /** The link `sockets` makes all commands use the same folder, even if their shells have different values of TMPDIR. */
   #socketFolder(name: string): string {
     const known = linkAt(this.sockets);
     if (known !== null && existsSync(known)) return checkedFolder(known);
@@ -95,7 +96,7 @@ export class ClusterPaths extends Folder {
   }
 }
 
-/** True if `dir` has only the records of a cluster that ended when its members changed. */
+/** True if `dir` is one of the folders in `earlier`, so its cluster ended when the members changed. */
 export function hasEnded(dir: string): boolean {
   return existsSync(new ClusterPaths(dir).proofOfEnd);
 }
@@ -117,7 +118,10 @@ export function isRemote(dir: string, id: number): boolean {
   return !namesIn(paths.keys).some((name) => name.startsWith("replica-"));
 }
 
-/** Commands reach a replica `here` through its socket, or over the `network` as the operator. Other hosts have `none`. */
+/**
+ * How commands in a folder reach a replica: `here` through its socket, or over the `network` with the operator's key. The folder
+ * of another replica's host has no access.
+ */
 export type Access = "here" | "network" | "none";
 
 export function accessTo(dir: string, { encryption }: { readonly encryption: "tls" | "none" }, id: number): Access {

@@ -19,7 +19,7 @@ type OnEngineError = ((message: string) => void) | undefined;
 export function serviceOf(dir: string, config: ClusterConfig, onEngineError?: OnEngineError): Service {
   const service = firstServiceOf(dir, config, onEngineError);
   const builder = builderOf(config, onEngineError);
-  // Earlier releases could replace the code of built-in services too. Copy those services, because all clusters share them.
+  // A built-in service needs a builder too, because earlier releases could upgrade it. Copy it, because all clusters share it.
   return config.module === null ? { ...service, builder } : Object.assign(service, { builder });
 }
 
@@ -52,7 +52,9 @@ export function firstServiceOf(
   return new UserService({ code: code.toString(), defaultName: name, onEngineError });
 }
 
-/** Clusters of earlier releases have no operator until the next `bft up`. */
+/**
+ * The builder checks the operator's signatures, and loads upgraded code. Earlier releases created clusters without an operator.
+ */
 function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
@@ -61,8 +63,8 @@ function builderOf(config: ClusterConfig, onEngineError: OnEngineError): Service
     return operatorOnly.verify("bft operator", OPERATOR, Buffer.from(text), Buffer.from(signature, "hex"));
   };
   return {
-    // The state can have code that was signed before the members changed. A replay is impossible, because each command names
-    // the version that it replaces.
+    // The operator might have signed the code for an earlier cluster, before the members changed. Nobody can use an old command
+    // again, because each command names the version that it replaces.
     isFromOperator: (command, signature) =>
       [config.clusterId, ...config.earlier].some((clusterId) => isSigned(clusterId, command, signature)),
     isOrderForNow: (order, signature) => isSigned(config.clusterId, order, signature),
@@ -94,7 +96,7 @@ function builtFrom(code: string, defaultName: string, onEngineError: OnEngineErr
   }
 }
 
-/** `bft service upgrade` writes this for other commands. */
+/** `bft service upgrade` notes the new code in a file, so that other commands can describe the service. */
 const inUseSchema = v.object({
   name: v.string(),
   code: v.string(),
@@ -111,7 +113,7 @@ export function noteServiceInUse(dir: string, { name, code, sources }: BuiltServ
   writeFileSync(new ClusterPaths(dir).serviceInUse, text, { mode: 0o600 });
 }
 
-/** Returns the description of the service that the cluster executes at the moment. */
+/** Describes the service as it is after the latest upgrade. */
 export function serviceInUse(dir: string, config: ClusterConfig): Pick<Service, "name" | "usage" | "examples"> {
   const found = readInUse(dir);
   return found === null ? firstServiceOf(dir, config) : openUserService(found);
@@ -147,7 +149,7 @@ export function changedSource(dir: string, module: ServiceModule | null): string
   return changed === undefined ? null : resolve(dir, changed.path);
 }
 
-/** The state with which the cluster began. A replica needs it until its first checkpoint, and again after a lost disk. */
+/** Reads the state with which the cluster began. A replica needs that state until its first checkpoint, and after a lost disk. */
 export function initialState(dir: string, { initial }: Pick<ClusterConfig, "initial">): Snapshot {
   if (initial === null) return null;
   const { initialState: path } = new ClusterPaths(dir);

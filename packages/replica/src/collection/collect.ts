@@ -16,7 +16,7 @@ import { isPacked } from "../trace/packing.js";
 import { keepClock, type MeasuredClock, wallClockMs } from "../trace/replica-clock.js";
 import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "./offered-files.js";
 
-/** `events` are the unpacked segments of a trace. `trace` also includes the packed ones. */
+/** `events` means only the uncompressed segments of a trace. `trace` means all of its files. */
 export type Wanted = PlaceName | "events";
 
 export interface CollectOptions {
@@ -69,13 +69,13 @@ const PART = ".part";
 const OVERLAP = 256;
 /** This many bytes at the start of a segment include the time of its first event. */
 const BEGINNING = 2048;
-/** Pieces that are under way at once. */
+/** This many pieces are requested at once. */
 const AT_ONCE = 4;
 const PIECE_MS = 20_000;
-/** A copy can fail, because the replica packs and deletes segments meanwhile. */
+/** Copying can fail, because the replica compresses and deletes segments meanwhile. */
 const ATTEMPTS = 3;
 const LOCK_LOOK_MS = 50;
-/** More files than a correct replica has in one folder. */
+/** A correct replica never has this many files in one folder. */
 const FILES_MAX = 2_500;
 
 interface CollectorOptions {
@@ -102,7 +102,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   keepClock(paths, replica, await measureClock(admin));
   for (const each of wanted) await copyAll(each);
 
-  /** True if the replica's trace does not continue our copy. */
+  /** True if the replica's trace does not continue our copy, which means that the replica has lost its disk. */
   async function hasBegunAnew(): Promise<boolean> {
     const folder = paths.trace(replica);
     const unpacked = namesIn(folder).filter((each) => each.endsWith(".jsonl"));
@@ -110,7 +110,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     if (name === undefined) return false;
     const offered = await listed("trace");
     const same = offered.find((file) => file.name === name);
-    // A replica that has merely packed or deleted the segment has later segments.
+    // If the replica has only compressed or deleted this segment, it offers later segments.
     if (same === undefined) return offered.length > 0 && offered.every((file) => file.name < name);
     const own = (await readFile(join(folder, name))).subarray(0, Math.min(same.bytes, BEGINNING));
     const there = await pieceOf(admin, same, 0, own.length).catch((error: unknown) => {
@@ -159,15 +159,15 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 
   /**
-   * Copies the newest segments first. To readers, the missing ones then look as if they were deleted to save space. Readers
-   * expect only the newest segment to be incomplete, so the others get a temporary name.
+   * Copies the newest segments first. If time runs out, old segments are missing, which readers of a trace expect anyway. Only
+   * the newest segment may be incomplete, so all others have the suffix `PART` until they are complete.
    */
   async function copySegments(wanted: "events" | "trace" | "recording"): Promise<void> {
     const place = wanted === "events" ? "trace" : wanted;
     const folder = PLACES[place].folderOf(paths, replica);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const offered = await listed(place);
-    // Keep our copies. The replica might be unable to read its files, and ours might be the only ones.
+    // If the replica offers nothing, it might be unable to read its files. Keep our copies, which might be the only ones.
     if (offered.length === 0) return;
     const names = new Set(offered.map(({ name }) => name));
     for (const name of namesIn(folder)) if (!names.has(name.replace(PART, ""))) rmSync(join(folder, name), { force: true });
@@ -240,7 +240,7 @@ async function continues(admin: AdminClient, file: Remote, handle: FileHandle, b
   return own.equals(await pieceOf(admin, file, bytes - length, length));
 }
 
-/** @throws ChangedError if the file has been packed, deleted or cut */
+/** @throws ChangedError if the file has been compressed, deleted or shortened */
 async function pieceOf(admin: AdminClient, file: Remote, at: number, length: number): Promise<Buffer> {
   const { place, name, skipped = 0 } = file;
   const asked = { place, name, from: skipped + at, length };

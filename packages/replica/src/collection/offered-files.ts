@@ -13,7 +13,7 @@ interface Place {
   readonly folderOf: (paths: ClusterPaths, replica: number) => string;
   /** The replica offers no other names, and the operator accepts no others. */
   readonly names: RegExp;
-  /** Per replica (docs/cluster-directory.md). */
+  /** The operator copies at most this much from each replica (docs/cluster-directory.md). */
   readonly bytesMax: number;
 }
 
@@ -65,7 +65,7 @@ export function offering(paths: ClusterPaths, replica: number) {
       const found = present
         .filter((name) => PLACES[place].names.test(name))
         .map(async (name) => {
-          // The file might have just been packed or deleted.
+          // The file might have just been compressed or deleted.
           const stats = await stat(join(folder, name)).catch(() => null);
           return stats === null ? [] : { name, bytes: stats.size, modifiedMs: Math.floor(stats.mtimeMs) };
         });

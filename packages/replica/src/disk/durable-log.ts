@@ -10,14 +10,14 @@ import { openFile, syncFolder } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 import { makesRoom } from "./ring.js";
 
-/** If syncs usually take less time, blocking is cheaper than using another thread. */
+/** If the average sync is faster than this, blocking is cheaper than using another thread. */
 const FAST_SYNC_MS = 2;
 /** The weight of the latest sync in the average. */
 const LATEST_SHARE = 1 / 8;
 
-/** Zeros that extend the file in advance, because a sync is faster if the file's length has not changed. */
+/** These zeros extend the file in advance, because a sync is faster if the file's length has not changed. */
 const ROOM = new Uint8Array(256 << 10);
-/** No zeros are written ahead of a larger group. */
+/** Only groups up to this size get `ROOM`. */
 const WITH_ROOM_BYTES_MAX = 64 << 10;
 /** Larger writes are split into several groups, because each write blocks the replica. */
 const GROUP_BYTES = 4 << 20;
@@ -26,8 +26,9 @@ const GROUP_BYTES = 4 << 20;
 export type Durability = "fsync" | "buffered";
 
 /**
- * An append-only file of groups of records (group-file.ts). Disks can write in any order, so a crash can tear any unsynced
- * group. Each group's header says where the unsynced part of the file began.
+ * An append-only file of groups of records (group-file.ts). Disks can write in any order, so a crash can tear any group that is
+ * not synced yet. Each group's header says how much of the file was synced, so that a reader can tell such a torn group from
+ * damage.
  */
 export class FileLog {
   readonly #folder: string;
@@ -60,7 +61,7 @@ export class FileLog {
       await log.append(records, true);
     } catch (error) {
       log.close();
-      // The disk might be full.
+      // Free the space, because the disk might be full.
       rmSync(unnamed);
       throw error;
     }
@@ -138,7 +139,7 @@ export class FileLog {
 
   /** Returns whether all records are durable now. */
   sync(): boolean {
-    // Linux reports a failure only once, so a later success proves nothing.
+    // Linux reports a failed write only once, so a successful sync after a failure proves nothing.
     if (this.#hasFailed || orNull(() => fdatasyncSync(this.#file)) === null) return false;
     this.durableBytes = this.#end;
     return true;
@@ -178,7 +179,7 @@ function* recordsIn(path: string, bytes: number): Generator<Buffer> {
   }
 }
 
-/** Cuts off a torn last write. At least `durableBytes` must be intact. @throws DamageError for any other damage */
+/** Cuts off the `tornBytes` of an unfinished write. The first `durableBytes` must be intact. @throws DamageError */
 export function readLog(path: string, durableBytes = 0): { readonly records: LogRecords; readonly tornBytes: number } {
   using log = new GroupFile(path);
   let count = 0;
@@ -191,7 +192,7 @@ export function readLog(path: string, durableBytes = 0): { readonly records: Log
     throw new DamageError(`${basename(path)} ${goodBytes < log.bytes ? "is damaged" : "is truncated"} at byte ${goodBytes}`);
   const tornBytes = log.dataEnd(goodBytes) - goodBytes;
   using file = openFile(path, "r+");
-  // After a failed sync, Linux still shows the lost records, but considers them synced. So write them again.
+  // If an earlier sync failed, Linux still has the records in its cache, but will never write them. So write them again.
   for (let at = durableBytes; at < goodBytes; ) {
     const piece = log.from(at);
     at += writeSync(file.fd, piece, 0, Math.min(piece.length, goodBytes - at), at);
@@ -202,7 +203,7 @@ export function readLog(path: string, durableBytes = 0): { readonly records: Log
   return { records: { bytes: goodBytes, count, [Symbol.iterator]: () => recordsIn(path, goodBytes) }, tornBytes };
 }
 
-/** Reads a log of an earlier release without changing it. */
+/** Unlike `readLog`, leaves the file unchanged. This is for logs that earlier releases wrote. */
 export function readWholeLog(path: string): readonly Buffer[] {
   using log = new GroupFile(path);
   const groups = [...log.groups()];

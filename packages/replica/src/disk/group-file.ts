@@ -4,12 +4,16 @@ import { clamp } from "@bft/core";
 
 /** The first group starts with these bytes. */
 const MAGIC = 0x6266_7432;
-/** Magic bytes (4), length of the body (4), CRC-32 of the rest (4), and size of the file's durable part (6). */
+/**
+ * A group is a header and a list of records. The header has `MAGIC` or the mark (4 bytes), the length of the records (4), the
+ * CRC-32 of all that follows (4), and the number of bytes in the file that were already durable (6).
+ */
 const HEADER_BYTES = 18;
 const CHECKED_FROM = 12;
 /**
- * The first group's header has a random 4-byte mark here. All later groups start with the mark, so a reader can find the next
- * group after a damaged one. Clients don't know the mark, so they can't hide a fake group in an operation. 0 stands for `MAGIC`.
+ * Instead of that number, the first header has a random mark at this offset. All later groups start with the mark, so a reader
+ * can find the next group after a damaged one. Clients don't know the mark, so they can't hide a fake group in an operation. If
+ * the mark is 0, later groups start with `MAGIC`.
  */
 const MARK_AT = 14;
 /** Node.js cannot write more at a time. */

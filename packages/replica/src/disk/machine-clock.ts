@@ -4,7 +4,7 @@ import { orNull } from "../errors.js";
 
 let boot: string | null = null;
 
-/** Changes whenever the machine starts, and is null if unknown. Times can be compared only if they have the same id. */
+/** Changes whenever the machine starts, and is null if unknown. Only times from the same boot can be compared. */
 export function bootId(): string | null {
   boot ??= orNull(() =>
     process.platform === "darwin"

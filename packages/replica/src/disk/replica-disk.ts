@@ -85,7 +85,7 @@ export class ReplicaDisk implements Disk {
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase> {
     const { dir, allEarlier } = this.#paths;
     const config = clustersUpTo(dir, this.cluster).find(({ clusterId }) => clusterId === log.cluster);
-    // Stop here. After a DamageError, all replicas in this folder would set their intact logs aside.
+    // Don't throw a DamageError. It would make each replica in this folder set its log aside, although the logs are intact.
     if (config === undefined)
       throw new ClusterError(
         "cluster-damaged",
@@ -170,11 +170,12 @@ export class ReplicaDisk implements Disk {
 }
 
 /**
- * Earlier releases had no `record.json`. Their first log was in the replica's folder, and each later log in `data-<id>`.
- * Returns null if such a release would have treated the replica as new, or its disk as lost.
+ * Earlier releases had no `record.json`, so this function derives a record from the logs. Those releases put the first log into
+ * the replica's folder itself, and the log after each change of the members into `data-<cluster id>`.
+ * Returns null if the replica is new or has lost its disk.
  */
 function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConfig): ReplicaRecord | null {
-  // Only releases with a record give logs such names, so the record is lost.
+  // A log named `log-…` comes from a release that writes `record.json`, so that file was lost.
   if (namesIn(folder).some(isLogName)) return null;
   const logs = [...cluster.earlier, cluster.clusterId]
     .map((clusterId, i): NamedLog => ({ cluster: clusterId, name: i === 0 ? "." : `data-${clusterId.slice(0, 8)}`, lost: false }))
@@ -183,11 +184,11 @@ function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConf
   if (last === undefined) return null;
   const isOwn = last.cluster === cluster.clusterId;
   if (isOwn && isSpread(cluster) && !hasVoted(join(folder, last.name))) return null;
-  // Earlier releases did not store from which replicas they had heard.
+  // Earlier releases did not note which members had sent messages to this replica.
   return { key: cluster.replicas[id]?.publicKey ?? "", logs, heard: null };
 }
 
-/** Earlier releases created `protocol.end` first, so a crash could leave only that file. */
+/** A log with only an empty `protocol.end` doesn't count. Earlier releases left such a log if they crashed while creating it. */
 function hasBegun(log: string): boolean {
   if (!existsSync(log)) return false;
   const names = logFilesIn(log);
@@ -195,7 +196,9 @@ function hasBegun(log: string): boolean {
   return orNull(() => readLogEnd(log, "fsync").bytes) !== 0;
 }
 
-/** An empty log doesn't count, because earlier releases created it before they asked whether the replica was new. */
+/**
+ * An empty log proves nothing, because earlier releases created the log before they asked the others whether the replica was new.
+ */
 function hasVoted(log: string): boolean {
   if (existsSync(join(log, "known-to-be-new")) || existsSync(join(log, "state"))) return true;
   const segments = segmentsIn(log);

@@ -15,7 +15,7 @@ export interface RingBounds {
   readonly segmentsMax: number;
 }
 
-/** In ascending order. If a segment exists both packed and unpacked, lists the packed one. */
+/** Lists the segments in ascending order. If a segment exists both compressed and uncompressed, lists the compressed file. */
 export function ringSegments(folder: string): readonly RingSegment[] {
   const names = new Set(namesIn(folder));
   return [...names]
@@ -24,7 +24,7 @@ export function ringSegments(folder: string): readonly RingSegment[] {
     .sort((a, b) => a.number - b.number);
 }
 
-/** With less free space, a new segment replaces older ones, because the logs need the space. */
+/** If the disk has less free space, old segments are deleted, because the protocol's log needs the space. */
 const FREE_BYTES_MIN = 100_000_000;
 
 function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void {
@@ -48,7 +48,7 @@ function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void
  */
 export function makesRoom(dataFolder: string, error: unknown): boolean {
   if (!isDiskFull(error)) return false;
-  // The first log of an earlier release is in the replica's folder itself.
+  // The log has its own folder, except that earlier releases put the first log into the replica's folder.
   const replicaFolder = /^(log|data)-/.test(basename(dataFolder)) ? dirname(dataFolder) : dataFolder;
   const closed = ["trace", "recording"].flatMap((name) => ringSegments(join(replicaFolder, name)).slice(0, -1));
   const dated = closed.map(({ path }) => ({ path, at: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }));
@@ -62,7 +62,7 @@ const writeInBackground = promisify(write);
 const FLUSH_MS = 100;
 /** If more bytes wait, they are written immediately. */
 const CHUNK_BYTES = 128 << 10;
-/** If more bytes wait, the writer gives up. A recording begins with up to 32 MiB. */
+/** If more bytes wait, the writer gives up. The state at the start of a recording alone can have 32 MiB. */
 const WAITING_BYTES_MAX = 48 << 20;
 /** This limit keeps pauses short, because the replica does nothing else while it encodes items. */
 const ENCODED_TOGETHER_MAX = 64;
@@ -71,7 +71,6 @@ const BUFFER_BYTES_KEPT = 4 << 20;
 
 /** If a write takes less time, blocking is cheaper than using another thread. */
 const FAST_WRITE_MS = 10;
-/** After a slow write, another thread does this many writes. */
 const WRITES_AFTER_SLOW_WRITE = 64;
 const BLOCKING_BYTES_MAX = 1 << 20;
 
@@ -88,20 +87,20 @@ export interface RingWriterOptions {
 /** Writes an item, and returns the position after it. */
 type Encode = (buffer: Buffer, at: number) => number;
 
-/** Successive items of one segment. They can be written once `needs` log records are durable. */
+/** Successive items of one segment. They must wait until `recordsDurable` reaches `needs`. */
 type Group = { readonly segment: number; readonly needs: number; bytes: number };
 
 type Task = Readonly<{ needs: number; run: () => void }>;
 
 /** Writes items a little later. Callers never wait long for the disk, and continue if it fails or is too slow. */
 export class RingWriter {
-  /** The log records so far. An item is written only after all log records before it are durable. */
+  /** The caller counts the records of the protocol's log here. An item waits until all records seen before it are durable. */
   recordsSeen = 0;
   recordsDurable = 0;
   readonly #options: RingWriterOptions;
   #tasks: Task[] = [];
   #taskBytes = 0;
-  /** `needs` of the running task, or null. */
+  /** While a task runs, this is `recordsSeen` from the time when the task was added. */
   #needs: number | null = null;
   #segment = 0;
   #segmentBytes = 0;
@@ -110,6 +109,7 @@ export class RingWriter {
   #waitingBytes = 0;
   #groups: Group[] = [];
   #file: { readonly segment: number; readonly file: number } | null = null;
+  /** While this is above 0, another thread does the writes. */
   #asyncWrites = 0;
   #timer: NodeJS.Timeout | null = null;
   #writing: Promise<void> | null = null;

@@ -63,7 +63,8 @@ export class SegmentedLog {
   }
 
   /**
-   * Checks the records since checkpoint `from`, and deletes older segments. With `powerFailed`, unsynced records might be lost.
+   * Checks the records since checkpoint `from`, and deletes older segments. In the result, `powerFailed` means that the machine
+   * might have restarted while the log was open, so records that were not synced might be lost.
    * @throws DamageError before any segment is deleted
    */
   static open(folder: string, from: number, durability: Durability) {
@@ -75,7 +76,7 @@ export class SegmentedLog {
     let tornBytes = 0;
     const unread = new Set(segments.filter((seq) => seq >= from));
     const end = readLogEnd(folder, durability);
-    // After a crash, `protocol.end` can still point to an earlier segment.
+    // Follow the segments backwards. Start with the last one, even if a crash has left `protocol.end` at an earlier segment.
     let place: LogPlace = end.seq < last ? { seq: last, bytes: 0 } : end;
     for (;;) {
       const path = segmentPath(folder, place.seq);
@@ -104,7 +105,7 @@ export class SegmentedLog {
     });
   }
 
-  /** First sync all earlier records. Otherwise, a crash could lose them but keep the new segment. */
+  /** The caller must first sync all earlier records. Otherwise, a crash could lose those records but keep the new segment. */
   async begin(seq: number, records: readonly Uint8Array[]): Promise<void> {
     if (seq <= this.#seq) throw new RangeError(`checkpoint ${seq} cannot follow checkpoint ${this.#seq}`);
     const first = firstRecord({ seq: this.#seq, bytes: this.#segment.durableBytes });
@@ -148,7 +149,7 @@ const SEQ_AT = 4;
 const BYTES_AT = 10;
 const BOOT_AT = 16;
 const BYTES = BOOT_AT + 36;
-/** Means that everything in the log is synced. */
+/** Stands in place of the boot id if the log was closed with all records synced. */
 const CLOSED = "closed";
 
 type LogEnd = LogPlace & { readonly boot: string | null };

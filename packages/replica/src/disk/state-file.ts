@@ -28,7 +28,7 @@ const BYTES_BETWEEN_SYNCS = 4 << 20;
 export interface WrittenState {
   readonly seq: number;
   readonly root: Snapshot;
-  /** Records before the state. */
+  /** The file begins with these records. */
   readonly head?: readonly Uint8Array[];
   readonly signal?: AbortSignal;
 }
@@ -58,7 +58,7 @@ export async function writeState(path: string, { seq, root, head = [], signal }:
     await append([Buffer.from(JSON.stringify(end))]);
     await file.datasync();
   } catch (error) {
-    // The disk might be full.
+    // Free the space, because the disk might be full.
     rmSync(unnamed, { force: true });
     throw error;
   } finally {
@@ -93,7 +93,7 @@ export function* entryGroups(root: Snapshot): Generator<readonly Entry[]> {
     yield group.flatMap(({ leaf: { keys, values } }) => keys.map((key, i) => [key, values[i] as string] as const));
 }
 
-/** `digests` are those of all leaves, from left to right. Earlier releases did not write them. */
+/** The last record. `digests` joins the digests of all leaves, from left to right. Earlier releases did not write that field. */
 const endSchema = v.object({ seq: natural, entries: natural, digests: v.optional(v.string(), "") });
 
 /** The first record of a group lists each leaf's first key and size. The other records are the encoded leaves. */
@@ -147,7 +147,7 @@ export function entriesIn(encoded: Uint8Array): readonly Entry[] {
   return keys.map((key, i) => [key, values[i] as string]);
 }
 
-/** `flat` has keys and values in turn, as earlier releases wrote them. */
+/** `flat` is a list such as `[key, value, key, value]`. Earlier releases wrote such lists instead of encoded leaves. */
 function withEntries(root: Snapshot, flat: readonly unknown[]): Snapshot {
   const keys: string[] = [];
   const values: string[] = [];

@@ -22,10 +22,10 @@ import { readOwnState, writeState } from "./state-file.js";
 const STATE = "state";
 const FETCHED_STATE = /^fetched-(\d+)$/;
 
-/** The state is saved when the new records reach this fraction of its size. */
+/** The state is saved at a checkpoint once the records since the last save are this large, relative to the state. */
 const SAVE_AT_PART = 1 / 8;
 const SAVE_AT_CHECKPOINTS = 64;
-/** A restart repeats everything that was executed since the last save. */
+/** The state is also saved after this much time spent executing, because a restart has to repeat that work. */
 const SAVE_AT_EXECUTED_MS = 2_000;
 
 export interface StorageOptions {
@@ -35,9 +35,9 @@ export interface StorageOptions {
   readonly onError: (error: unknown) => void;
   /** Returns the state to start from if none was saved. By default, that state is empty. */
   readonly initial?: () => SavedState["state"];
-  /** The sequence number at the last change of the members. The logs of earlier releases can begin there. */
+  /** The sequence number at which this cluster began. Earlier releases gave the first segment this number instead of 0. */
   readonly start?: number;
-  /** The size of the state that the replica saved before the members changed. Counts as `stateBytes` until the next save. */
+  /** The size of the state in the log from before the members changed. It serves as `stateBytes` until the first save. */
   readonly earlierBytes?: number;
   /** True if the replica has forgotten its votes, and the log doesn't say so yet. */
   readonly lost?: boolean;
@@ -52,7 +52,7 @@ export class Storage implements DurableLog {
   readonly #log: SegmentedLog;
   #mustWriteLoss: boolean;
   stateBytes: number;
-  /** Each save resets these three values. */
+  /** These three values say what has happened since the last save. */
   #recordBytes = 0;
   #checkpoints = 0;
   #executedMs = 0;
@@ -176,7 +176,10 @@ function useFetched(folder: string, seq: number): undefined {
   syncFolder(folder);
 }
 
-/** After a crash, installs a fetched state that the log already needs, and deletes other fetched or unfinished states. */
+/**
+ * Cleans up after a crash. A state from other replicas becomes the saved state if its segment has begun, and is deleted
+ * otherwise.
+ */
 function finishSaving(folder: string): void {
   const segments = segmentsIn(folder);
   for (const name of readdirSync(folder)) {
@@ -186,7 +189,7 @@ function finishSaving(folder: string): void {
   }
 }
 
-/** Leaves out unrelated files. Earlier releases put the first log directly into the replica's folder, which has such files. */
+/** Lists only the log's files, because earlier releases put the first log into the replica's folder, among other files. */
 export function logFilesIn(folder: string): readonly string[] {
   return readdirSync(folder).filter((name) =>
     /^(state|protocol\.end|known-to-be-new|fetched-\d+|protocol-\d+\.log)(\.new)?$/.test(name),

@@ -93,7 +93,7 @@ export class EvidenceFolder {
     this.#config = config;
   }
 
-  /** Returns the file. Returns null if there are enough proofs against the replica, or if messages are unsigned. */
+  /** Returns the proof's path. Returns null if there are enough proofs against the replica, or if messages are unsigned. */
   keep(proof: FoundProof): string | null {
     if (this.#config.auth === "none") return null;
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
@@ -106,7 +106,7 @@ export class EvidenceFolder {
     return file;
   }
 
-  /** Counts only this cluster's proofs, because an id can pass to another replica when the members change (docs/adr/0077). */
+  /** Ignores proofs from before the last change of the members, because another replica might have had the same id then. */
   #isEnough(names: readonly string[], accused: number): boolean {
     if (this.#sufficient.has(accused)) return true;
     if (names.length < PROOFS_PER_REPLICA_MAX) return false;
@@ -128,7 +128,7 @@ export class EvidenceFolder {
     return this.#names().flatMap((name) => this.#read(name, keys) ?? []);
   }
 
-  /** Checks only one proof against each replica, because checking all would delay a replica's start. */
+  /** Stops at the first valid proof against each replica, because checking all proofs would delay a replica's start. */
   convicted(): readonly number[] {
     const names = this.#names();
     if (names.length === 0) return [];

@@ -85,7 +85,7 @@ function moveAll(from: string, to: string, isIncluded: (name: string) => boolean
   syncFolder(from);
 }
 
-/** Takes the state of the replica that executed most. More than f replicas executed each answered operation, so none is lost. */
+/** Uses the replica that executed the most. More than f replicas executed each answered operation, so f replicas can be lost. */
 function readFormat2(dir: string, json: unknown): Backup {
   const { replicas, clients, ...rest } = json as ClusterConfig;
   const settings = v.safeParse(keptSettingsSchema, { ...rest, clients: clients.length });
@@ -126,7 +126,7 @@ function replay(folder: string, settings: KeptSettings, service: Service): Repla
   return state;
 }
 
-/** In keys, this byte escapes the lowest control characters, and itself. */
+/** In its LMDB keys, the first release put this byte before each of the lowest control characters, including this byte itself. */
 const ESCAPE = 4;
 
 function textOf(key: Buffer): string {

@@ -7,7 +7,7 @@ const PAGE_HEADER = 24;
 const NODE_HEADER = 8;
 const BRANCH = 0x01;
 const LEAF = 0x02;
-/** The value is in pages of its own. */
+/** This flag of a node means that its value is in separate pages. */
 const BIG_DATA = 0x01;
 /** The value of a named table has the number of the table's root page at this offset. */
 const SUB_ROOT = 40;
@@ -18,7 +18,7 @@ export function readTables(bytes: Buffer): ReadonlyMap<string, readonly (readonl
   try {
     if (bytes.readUInt32LE(META.magic) !== MAGIC) throw new RangeError("not a database");
     const second = bytes.readUInt32LE(META.pageBytes);
-    // Each of the first two pages describes the database. The later transaction counts.
+    // Each of the first two pages describes the database. The page with the higher transaction number is current.
     const latest = bytes.readBigUInt64LE(META.txn) >= bytes.readBigUInt64LE(second + META.txn) ? 0 : second;
     const treeAt = (from: Buffer, root: number) => [...entries(bytes, from.readBigUInt64LE(root))];
     const tables = treeAt(bytes, latest + META.root);

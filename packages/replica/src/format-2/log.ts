@@ -21,7 +21,7 @@ type Command = readonly [client: number, timestamp: number, operations: readonly
 /** A replica executed a batch, or installed the state of another replica. */
 type Change = Readonly<{ seq: number } & ({ commands: readonly Command[] } | { state: readonly Entry[] })>;
 
-/** @param installed the sequence number of the latest fetched state */
+/** Reads one record. `installed` is the sequence number of the latest state that the replica has fetched from others. */
 type Read = (code: unknown, fields: readonly unknown[], installed: number) => Iterable<Change>;
 
 /** Records with the code `leaves` contain parts of a fetched state. The code `leaves + 1` completes that state. */
@@ -31,7 +31,7 @@ const LOGS: ReadonlyMap<string, { readonly leaves: number; readonly reader: () =
   ["raft", { leaves: 4, reader: raftReader }],
 ]);
 
-/** Some changes occur twice. */
+/** Can yield a change twice, because each segment repeats some earlier records. */
 function* changesIn(protocol: string, records: Iterable<Uint8Array>): Generator<Change> {
   const log = LOGS.get(protocol);
   if (log === undefined) throw new DamageError(`the protocol ${protocol} did not exist in its release`);
@@ -66,7 +66,7 @@ function paxosReader(): Read {
       if (ballot >= (accepted.get(seq)?.ballot ?? 0)) accepted.set(seq, { ballot, value });
     } else if (code === 3) {
       const [seq] = as(v.looseTuple([integer]), fields);
-      // The value can be missing, because a repeated record can be in a later segment.
+      // A segment can repeat this record without the value, which only an earlier segment contains.
       const value = accepted.get(seq)?.value;
       if (value !== undefined) yield { seq, commands: as(commands, decoded(value)) };
     } else if (code === 4) {
@@ -112,7 +112,7 @@ function as<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.I
   throw new DamageError(`a record cannot be read: ${result.issues[0].message}`);
 }
 
-/** The first release refused all other operations, so the replay must not execute them. */
+/** The first release refused all other operations of `kv`, so the replay must not execute them. */
 const KV_OPERATIONS = /^(?:get|set|del|cas|scan)(?: |$)/;
 
 /** Timestamps up to `floor` count as executed, and so do those in `replied`, which is sorted. */

@@ -57,7 +57,7 @@ export async function serveMetrics(
       if (!isToken(bearerOf(request.headers.authorization)))
         return refuse(response.setHeader("www-authenticate", "Bearer"), 401, why);
     } else if (!hosts.includes(request.headers.host ?? "")) {
-      // A hostile web page can make its own host name point to this address.
+      // Check the host name, because a hostile web page can make its own name point to this address (DNS rebinding).
       return refuse(response, 403, `use ${url}`);
     }
     const path = request.url?.split("?")[0];

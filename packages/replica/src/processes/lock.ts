@@ -14,11 +14,11 @@ export const identitySchema = v.object({
   pid: v.number(),
   /** Systems reuse process ids, but not with the same start time. The format depends on the system. */
   started: v.string(),
-  /** Identifies the file's folder, because people copy folders of running clusters. Missing in earlier releases. */
+  /** Identifies the file's folder, so that a copy of the folder doesn't count as locked. Missing in earlier releases. */
   folder: v.optional(v.string()),
   /** The container and the boot in which `pid` is valid. Missing on macOS and in earlier releases. */
   container: v.optional(v.string()),
-  /** The name of a socket next to the file, for processes in other containers. */
+  /** This socket next to the file shows processes in other containers that the holder is alive. */
   socket: v.optional(v.string()),
 });
 export type ProcessIdentity = v.InferOutput<typeof identitySchema>;
@@ -100,7 +100,7 @@ export function takeLock(path: string, more: object = {}): Lock | null {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   if (lockHolder(path) !== null) return null;
   const holder = selfIdentity(path);
-  // Other containers would treat a lock without its socket as abandoned, so the socket comes first.
+  // Open the socket first. Without it, processes in other containers would treat the lock as abandoned.
   const socket = holder.socket === undefined ? null : openProcessSocket(join(dirname(path), holder.socket));
   const text = JSON.stringify({ ...holder, ...more });
   let isHeld = true;
@@ -115,7 +115,6 @@ export function takeLock(path: string, more: object = {}): Lock | null {
   return null;
 }
 
-/** Returns null if no running process holds the lock. */
 export function lockHolder(path: string): ProcessIdentity | null {
   return livingHolder(path, textIfThere(path) ?? "");
 }
@@ -150,10 +149,7 @@ function livingHolder(path: string, text: string): ProcessIdentity | null {
   return holder !== null && lookUpWriter(path, holder) !== null ? holder : null;
 }
 
-/**
- * Processes in other containers don't see our process id, so a socket shows them that we are alive. The system accepts
- * connections even while this process is paused or busy.
- */
+/** The system accepts connections to this socket even while this process is paused or busy. */
 function openProcessSocket(path: string): { close(): void } {
   if (openPaths.size === 0) process.once("exit", removeAll);
   openPaths.add(path);
@@ -199,7 +195,7 @@ const PROBE_TIMEOUT_MS = 10_000;
 
 let probe: { readonly worker: Worker; readonly answer: Int32Array } | null = null;
 
-/** Blocks until a worker has tried the socket. Otherwise, all callers would have to be asynchronous. */
+/** Blocks while a worker thread tries to connect, so that callers need not be asynchronous. */
 function isProcessSocketOpen(path: string): boolean {
   if (!existsSync(path)) return false;
   if (probe === null) {

@@ -25,8 +25,8 @@ const fileSchema = v.object({
 });
 
 /**
- * Versions of Node.js with the same `ENGINE` give the user's code the same results. Functions such as `toUpperCase` depend on
- * the version of Unicode, and `Math.pow` on the version of V8.
+ * Versions of Node.js with the same `ENGINE` give the user's code the same results. Functions such as `toUpperCase` depend on the
+ * version of Unicode, and `Math.pow` on the version of V8. ICU is left out, because that code can't use `Intl`.
  */
 export const ENGINE = `Unicode ${process.versions["unicode"] ?? "missing"}, V8 ${/^\d+\.\d+/.exec(process.versions.v8)?.[0]}`;
 
@@ -51,7 +51,6 @@ export function replicaProcess(dir: string, id: number) {
   return { ...process, state: found.paused ? "paused" : activity, replay, elsewhere: isElsewhere(file) } as const;
 }
 
-/** Returns the error that stopped the replica, if it reported one. */
 export function whyStopped(dir: string, id: number): string | null {
   const phase = read(dir, id)?.phase;
   return phase?.kind === "failed" ? phase.why : null;
@@ -113,7 +112,7 @@ export class OwnProcessFile {
   }
 }
 
-/** Throws if this replica could compute other results than the running replicas. */
+/** Throws if this replica could compute different results from the replicas that already run. */
 export function refuseOtherResults(dir: string, id: number, config: ClusterConfig): void {
   for (const other of config.replicas) {
     const running = other.id === id ? null : replicaProcess(dir, other.id);
@@ -127,7 +126,7 @@ export function refuseOtherResults(dir: string, id: number, config: ClusterConfi
   }
 }
 
-/** Replicas compare these values when they connect. Earlier releases compare only `execution`. */
+/** Two replicas connect only if they have the same values here. Earlier releases compare only `execution`. */
 export function resultsDependOn(config: ClusterConfig): { readonly execution: number; readonly engine: string } {
   const isOwn = runsOwnCode(config);
   const nodeVersion = isOwn ? majorOf(process.version) : 0;

@@ -62,7 +62,7 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
   const paths = new ClusterPaths(dir);
   mkdirSync(paths.replica(id), { recursive: true, mode: 0o700 });
   const output = openSync(paths.textLog(id), "a", 0o600);
-  // Reading these certificates takes 50 ms at every start, and replicas don't need them.
+  // Node.js would take 50 ms to read these certificates, which replicas don't need.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
   const child = spawn(process.execPath, [...command, "--dir", paths.dir, "--id", String(id)], {
     // Ctrl-C must not reach the replicas, because `bft up` shuts them down cleanly.
@@ -103,7 +103,7 @@ async function watchStart(options: StartOptions, signal: AbortSignal): Promise<n
   const { dir, id, onReplay, stalledAfterMs = STALLED_AFTER_MS } = options;
   let seen = "";
   let stalledMs = 0;
-  // Count polls instead of measuring time, because this process might have been suspended.
+  // Count polls instead of measuring time, so that the time while this process is suspended doesn't count.
   while (stalledMs < stalledAfterMs) {
     await setTimeout(LOOK_EVERY_MS, null, { signal }).catch(() => {
       throw new Error("the start was aborted");
@@ -164,7 +164,7 @@ async function signalAndWait(dir: string, id: number, name: NodeJS.Signals, time
   return true;
 }
 
-/** `bft up` keeps this socket open while it runs in the foreground. When it closes, the replicas stop. */
+/** `bft up` keeps this socket open while it runs in the foreground. When the socket closes, the replicas stop. */
 export async function openLifeline(dir: string): Promise<SocketServer> {
   return serveSocket(new ClusterPaths(dir).lifeline, (socket) => socket.resume());
 }
@@ -176,7 +176,7 @@ export async function holdLifeline(dir: string, onBroken: () => void): Promise<{
   return { close: () => void socket.off("close", onBroken).destroy() };
 }
 
-/** People copy folders, with all keys. If replicas from two copies ran at the same time, they could vote twice. */
+/** Throws if `dir` is a copy of a running cluster's folder. Both folders have the same keys, so a replica could vote twice. */
 export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
   const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
   if (!answers.some(Boolean)) return;

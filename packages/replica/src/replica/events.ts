@@ -1,7 +1,7 @@
 import { type Effect, type MessageBase, type Principal, principalName, sum } from "@bft/core";
 import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
 
-/** A watcher that is further behind misses events. */
+/** A program that watches the replica misses events if it falls behind by more than this. */
 const EVENTS_KEPT = 400;
 
 export class EventFeed {
@@ -62,8 +62,8 @@ const CHARACTERS_MAX = 4 << 20;
 const OVERHEAD = 100;
 
 /**
- * Tells subscribers what the replica executes. Subscribers must reconnect when the members change (docs/adr/0077). So once it has
- * had a subscriber, the feed keeps the latest batches.
+ * Tells subscribers what the replica executes. When the members change, subscribers must reconnect (docs/adr/0077). From the
+ * first subscription on, the feed keeps the latest batches, so that nobody misses a batch while reconnecting.
  */
 export class ExecutedFeed {
   readonly #followers = new Set<OnExecuted>();

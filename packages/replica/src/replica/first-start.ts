@@ -15,7 +15,7 @@ export class FirstStart {
   /** The result of the latest attempt to ask each replica. */
   readonly links = new Map<number, LinkStatus>();
 
-  /** Lets other replicas find out that they have lost their disks. */
+  /** Notes which replicas have sent us messages. If one of them later asks whether it is new, it has lost its disk. */
   acquaintances({ cluster, identity, log }: ReplicaParts, machine: Machine<MessageBase>): Acquaintances {
     if (log === null) return { note: () => undefined, answerTo: (_, asks) => (asks ? this.#answer : 0) };
     const keys = cluster.replicas.map(({ publicKey }) => publicKey);

@@ -5,7 +5,10 @@ import { writeState } from "../disk/state-file.js";
 /** A snapshot keeps old values in memory, so it must not be held for long. */
 const HELD_MS = 60_000;
 
-/** `bft backup` submits a no-op. All correct replicas have the same state after it, and hold that state for a while. */
+/**
+ * `bft backup` submits a no-op. Each correct replica holds the state after that no-op for a while, so they all save the same
+ * state.
+ */
 export class HeldState {
   readonly #machine: Machine<MessageBase>;
   #held: { readonly seq: number; readonly root: Snapshot } | null = null;
@@ -18,7 +21,7 @@ export class HeldState {
   /** Call this before the machine's next step. */
   note(effect: Effect<MessageBase>): void {
     if (effect.kind !== "executed" || !effect.requests.some(({ operations }) => operations[0] === NO_OPERATION)) return;
-    // A replica that catches up can execute several batches in one step, and then has a later state.
+    // A replica that catches up can execute several batches in one step. Its state is then already past the no-op.
     if (this.#machine.inspect().lastExecuted === effect.seq) this.#hold(effect.seq);
   }
 

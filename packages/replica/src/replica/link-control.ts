@@ -64,7 +64,9 @@ export function faultText({ cut, ...impairment }: LinkFault): string {
   return wrong.map(([name, value]) => `${name} ${value}`).join(", ");
 }
 
-/** Clients' requests are not delayed, so each answer to a client is delayed by the whole round trip. */
+/**
+ * Delays each message by half a round trip. An answer to a client waits a whole round trip, because nobody delays the request.
+ */
 export function withDistance({ names, roundTripMs }: Regions, self: number, filter: OutgoingFilter): OutgoingFilter {
   return (to, frame, deliver) => {
     const bothWays = roundTripMs[self % names.length]?.[to.id % names.length] ?? 0;

@@ -38,7 +38,7 @@ export interface LocalSettings {
   readonly metrics?: MetricsPlace | undefined;
 }
 
-/** What a process keeps when the members change. */
+/** These parts last as long as the process, even if the members change. */
 export interface ProcessParts extends ReplicaProcessOptions {
   readonly paths: ClusterPaths;
   readonly disk: ReplicaDisk;
@@ -55,5 +55,5 @@ export interface ReplicaParts extends ProcessParts {
   readonly log: NamedLog | null;
 }
 
-/** How the next cluster begins, and the message that proves it (docs/adr/0077). */
+/** When the members change, this says how the next cluster begins. `proof` is the signed message about that (docs/adr/0077). */
 export type Succeeded = Readonly<{ beginning: Beginning; proof: Uint8Array }>;

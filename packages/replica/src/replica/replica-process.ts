@@ -33,9 +33,9 @@ const NO_LOG: DurableLog = {
 };
 
 const HAND_OVER_POLL_MS = 10;
-/** A leader stops after this time even if it still leads, because a user's own protocol might never hand over. */
+/** A leader that shuts down tries this long to hand over. A user's own protocol might never do so. */
 const HAND_OVER_MS_MAX = 250;
-/** How long a replica that stops waits for a new leader. */
+/** A replica that shuts down waits at most this long until the others have a new leader. */
 const TAKE_OVER_MS_MAX = 2_000;
 
 /** Call `listen`, then `start`. When the members change, a new instance takes over (run-replica.ts). */
@@ -44,7 +44,7 @@ export class ReplicaProcess {
   readonly recovers: string | null;
   /** Resolves after `close` with the error that stopped the replica, or with null. */
   readonly ended = withResolvers<string | null>();
-  /** Resolves if another cluster continues. The caller must then close this replica. */
+  /** Resolves when a change of the members has ended this cluster. The caller must then close this replica. */
   readonly succeeded = withResolvers<Succeeded>();
   readonly #parts: ReplicaParts;
   readonly #machine: Machine<MessageBase>;
@@ -262,12 +262,12 @@ export class ReplicaProcess {
     return reached + 1 >= quorum ? null : `it reaches ${reached} of the ${links.length} other replicas, and needs ${quorum - 1}`;
   }
 
-  /** Call this after `succeeded`. */
+  /** Returns the state for the next cluster. Call this after `succeeded` has resolved. */
   heritage(): Heritage {
     return heritageOf(this.#machine);
   }
 
-  /** `before` ran this replica before the members changed. */
+  /** Keeps the subscriptions, link faults and lie of `before`, which ran this replica until the members changed. */
   takeOver(before: ReplicaProcess): void {
     this.#executed = before.#executed;
     this.#linkControl.copy(before.#linkControl);
@@ -283,7 +283,7 @@ export class ReplicaProcess {
     if (!this.#hasStarted) return;
     this.#host.handOver();
     for (let waitedMs = HAND_OVER_POLL_MS; waitedMs <= TAKE_OVER_MS_MAX; waitedMs += HAND_OVER_POLL_MS) {
-      // Wait at least once. If leaders take turns, even a replica that doesn't lead announces that it stops.
+      // Wait before the first check. If leaders take turns, even a replica that doesn't lead must send word that it stops.
       await setTimeout(HAND_OVER_POLL_MS);
       const { isPrimary, primary, viewChange } = this.#machine.inspect();
       const isDone = isPrimary ? waitedMs >= HAND_OVER_MS_MAX : primary !== null && viewChange === null;

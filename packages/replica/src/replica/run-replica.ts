@@ -98,7 +98,10 @@ export async function openReplica(
   }
 }
 
-/** `Identity` decides which role the process has in each cluster (core/src/disk/identity.ts). */
+/**
+ * Runs one replica through all changes of the members, each of which begins a new cluster. `Identity` decides which role the
+ * replica has in each cluster (core/src/disk/identity.ts).
+ */
 class RunningReplica {
   readonly #end = withResolvers<string | null>();
   /** Resolves with the error that stopped the replica, or with null. */
@@ -253,7 +256,7 @@ class RunningReplica {
     const next = nextCluster(old, beginning);
     adoptNext(paths.dir, { config: old, proof }, next);
     text.info({ clusterId: next.clusterId, after: beginning.seq }, "another cluster continues");
-    // If the id has another key now, the new replica starts its own process.
+    // Another key means that this replica has been replaced. Its replacement has a process of its own.
     if (next.replicas[id]?.publicKey !== old.replicas[id]?.publicKey) return this.#leave(old, next);
     await this.enter(next, replica);
   }
@@ -273,7 +276,7 @@ function openOwnKeyring({ id, paths }: ProcessParts, cluster: ClusterConfig): Ke
   }
 }
 
-/** Drops lines for which the disk has no room. pino would retry forever, so the replica could neither continue nor stop. */
+/** Drops a line if the disk is full. pino's own writer would retry forever, so the replica could neither continue nor stop. */
 export function textLog(file: number): DestinationStream {
   /** True if only a part of the last line was written. */
   let isTorn = false;

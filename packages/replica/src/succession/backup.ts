@@ -41,7 +41,7 @@ export interface Backup {
 
 const ATTEMPTS = 10;
 const FOLLOW_MS = 500;
-/** The limit for a client's answer in the replicated state. */
+/** The replicated state keeps replies to clients up to this length. */
 const REPLY_LENGTH_MAX = 1 << 20;
 const COPY_ANSWER_MS = 20_000;
 const SAVE_TIMEOUT_MS = 600_000;
@@ -53,7 +53,7 @@ export async function takeBackup(dir: string): Promise<Backup> {
   return saveState(dir, config, (saved) => backupIn(dir, config, saved));
 }
 
-/** Asks only replica `id`, in case too many others are lost for good. The backup can lack answered operations. */
+/** Trusts replica `id` alone. Use this if too many replicas are lost for good. The backup can lack answered operations. */
 export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
   const config = await loadCluster(dir);
   using admin = await AdminClient.connect(dir, id);
@@ -91,13 +91,13 @@ export async function copyState(dir: string, to: string): Promise<void> {
 
 type SavedByReplica = Readonly<{ file: string; seq: number; digest: string }>;
 
-/** Has a replica save a state with all operations answered so far. If `use` returns null, tries another replica. */
+/** Makes a replica save a state that includes all answered operations. If `use` returns null, tries another replica. */
 async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: SavedByReplica) => T | null): Promise<T> {
   await using client = await ClusterClient.open(dir);
   const failures: unknown[] = [];
   let seq = 0;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    // Followers execute the no-op later than their leader, so every second attempt asks for the same state again.
+    // Followers execute the no-op later than their leader. So every second attempt waits, and asks for the same `seq` again.
     if (attempt % 2 === 0) seq = (await client.submit([NO_OPERATION])).seq;
     else await setTimeout(FOLLOW_MS);
     const { digest, holders } = await agreedState(dir, config, seq);
@@ -130,7 +130,7 @@ async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   return { digest, holders: ids };
 }
 
-/** Tries the replicas in turn, because any of them can fail, hang or send a wrong file. */
+/** Tries the replicas in turn, because any of them can fail, hang or send a wrong file. A slow attempt continues meanwhile. */
 async function useFirst<T>(
   ids: readonly number[],
   failures: unknown[],
@@ -210,7 +210,7 @@ export function readBackup(path: string): Backup {
   }
 }
 
-/** The limits that replicas check when they write to their store. */
+/** Checks the same limits as a replica's store. Keys of the service begin with `s/`. */
 function hasValidEntries(state: Snapshot): boolean {
   for (const group of entryGroups(state))
     for (const [key, value] of group) {

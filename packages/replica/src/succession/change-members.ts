@@ -24,8 +24,9 @@ export type MemberChange = Readonly<
 >;
 
 /**
- * Splits `change` into steps. A growing cluster first adds replicas and raises f later, so that the replicas with the state
- * are always a quorum. A shrinking cluster lowers f by 1 per step, because enough replicas with the state must stay.
+ * Splits `change` into steps, because new replicas don't have the state yet. A growing cluster first adds replicas and raises f
+ * later, so that the old replicas are a quorum after each step. A shrinking cluster lowers f by 1 per step, so that enough
+ * replicas stay (`whyNoSuccession`).
  */
 export function stepsTo(config: ClusterConfig, change: MemberChange): readonly MemberChange[] {
   if (change.kind === "replace") return [change];
@@ -87,14 +88,14 @@ export async function planChange(
   const leader = stay.find((id) => id === leaderNow) ?? stay[0] ?? 0;
   const why = whyNoSuccession(quorumsOf(config), { replicas: count, faults, stay, leader, about: "" });
   if (why !== null) throw refuse(why);
-  // If too few of the staying replicas are up, this cluster would end, but the next one could not begin (`isEnough`).
+  // The next cluster begins only if more than f of the staying replicas sign the end of this one (`isEnough`).
   const silent = without(stay, ...up);
   if (stay.length - silent.length > faults) return { faults, replicas, leader, keys };
   const noAnswer = `there is no answer from ${silent.length === 1 ? "replica" : "replicas"} ${listed(silent)}`;
   throw refuse(`${faults + 1} of the replicas that stay must be up, and ${noAnswer}; first start or replace what is down`);
 }
 
-/** On one machine, a replica takes over the port of its predecessor. */
+/** On one machine, a new replica gets the port of the replica that it replaces. */
 async function placesHere(config: ClusterConfig, added: readonly number[]) {
   const missing = added.filter((id) => config.replicas[id] === undefined).length;
   const withMetrics = added.flatMap((id) => (config.metrics === null ? [] : config.metrics.basePort + id));
@@ -103,7 +104,9 @@ async function placesHere(config: ClusterConfig, added: readonly number[]) {
   return added.map((id) => ({ host: LOOPBACK, port: config.replicas[id]?.port ?? ports[id - config.replicas.length] ?? 0 }));
 }
 
-/** Returns the key that an interrupted change has left. The key must be reused, because that change can still take effect. */
+/**
+ * Returns the key that an interrupted change has left. That change can still take effect, so this change must use the same key.
+ */
 function unusedKey(dir: string, config: ClusterConfig, id: number): PrincipalKey | null {
   const paths = new ClusterPaths(dir);
   renameKeys(paths, config);
@@ -111,7 +114,7 @@ function unusedKey(dir: string, config: ClusterConfig, id: number): PrincipalKey
   return key === undefined || hasBeenMember(dir, config, key) ? null : key;
 }
 
-/** Writes the keys of the new replicas. Replicas with new ids also get a record and a copy of the state. */
+/** Writes the keys of the new replicas. A replica with a new id also gets its `record.json` and a copy of the state. */
 export async function prepareNewcomers(dir: string, config: ClusterConfig, { keys }: PlannedChange): Promise<void> {
   const paths = new ClusterPaths(dir);
   for (const key of keys) {
@@ -124,7 +127,7 @@ export async function prepareNewcomers(dir: string, config: ClusterConfig, { key
     if (config.replicas[id] === undefined) {
       if (there.some((each) => each !== left && !hasBeenMember(dir, config, each)))
         throw new ClusterError("refused", "an interrupted command has just changed the members after all; try again");
-      // A removed replica might have had this id. If `left` exists, an interrupted command has already cleaned up.
+      // Forget any removed replica that had this id. If `left` exists, an interrupted command has already done so.
       if (left === undefined) {
         rmSync(paths.replicaKey(id), { force: true });
         writeRecord(folder, NEVER_VOTED);
@@ -137,7 +140,7 @@ export async function prepareNewcomers(dir: string, config: ClusterConfig, { key
   }
 }
 
-/** Call this if the change was not ordered, after the new replicas have stopped. */
+/** Undoes `prepareNewcomers` if the change was never submitted. The new replicas must be down. */
 export function forgetNewcomers(dir: string, { keys }: Pick<PlannedChange, "keys">): void {
   const paths = new ClusterPaths(dir);
   for (const { principal } of keys)
@@ -152,8 +155,8 @@ export async function presentCluster(dir: string): Promise<ClusterConfig> {
 }
 
 /**
- * Returns the cluster that runs now. An interrupted change of the members might have taken effect, and added replicas that
- * nobody has started. If the change was never ordered, deletes its keys.
+ * Returns the cluster that runs now. It can differ from `config`, because an interrupted change of the members might have taken
+ * effect. If that change has not taken effect, deletes the keys of its new replicas.
  */
 export async function afterInterruptedChange(dir: string, config: ClusterConfig): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
@@ -161,7 +164,7 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
   const ids = numbersIn(namesIn(paths.keys), /^next-replica-(\d+)\.json$/);
   const keys = ids.flatMap((id) => nextKeyIn(paths, id) ?? []);
   if (keys.length === 0) {
-    // Read `cluster.json` again, because the replicas might just have replaced an old copy.
+    // Read `cluster.json` again. If somebody had restored an old copy of it, the replicas might just have updated the file.
     const now = latestCluster(dir, await loadCluster(dir));
     return now.clusterId === config.clusterId ? config : now;
   }
@@ -187,27 +190,30 @@ export async function orderChange(dir: string, config: ClusterConfig, plan: Plan
 
 const FOLLOW_TIMEOUT_MS = 10_000;
 
-/** Returns the key of the new replica `id` in `folder`, unless the replica's client has been revoked. */
+/**
+ * Returns the key of the new replica `id` in the host's `folder`, unless the operator in `dir` has revoked that replica's client.
+ */
 export function newcomerIn(dir: string, folder: string, id: number): PrincipalKey | null {
   const path = new ClusterPaths(folder).nextReplicaKey(id);
   const key = existsSync(path) ? readKeyFile(path) : null;
   return key !== null && clientFor(dir, key) !== undefined ? key : null;
 }
 
-/** The name includes the key, because an abandoned new replica with the same id might still run. */
+/** The name of the client that a new replica uses. It includes the key, because an abandoned new replica can have the same id. */
 function clientOf({ principal, publicKey }: PrincipalKey): string {
   return `new replica ${principal.id} (${toHex(publicKey).slice(0, 8)})`;
 }
 
 function clientFor(dir: string, key: PrincipalKey): number | undefined {
   const clients = clientsElsewhere(dir);
-  // With earlier releases, the name had no key.
+  // Earlier releases left the key out of the name.
   return clients.get(clientOf(key)) ?? clients.get(`new replica ${key.principal.id}`);
 }
 
 /**
- * Returns the clients that the next change revokes and frees: those of new replicas, and those marked as `ended`. The replicas
- * in `waiting` join with a later change, so they keep their clients.
+ * Returns the clients that the next change of the members revokes, so that their identities become free. These are the clients of
+ * new replicas, and the clients that `adoptNext` has marked as `ended`. The replicas in `waiting` keep their clients, because
+ * they join with a later change.
  */
 export function clientsToEnd(dir: string, waiting: readonly PrincipalKey[]): readonly number[] {
   const needed = waiting.map((key) => clientFor(dir, key));
@@ -215,7 +221,6 @@ export function clientsToEnd(dir: string, waiting: readonly PrincipalKey[]): rea
   return given.map(([, id]) => id).filter((id) => !needed.includes(id));
 }
 
-/** Writes the folder for the host of a new replica. */
 export async function createNewcomerFolder(
   dir: string,
   config: ClusterConfig,
@@ -239,7 +244,7 @@ export async function createNewcomerFolder(
   return key;
 }
 
-/** Resolves when each of these new replicas has submitted its no-op (newcomer.ts). */
+/** Resolves when each of these new replicas has submitted a no-op, which says that it is ready (newcomer.ts). */
 export async function newcomersReady(dir: string, keys: readonly PrincipalKey[], onReady: (id: number) => void) {
   const waiting = new Map(keys.map((key) => [clientFor(dir, key), key.principal.id]));
   for await (const { requests } of await followExecuted(dir, new AbortController().signal, FOLLOW_TIMEOUT_MS)) {

@@ -11,20 +11,23 @@ import { ClusterError } from "../errors.js";
 import { jsonOf, linkAt, makeFolder, namesIn, readIfThere, readJson, syncFolder, textIfThere, unfinishedFor } from "../text.js";
 import { nextCluster } from "./next-cluster.js";
 
-/** A cluster that ended when its members changed, and the message that proves how it continues. */
+/**
+ * Each change of the members ends a cluster, and the next cluster continues with its state (docs/adr/0077). The folder
+ * `earlier/N` keeps the ended cluster's `config`, and the signed `proof` of which cluster came next.
+ */
 export interface EarlierCluster {
   readonly config: ClusterConfig;
   readonly proof: Uint8Array;
 }
 
-/** Writes the cluster `next` into `dir`. All processes write the same files, so repeated or interrupted calls are harmless. */
+/** Makes `next` the cluster in `dir`. All processes write the same files, so repeated or interrupted calls are harmless. */
 export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: ClusterConfig): void {
   const paths = new ClusterPaths(dir);
   const folder = paths.earlier(next.earlier.length);
   if (clusterIdIn(folder) !== config.clusterId) writeEarlier(paths, folder, { config, proof });
-  // Skip this step if another process has already adopted `next`, because the records can then be those of new replicas.
+  // If `cluster.json` already has `next`, the copied traces might belong to the new replicas, and must stay where they are.
   if (clusterIdIn(dir) === config.clusterId) keepRecords(paths, config, next);
-  // If `dir` is an older copy of the operator's folder, its programs must not use the keys of revoked clients.
+  // Mark each revoked client as taken, unless this folder has its new key. An older copy of the operator's folder lacks that key.
   for (const client of next.clients) {
     const { id, publicKey } = client;
     if (publicKey === config.clients[id]?.publicKey || !existsSync(paths.clientKey(id)) || clientKeyIn(paths, client)) continue;
@@ -36,7 +39,7 @@ export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: 
   renameKeys(paths, next);
 }
 
-/** Replaces an outdated `cluster.json`, which somebody has restored, by the configuration of the next cluster. */
+/** Call this if somebody has restored an old `cluster.json`. Writes and returns the cluster that followed `config`. */
 export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig {
   const paths = new ClusterPaths(dir);
   const next = writeNext(paths, config);
@@ -44,7 +47,7 @@ export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig 
   throw new ClusterError("cluster-damaged", `${paths.config} is older than the data of the replicas; restore a newer copy of it`);
 }
 
-/** Follows all proofs in `dir`, because a replica that is behind might have written an old configuration again. */
+/** Like `clusterAfter`, but goes on to the newest cluster. A replica that is behind might have written an old `cluster.json`. */
 export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig {
   const next = writeNext(new ClusterPaths(dir), config);
   return next === null ? config : latestCluster(dir, next);
@@ -58,7 +61,7 @@ function writeNext(paths: ClusterPaths, config: ClusterConfig): ClusterConfig | 
   return next;
 }
 
-/** Returns null if `proof` is not valid. */
+/** Returns how the cluster after `config` begins, or null if `proof` is not valid. */
 export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginning | null {
   const decoded = successionCodec.decode(proof);
   if (!decoded.ok || decoded.message.kind !== "successor") return null;
@@ -66,7 +69,9 @@ export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginn
   return provenBeginning({ ports, system: quorumsOf(config) }, decoded.message);
 }
 
-/** Updates the hosts' folders next to the operator's folder, because people copy those folders again after a lost disk. */
+/**
+ * Updates the hosts' folders that lie next to the operator's folder. People copy such a folder again if its host loses its disk.
+ */
 export function adoptInHostFolders(dir: string, now: ClusterConfig): void {
   const clusters = earlierClusters(dir, now);
   const home = dirname(new ClusterPaths(dir).dir);
@@ -84,13 +89,13 @@ function clusterIdIn(dir: string): string | null {
   return readJson(v.object({ clusterId: v.string() }), textIfThere(config) ?? "")?.clusterId ?? null;
 }
 
-/** Commands such as `bft check` also work in `folder`, because it links to the replicas' records. */
+/** `folder` gets links to the traces and recordings, so that commands such as `bft check` work there too. */
 function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: EarlierCluster): void {
   makeFolder(dirname(folder));
   using unfinished = unfinishedFor(folder);
   const before = new ClusterPaths(unfinished.path);
   makeFolder(before.dir);
-  // A host has only its own replica's records, and `scp -r` fails on broken links.
+  // A host has only the files of its own replica. Omit the other links, because `scp -r` fails on broken links.
   const isHost = isSpread(config) && !existsSync(paths.operatorKey);
   const link = (to: string, from: string) => {
     if (isHost && !existsSync(to)) return;
@@ -109,7 +114,7 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   writeFileSync(before.proofOfEnd, proof, { mode: 0o600, flush: true });
   writeConfig(before, config);
   syncFolder(before.dir);
-  // An interrupted `bft up --fresh` of an earlier release can have left the folder of a deleted cluster.
+  // `folder` might belong to a deleted cluster, if an earlier release was interrupted during `bft up --fresh`.
   const found = clusterIdIn(folder);
   if (found !== null && found !== config.clusterId) rmSync(folder, { recursive: true });
   renameIfThere(unfinished.path, folder);
@@ -118,7 +123,7 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
 
 const isWhole = (copy: Buffer) => !("problem" in parseClusterConfig(jsonOf(copy.toString())));
 
-/** The clusters that the given cluster continues, oldest first. */
+/** Reads the ended clusters that `earlier` names, oldest first. */
 export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "earlier">): readonly EarlierCluster[] {
   const paths = new ClusterPaths(dir);
   return earlier.flatMap((clusterId, index) => {
@@ -133,13 +138,12 @@ export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "e
   });
 }
 
-/** The earlier clusters of which this replica was a member. Another replica might have had the same id before. */
+/** The ended clusters in which this replica was a member. Compares keys, because another replica might have had the same id. */
 export function earlierClustersOf(dir: string, cluster: ClusterConfig, id: number): readonly EarlierCluster[] {
   const isMember = ({ config }: EarlierCluster) => config.replicas[id]?.publicKey === cluster.replicas[id]?.publicKey;
   return earlierClusters(dir, cluster).filter(isMember);
 }
 
-/** Oldest first. */
 export function clustersUpTo(dir: string, last: ClusterConfig): readonly ClusterConfig[] {
   return [...earlierClusters(dir, last).map(({ config }) => config), last];
 }
@@ -148,7 +152,7 @@ export function hasBeenMember(dir: string, cluster: ClusterConfig, { publicKey }
   return clustersUpTo(dir, cluster).some(({ replicas }) => replicas.some((each) => each.publicKey === toHex(publicKey)));
 }
 
-/** What replica `id` answers to peers that still connect to a cluster that has ended. */
+/** If a peer still connects to an ended cluster, replica `id` answers with the proof of that cluster's end. */
 export function answersOf(paths: ClusterPaths, cluster: ClusterConfig, id: number): readonly EndedCluster[] {
   const signer = replicaPrincipal(replicaId(id));
   return earlierClustersOf(paths.dir, cluster, id).map(({ config, proof }) => {
@@ -164,8 +168,9 @@ export function proofOfEnd(dir: string): Uint8Array {
 }
 
 /**
- * The operator's folder has copies of the replicas' records. Moves the copies of each leaving replica aside, because the next
- * replica with the same id would overwrite them. The call can be repeated after a crash.
+ * The operator's folder has copies of each replica's trace and recording. This function moves the copies of each leaving replica
+ * aside, because a new replica with the same id would overwrite them. The call can be repeated after a crash.
+ * Unlike `collectFrom`, it does not take the lock `collecting`.
  */
 function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConfig): void {
   if (!isSpread(last) || !existsSync(paths.operatorKey)) return;
@@ -179,7 +184,7 @@ function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConf
 /** Without this limit, a liar could fill our disk: it could claim to lose its disk again and again. */
 const LOST_DISKS_MAX = 4;
 
-/** Moves the operator's copies aside after a replica has lost its disk. */
+/** Moves the operator's copies aside after a replica has lost its disk, because its new files would overwrite them. */
 export function keepLostRecords(paths: ClusterPaths, config: ClusterConfig, id: number): void {
   const names = range(LOST_DISKS_MAX, 1).map((number) => `${paths.replica(id)}-lost-${number}`);
   const free = names.find((name) => !existsSync(name));

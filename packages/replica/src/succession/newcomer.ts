@@ -13,8 +13,8 @@ const WAIT_MS = 24 * 3_600_000;
 const CALL_EVERY_MS = 5_000;
 
 /**
- * A new replica starts with a copy of the state, and is only a client until the members change. So the cluster depends on the
- * replica only once it is ready. The replica submits no-ops to tell the operator that it is ready.
+ * A new replica starts with a copy of the state, and acts only as a client. It submits no-ops to tell the operator that it is
+ * ready. Only then does the operator make it a member, so the cluster never depends on a replica that is not ready.
  */
 export class Newcomer {
   /** Resolves with the cluster that has this replica as a member, or with null after `close`. */
@@ -30,7 +30,7 @@ export class Newcomer {
     const client = existsSync(file) ? await ClusterClient.openFile(file) : await ClusterClient.open(paths.dir);
     await client.submit([NO_OPERATION]).then(
       () => onAnswer(client.config),
-      // Ignore the error if the replica is already a member, because the change has then revoked its client.
+      // The error is normal if the replica has just become a member, because that change revokes the replica's client.
       (error) => {
         if (replicaKeyIn(paths, client.config, id) === undefined) throw whyNotReady(error, id, client);
       },
@@ -45,7 +45,7 @@ export class Newcomer {
 
   async #join(paths: ClusterPaths, id: number): Promise<ClusterConfig | null> {
     let cluster = this.#client.config;
-    // A cluster can grow in several steps.
+    // A cluster can grow in several steps, so the next change might not include this replica yet.
     while (replicaKeyIn(paths, cluster, id) === undefined) {
       cluster = await this.#client.nextCluster(cluster.clusterId, WAIT_MS);
       if (this.#isClosed) return null;

@@ -8,7 +8,7 @@ import { natural, readJson } from "../text.js";
 
 export type MemberAddress = Pick<ClusterConfig["replicas"][number], "host" | "port" | "publicKey">;
 
-/** The part of the operator's order that the core doesn't read. */
+/** The operator signs an order to change the members. `@bft/core` passes on this part of the order without reading it. */
 const aboutSchema = v.object({
   ends: v.string(),
   replicas: v.array(v.object({ host: v.string(), port: v.number(), publicKey: v.string() })),
@@ -38,7 +38,7 @@ export function whoStays(old: readonly MemberAddress[], next: readonly MemberAdd
   return old.flatMap(({ publicKey }, id) => (next[id]?.publicKey === publicKey ? [id] : []));
 }
 
-/** All hosts compute the same configuration from the operator's order. */
+/** Returns the cluster that follows `config`. Every replica and client computes the same result from the operator's order. */
 export function nextCluster(config: ClusterConfig, { seq, stateDigest, order }: Beginning): ClusterConfig {
   const succession = readSuccession(order);
   const about = succession === null ? null : readJson(aboutSchema, succession.about);

@@ -43,7 +43,7 @@ export function forbiddenSentence(name: string, why = DISAGREE): string {
   return `${name} is not available in a service: ${why}`;
 }
 
-/** Makes the bundler mark the forbidden globals. Only the bundler knows whether a name is really a global. */
+/** The bundler renames the forbidden globals to these marks. Only the bundler can tell a global from a local variable. */
 export const FORBIDDEN_MARKS: Readonly<Record<string, string>> = Object.fromEntries(
   [...FORBIDDEN_IN_REALM.keys(), ...ABSENT.keys(), RANDOM]
     // The bundler handles `require` itself.
@@ -60,7 +60,7 @@ export interface Finding {
   readonly always: boolean;
 }
 
-/** Also restores the names of the marked globals. `typeof x` is allowed. */
+/** Also turns the marks in `text` back into the names of the globals. `typeof x` is allowed. */
 export function findForbidden(program: Program, text: MagicString): readonly Finding[] {
   const findings: Finding[] = [];
   fullAncestor(program, (each, _state, ancestors) => {

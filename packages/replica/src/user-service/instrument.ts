@@ -22,7 +22,7 @@ export function instrument(text: MagicString, program: Program, meter: string): 
 
   function call({ body, generator }: FunctionNode): void {
     if (body.type !== "BlockStatement") return around(body, `{${enter}return `, `${leave}}`);
-    // The calls to a generator's `next` already count the depth (realm.ts).
+    // A generator needs no `enter`, because realm.ts counts the depth in each call to its `next`.
     text.appendLeft(body.start + 1, generator ? step : enter);
     if (!generator) text.appendLeft(body.end - 1, leave);
   }

@@ -1,6 +1,6 @@
 import { grouped, OperationError, OutOfStepsError, StepBudget } from "@bft/core";
 
-/** Far below the engine's own stack limit, which can differ between replicas. */
+/** This is far below the engine's own stack limit, which can differ between replicas. */
 export const CALL_DEPTH_MAX = 1_000;
 /** A built-in function processes this many elements per step. */
 const ELEMENTS_PER_STEP = 10;

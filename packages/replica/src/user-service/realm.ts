@@ -32,7 +32,9 @@ const COSTS: readonly (readonly [owner: string, basis: Basis, names: string])[] 
   ["Object", "argument", "fromEntries"],
 ];
 
-/** `hidden` leads to objects without a global name, such as the prototypes of iterators. */
+/**
+ * This script returns the realm's built-in objects. `hidden` leads to those without a name, such as the prototypes of iterators.
+ */
 const INTRINSICS = `({
   global: globalThis, Object, Array, Error, Math, Function,
   hidden: [
@@ -63,7 +65,9 @@ interface Intrinsics {
   readonly withheld: readonly (readonly [object, string])[];
 }
 
-/** Contains nothing that could differ between replicas. Protects against mistakes, but not against malicious code. */
+/**
+ * A separate set of JavaScript globals, without anything that could differ between replicas. It stops mistakes, but not attacks.
+ */
 export class Realm {
   readonly #context: ReturnType<typeof createContext>;
   readonly #intrinsics: Intrinsics;
@@ -73,7 +77,7 @@ export class Realm {
       throw new RangeError(`your own service needs Node 20.19, 22.8 or later; this is ${process.version}`);
     // If a regular expression backtracks too much, the engine switches to a linear-time algorithm with the same result.
     setFlagsFromString("--enable-experimental-regexp-engine-on-excessive-backtracks");
-    // The steps of code from strings would not be counted.
+    // Forbid `eval` and `new Function`, because the steps of such code would not be counted.
     this.#context = createContext(constants.DONT_CONTEXTIFY, { codeGeneration: { strings: false, wasm: false } });
     this.#intrinsics = this.run(new Script(INTRINSICS)) as Intrinsics;
     this.#forbid();
@@ -102,7 +106,9 @@ export class Realm {
     return Object.freeze(Object.assign(new this.#intrinsics.Object(), properties));
   }
 
-  /** Keeps the service from changing our function, and from reaching our realm through it. */
+  /**
+   * Prepares one of our functions for the service, which must neither change the function nor reach our own globals through it.
+   */
   adopt<T extends object>(ours: T): T {
     return Object.freeze(Object.setPrototypeOf(ours, this.#intrinsics.Function.prototype) as T);
   }
@@ -169,7 +175,7 @@ export class Realm {
       const property = Object.getOwnPropertyDescriptor(prototype, name);
       if (!property?.writable || !property.configurable) continue;
       const { value, enumerable = false } = property;
-      // A setter here would disable the engine's fast paths for lists in all realms.
+      // A setter for this `constructor` would slow down arrays and regular expressions in the whole process.
       if (name === "constructor" && /Array|RegExp/.test((value as { readonly name: string }).name)) continue;
       const { get, set } = {
         get: () => value as unknown,

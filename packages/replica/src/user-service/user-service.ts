@@ -26,10 +26,10 @@ export class ModuleError extends Error {
 }
 
 interface UserServiceOptions {
-  /** From build.ts: a function that takes the meter and returns the module's exports. */
+  /** The result of build.ts: a function that takes the meter and returns the module's exports. */
   readonly code: string;
   readonly defaultName: string;
-  /** The engine's messages differ between versions, so they can't be part of a result. */
+  /** Gets the messages of the JavaScript engine's errors. They differ between versions, so they can't be part of a result. */
   readonly onEngineError?: ((message: string) => void) | undefined;
 }
 
