@@ -58,8 +58,8 @@ export class AdminClient {
   }
 
   static async use<T>(dir: string, id: number, work: (admin: AdminClient) => Promise<T>, timeoutMs?: number): Promise<T> {
-    const admin = await AdminClient.connect(dir, id, timeoutMs);
-    return work(admin).finally(() => admin.close());
+    using admin = await AdminClient.connect(dir, id, timeoutMs);
+    return await work(admin);
   }
 
   static async #connectOver(dir: string, id: number, timeoutMs: number): Promise<AdminClient> {

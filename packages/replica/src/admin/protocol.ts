@@ -1,7 +1,6 @@
 import type { Socket } from "node:net";
 import * as v from "valibot";
 import { offeredFileSchema, pieceSchema, placeSchema } from "../collection/offered-files.js";
-import { bootId, traceNow } from "../disk/machine-clock.js";
 import { reasonOf } from "../errors.js";
 import { jsonOf, readAs } from "../text.js";
 import { type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";
@@ -93,14 +92,9 @@ type Handler<Name extends RequestName> = (
   connection: { readonly socket: Socket; readonly send: (answer: Answer<Name>) => void },
 ) => keyof Answer<Name> extends never ? unknown : Answer<Name> | Promise<Answer<Name>>;
 
-export type AdminHandlers = { readonly [Name in Exclude<RequestName, "clock" | "kill">]: Handler<Name> };
+export type AdminHandlers = { readonly [Name in Exclude<RequestName, "kill">]: Handler<Name> };
 
 const killSelf = () => process.kill(process.pid, "SIGKILL");
-
-const OF_PROCESS = {
-  clock: () => ({ clock: { boot: bootId(), nowMs: traceNow() } }),
-  kill: () => void setTimeout(killSelf, LAST_WORDS_MS),
-};
 
 /** Only the owner of the replica's folder and the operator can reach `socket`. */
 export function serveAdmin(socket: Socket, handlers: AdminHandlers): void {
@@ -109,13 +103,16 @@ export function serveAdmin(socket: Socket, handlers: AdminHandlers): void {
     const asked = head && readAs(REQUESTS[head.command].asked, value);
     if (head === null || asked === null) return void socket.destroy();
     const { request, command } = head;
+    if (command === "kill") {
+      setTimeout(killSelf, LAST_WORDS_MS);
+      return writeJsonLine(socket, { request, ok: true }, killSelf);
+    }
     const send = (answer: unknown) => {
       if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy();
-      else writeJsonLine(socket, { request, ok: true, ...Object(answer) }, command === "kill" ? killSelf : undefined);
+      else writeJsonLine(socket, { request, ok: true, ...Object(answer) });
     };
-    const handle = { ...handlers, ...OF_PROCESS }[command];
     try {
-      send(await handle(asked as never, { socket, send }));
+      send(await handlers[command](asked as never, { socket, send }));
     } catch (error) {
       send({ ok: false, error: reasonOf(error) });
     }

@@ -178,7 +178,6 @@ export class AgreedOrder extends EventEmitter {
     return this.#next !== null && this.#agreed() === null && this.#countAt(this.#next) >= this.#quorum;
   }
 
-  /** The number of replicas that have executed `seq`. */
   #countAt(seq: number): number {
     return [...this.#reached.values()].filter((each) => each >= seq).length;
   }

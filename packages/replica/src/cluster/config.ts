@@ -9,6 +9,7 @@ import {
   type ProtocolName,
   type QuorumSystem,
   type ReplicaConfig,
+  range,
   replicaId,
   replicaPrincipal,
   SERVICES,
@@ -202,16 +203,13 @@ export function whyNotRead(name: ProtocolName, reads: ClusterConfig["reads"]): s
   return `${isOwnModule(name) ? name : protocolNamed(name).title} orders all reads; only PBFT has fast reads`;
 }
 
-function whyNoMetrics(config: ClusterConfig): string | null {
-  const ports = metricsPorts(config);
+function whyNoMetrics({ metrics, replicas }: ClusterConfig): string | null {
+  if (metrics === null) return null;
+  const ports = range(replicas.length, metrics.basePort);
   const last = ports.at(-1) ?? 0;
   if (last > 65_535) return `port ${last} does not exist`;
-  const shared = config.replicas.find(({ port }) => ports.includes(port));
+  const shared = replicas.find(({ port }) => ports.includes(port));
   return shared === undefined ? null : `replica ${shared.id} already uses port ${shared.port} for messages`;
-}
-
-export function metricsPorts({ metrics, replicas }: Pick<ClusterConfig, "metrics" | "replicas">): readonly number[] {
-  return metrics === null ? [] : replicas.map(({ id }) => metrics.basePort + id);
 }
 
 export function metricsUrl({ metrics }: Pick<ClusterConfig, "metrics">, id: number): string | null {

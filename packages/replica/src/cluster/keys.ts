@@ -57,13 +57,8 @@ export function keysIn(paths: ClusterPaths, id: number): readonly KeyInFile[] {
   return truthy([paths.replicaKey(id), paths.nextReplicaKey(id)].map(keyAt));
 }
 
-/** The key of the replica that gets this id with the next change of the members. */
-export function nextKeyIn(paths: ClusterPaths, id: number): KeyInFile | undefined {
-  return keyAt(paths.nextReplicaKey(id));
-}
-
 /** Treats a damaged file like a missing one. A caller that needs the key reads the file again, and reports the error. */
-function keyAt(path: string): KeyInFile | undefined {
+export function keyAt(path: string): KeyInFile | undefined {
   try {
     return existsSync(path) ? { ...readKeyFile(path), path } : undefined;
   } catch (error) {

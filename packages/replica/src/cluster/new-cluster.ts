@@ -1,7 +1,17 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { isOwnModule, NEVER_VOTED, rootDigest, SERVICES, type Snapshot, toHex, unknownFields, windowOf } from "@bft/core";
+import {
+  isOwnModule,
+  NEVER_VOTED,
+  replicaId,
+  rootDigest,
+  SERVICES,
+  type Snapshot,
+  toHex,
+  unknownFields,
+  windowOf,
+} from "@bft/core";
 import { addProtocol, DEFAULT_PROTOCOL, type OwnProtocol, protocolNamed } from "@bft/core/protocols";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeRecord } from "../disk/replica-record.js";
@@ -17,7 +27,6 @@ import {
   DEFAULT_TIMEOUTS,
   isSpread,
   noService,
-  replicaConfigOf,
   VERSION_WITH_INITIAL_STATE,
   whyNotRead,
 } from "./config.js";
@@ -75,6 +84,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
     );
   const plan = planOf(options);
   const count = protocolNamed(plan.settings.protocol).replicasFor(faults);
+  refuseUnusable(plan, faults, count);
   const ports = basePort === null ? await freePorts(count) : await givenPorts(basePort, count);
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
@@ -112,6 +122,7 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
   // All new folders are directly in `dir`, so the relative paths of the service's sources are the same for each of them.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
   const faults = faultsFor(plan, hosts.length, options.faults);
+  refuseUnusable(plan, faults, hosts.length);
   const { config: plain, keys } = withMembers(plan, faults, hosts);
   const config = { ...plain, encryption: "tls" } as const;
   mkdirSync(dirname(dir), { recursive: true });
@@ -164,7 +175,6 @@ function withMembers(plan: Plan, faults: number, addresses: readonly Omit<Replic
     metrics: null,
     ...settings,
   };
-  refuseUnusable(config);
   return { config, keys: [operator, ...replicas.map(({ key }) => key), ...clientKeys] };
 }
 
@@ -212,11 +222,13 @@ function faultsFor({ settings }: Plan, hosts: number, wish: number | undefined):
 }
 
 /** A backup can contain settings with which no replica could start. */
-function refuseUnusable(config: ClusterConfig): void {
-  const noReads = whyNotRead(config.protocol, config.reads);
+function refuseUnusable({ settings, clients }: Plan, faults: number, replicas: number): void {
+  const { protocol, reads, timeouts, limits } = settings;
+  const noReads = whyNotRead(protocol, reads);
   if (noReads !== null) throw new ClusterError("refused", noReads);
+  const members = { self: replicaId(0), replicas, faults, clients };
   try {
-    windowOf(replicaConfigOf(config, 0));
+    windowOf({ ...members, viewChangeTimeoutMs: timeouts.viewChangeMs, statusIntervalMs: timeouts.statusMs, ...limits });
   } catch (error) {
     throw new ClusterError("refused", `these settings do not work: ${reasonOf(error)}`, { cause: error });
   }

@@ -7,7 +7,7 @@ import { truthy } from "@bft/core";
 import type { BuildFailure } from "esbuild";
 import { ClusterError, dirFlag } from "../errors.js";
 import { openFile, requireUtf8, TextError, textIfThere } from "../text.js";
-import { ClusterPaths } from "./paths.js";
+import type { ClusterPaths } from "./paths.js";
 
 const BUILD = { bundle: true, write: false, platform: "node", format: "cjs", target: "node20", logLevel: "silent" } as const;
 
@@ -80,7 +80,7 @@ export function readCode(dir: string, file: string): Buffer {
   using opened = openFile(file);
   // Check the owner of the name, which can be a link, and the owner of the content that we have opened.
   const owner = [lstatSync(file).uid, fstatSync(opened.fd).uid].find((uid) => !isTrusted(uid));
-  if (owner === undefined || allowedFolders().includes(realpathSync(new ClusterPaths(dir).dir))) return readFileSync(opened.fd);
+  if (owner === undefined || allowedFolders().includes(realpathSync(resolve(dir)))) return readFileSync(opened.fd);
   throw new ClusterError(
     "refused",
     `${file} belongs to another user (id ${owner}), and would run with your rights; if you trust it, first run: bft allow${dirFlag(dir)}`,

@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import { constants, deflateRaw } from "node:zlib";
 import * as v from "valibot";
 import type { ClusterPaths } from "../cluster/paths.js";
+import { bootId, traceNow } from "../disk/machine-clock.js";
 import { RECORDING_BOUNDS } from "../recording/format.js";
 import { natural } from "../text.js";
 import { TRACE_BOUNDS } from "../trace/format.js";
@@ -59,6 +60,8 @@ const compress = promisify(deflateRaw);
 
 export function offering(paths: ClusterPaths, replica: number) {
   return {
+    clock: () => ({ clock: { boot: bootId(), nowMs: traceNow() } }),
+
     async files({ place }: Pick<Piece, "place">) {
       const folder = PLACES[place].folderOf(paths, replica);
       const present = await readdir(folder).catch(() => []);

@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
 import { DamageError, sum } from "@bft/core";
 import { afterwards, type Work } from "@bft/net";
-import { numbersIn, readIfThere, syncFolder } from "../text.js";
+import { numbersIn, openFile, readIfThere, syncFolder } from "../text.js";
 import { type Durability, FileLog, type LogRecords, readLog } from "./durable-log.js";
 import { encodeGroup } from "./group-file.js";
 import { bootId } from "./machine-clock.js";
@@ -36,10 +36,9 @@ function joined(segments: readonly LogRecords[]): LogRecords {
 
 export function createLog(folder: string): void {
   // `protocol.end` comes first, because a log without it counts as damaged.
-  const end = openSync(join(folder, LOG_END), "w", 0o600);
-  writeLogEnd(end, { seq: 0, bytes: 0, boot: bootId() });
-  fsyncSync(end);
-  closeSync(end);
+  using end = openFile(join(folder, LOG_END), "w");
+  writeLogEnd(end.fd, { seq: 0, bytes: 0, boot: bootId() });
+  fsyncSync(end.fd);
   const records = [firstRecord({ seq: 0, bytes: 0 })];
   writeFileSync(segmentPath(folder, 0), encodeGroup(records, randomInt(1, 2 ** 32)), { mode: 0o600, flush: true });
   syncFolder(folder);

@@ -140,12 +140,6 @@ const TABLE: Readonly<Record<string, Metric>> = {
   ],
 };
 
-const DURATION = {
-  name: "bft_request_duration_seconds",
-  help: "Time from the arrival of a client's request until its execution; replicas that did not get the request omit it",
-  buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
-};
-
 function perLink(help: string, read: (link: ReplicaLink) => number | boolean): Metric {
   return [help, ({ links }) => links.map((link) => [`replica ${link.replica}`, read(link)]), "peer"];
 }
@@ -160,7 +154,12 @@ export type MetricsLabels = Readonly<Record<"cluster" | "replica", string>>;
 export function metricsPage(labels: MetricsLabels) {
   const registry = new Registry();
   registry.setDefaultLabels(labels);
-  const duration = new Histogram({ ...DURATION, registers: [registry] });
+  const duration = new Histogram({
+    name: "bft_request_duration_seconds",
+    help: "Time from the arrival of a client's request until its execution; replicas that did not get the request omit it",
+    buckets: [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
+    registers: [registry],
+  });
   const updates = Object.entries(TABLE).map(([name, [help, read, ...labelNames]]) => {
     const Kind = name.endsWith("_total") ? Counter : Gauge;
     const made = new Kind({ name, help, labelNames, registers: [registry] });

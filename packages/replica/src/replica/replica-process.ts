@@ -7,7 +7,7 @@ import { protocolNamed } from "@bft/core/protocols";
 import { type DurableLog, Host, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
 import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";
 import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
-import { type ClusterConfig, isSpread, metricsPorts, peersOf, replicaConfigOf } from "../cluster/config.js";
+import { type ClusterConfig, isSpread, peersOf, replicaConfigOf } from "../cluster/config.js";
 import { writeLie } from "../cluster/own-module.js";
 import { serviceOf } from "../cluster/service.js";
 import { offering } from "../collection/offered-files.js";
@@ -211,9 +211,8 @@ export class ReplicaProcess {
     const { host, port } = this.listensAt;
     await this.#host.listen(host, port);
     this.#admin = await serveSocket(paths.adminSocket(id), (socket) => serveAdmin(socket, this.#handlers));
-    const metricsPort = metricsPorts(cluster)[id];
     const remedy = "run bft down, then use free ports with: bft up --metrics auto";
-    const ofCluster = metricsPort === undefined ? null : { host: LOOPBACK, port: metricsPort, token: null, remedy };
+    const ofCluster = cluster.metrics && { host: LOOPBACK, port: cluster.metrics.basePort + id, token: null, remedy };
     const metrics = local?.metrics ?? ofCluster;
     if (metrics !== null) {
       // Load this code only if it is needed.

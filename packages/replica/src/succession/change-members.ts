@@ -5,9 +5,9 @@ import { type PrincipalKey, readKeyFile, writeKeyFile } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
 import { followExecuted } from "../client/executed.js";
 import { clientFile, clientsElsewhere } from "../client/home.js";
-import { type ClusterConfig, metricsPorts, quorumsOf, requireOperator } from "../cluster/config.js";
+import { type ClusterConfig, quorumsOf, requireOperator } from "../cluster/config.js";
 import { loadCluster, writeConfig, writeWithCopy } from "../cluster/directory.js";
-import { keysIn, newReplicaKey, nextKeyIn, renameKeys, replaceKey } from "../cluster/keys.js";
+import { keyAt, keysIn, newReplicaKey, renameKeys, replaceKey } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { writeRecord } from "../disk/replica-record.js";
 import { ClusterError } from "../errors.js";
@@ -81,7 +81,7 @@ export async function planChange(
     throw refuse(`${added.length} new replicas need as many hosts, not ${hosts.length}`);
   const keys = added.map((id, i) => hosts?.[i]?.key ?? unusedKey(dir, config, id) ?? newReplicaKey(id));
   const places = hosts ?? (await placesHere(config, added));
-  const newcomers = keys.map((key, i) => ({ ...places[i], publicKey: toHex(key.publicKey) }));
+  const newcomers = keys.map((key, i) => ({ host: places[i]?.host, port: places[i]?.port, publicKey: toHex(key.publicKey) }));
   const replicas = range(count).map((id) => (newcomers[added.indexOf(id)] ?? config.replicas[id]) as MemberAddress);
   const stay = whoStays(config.replicas, replicas);
   // Keep the leader if possible, because it is known to work.
@@ -98,8 +98,8 @@ export async function planChange(
 /** On one machine, a new replica gets the port of the replica that it replaces. */
 async function placesHere(config: ClusterConfig, added: readonly number[]) {
   const missing = added.filter((id) => config.replicas[id] === undefined).length;
-  const withMetrics = added.flatMap((id) => (config.metrics === null ? [] : config.metrics.basePort + id));
-  const taken = [...config.replicas.map(({ port }) => port), ...metricsPorts(config), ...withMetrics];
+  const forMetrics = config.metrics === null ? [] : range(config.replicas.length + missing, config.metrics.basePort);
+  const taken = [...config.replicas.map(({ port }) => port), ...forMetrics];
   const ports = missing === 0 ? [] : await freePorts(missing, taken);
   return added.map((id) => ({ host: LOOPBACK, port: config.replicas[id]?.port ?? ports[id - config.replicas.length] ?? 0 }));
 }
@@ -110,7 +110,7 @@ async function placesHere(config: ClusterConfig, added: readonly number[]) {
 function unusedKey(dir: string, config: ClusterConfig, id: number): PrincipalKey | null {
   const paths = new ClusterPaths(dir);
   renameKeys(paths, config);
-  const key = nextKeyIn(paths, id);
+  const key = keyAt(paths.nextReplicaKey(id));
   return key === undefined || hasBeenMember(dir, config, key) ? null : key;
 }
 
@@ -162,7 +162,7 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
   const paths = new ClusterPaths(dir);
   renameKeys(paths, config);
   const ids = numbersIn(namesIn(paths.keys), /^next-replica-(\d+)\.json$/);
-  const keys = ids.flatMap((id) => nextKeyIn(paths, id) ?? []);
+  const keys = ids.flatMap((id) => keyAt(paths.nextReplicaKey(id)) ?? []);
   if (keys.length === 0) {
     // Read `cluster.json` again. If somebody had restored an old copy of it, the replicas might just have updated the file.
     const now = latestCluster(dir, await loadCluster(dir));

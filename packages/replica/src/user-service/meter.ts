@@ -10,7 +10,7 @@ class Stop extends Error {}
 
 const TOO_DEEP = `the operation nested more than ${grouped(CALL_DEPTH_MAX)} function calls`;
 
-/** For speed, instrumented code (instrument.ts) changes `fuel` and `depth` itself, and calls `stop` at a limit. */
+/** For speed, the code that `instrument` adds changes `fuel` and `depth` itself, and calls `stop` at a limit. */
 export class Meter {
   /** Number of steps left. Negative after the operation has been stopped. */
   fuel = 0;

@@ -1,12 +1,16 @@
 import { createServer, type Server } from "node:net";
 import { expect } from "chai";
-import { type ClusterConfig, metricsPorts, metricsUrl, parseClusterConfig } from "../../src/cluster/config.js";
+import { type ClusterConfig, metricsUrl, parseClusterConfig } from "../../src/cluster/config.js";
 import { changeCluster, loadCluster } from "../../src/cluster/directory.js";
 import { createCluster } from "../../src/cluster/new-cluster.js";
 import { freePorts } from "../../src/ports.js";
 import { Folders } from "../support/folders.js";
 
 const problemOf = async (promise: Promise<unknown>) => promise.then(String, (error: Error) => error.message);
+
+function metricsPorts(config: ClusterConfig): readonly number[] {
+  return config.replicas.map(({ id }) => Number(new URL(metricsUrl(config, id) ?? "").port));
+}
 
 describe("ports for metrics", function () {
   this.timeout(20_000);
@@ -22,7 +26,7 @@ describe("ports for metrics", function () {
 
   it("are not used by default", () => {
     expect(config.metrics).to.equal(null);
-    expect([metricsPorts(config), metricsUrl(config, 0)]).to.deep.equal([[], null]);
+    expect([config.metrics, metricsUrl(config, 0)]).to.deep.equal([null, null]);
     const { metrics: _, ...before } = config;
     expect(parseClusterConfig(before)).to.deep.equal(config);
   });

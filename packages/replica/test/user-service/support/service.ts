@@ -1,7 +1,7 @@
 import { clientId, MerkleStore, OperationError, type OperationResult, StepBudget, type Store, seqNum } from "@bft/core";
 import { parse } from "acorn";
 import MagicString from "magic-string";
-import { instrument } from "../../../src/user-service/instrument.js";
+import { instrument } from "../../../src/user-service/build.js";
 import { UserService } from "../../../src/user-service/user-service.js";
 
 /**
