@@ -34,7 +34,7 @@ export function outcomesOf(messages: readonly ChartMessage[]): readonly Outcome[
   return (Object.keys(OUTCOMES) as Outcome[]).filter((outcome) => found.has(outcome));
 }
 
-/** True for a mark that messages cause. It is shown after the messages of its row, and other marks before them. */
+/** Marks that result from messages come after the messages of their row. Other marks come before. */
 export function isConsequence(kind: MarkKind): boolean {
   return kind === "entered-view" || kind === "evidence" || kind === "answered";
 }
@@ -50,14 +50,17 @@ export function fateText(message: ChartMessage): string {
   return `${outcome === "late" ? "too late" : OUTCOMES[outcome].name}${because === null ? "" : `, ${because}`}`;
 }
 
-/** Returns a function that says whether the lane's process is running in a row. */
-export function uptimeOf({ rows, states }: Chart, { role, id }: Lane): (row: number) => boolean {
-  const isUp = rows.map(() => true);
-  let last = true;
+export type Uptime = ReturnType<typeof uptimeOf>;
+
+/** Divides the rows into periods in which a process is up or down. `to` is exclusive. */
+export function uptimeOf({ rows, states }: Chart, { role, id }: Lane) {
+  const periods: { readonly from: number; readonly to: number; readonly isUp: boolean }[] = [];
+  let [from, isUp] = [0, true];
   for (const { row, replica, state } of role === "replica" ? states : []) {
-    if (replica !== id || last === (state.up ?? true)) continue;
-    last = !last;
-    isUp.fill(last, Math.max(0, row));
+    const now = state.up ?? true;
+    if (replica !== id || now === isUp) continue;
+    if (row >= 0) periods.push({ from, to: row, isUp });
+    [from, isUp] = [Math.max(0, row), now];
   }
-  return (row) => isUp[Math.max(0, row)] ?? last;
+  return [...periods, { from, to: rows.length, isUp }];
 }

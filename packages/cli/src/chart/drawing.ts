@@ -1,10 +1,8 @@
-import { clamp } from "@bft/core";
 import type { MarkKind } from "@bft/play";
 import { type Attributes, round, tag, title, xmlText } from "../picture/markup.js";
 import type { Tone } from "../terminal/line.js";
-import { glyphs, shorten, widthOf } from "../terminal/text.js";
+import { glyphs, shorten } from "../terminal/text.js";
 import type { Outcome } from "./chart.js";
-import { BOLD_LETTER } from "./layout.js";
 
 export const INK = "#1a1f26";
 export const FAINT = "#59636d";
@@ -31,7 +29,7 @@ export function line(from: Point, to: Point, attributes: Attributes): string {
   return tag("line", { x1: from.x, y1: from.y, x2: to.x, y2: to.y, ...attributes });
 }
 
-/** The arrowhead is `full` only if the message had an effect. */
+/** An open arrowhead means that the message had no effect. */
 function arrowHead(from: Point, to: Point, colour: string, full: boolean): string {
   const turn = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
   const transform = `${movedTo(to)} rotate(${round(turn)})`;
@@ -84,11 +82,9 @@ export function symbol(kind: MarkKind, at: Point, own: Attributes = {}): string 
 
 export function arrow(outcome: Outcome, lying: boolean, colour: string, from: Point, to: Point, name = ""): string {
   const length = Math.hypot(to.x - from.x, to.y - from.y);
-  // A lost message stops well before its receiver. A question mark needs more room than an arrowhead.
-  const gap = { lost: length * 0.35, unknown: 14, received: 2, late: 2, refused: 2 }[outcome];
-  const end = before(from, to, gap);
-  const honest = { "stroke-width": 1.3, "stroke-dasharray": outcome === "unknown" ? "3 4" : null };
-  const shaft = line(from, end, { stroke: colour, ...(lying ? { "stroke-width": 2.2, "stroke-dasharray": "7 3" } : honest) });
+  const end = before(from, to, outcome === "lost" ? length * 0.35 : outcome === "unknown" ? 14 : 2);
+  const dashes = lying ? "7 3" : outcome === "unknown" ? "3 4" : null;
+  const shaft = line(from, end, { stroke: colour, "stroke-width": lying ? 2.2 : 1.3, "stroke-dasharray": dashes });
   // `opacity` would make the PNG renderer fail on large charts.
   return tag("g", { "stroke-opacity": outcome === "late" ? 0.45 : null }, name, shaft, endSign(outcome, from, end, colour));
 }
@@ -98,31 +94,4 @@ function endSign(outcome: Outcome, from: Point, end: Point, colour: string): str
   if (outcome === "unknown") return textAt(end.x + 2, end.y + 4, "?", { fill: colour, "font-weight": "bold" });
   const head = arrowHead(from, end, colour, outcome === "received");
   return outcome === "refused" ? head + cross(before(from, end, 12)) : head;
-}
-
-export interface Label {
-  readonly text: string;
-  readonly ink: string;
-  readonly fill: string;
-  /** Where the middle of the text can be, the best place first. */
-  readonly places: readonly Point[];
-}
-
-export const BOLD_TEXT = { "text-anchor": "middle", "font-weight": "bold", "font-size": 11 };
-/** The height of a label, and the size of a symbol. */
-const SIZE = 14;
-
-/** Puts each label between `left` and `right`, where it covers the fewest symbols and other labels. */
-export function drawLabels(labels: readonly Label[], symbols: readonly Point[], left: number, right: number): string[] {
-  const taken = symbols.map((point) => ({ ...point, width: SIZE }));
-  return labels.map(({ text, ink, fill, places }) => {
-    const width = widthOf(text) * BOLD_LETTER + 8;
-    const covered = ({ x, y }: Point) =>
-      taken.filter((other) => Math.abs(other.x - x) < (other.width + width) / 2 && Math.abs(other.y - y) < SIZE).length;
-    const inside = places.map(({ x, y }) => ({ x: clamp(x, left + width / 2, right - width / 2), y }));
-    const { x, y } = inside.reduce((best, place) => (covered(place) < covered(best) ? place : best));
-    taken.push({ x, y, width });
-    const frame = tag("rect", { x: x - width / 2, y: y - SIZE / 2, width, height: SIZE, rx: 3, fill, stroke: PAPER });
-    return frame + textAt(x, y + 4, text, { ...BOLD_TEXT, fill: ink });
-  });
 }

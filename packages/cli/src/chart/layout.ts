@@ -10,8 +10,6 @@ export const MARGIN = 10;
 /** Approximate widths of letters. */
 const LETTER = 6.6;
 export const SMALL_LETTER = 5.7;
-export const BOLD_LETTER = 6.3;
-/** A role such as `lies: equivocate` is cut after this many letters. */
 export const ROLE_LETTERS = 22;
 /** A narrower column has no room for two symbols side by side. */
 const COLUMN_MIN = 16;
@@ -25,7 +23,7 @@ const SLOT_NUMBERS = 18;
 const BELOW = 34;
 const FIRST_STRIP = 30;
 
-/** A long chart wraps into strips. A strip shows the rows `from` to `to` (exclusive). */
+/** Rows `from` to `to` (exclusive) of the chart. */
 export type Strip = Readonly<Record<"from" | "to" | "top", number>>;
 
 export type Layout = ReturnType<typeof layoutOf>;
@@ -63,7 +61,7 @@ export function layoutOf(chart: Chart, widthMm: number) {
   };
 }
 
-/** A strip ends where a slot ends, or else where a phase ends. It ignores such places in its first half. */
+/** Ends each strip at the end of a slot, or else of a phase, unless that leaves the strip half empty. */
 function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
   const phases = bands.map((band) => band.from);
   const slots = bands.flatMap((band, index) => (bands[index - 1]?.seq === band.seq ? [] : band.from));

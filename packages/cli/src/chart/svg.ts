@@ -1,15 +1,15 @@
-import { distinct, EMPTY_DIGEST, getOrCreate, groupBy, range, runsOf, truthy, viewName } from "@bft/core";
+import { distinct, EMPTY_DIGEST, groupBy, runsOf, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { type Band, type Chart, type ChartMessage, contentsOf, keyOf, type Lane, type Mark } from "@bft/play";
 import { svgImage, tag, title, xmlText } from "../picture/markup.js";
 import { PAGE_MM } from "../picture/size.js";
-import { counted, prefixed, shorten, wrapped } from "../terminal/text.js";
-import { fateText, isOfView, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, uptimeOf } from "./chart.js";
-import type { Label, Point } from "./drawing.js";
-import { ALARM, arrow, BOLD_TEXT, drawLabels, FAINT, group, INK, line, MARK_LOOKS, PAPER, symbol, textAt } from "./drawing.js";
-import { BOLD_LETTER, type Layout, layoutOf, MARGIN, ROLE_LETTERS, SMALL_LETTER, type Strip } from "./layout.js";
+import { counted, shorten, wrapped } from "../terminal/text.js";
+import { fateText, isOfView, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, type Uptime, uptimeOf } from "./chart.js";
+import { ALARM, arrow, FAINT, group, INK, line, MARK_LOOKS, PAPER, type Point, symbol, textAt } from "./drawing.js";
+import { BOLD_LETTER, drawLabels, type Label } from "./labels.js";
+import { type Layout, layoutOf, MARGIN, ROLE_LETTERS, SMALL_LETTER, type Strip } from "./layout.js";
 
-/** Draws from left to right, as in the paper's figures. Text has the same printed size at any width. */
+/** Draws from left to right, as in the paper's figures. A long chart wraps into strips. Text has the same printed size at any width. */
 export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
   const layout = layoutOf(chart, widthMm);
   const { width } = layout;
@@ -32,19 +32,24 @@ function stripParts(chart: Chart, layout: Layout): readonly string[] {
   const { left, column, stripHeight, hasSlotNumbers, y } = layout;
   const looks = looksIn(chart);
   const labelled = labelledOf(chart);
-  const laneLines = chart.lanes.map((lane, index) => laneLine(chart, lane, y(index), layout));
+  const uptimes = chart.lanes.map((lane) => uptimeOf(chart, lane));
+  const allMessages = chart.messages.map((message) => ({ message, ...endsOf(message, layout) }));
   const allMarks = sideBySide(chart.marks, layout);
   return layout.strips.flatMap((strip) => {
     const { from, to, top } = strip;
     const width = column * (to - from);
     const isHere = (row: number) => row >= from && row < to;
     // An arrow can begin or end in another strip.
-    const messages = chart.messages.filter(({ sentRow, arrivedRow }) => sentRow < to && (arrivedRow ?? sentRow + 1) >= from);
+    const messages = allMessages.filter(
+      ({ message: { sentRow, arrivedRow } }) => sentRow < to && (arrivedRow ?? sentRow + 1) >= from,
+    );
     const marks = allMarks.filter(({ mark }) => isHere(mark.row));
+    const point = (row: number, lane: number) => ({ x: row * column, y: y(lane) });
+    const lanes = chart.lanes.map((_, lane) => [point(from, lane), point(to, lane)] as const);
     const labels = [
-      ...messages.flatMap((message) => {
+      ...messages.flatMap(({ message, start, end }) => {
         const row = message.lying ? (message.arrivedRow ?? message.sentRow) : message.sentRow;
-        return labelled.has(message) && isHere(row) ? messageLabel(message, looks.ofMessage(message), layout) : [];
+        return labelled.has(message) && isHere(row) ? messageLabel(message, looks.ofMessage(message), start, end) : [];
       }),
       ...marks.flatMap(({ mark, at }) => (labelled.has(mark) ? markLabel(mark, at) : [])),
     ];
@@ -52,17 +57,17 @@ function stripParts(chart: Chart, layout: Layout): readonly string[] {
       .map((band, index) => ({ ...band, index, from: Math.max(band.from, from), to: Math.min(band.to, to - 1) }))
       .filter((band) => band.from <= band.to);
     const symbols = marks.flatMap(({ mark, at }) => (mark.lane === null ? [] : at));
+    const area = { left: from * column, right: to * column, top: y(0) - 20, bottom: stripHeight };
     const inside = [
       ...bands.map((band) => bandPart(band, layout)),
       ...(hasSlotNumbers ? slotParts(bands, layout) : []),
-      ...laneLines.flatMap((lineIn) => lineIn(strip)),
-      ...messages.map((message) => {
-        const { start, end } = endsOf(message, layout);
+      ...chart.lanes.map((lane, index) => lanePart(lane, uptimes[index] ?? [], y(index), layout, strip)),
+      ...messages.map(({ message, start, end }) => {
         const colour = looks.ofMessage(message).fill;
         return arrow(outcomeOf(message), message.lying, colour, start, end, title(messageSentence(chart, message)));
       }),
       ...marks.map(({ mark, at }) => markPart(chart, mark, at, stripHeight, looks)),
-      ...drawLabels(labels, symbols, from * column, to * column),
+      drawLabels(labels, [...lanes, ...messages.map(({ start, end }) => [start, end] as const)], symbols, area),
     ];
     const viewBox = `${(from * column).toFixed(2)} 0 ${width.toFixed(2)} ${stripHeight}`;
     return [
@@ -76,7 +81,7 @@ function endsOf({ from, to, sentRow, arrivedRow }: ChartMessage, { x, y }: Layou
   return { start: { x: x(sentRow), y: y(from) }, end: { x: x(arrivedRow ?? sentRow + 1), y: y(to) } };
 }
 
-/** Requests, lies and marks can have labels. Of a broadcast, or of the marks for entering one view, only the first gets one. */
+/** Only the first copy of a request, a lie or an `entered-view` mark gets a label. */
 function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage | Mark> {
   const isAsked = ({ phase, from }: ChartMessage) => phase === "request" && lanes[from]?.role === "client";
   const told = messages.filter((message) => message.detail !== null && (message.lying || isAsked(message)));
@@ -86,18 +91,19 @@ function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage
 }
 
 /** A lie's label goes near the arrowhead, where the labels for different receivers do not overlap. */
-function messageLabel(message: ChartMessage, { name, fill, ink }: Look, layout: Layout): Label {
-  const { start: from, end: to } = endsOf(message, layout);
-  const shares = message.lying ? [0.8, 0.65, 0.5, 0.35] : [0.5, 0.35, 0.65, 0.2, 0.8];
+function messageLabel({ lying, detail }: ChartMessage, { name, fill, ink }: Look, from: Point, to: Point): Label {
+  const shares = lying ? [0.8, 0.65, 0.5, 0.35] : [0.5, 0.35, 0.65, 0.2, 0.8];
   const places = shares.map((share) => ({ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }));
-  return { text: shorten(name || (message.detail ?? ""), 20), fill, ink, places };
+  return { text: shorten(name || (detail ?? ""), 20), ground: fill, fill: ink, places };
 }
 
 /** Moves apart the marks that share a process and a row. */
 function sideBySide(marks: readonly Mark[], { x, y, column }: Layout) {
   const kinds = new Map<string, Set<string>>();
   return marks.map((mark) => {
-    const here = getOrCreate(kinds, `${mark.row} ${mark.lane}`, () => new Set<string>()).add(mark.kind);
+    const key = `${mark.row} ${mark.lane}`;
+    const here = kinds.get(key) ?? new Set();
+    kinds.set(key, here.add(mark.kind));
     const before = [...here].indexOf(mark.kind);
     return { mark, at: { x: x(mark.row) + before * Math.min(13, column / 2), y: mark.lane === null ? y(0) - 20 : y(mark.lane) } };
   });
@@ -121,7 +127,9 @@ function markLabel({ kind, text, lane }: Mark, { x, y }: Point): readonly Label[
     "entered-view": text.replace(/^enters /, ""),
   }[kind as string];
   if (words === undefined || lane === null) return [];
-  return [{ text: shorten(words, 24), fill: PAPER, ink: INK, places: [-15, 15].map((dy) => ({ x, y: y + dy })) }];
+  const half = (words.length * SMALL_LETTER) / 2 + 9;
+  const aside = [half, -half].flatMap((dx) => [-10, 10].map((dy) => ({ x: x + dx, y: y + dy })));
+  return [{ text: shorten(words, 24), places: [{ x, y: y - 15 }, { x, y: y + 15 }, ...aside] }];
 }
 
 const LEGEND_ROW = 18;
@@ -143,6 +151,7 @@ function legendOf(chart: Chart, { width, bottom }: Layout): { readonly markup: s
 }
 
 const SMALL = { "font-size": 11 } as const;
+const HEADING = { "text-anchor": "middle", "font-weight": "bold", ...SMALL };
 
 function legendItems({ messages, marks }: Chart): readonly (readonly [sign: string, text: string])[] {
   const sample = (outcome: Outcome, lying = false) => arrow(outcome, lying, INK, { x: 2, y: 0 }, { x: 30, y: 0 });
@@ -154,9 +163,7 @@ function legendItems({ messages, marks }: Chart): readonly (readonly [sign: stri
 }
 
 function bandPart(band: Band & { readonly index: number }, { column, y, stripHeight }: Layout): string {
-  const x = column * band.from;
-  const width = column * (band.to + 1) - x;
-  const top = y(0) - 20;
+  const [x, width, top] = [column * band.from, column * (band.to + 1 - band.from), y(0) - 20];
   const name = fitting(band, width);
   const dots = { stroke: FAINT, "stroke-width": 0.8, "stroke-dasharray": "2 4" };
   const shade = band.index % 2 === 0 ? 0.06 : 0.02;
@@ -164,7 +171,7 @@ function bandPart(band: Band & { readonly index: number }, { column, y, stripHei
     band.seq === null ? band.name : `${band.name}, ${band.seq}`,
     tag("rect", { x, y: top, width, height: stripHeight - top - 14, fill: INK, "fill-opacity": shade }),
     line({ x, y: top }, { x, y: stripHeight - 14 }, dots),
-    name === null ? "" : textAt(x + width / 2, top - 6, name, { fill: FAINT, ...BOLD_TEXT }),
+    name === null ? "" : textAt(x + width / 2, top - 6, name, { fill: FAINT, ...HEADING }),
   );
 }
 
@@ -178,13 +185,11 @@ function fitting({ name, phase }: Band, width: number): string | null {
 
 function slotParts(bands: readonly Band[], { column, y: yOf }: Layout): readonly string[] {
   return runsOf(bands, ([first], band) => first.seq === band.seq).flatMap((slot) => {
-    const { seq, from } = slot[0];
-    const { to } = slot.at(-1) ?? slot[0];
-    const [x1, x2] = [Math.round(column * from + 2), Math.round(column * (to + 1) - 2)];
-    const y = yOf(0) - 38;
+    const [{ seq, from }, { to }] = [slot[0], slot.at(-1) ?? slot[0]];
+    const [x1, x2, y] = [Math.round(column * from + 2), Math.round(column * (to + 1) - 2), yOf(0) - 38];
     if (seq === null || (`${seq}`.length + 0.5) * BOLD_LETTER > x2 - x1) return [];
     const bracket = tag("path", { d: `M${x1} ${y + 4}V${y}H${x2}V${y + 4}`, stroke: INK, fill: "none" });
-    return bracket + textAt((x1 + x2) / 2, y - 4, `${seq}`, BOLD_TEXT);
+    return bracket + textAt((x1 + x2) / 2, y - 4, `${seq}`, HEADING);
   });
 }
 
@@ -200,35 +205,35 @@ function laneName(chart: Chart, lane: Lane, { x, y }: Point): string {
   );
 }
 
-/** Returns a function that draws the lane in a strip. The line is dotted while the process is down. */
-function laneLine(chart: Chart, lane: Lane, y: number, { x }: Layout) {
-  const isUp = uptimeOf(chart, lane);
-  const stroke = lane.behaviour === null ? INK : ALARM;
-  return ({ from, to }: Strip) => {
-    const periods = runsOf(range(to - from + 1, from - 1), ([first], row) => isUp(first) === isUp(row));
-    return periods.map(({ 0: first, length }) =>
-      line({ x: x(first), y }, { x: x(first + length), y }, { stroke, "stroke-dasharray": isUp(first) ? null : "1 5" }),
-    );
-  };
+function lanePart({ behaviour }: Lane, uptime: Uptime, y: number, { column, x }: Layout, strip: Strip): string {
+  const stroke = behaviour === null ? INK : ALARM;
+  const periods = uptime.filter(({ from, to }) => from < strip.to && to >= strip.from);
+  const lines = periods.map(({ from, to, isUp }) => {
+    const start = { x: from === 0 ? 0 : x(from), y };
+    const end = { x: to === uptime.at(-1)?.to ? column * (to + 1) : x(to), y };
+    return line(start, end, { stroke, "stroke-width": isUp ? 1.1 : 1, "stroke-dasharray": isUp ? null : "1 5" });
+  });
+  return lines.join("");
 }
 
-/** Describes the chart for screen readers. */
+/** Describes the chart for readers who cannot see it. */
 function chartSummary({ lanes, messages, bands, title }: Chart): string {
   const lost = messages.filter(({ fate }) => fate === "lost").length;
   const lies = messages.filter(({ lying }) => lying).length;
-  return truthy([
+  return [
     `${title}: ${counted(messages.length, "message")} between ${lanes.map(({ name }) => name).join(", ")}.`,
     `Phases: ${distinct(bands.map(({ name }) => name)).join(", ")}.`,
-    lost > 0 && `${counted(lost, "message")} lost.`,
-    lies > 0 && `${counted(lies, "lie")}.`,
-    ...lanes.map(({ name, behaviour }) => behaviour !== null && `${name} lies (${behaviour}).`),
-  ]).join(" ");
+    ...(lost === 0 ? [] : [`${counted(lost, "message")} lost.`]),
+    ...(lies === 0 ? [] : [`${counted(lies, "lie")}.`]),
+    ...lanes.flatMap(({ name, behaviour }) => (behaviour === null ? [] : `${name} lies (${behaviour}).`)),
+  ].join(" ");
 }
 
 function messageSentence({ protocol, lanes }: Chart, message: ChartMessage): string {
   const { label, from, to, seq, view, detail, lying } = message;
+  const number = seq === null ? "" : ` ${seq}`;
   const inView = view === null ? "" : ` in ${wordsOf(protocol).view} ${viewName(view)}`;
-  const about = `${label}${prefixed(" ", seq)} from ${lanes[from]?.name} to ${lanes[to]?.name}${inView}`;
+  const about = `${label}${number} from ${lanes[from]?.name} to ${lanes[to]?.name}${inView}`;
   return `${about}${detail === null ? "" : ` (${detail})`}: ${fateText(message)}${lying ? "; a lie" : ""}`;
 }
 
