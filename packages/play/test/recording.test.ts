@@ -2,7 +2,7 @@ import { expect } from "chai";
 import { Playback } from "../src/playback.js";
 import type { Chart } from "../src/run/chart.js";
 import { runOf } from "../src/run/recording.js";
-import { factsOf } from "../src/run/run.js";
+import { factsOf, Run } from "../src/run/run.js";
 import { captionAt } from "../src/text/caption.js";
 
 describe("a recorded run", () => {
@@ -106,6 +106,17 @@ describe("a recorded run", () => {
     } as unknown as Chart;
     const run = runOf({ facts: factsOf("pbft", 1), chart });
     expect(captionAt(run, 1_000, true).text).to.contain("3 of 4 replicas must agree, but only 2 are running.");
+  });
+});
+
+describe("a recorded run in which one request has two results", () => {
+  it("says so, instead of naming the same request twice", () => {
+    const run = new Run(factsOf("raft", 1), true);
+    for (const [replica, value] of ["Alice", "Bob"].entries())
+      run.execute({ at: 1, replica, seq: 1, digest: "d", operations: ["get seat"], results: [{ ok: true, value }] });
+    const state = { at: 0, up: true, leader: 0, election: null, lastExecuted: 1, lie: null, slot: null };
+    for (const replica of run.replicas) run.change(replica, state);
+    expect(captionAt(run, 1, true).text).to.contain("but replicas 0 and 1 executed it differently.");
   });
 });
 

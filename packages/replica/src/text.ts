@@ -159,10 +159,10 @@ export function syncFolder(path: string): void {
   fsyncSync(folder.fd);
 }
 
-/** Disposing deletes the file, unless it was renamed. The name is random, because containers can share a process id. */
+/** A temporary file or folder, which is deleted unless it was renamed. The name is random, because containers share process ids. */
 export function unfinishedFor(final: string): { readonly path: string } & Disposable {
   const path = `${final}.new-${randomBytes(8).toString("hex")}`;
-  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
+  return { path, [Symbol.dispose]: () => void orNull(() => rmSync(path, { recursive: true, force: true })) };
 }
 
 /** Readers see either the old file or the whole new one. Several processes can replace the same file at the same time. */

@@ -2,11 +2,11 @@ import { clamp, distinct, groupBy, listed, runsOf } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, Mark, Phase, Row } from "@bft/play";
 import { fitLine, type Line, lineWidth, merged, paragraph, type Span, span, type Tone } from "../terminal/line.js";
-import { counted, glyphs, printable, shorten } from "../terminal/text.js";
+import { counted, glyphs, prefixed, printable, shorten } from "../terminal/text.js";
 import { fateText, isConsequence, OUTCOMES, outcomeOf, outcomesOf, uptimeOf } from "./chart.js";
 import { MARK_LOOKS } from "./drawing.js";
 
-// Symbols outside ASCII must also be listed in terminal/text.ts.
+// Each symbol must be one column wide. If it is not ASCII, terminal/text.ts must list a replacement for it.
 const LANE = "│";
 const CROSSING = "┼";
 
@@ -16,18 +16,19 @@ const LANE_MIN = 5;
 const LANE_MAX = 14;
 /** A narrower lane gets a short name, such as `r0`. */
 const LONG_NAME = 10;
-/** Enough for the most frequent notes, such as `lost, replica 1 is down`. */
+/** Notes stand to the right of the lanes. This is enough for the most frequent ones, such as `lost, replica 1 is down`. */
 const NOTES_MIN = 24;
 const NOTES = 36;
 
 /** Draws the chart from top to bottom. If the lanes do not fit into `columns`, lists the events instead. */
 export function chartLines(chart: Chart, columns: number): Line[] {
   const width = laneWidth(chart.lanes.length, columns - MARGIN);
-  const body = width < LANE_MIN ? listLines(chart, columns) : drawnLines(chart, width, columns);
-  const relays = isCrowded(chart) && width >= LANE_MIN ? chart.messages.filter(isRelayed).length : 0;
+  const isDrawn = width >= LANE_MIN;
+  const body = isDrawn ? drawnLines(chart, width, columns) : listLines(chart, columns);
+  const relays = isDrawn && isCrowded(chart) ? chart.messages.filter(isRelayed).length : 0;
   const hidden = `${counted(relays, "relayed message is", "relayed messages are")} not drawn; --output chart.html shows all of them.`;
   const notes = [...(relays === 0 ? [] : [hidden]), ...chart.notes].flatMap((note) => paragraph(note, columns, "dim"));
-  const legend = legendLines(chart, columns, width >= LANE_MIN && width < LONG_NAME);
+  const legend = legendLines(chart, columns, isDrawn && width < LONG_NAME);
   const all: Line[] = [[span(chart.title, "strong")], [], ...body, [], ...legend, ...notes];
   // Operations and results come from clients, so they can contain hostile text.
   const escaped = (line: Line) => line.map(({ text, tone }) => span(printable(text), tone));
@@ -72,7 +73,7 @@ function centreOf(lane: number, width: number): number {
   return lane * width + Math.floor((width - 1) / 2);
 }
 
-/** The first line of a phase names the phase. Later lines name only other phases, such as those of late votes. */
+/** The first line of a phase names the phase. A later line names its message if that is from another phase, like a late vote. */
 function label(item: TextItem, phase: string, begins: boolean): Span {
   if (begins) return span(phase.padEnd(MARGIN), "strong");
   const other = item.kind === "messages" && item.group[0].label !== phase ? item.group[0].label : "";
@@ -84,11 +85,13 @@ function headLines(chart: Chart, width: number): Line[] {
   const centred = (text: string, { behaviour, primary }: Lane) => {
     const shown = shorten(text, width - 1);
     const left = Math.max(0, Math.floor((width - shown.length) / 2));
-    return span((" ".repeat(left) + shown).padEnd(width), behaviour !== null ? "lying" : primary ? "primary" : "plain");
+    const tone = primary ? "primary" : "plain";
+    return span((" ".repeat(left) + shown).padEnd(width), behaviour === null ? tone : "lying");
   };
   const role = (lane: Lane) => {
     if (lane.behaviour !== null) return isShort ? glyphs.lying : `${glyphs.lying} lies`;
-    return !lane.primary ? "" : isShort ? glyphs.primary : wordsOf(chart.protocol).primary;
+    if (!lane.primary) return "";
+    return isShort ? glyphs.primary : wordsOf(chart.protocol).primary;
   };
   const blank = span(" ".repeat(MARGIN));
   const names = chart.lanes.map((lane) => centred(isShort ? shortName(lane) : lane.name, lane));
@@ -142,7 +145,8 @@ function noteOf(item: TextItem, room: number): Line {
   const reasons = new Set(item.group.filter(isBad).map(fateText));
   const texts = [...reasons, ...(detail === null ? [] : [lying ? `lie: ${detail}` : detail])];
   while (texts.length > 1 && printable(texts.join("; ")).length > room) texts.pop();
-  const tone = reasons.size > 0 ? "bad" : lying ? "lying" : "dim";
+  const usual = lying ? "lying" : "dim";
+  const tone = reasons.size > 0 ? "bad" : usual;
   return texts.length === 0 ? [] : [span(" "), span(shorten(printable(texts.join("; ")), room), tone)];
 }
 
@@ -172,13 +176,14 @@ function listedMessages({ lanes }: Chart, messages: Group<ChartMessage>): Span {
       .join(", ");
   const byFate = groupBy(messages, (message) => (message.fate === "taken" ? "" : ` (${fateText(message)})`));
   const to = [...byFate].map(([fate, group]) => `${names(group.map((message) => message.to))}${fate}`);
-  const detail = messages[0].detail === null ? "" : `: ${messages[0].detail}`;
+  const detail = prefixed(": ", messages[0].detail);
   const lying = messages.some((message) => message.lying);
   const text = `${names(messages.map(({ from }) => from))} → ${to.join(", ")}${detail}${lying ? ", a lie" : ""}`;
-  return span(text, lying ? "lying" : messages.some(isBad) ? "bad" : "plain");
+  if (lying) return span(text, "lying");
+  return span(text, messages.some(isBad) ? "bad" : "plain");
 }
 
-/** `isShort`: the primary's lane is too narrow for a word, so it has a symbol. */
+/** If `isShort` is true, the lanes are so narrow that a symbol marks the primary. The legend then explains it. */
 function legendLines({ messages, lanes, protocol }: Chart, columns: number, isShort: boolean): Line[] {
   const item = (sign: string, tone: Tone, text: string) => [span(sign, tone), span(` ${text}   `, "dim")];
   const outcomes = outcomesOf(messages).map((outcome) => OUTCOMES[outcome]);
@@ -192,7 +197,7 @@ function legendLines({ messages, lanes, protocol }: Chart, columns: number, isSh
 
 type Group<Item> = readonly [Item, ...Item[]];
 
-/** One line: the copies of a broadcast, matching replies to a client, or equal marks in nearby rows. */
+/** What shares one line: the copies of a broadcast, equal replies to a client, or equal marks in nearby rows. */
 type TextItem = { readonly row: number } & (
   | { readonly kind: "messages"; readonly group: Group<ChartMessage> }
   | { readonly kind: "marks"; readonly group: Group<Mark> }
@@ -215,8 +220,9 @@ function textItems(chart: Chart): readonly TextItem[] {
     crowded ? chart.messages.filter((message) => !isRelayed(message)) : chart.messages,
     ({ sentRow }) => sentRow,
     ({ phase, from, to, view, seq, detail, sentRow, lying }) => {
-      const one = phase === "reply" ? to : crowded && !lying && VOTES.has(phase) ? "" : `${from} ${sentRow}`;
-      return `${phase} ${one} ${view} ${seq} ${detail} ${lying}`;
+      const content = `${phase} ${view} ${seq} ${detail} ${lying}`;
+      if (phase === "reply") return `${to} ${content}`;
+      return crowded && !lying && VOTES.has(phase) ? content : `${from} ${sentRow} ${content}`;
     },
   );
   const marks = together(
@@ -224,12 +230,13 @@ function textItems(chart: Chart): readonly TextItem[] {
     ({ row }) => row,
     ({ kind, text }) => `${kind} ${text}`,
   );
-  const place = (item: TextItem) => (item.kind === "messages" ? 1 : isConsequence(item.group[0].kind) ? 2 : 0);
-  const rowOf = (group: Group<Mark>) => (group.at(isConsequence(group[0].kind) ? -1 : 0) ?? group[0]).row;
+  const causes = marks.filter(([{ kind }]) => !isConsequence(kind));
+  const consequences = marks.filter(([{ kind }]) => isConsequence(kind));
   return [
+    ...causes.map((group): TextItem => ({ kind: "marks", row: group[0].row, group })),
     ...messages.map((group): TextItem => ({ kind: "messages", row: group[0].sentRow, group })),
-    ...marks.map((group): TextItem => ({ kind: "marks", row: rowOf(group), group })),
-  ].sort((a, b) => a.row - b.row || place(a) - place(b));
+    ...consequences.map((group): TextItem => ({ kind: "marks", row: group.at(-1)?.row ?? 0, group })),
+  ].sort((a, b) => a.row - b.row);
 }
 
 /** Equal items share a line if they are fewer than this many rows apart. */

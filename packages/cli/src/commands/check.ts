@@ -17,6 +17,7 @@ export default folderCommand({
   ],
   examples: [
     "bft check",
+    "bft check --json",
     "bft check --within 30s # give a slow machine more time",
     "bft check --history history.json # check a client history in a file (docs/history-format.md)",
   ],

@@ -19,6 +19,7 @@ export default clusterCommand({
     "bft explain 12 # explain sequence number 12",
     "bft explain 0:523411 # explain the request 0:523411",
     "bft explain view-old # explain why replicas refuse messages, as counted by bft status",
+    "bft explain 12 --json",
   ],
   args: {
     subject: Args.string({

@@ -1,5 +1,6 @@
 import { distinct, listed, viewName } from "@bft/core";
 import { absences, whyAbsent, whyNotVoting } from "../cluster/model/absence.js";
+import { isCut } from "../cluster/model/links.js";
 import { absenceFrom } from "../cluster/model/model.js";
 import { quorumOutlook } from "../cluster/model/quorum.js";
 import { awaitedView } from "../cluster/model/view-change.js";
@@ -68,7 +69,6 @@ export function primaryProblem({ primary, core, view, words, sections }: Situati
   const problem = absenceFrom(core, primary);
   if (problem === "abstaining")
     return { text: `${name} has lost its disk, so it proposes nothing until it can vote again`, section: sections.amnesia };
-  return problem === "cut off" && core.length > 0
-    ? { text: `${name} is cut off from the others`, section: sections.patience }
-    : null;
+  const isCutOff = problem === "cut off" && core.some((other) => isCut(primary, other));
+  return isCutOff ? { text: `${name} is cut off from the others`, section: sections.patience } : null;
 }

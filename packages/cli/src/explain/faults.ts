@@ -59,8 +59,10 @@ export function adviceFor({ replicas, heard, voters, core, quorum, dir, config }
   if (kind === "diverged" && witness !== undefined)
     return `bft backup rescued --from ${witness.id}${at}, which saves the version of replica ${witness.id} for a new cluster`;
   const remedy = remedyFor(replicas, quorum, Math.max(1, quorum - voters.length));
+  const reason = remedy?.command.startsWith("bft backup") ? ", which saves the data, because too many disks are lost" : "";
+  const advice = remedy === null ? null : remedy.command + at + reason;
   if (voters.length < quorum) {
-    if (remedy !== null) return remedy.command + at;
+    if (advice !== null) return advice;
     const lost = replicas.find((replica) => isUnreached(replica, replicas));
     if (lost !== undefined) return `look at replica ${lost.id} on ${config.replicas[lost.id]?.host}`;
   }
@@ -68,7 +70,7 @@ export function adviceFor({ replicas, heard, voters, core, quorum, dir, config }
   if (cutLinks(replicas).length + impairedLinks(replicas).length > 0) return `bft heal${at}`;
   const liar = replicas.find(isLying);
   if (liar !== undefined) return `bft byzantine ${liar.id} --off${at}`;
-  return remedy && remedy.command + at;
+  return advice;
 }
 
 const WEIGHTS = { fault: 3, bound: 2, timing: 1, repeat: 0 } as const;

@@ -51,10 +51,11 @@ function consequenceOf(s: Situation, { status }: Reporter, timer: string, { exec
 
 export function timerEffect({ facts, replicas }: ClusterModel, id: number, machine: MachineStatus, timer: string): string | null {
   const { explanations } = protocolNamed(facts.protocol);
-  let describe = timer === explanations.timers.catchUp ? catchingUp : givingUp(timer, machine, replicas.length);
-  if (timer === explanations.timers.leader && machine.isPrimary) describe = leading(explanations);
+  const usual = timer === explanations.timers.catchUp ? catchingUp : givingUp(timer, machine, replicas.length);
+  const describe = timer === explanations.timers.leader && machine.isPrimary ? leading(explanations) : usual;
+  if (describe === null) return null;
   const section = sectionOf(explanations, timer);
-  return describe && describe(`replica ${id}`, false) + (section === "" ? "" : ` (${section})`);
+  return describe(`replica ${id}`, false) + (section === "" ? "" : ` (${section})`);
 }
 
 function sectionOf({ timers, sections }: Explanations, timer: string): string {

@@ -112,7 +112,8 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   /** Only during a restart: the state that the `leaves` records have built. @throws RecoveryError if it has another digest */
   fetchedState(seq: SeqNum, stateDigest: Digest): StateAt {
     const state = this.readState(seq, stateDigest);
-    if (state === null) throw new RecoveryError(`the fetched snapshot at ${seq} in the log does not match the installed one`);
+    if (state === null)
+      throw new RecoveryError(`the fetched snapshot of sequence number ${seq} in the log is not the installed one`);
     return state;
   }
 

@@ -145,7 +145,7 @@ export class Run {
   /** By liar: the time of its first lie. */
   readonly lied = new Map<number, number>();
   readonly requests: Request[] = [];
-  /** The first two correct replicas that executed different operations at the same sequence number. */
+  /** The first two correct replicas that executed different operations, or got different results, at one sequence number. */
   disagreement: Disagreement | null = null;
   /** When a client first got a wrong answer. */
   misledAt = Number.POSITIVE_INFINITY;
@@ -182,7 +182,7 @@ export class Run {
     else this.unnumbered.delete(seq);
   }
 
-  /** A replica that has ever lied no longer counts as correct. */
+  /** A replica that was ever told to lie no longer counts as correct. */
   #isCorrect({ replica, at }: Execution): boolean {
     return !this.states[replica]?.some((state) => state.lie !== null && state.at <= at);
   }

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
-import { DamageError, OperationError, rootDigest, SERVICES, type Service, type ServiceBuilder, type Snapshot } from "@bft/core";
-import { OPERATOR, sha256 } from "@bft/net";
+import type { Service, ServiceBuilder, Snapshot } from "@bft/core";
+import { DamageError, getOrCreate, OperationError, rootDigest, SERVICES } from "@bft/core";
+import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { readState } from "../disk/state-file.js";
 import { ClusterError, orNull, reasonOf } from "../errors.js";
@@ -52,14 +53,14 @@ export function firstServiceOf(
   return new UserService({ code: code.toString(), defaultName: name, onEngineError });
 }
 
-/**
- * The builder checks the operator's signatures, and loads upgraded code. Earlier releases created clusters without an operator.
- */
+/** The builder checks the operator's signatures, and loads upgraded code. Clusters of earlier releases can lack an operator. */
 function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
+  // Any client can send false signatures, and preparing the key costs as much as checking five of them.
+  const keys = new Map<string, PublicKeys>();
   const isSigned = (clusterId: string, text: string, signature: string) => {
-    const operatorOnly = publicKeysOf({ ...config, clusterId, replicas: [], clients: [] });
+    const operatorOnly = getOrCreate(keys, clusterId, () => publicKeysOf({ ...config, clusterId, replicas: [], clients: [] }));
     return operatorOnly.verify("bft operator", OPERATOR, Buffer.from(text), Buffer.from(signature, "hex"));
   };
   return {

@@ -55,10 +55,11 @@ function head({ replicas, facts }: ClusterModel, replica: Observation, doing: st
 
 function whySilent(replica: Observation, replicas: readonly Observation[]): string {
   const { id, process, heardAtMs } = replica;
+  if (process === "unknown") return "nothing is known about it yet";
   const parts = [
     absenceDetail(replica, replicas) ?? `replica ${id} ${whyAbsent(replica)?.one}`,
     process === "down" && `press R, or run: bft restart ${id}`,
-    process === "paused" && `press P, or run: bft resume ${id}`,
+    process === "paused" && `to let it continue, press P, or run: bft resume ${id}`,
     heardAtMs !== null && "below is its last report",
   ];
   return truthy(parts).join("; ");
