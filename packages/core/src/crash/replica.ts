@@ -27,7 +27,6 @@ interface Rules<M extends MessageBase, R extends MessageBase> {
 
 const JOIN_TIMER = "join";
 
-/** The parts of a replica that are the same in Raft and Multi-Paxos. */
 export function crashReplica<M extends MessageBase, R extends MessageBase>(
   r: CrashState<ClientMessage | M, R>,
   rules: Rules<M, R>,

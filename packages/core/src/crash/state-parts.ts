@@ -43,7 +43,6 @@ export class ArrivingState {
     return true;
   }
 
-  /** Returns the state, or the reason to refuse it. */
   finish(stateDigest: Digest, { ports: { hash }, service }: Readonly<{ ports: Pick<Ports, "hash">; service: Service }>) {
     if (rootDigest(this.#root, hash) !== stateDigest) return "snapshot-digest-mismatch";
     if (!isUsable(this.#root) || !hasUsableCode(new MerkleStore(this.#root), service)) return "snapshot-malformed";

@@ -39,7 +39,6 @@ const ALONE_HEARTBEATS = 16;
  * Unlike in the papers, the randomness comes from a hash, because a replica must be deterministic.
  */
 export class Patience {
-  /** How often the timeout has doubled. The count drops by one after `CALM_HEARTBEATS` heartbeats. */
   #attempts = 0;
   #calm = 0;
   /** How often a leader was replaced although it was only slow. Each such mistake makes the timeout shrink more slowly. */
@@ -51,13 +50,13 @@ export class Patience {
     this.#attempts = Math.min(this.#attempts + 1, DOUBLINGS_MAX);
   }
 
-  /** The leader of an earlier ballot or term is still alive. */
+  /** Call this when a replaced leader turns out to be alive. Replacing it was then a mistake. */
   hearOldLeader(): void {
     if (!this.#isMistaken) this.#mistakes = Math.min(this.#mistakes + 1, CALM_DOUBLINGS_MAX);
     this.#isMistaken = true;
   }
 
-  /** A higher ballot or term begins. */
+  /** Call this when a higher ballot or term begins. */
   begin(): void {
     this.#calm = 0;
     this.#isMistaken = false;
@@ -123,8 +122,8 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   }
 
   /**
-   * Whether to send a heartbeat. A leader without a majority sends few heartbeats, because they prevent an election.
-   * It still sends some. Otherwise, two leaders would never hear of each other if all other replicas have lost their disks.
+   * Whether to send a heartbeat. A leader that hears no majority sends few, so that the other replicas can time out and elect a new leader.
+   * It still sends some, so that an old and a new leader hear of each other even if all other replicas have lost their disks.
    */
   speaksAsLeader(hasMajority: boolean): boolean {
     this.#alone = hasMajority ? 0 : this.#alone + 1;
@@ -132,8 +131,8 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   }
 
   /**
-   * Whether a replica in the ballot or term `current` must not become a candidate in `view`. The views of later epochs are reserved for the
-   * time after a replica that lost its disk has joined again (replication/epochs.ts). In practice, an epoch never runs out of views.
+   * True if this replica must not become a candidate in `view`, because an election cannot begin a new epoch (replication/epochs.ts).
+   * `current` is this replica's ballot or term. In practice, an epoch never runs out of views.
    */
   isReserved(view: View, current: View): boolean {
     return view > INTEGER_MAX || epochOf(view) > Math.max(epochOf(current), this.state.epoch.number);

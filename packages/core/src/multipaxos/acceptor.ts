@@ -21,7 +21,7 @@ export function onPrepare(r: PaxosState, sender: ReplicaId, { message }: { messa
   // The owner of this ballot has already finished phase 1.
   if (ballot === r.entered) return "duplicate";
   follow(r, ballot);
-  // The instances up to `low` are chosen, so the promise omits them even if this replica still has some.
+  // The promise covers at most `keptMax` instances. This replica might still have older ones, but they are chosen, so it can omit them.
   const low = Math.max(r.low, r.high - r.keptMax) as SeqNum;
   const known = r.instances.from(Math.max(from, low + 1) as SeqNum).flatMap(({ seq, chosen, accepted }) => {
     const proposal = chosen ?? accepted;
@@ -34,8 +34,8 @@ export function onPrepare(r: PaxosState, sender: ReplicaId, { message }: { messa
 }
 
 /**
- * §2.2: tells the proposer about the higher ballot. A replica that lost its disk does so only if that ballot is in a later epoch.
- * Ballots jump to a new epoch when a replica joins again (replication/epochs.ts), and no other replica might know of the jump.
+ * §2.2: tells the proposer about the higher ballot. A replica that lost its disk stays silent, unless that ballot is in a later epoch.
+ * Ballots jump to a new epoch when a replica joins again (replication/epochs.ts), and this replica might be the only one that knows of it.
  */
 function refuse(r: PaxosState, to: ReplicaId, ballot: Ballot, reason: PaxosDropReason = "ballot-old"): PaxosDropReason {
   if (!r.lostDisk || epochOf(r.promised) > epochOf(ballot))
@@ -51,7 +51,7 @@ export function onAccept(r: PaxosState, leader: ReplicaId, { message, attachment
   const { ballot, seq, digest, chosen } = message;
   if (ballot < r.promised) return refuse(r, leader, ballot);
   noteLeader(r, leader, ballot, chosen);
-  // A value was already chosen in this instance. The leader must catch up first.
+  // This replica has executed and discarded this instance, so the leader is behind. The refusal tells the leader to catch up.
   if (seq <= r.low) return refuse(r, leader, ballot, "below-window");
   if (seq > r.high || r.isLate) return "above-window";
   const known = r.instances.get(seq);

@@ -47,7 +47,6 @@ function acceptRequest(r: PaxosState, seq: SeqNum, { ballot, value }: Proposal):
   return r.sign<Accept>({ kind: "accept", ballot, seq, digest: value.digest, chosen: r.lastExecuted }, value.bytes);
 }
 
-/** True if no majority has answered for a long time. */
 export function isUnanswered({ leading, system, tick, heartbeatMs }: PaxosState): boolean {
   if (leading === null) return false;
   const { since, heardAt, patienceMs } = leading;

@@ -8,7 +8,7 @@ export type Ballot = View;
 const ballot = view;
 
 const SHAPES = {
-  /** Phase 1a (§2.2): a prepare request for all instances >= `from` (§3). It can also ask for the rest of a promise. */
+  /** Phase 1a (§2.2): a prepare request for all instances >= `from` (§3). Further prepares ask for the rest of a long promise. */
   prepare: shape(32, { ballot, from: seq }),
   /** Phase 1b (§2.2): "a promise not to accept any more proposals numbered less than n", and what the acceptor has accepted. */
   promise: shape(33, {
@@ -17,7 +17,7 @@ const SHAPES = {
     /** The promise omits the instances up to `low`, which are chosen and discarded. */
     low: seq,
     executed: seq,
-    /** The chosen or last accepted value of each instance, in order of `seq`. A correct acceptor never reaches the limit. */
+    /** The chosen or last accepted value of each instance, in order of `seq`. */
     accepted: list(struct({ seq, ballot, digest, bytes: bytes(WIRE_LIMITS.nodeBytesMax) }), 1.5 * WIRE_LIMITS.slotsMax),
     complete: boolean,
   }),

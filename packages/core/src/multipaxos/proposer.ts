@@ -66,8 +66,8 @@ export function prepareAgain(r: PaxosState): void {
 }
 
 /**
- * A leader that is about to stop picks the acceptor that it heard from last, and promises that acceptor's next ballot without being asked.
- * The acceptor then starts phase 1, as any replica may (§2.4).
+ * A leader that is about to stop picks a successor: the acceptor that it heard from last. It sends the successor an unrequested promise for
+ * the successor's next ballot. The successor then starts phase 1, as any replica may (§2.4).
  */
 export function handOver(r: PaxosState): void {
   if (r.leading === null) return;

@@ -104,7 +104,7 @@ function order(r: PaxosState): void {
     leadWhenPromised(r);
     propose(r);
     while (executeNext(r)) catchUp.takeSnapshot(r);
-    // An execution makes room for more instances. It can also be the last one that `leadWhenPromised` was waiting for.
+    // Repeat after an execution: it makes room for more instances, and it can make a promise count (`leadWhenPromised`).
   } while (r.lastExecuted > executed);
 }
 

@@ -44,7 +44,6 @@ export interface Leading {
   next: SeqNum;
   /** For each instance, the highest proposal that phase 1 found. The leader must propose its value again (P2c). */
   readonly inherited: ReadonlyMap<SeqNum, Proposal>;
-  /** The last instance for which phase 1 found a proposal. */
   readonly inheritedUpTo: SeqNum;
   /** `since` and `heardAt` are ticks: when this replica began to lead, and when it last heard from each acceptor. */
   readonly since: number;
@@ -62,7 +61,7 @@ interface Candidacy {
 
 interface PromiseSoFar {
   readonly low: SeqNum;
-  /** The first instance of the next part; null if the promise is complete. */
+  /** A long promise arrives in several messages. The next message begins at this instance. Null once the promise is complete. */
   readonly next: SeqNum | null;
   readonly accepted: ReadonlyMap<SeqNum, Proposal>;
 }
@@ -82,7 +81,7 @@ type Transfer = Readonly<{ source: ReplicaId; seq: SeqNum; stateDigest: Digest; 
 interface Fetching {
   readonly from: SeqNum;
   readonly tick: number;
-  /** True if the replica fetches, or has just fetched, the snapshot that ends before `from`. */
+  /** True if the asker is fetching a snapshot, or the instances right after it. This replica then keeps more old instances for it. */
   readonly afterState?: boolean;
 }
 
@@ -144,7 +143,7 @@ export function follow(r: PaxosState, ballot: Ballot): void {
   r.save({ kind: "ballot", ballot });
 }
 
-/** This replica can lead again only in a higher ballot. */
+/** After this call, the replica can lead again only in a higher ballot. */
 export function stepDown(r: PaxosState): void {
   r.entered = null;
   r.leading = null;
@@ -160,7 +159,7 @@ export function lead(r: PaxosState, ballot: Ballot, inherited: Leading["inherite
   r.leading = { ballot, next: r.nextToExecute, inherited, inheritedUpTo, since: r.tick, heardAt: new Map(), patienceMs };
 }
 
-/** The ballot's owner has finished phase 1, and now leads. */
+/** Call this once the ballot's owner has finished phase 1, and so leads. */
 export function enter(r: PaxosState, ballot: Ballot): void {
   follow(r, ballot);
   if (r.entered === ballot) return;

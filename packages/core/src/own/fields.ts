@@ -16,7 +16,7 @@ const FIELDS: Readonly<Record<keyof Protocol, true>> = {
 };
 const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = { of: true, same: true, votes: true, fewer: true };
 
-/** `replicas` and `votes` must be functions. This removes other values, such as `replicas: 4`, which earlier releases allowed. */
+/** `replicas` and `votes` must be functions. This removes other values, such as `replicas: 4`, which earlier versions of bft allowed. */
 export function withoutEarlierFields(own: Protocol): Protocol {
   if (earlierFields(own).length === 0) return own;
   const ifFunction = (value: unknown) => (hasOtherMeaning(value) ? undefined : value);

@@ -3,7 +3,6 @@ import { FAILED } from "../replication/explanations.js";
 /** After this many different errors, all others are reported as `other errors`. */
 const FAILURES_MAX = 10;
 
-/** Handles the errors that a user's protocol throws. */
 export class Guard {
   readonly #title: string;
   readonly #toleratesLies: boolean;

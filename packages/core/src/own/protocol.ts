@@ -18,7 +18,6 @@ import { codec, type OwnMessage, OwnReplica, recordCodec } from "./replica.js";
 type Tolerance = typeof CRASH_TOLERANT;
 type Common = Tolerance & Pick<Protocol, "name" | "title" | "leaderOf" | "acknowledgesPrefix">;
 
-/** f replicas can lie, so a client needs f+1 matching answers. */
 const LIE_TOLERANT: Tolerance = {
   ...CRASH_TOLERANT,
   toleratesLies: true,
@@ -58,7 +57,6 @@ export function ownProtocol(name: string, given: OwnProtocol): Protocol<OwnMessa
   return own.certificates === undefined ? withProofs(own, common) : hosted(own, common);
 }
 
-/** `sizesOf` checks a protocol's sizes for f = 1 up to this number. */
 const FAULTS_CHECKED = 3;
 
 /** The number of replicas, and the votes that the largest certificate needs. @throws RangeError if such a protocol cannot work */

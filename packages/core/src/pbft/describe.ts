@@ -83,7 +83,6 @@ function signersOf(votes: readonly (Signed<Vote> | null)[]): number[] {
   return votes.flatMap((vote) => vote?.signer.id ?? []);
 }
 
-/** Describes a message for traces. The sender's claims are not checked, so they can be false. */
 export function statementOf(message: PbftMessage): Statement {
   switch (message.kind) {
     case "pre-prepare":

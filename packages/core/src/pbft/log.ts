@@ -22,7 +22,7 @@ export interface CommittedBatch {
   readonly prepared: ClaimedCertificate | null;
 }
 
-/** One sequence number. Per view, a liar can add at most one prepare, one commit and one batch. */
+/** What this replica knows about one sequence number. Per view, a liar can add at most one prepare, one commit and one batch. */
 export class Slot {
   readonly seq: SeqNum;
   phase: Phase = { name: "empty" };
@@ -107,7 +107,7 @@ export class Log {
 
   /**
    * A new view starts without votes. Certificates stay, and so do their batches, because this replica's view-changes name them.
-   * The old view's proposals stay, too, because the next view probably repeats them.
+   * The batches that the old view proposed stay, too, because the next view probably proposes them again.
    */
   clearVotes(): void {
     for (const slot of this.#slots.values()) {

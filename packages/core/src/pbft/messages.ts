@@ -111,10 +111,10 @@ const RECORDS = {
   stable: shape(4, { checkpoints }),
   "view-change": shape(5, { viewChange: within<ViewChange>("view-change") }),
   "new-view": shape(6, { newView: within<NewView>("new-view") }),
-  /** Only earlier versions wrote `leaves` and `installed`. */
+  /** Only earlier versions of bft wrote `leaves` and `installed`. */
   leaves: shape(7, { seq, leaves }),
   installed: shape(8, { checkpoints }),
-  /** The replica has lost its disk. It does not vote until `trusted-again`. Only earlier versions read `unused`. */
+  /** The replica has lost its disk. It does not vote until `trusted-again`. Only earlier versions of bft read `unused`. */
   amnesia: shape(9, { unused: seq }),
   /** Stores `ReplicaState.forgotten`. */
   "prepares-forgotten": shape(12, { view, seq }),

@@ -90,7 +90,7 @@ export function acceptProposals(r: ReplicaState): void {
     slot.phase = { name: "proposed", prePrepare: trust(claim), unproven: null };
     r.touched.add(slot);
     if (digest === r.nullBatch.digest) slot.batches.set(digest, r.nullBatch);
-    // Requests that still wait although this batch was executed need another batch. So they do not count as proposed.
+    // This replica will not execute this number again. So if requests of this batch still wait, they must stay free for another batch.
     if (seq <= r.lastExecuted) continue;
     for (const request of batchOf(slot, digest)?.commands ?? []) r.pool.markProposed(requestKey(request));
   }

@@ -83,7 +83,6 @@ export function onVote(r: ReplicaState, signed: Signed<Prepare> | Signed<Commit>
   r.touched.add(slot);
 }
 
-/** Only a replica's first vote counts. A second vote for another digest proves a lie. */
 function provesLie(r: ReplicaState, slot: Slot, from: ReplicaId, signed: Signed<Vote>): boolean {
   const earlier = earlierVote(slot, from, signed.message);
   if (earlier === null || earlier.message.digest === signed.message.digest) return false;
@@ -131,7 +130,7 @@ export function enterPrePrepared(r: ReplicaState, slot: Slot, prePrepare: Signed
   invariant(r.inView && view === r.view, "a replica accepts pre-prepares only in their own view");
   invariant(r.log.low < seq && seq <= r.log.high, "a replica accepts pre-prepares only between the water marks");
   slot.phase = { name: "pre-prepared", prePrepare };
-  // A later view can need the batch, so it goes into `batches` even if `committed` has it.
+  // Store the batch in `batches` even if `slot.committed` has it, because a later view can propose it again.
   slot.batches.set(digest, batch);
   r.save({ kind: "accepted", prePrepare: claimOf(prePrepare), batch: batch.bytes }, { sync: r.isPrimary });
   if (r.abstaining || r.isPrimary || mightHavePrepared(r, seq)) return;

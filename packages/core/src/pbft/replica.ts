@@ -70,7 +70,7 @@ export function pbftReplica(
   });
   recover(r, saved);
   return {
-    // Decoding a large view-change takes as long as a hundred signature checks, so these checks come first.
+    // These checks run before the message is decoded, because decoding a large view-change takes as long as a hundred signature checks.
     reasonToLeaveUnread(via, { signer, payload, attachment }) {
       const message = pbftCodec.kindOf(payload);
       if (message === null || via.role !== "replica") return null;
@@ -111,7 +111,7 @@ function onMessage(r: ReplicaState, received: PbftSigned, via: Principal): void 
   const { signer, kind } = received;
   const reason = reasonToDrop(r, signer, received.message);
   if (reason !== null) return r.drop(signer, kind, reason);
-  // Attachments are not signed. Discard needless ones, because a liar could fill the memory with them.
+  // Attachments are not signed, so a liar could add one to any message to fill the memory. Keep it only if this kind carries a batch.
   const signed = CARRIES_BATCH.has(kind) ? received : { ...received, attachment: null };
   if (signed.kind === "request" || signed.kind === "fetch-session") {
     const refusal = signed.kind === "request" ? onRequest(r, signed, via) : onFetchSession(r, signed.message, via);
@@ -184,11 +184,10 @@ function advanceSlots(r: ReplicaState): void {
     for (const slot of r.touched) advanceSlot(r, slot);
     r.touched.clear();
     while (executeNext(r)) takeCheckpoint(r);
-    // An execution can make room for another proposal.
   } while (r.lastExecuted > before);
 }
 
-/** These rules must hold even if more than f replicas lie, because a failed invariant stops the replica. */
+/** A failed invariant stops the replica. So no message may break these invariants, even if more than f replicas lie. */
 function checkInvariants(r: ReplicaState): void {
   invariant(r.log.low === r.stable.seq, "h is the last stable checkpoint");
   invariant(r.lastExecuted >= r.log.low, "the state at the stable checkpoint was executed or fetched");

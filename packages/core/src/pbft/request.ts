@@ -43,8 +43,8 @@ export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Princip
 
 /**
  * TOCS '02 §5.1.3: answers a read-only request from the committed state.
- * Unlike in the paper, the reply also has the sequence number of the latest write to the data, because different writes can leave equal values.
- * If a quorum names the same write, no later read can miss that write.
+ * Unlike in the paper, the reply also has the sequence number of the latest write to the keys that were read. Equal values alone would
+ * not show that replicas saw the same write. If a quorum names the same write, no later read can miss that write.
  * A write up to the stable checkpoint counts as number 0, because a quorum has already executed it.
  */
 function answerRead(r: ReplicaState, request: Request): null {

@@ -44,7 +44,6 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
   forgotten: { readonly view: View; readonly seq: SeqNum } | null = null;
 
-  /** Checks the votes in view-changes, and remembers valid signatures. */
   readonly voteVerifier: Verifier;
   readonly nullBatch = makeBatch([], this.ports);
   /** The slots that have changed in this step, and so might enter another phase. */
@@ -65,29 +64,24 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   }
 }
 
-/** What hardening/patience.ts remembers. */
 export class Patience {
   /** What the view-change timer runs for. Null if the timer is stopped. */
   timedFor: RequestKey | `new-view ${number}` | null = null;
   /** The view in which the timer started. A new view restarts the timer, so that the new primary gets a full timeout. */
   timedIn = 0 as View;
-  /** Rises with each view change, and drops after `CALM_INTERVALS` calm intervals. The timeout depends on this count. */
   failedViews = 0;
   calmIntervals = 0;
   /** `ReplicaState.batchesWithWork` when this view began. */
   batchesBeforeView = 0;
-  /** True if this replica was up to date at any moment of this status interval. */
   wasUpToDate = true;
   /** `ReplicaState.batchesWithWork` at the last call of `isIdle`. */
   batchesWithWork = 0;
   /** The requests that were executed since the primary was last judged, and how many of them were late. */
   executed = 0;
   late = 0;
-  /** Rises when a primary is judged too slow, and drops when a primary is fast enough. */
   slowPrimaries = 0;
 }
 
-/** What hardening/catch-up.ts remembers. */
 class CatchUp extends Lag<CommittedBatch> {
   /** With MACs: each replica's latest `decided` message. */
   readonly decided = new Map<ReplicaId, Decided>();

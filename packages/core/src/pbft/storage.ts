@@ -134,7 +134,7 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
   if (r.forgotten !== null && r.forgotten.seq > r.stable.seq) records.push({ kind: "prepares-forgotten", ...r.forgotten });
   const slots = r.log.slots();
   const { start } = r.state.epoch;
-  // A restart must execute the batches up to `start` before it reads later votes, because those votes belong to the epoch that begins there.
+  // The epoch began after batch `start`. A restart must enter the epoch before it reads the epoch's votes, so these records come first.
   for (const { seq, committed } of slots) if (committed !== null && seq <= start) records.push(executedRecord(seq, committed));
   const ownViewChange = r.viewChanges.get(r.self);
   if (r.inView && r.newView !== null) records.push({ kind: "new-view", newView: claimOf(r.newView) });
@@ -160,6 +160,6 @@ function slotRecords(r: ReplicaState, slot: Slot): PbftRecord[] {
 }
 
 function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
-  // A restart finds an omitted batch by the digest in the commits. With MACs, there might be no commits, so the batch must stay.
+  // If the record omits the batch, a restart looks it up by the digest in `commits`. With MACs, `commits` can be empty, so keep the batch.
   return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

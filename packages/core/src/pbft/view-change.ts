@@ -17,7 +17,7 @@ import type { ReplicaState } from "./state.js";
 
 /** Broadcasts <VIEW-CHANGE, v+1, n, C, P, i>. From now on this replica accepts nothing in the old view (§4.4). */
 export function startViewChange(r: ReplicaState, target: View, because: string): void {
-  // The views of later epochs are reserved until a replica joins again (replication/epochs.ts). In practice, views never run out.
+  // A view change cannot lead into the next epoch (replication/epochs.ts). An epoch has a million views, so they don't run out in practice.
   if (epochOf(target) > r.state.epoch.number) return;
   if (!hasResigned(r)) r.patience.failedViews += 1;
   leaveView(r, target);
@@ -106,7 +106,7 @@ export function announceNewView(r: ReplicaState): void {
   enterView(r, signed);
 }
 
-/** The next primary asks for the batches that it needs for `announceNewView`. */
+/** The next primary fetches the batches that view-changes name, because `announceNewView` ignores a view-change with a missing batch. */
 export function prepareNewView(r: ReplicaState): void {
   const votes = votesForView(r);
   if (!r.inView && r.isPrimary && votes.length >= r.system.quorum) fetchNamedBatches(r, votes);

@@ -52,7 +52,6 @@ export const telling = tellingOf<RaftMessage>((message, { to }) => {
     case "request-vote":
       return { kind: "candidate", view: message.term };
     case "vote":
-      // A vote goes to its candidate, and does not name it.
       if (message.granted) return { kind: "promise", view: message.term, candidate: to, accepted: [] };
   }
   return { kind: "other", message: message.kind };

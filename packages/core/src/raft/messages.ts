@@ -3,7 +3,7 @@ import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../
 import { leaves, recordBytes } from "../replication/replica-base.js";
 import { boolean, bytes, codecOf, digest, integer, list, orNull, shape, struct, type UnionOf } from "../wire/schema.js";
 
-/** Each piece of a snapshot has about one mebibyte. */
+/** Each piece has about one mebibyte, so this limits a snapshot to about 4 GiB. */
 export const PIECES_MAX = 4096;
 
 /** Raft's word for a view (§5.1). */

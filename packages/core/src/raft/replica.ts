@@ -27,9 +27,9 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
     },
     advance: () => advance(r),
     join(term) {
-      // The current leader no longer counts this replica's answers, so a new term must begin.
+      // A leader ignores this replica's acknowledgements for the rest of its term (`Progress.counts`). So this replica forces a new term.
       r.stepDown(Math.max(term, r.term + 1) as Term);
-      // `stepDown` has saved the term first. Otherwise, a crash could let this replica vote in earlier terms.
+      // This record must follow the term that `stepDown` saved. Otherwise, a crash in between could let this replica vote in old terms.
       r.save({ kind: "trusted-again" });
       r.timerIsDue = true;
     },

@@ -17,7 +17,7 @@ export const HEARTBEAT_TIMER = "heartbeat";
  */
 const FOLLOWER_WINDOWS = 4;
 const NO_OPS_MAX = 1024;
-/** The limit for one message. A follower has room for this many entries, because most of its reserve for no-ops is unused. */
+/** The most entries in one message. They fit into a follower's reserve for no-ops, which is mostly unused. */
 const ENTRIES_MAX = NO_OPS_MAX / 2;
 
 /** §5.3. The steps repeat, because each executed entry makes room for a new one. */
@@ -136,7 +136,7 @@ function conflictStart(r: RaftState, prevLogIndex: Index): number {
 
 function readEntries(r: RaftState, message: AppendEntries): readonly LogEntry[] | RaftDropReason {
   const { term: leaderTerm, prevLogIndex, prevLogTerm, entries } = message;
-  // A follower stores nothing from an inconsistent message, so such a message can reach beyond the window.
+  // If the message does not match the log, the follower stores nothing, and only says so. So the limit on its memory need not apply.
   const indexMax = isConsistent(r, message) ? r.snapshot.seq + FOLLOWER_WINDOWS * r.window + NO_OPS_MAX : INDEX_MAX;
   if (prevLogIndex + entries.length > indexMax) return "beyond-window";
   // §5.4: a leader has all committed entries, so a correct leader never conflicts with them.
@@ -173,7 +173,7 @@ export function onAppended(r: RaftState, from: ReplicaId, message: Appended): Ra
   if (progress === undefined) return "not-asked-for";
   progress.unanswered = 0;
   if (index > r.log.lastIndex + 1 || (success && index > r.log.lastIndex)) return "beyond-log";
-  // `progress.counts` never becomes true again, because an answer that says so might be from before the loss of the disk.
+  // `progress.counts` never becomes true again in this term, because an answer with `counts: true` might be from before the disk was lost.
   if (!message.counts) progress.counts = false;
   // The follower has lost acknowledged entries, so the search for the last common entry starts again.
   if (!message.counts && !success) progress.matchIndex = 0 as Index;

@@ -73,7 +73,7 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
   return null;
 }
 
-/** Sends up to `PIECES_AHEAD` pieces from `next` on. `next` can skip pieces, which the follower then has from an earlier leader. */
+/** Sends up to `PIECES_AHEAD` pieces from `next` on. `next` can jump ahead, if the follower has pieces from an earlier leader. */
 function sendAhead(r: RaftState, to: ReplicaId, snapshot: Outgoing, next: number): void {
   const before = snapshot.sent.at(-1)?.part ?? 0;
   const sent = [...snapshot.sent];

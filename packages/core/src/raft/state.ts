@@ -88,7 +88,7 @@ type Incoming = Transfer & { readonly state: ArrivingState; readonly early: Map<
 export class Progress {
   nextIndex: Index;
   matchIndex = 0 as Index;
-  /** False if the follower has lost its disk. */
+  /** False if the follower has lost its disk. It then does not count towards a majority. */
   counts = true;
   /** True while the logs do not match. The leader then sends only one message per heartbeat or answer. */
   probing = false;

@@ -29,7 +29,7 @@ function apply(r: RaftState, record: RaftRecord): void {
     case "entry": {
       const { index, term, writtenIn } = record;
       if (index <= r.lastExecuted || r.log.termAt(index) === term) return;
-      // This is a second copy of an old record. A later record has replaced its entry.
+      // A record from an earlier term than the end of the log is an outdated copy: its entry has been replaced since.
       if (writtenIn < r.log.writtenInAt(r.log.lastIndex)) return;
       const value = readValue(record.value, r.ports);
       if (value === null) throw new RecoveryError(`the value of entry ${index} in the log cannot be read`);

@@ -8,7 +8,7 @@ const PATIENCE_MAX = 64;
 /** The size of one answer. Most slow links carry this much within a status interval, so the asker does not give up too early. */
 export const answerBytes = ({ answerBytesMax = 1 << 18 }: ReplicaConfig) => answerBytesMax;
 
-/** The other replicas, the fastest first. Among equally fast ones, each replica begins with the next id after its own. */
+/** The other replicas, the fastest first. Ties go to the next id after this replica's own, so that not all replicas ask the same one. */
 export function byPatience(r: Checkpointing): readonly ReplicaId[] {
   const { replicas } = r.config;
   const others = range(replicas - 1, r.self + 1).map((id) => (id % replicas) as ReplicaId);
@@ -44,7 +44,7 @@ export function isAwaited({ catchUp: { pull } }: Checkpointing, from: ReplicaId)
 /** A count of status intervals starts at -1, because the wait begins in the middle of an interval. */
 export const NOT_WAITED = -1;
 
-/** Expects the next answer of `id` to take as long as this one. The expected time at most halves, because this answer might be short. */
+/** Expects the next answer of `id` to take as long as this one. But the expected time at most halves, in case this answer was small. */
 export function noteDelay(r: Checkpointing, id: ReplicaId, waited: number): void {
   r.catchUp.patience.set(id, Math.max(1, waited + 1, Math.floor(patienceWith(r, id) / 2)));
 }
@@ -60,7 +60,7 @@ export function noteAnswer(r: Checkpointing, from: ReplicaId): void {
   pull.waited = NOT_WAITED;
 }
 
-/** `source` has sent a false answer. */
+/** Call this if `source` has sent a false answer. */
 export function giveUpOn(r: Checkpointing, source: ReplicaId): void {
   losePatience(r, source);
   r.catchUp.pull = null;
@@ -84,13 +84,13 @@ export function measureDelays(r: Checkpointing, used: SeqNum): void {
   r.reports.marks = [{ used, executed: r.lastExecuted, reported }, ...marks].slice(0, INTERVALS_MAX);
 }
 
-/** A replica resends after one interval more than the fastest recent batch took. Slower batches might have been delayed by lost messages. */
+/** The wait before resending: the time of the fastest recent batch, plus one interval. Slower batches might have lost messages. */
 export function intervalsToWait({ reports: { delays }, config }: Checkpointing): number {
   const most = Math.min(INTERVALS_MAX, Math.floor(config.viewChangeTimeoutMs / config.statusIntervalMs / 2));
   return delays.length === 0 ? 1 : clamp(1 + Math.min(...delays), 1, most);
 }
 
-/** The progress of `intervalsToWait` intervals ago. Messages from before that time have arrived, or are lost. */
+/** This replica's progress as it was `intervalsToWait` intervals ago. Messages from before that time have arrived, or are lost. */
 export function settled(r: Checkpointing): Mark {
   const nothing = { used: 0 as SeqNum, executed: 0 as SeqNum, reported: 0 as SeqNum };
   return r.reports.marks[intervalsToWait(r) - 1] ?? nothing;

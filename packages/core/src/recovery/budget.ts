@@ -26,7 +26,7 @@ function costOf(r: Checkpointing, from: ReplicaId, kind: string): number | undef
   return r.catchUp.pull?.source === from && ANSWERS.has(kind) ? 0 : r.rules.costs[kind];
 }
 
-/** How many characters of repeated answers a client gets per status interval. At least two of the longest answers fit. */
+/** Per status interval, a client gets this many characters of answers to requests that it resends. Two of the longest answers fit. */
 const ANSWERED_AGAIN_MAX = 1 << 19;
 
 /**

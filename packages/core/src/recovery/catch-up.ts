@@ -31,7 +31,7 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
 
 /**
  * Upon receiving a status: if the sender is ahead, asks it for batches. If the sender is behind, answers with a status and returns true.
- * @param hasNext true if this replica has a proposal for the next number. It then gives the votes some time to arrive.
+ * @param hasNext true if this replica has a proposal for the next number. It then waits a while for the votes before it asks for the batch.
  */
 export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Reported, hasNext: boolean): boolean {
   r.reports.answered.add(from);
@@ -80,7 +80,6 @@ export function driveCatchUp(r: Checkpointing): void {
   if (next !== null) pullFrom(r, next);
 }
 
-/** At the high water mark, a replica executes nothing until a later checkpoint is stable. */
 function isAtWindowEnd({ lastExecuted, high }: Checkpointing): boolean {
   return lastExecuted >= high;
 }
@@ -125,7 +124,7 @@ export function answerPull<D extends Decided>(
     const decided = decidedAt(seq);
     if (!decided) return;
     bytes += decided.batch.bytes.length;
-    // An answer covers up to two checkpoints. With only one, the asker might never catch up if checkpoints are frequent.
+    // An answer ends at its second checkpoint. If it ended at the first, frequent checkpoints would make answers too short to catch up.
     const proof = r.catchUp.keptProofs.get(seq);
     const isFull = seq + 1 >= from + ANSWER_SLOTS_MAX || bytes > answerBytes(r.config);
     const last = seq === r.lastExecuted || isFull || (proof !== undefined && hasProven);

@@ -12,7 +12,6 @@ import type { Checkpointing, StateReason } from "./replica.js";
 /** Other replicas can fetch this many states before the stable checkpoint. States share their unchanged entries, so they are cheap. */
 const SNAPSHOTS_KEPT = 4;
 
-/** The sequence number of the oldest state that a replica still offers if its stable checkpoint is `stable`. */
 export function oldestOffered({ config }: Checkpointing, stable: StableCheckpoint): number {
   return stable.seq - SNAPSHOTS_KEPT * config.checkpointInterval;
 }
@@ -21,7 +20,7 @@ export function oldestOffered({ config }: Checkpointing, stable: StableCheckpoin
 export function takeCheckpoint(r: Checkpointing): void {
   const logged = r.logged.get(r.lastExecuted);
   if (logged !== undefined) {
-    // A restart repeats the checkpoints in the log. It hashes only the last state, because any earlier error would show there, too.
+    // This replica is replaying its log. It hashes only the last checkpoint's state, because any earlier error would show there, too.
     const isLast = logged === [...r.logged.values()].at(-1);
     const digest = isLast ? r.state.digest(r.ports.hash) : logged.stateDigest;
     r.snapshots.set(r.lastExecuted, { digest, root: r.state.snapshot() });
@@ -46,7 +45,7 @@ export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerSt
   const signed = r.sign<Checkpoint>({ kind: "checkpoint", seq, stateDigest: digest });
   r.broadcast(signed);
   onCheckpoint(r, signed, r.self);
-  // If the checkpoint is already stable, adopt it. That also cancels a transfer of this state, because installing it would undo executions.
+  // If the checkpoint is already stable, adopt it. That also cancels any transfer of this state, which could only undo later executions.
   for (const stable of [r.catchUp.transfer?.target, r.catchUp.reached, r.catchUp.ahead]) if (stable) noteStable(r, stable);
   return true;
 }
@@ -80,7 +79,7 @@ export function reasonToDropStable(r: Checkpointing, message: StableCheckpointMe
   if (seq === undefined) return "stable-checkpoint-bad-certificate";
   const { ahead, reached, isGone } = r.catchUp;
   if (!isGone && seq > r.lastExecuted && isAwaited(r, from)) return null;
-  // The proof of an executed checkpoint can move the window, even if this replica knows of a later checkpoint.
+  // If this replica has executed up to `seq`, the proof can move its window. So the proof is useful even if `ahead` is later.
   const known = seq <= r.lastExecuted && seq !== ahead?.seq ? reached : ahead;
   return seq <= Math.max(r.stable.seq, known?.seq ?? 0) ? "duplicate" : null;
 }

@@ -15,7 +15,6 @@ export const checkpoints: Field<CheckpointVotes> = list(
   replicasMax,
 );
 
-/** PBFT and own/host share these messages. */
 export const STATE_MESSAGES = {
   /** <CHECKPOINT, n, d, i>: the state after executing n has digest d (§4.3). */
   checkpoint,

@@ -12,9 +12,9 @@ import type { Checkpoint, CheckpointVotes, StableCheckpoint, StateMessage } from
 
 /** What a protocol adds to the rules of this folder. */
 export interface StateRules {
-  /** `digest` continues to hash a checkpoint (checkpoint.ts). `vouch` ends the wait for votes on a batch (vouching.ts). */
+  /** Timer names: `digest` continues hashing a checkpoint (checkpoint.ts), and `vouch` ends the wait for votes (vouching.ts). */
   readonly timers: { readonly digest: string; readonly vouch: string };
-  /** What each kind of message costs its sender (budget.ts). Unlisted kinds have no limit. Even cost 0 is refused if the budget is exceeded. */
+  /** What each kind of message costs its sender (budget.ts). A sender over its budget is refused all listed kinds, even at cost 0. */
   readonly costs: Readonly<Record<string, number>>;
   /** The message in which this replica reports its progress. */
   status(): Signed;
@@ -31,7 +31,7 @@ export interface Transfer {
   readonly state: StateFetch;
   /** The open request to each replica, and its age in status intervals. */
   readonly asked: Map<ReplicaId, { readonly paths: readonly string[]; waited: number }>;
-  /** The replicas that have sent parts of the state. Once f+1 have done so, this set is cleared, and `waited` starts at 0 again. */
+  /** The replicas that have sent parts of the state. Once there are f+1, that counts as progress, and resets this set and `waited`. */
   readonly sources: Set<ReplicaId>;
   waited: number;
   /** True once a replica has sent a part. That replica then keeps the target state for a while (`lent`). */
@@ -60,9 +60,8 @@ export class Lag<D extends Decided = Decided> {
   /** A stable checkpoint that this replica has reached, but whose digest it is still computing. */
   reached: StableCheckpoint | null = null;
   transfer: Transfer | null = null;
-  /** For each replica that fetches a state from this one: the number of that state, and the time since the first request. */
+  /** For each replica that is fetching a state from here: the state's sequence number, and the time since the replica first asked. */
   readonly lent = new Map<ReplicaId, { readonly seq: SeqNum; intervals: number }>();
-  /** How many transfers were abandoned since the last complete transfer. */
   abandoned = 0;
   pull: Pull | null = null;
   /** True if the source of `pull` has discarded the next batch. */
@@ -77,11 +76,10 @@ export class Lag<D extends Decided = Decided> {
 }
 
 class Reports {
-  /** Status intervals since this replica last sent a status. */
   silentFor = 0;
   /** Each replica gets one answer to its status per interval. */
   readonly answered = new Set<ReplicaId>();
-  /** One mark for each status interval, latest first. */
+  /** This replica's progress at each of the last status intervals, latest first. */
   marks: readonly Mark[] = [];
   /** How many status intervals the recent batches took from proposal to execution. */
   delays: readonly number[] = [];
@@ -99,7 +97,6 @@ export type Reported = Readonly<{ payload: Uint8Array; lastExecuted: SeqNum }>;
 
 type SharedRecord = Readonly<{ kind: "stable"; checkpoints: CheckpointVotes } | { kind: "trusted-again" }>;
 
-/** A replica that takes checkpoints, and fetches what it has missed. The other files of this folder have the rules. */
 export class CheckpointingReplica<
   M extends MessageBase,
   R extends MessageBase,
@@ -123,13 +120,13 @@ export class CheckpointingReplica<
   readonly joins = new JoinLimits();
   /** What each replica's messages have cost in this status interval (budget.ts). */
   readonly spent = new Map<ReplicaId, number>();
-  /** The characters of repeated answers that each client has received in this status interval. */
+  /** For each client: the total length of the answers that were sent to it again in this status interval (budget.ts). */
   readonly answeredAgain = new Map<ClientId, number>();
   /** True if a batch got too few votes in time (vouching.ts). It becomes false again at the next stable checkpoint. */
   waitedInVain = false;
-  /** Only during a restart: the stable checkpoints in the log, oldest first. They need not be multiples of K, because K can change. */
+  /** Only during a restart: the stable checkpoints in the log, oldest first. They can be from a time with another checkpoint interval. */
   readonly logged = new Map<SeqNum, StableCheckpoint>();
-  /** A state that another replica has supplied without a proof. A transfer reuses its correct parts. */
+  /** The state that a new member has copied from another replica, if no quorum has signed it. A transfer reuses its correct parts. */
   copy: Snapshot = null;
   stableIsNew = false;
   /** True if this step has fetched a state. That state then replaces everything on disk (`saveStable`). */
@@ -192,7 +189,7 @@ export type StateReason =
   | "node-malformed"
   | "node-digest-mismatch";
 
-/** These members depend on a protocol's types. `_${string}` stands for private members, which test/mutants renames to `_codec` and so on. */
+/** `Checkpointing` omits these members, whose types depend on the protocol. `_${string}` covers private members in test/mutants. */
 type Others = "takeEffects" | "savedRecords" | "saveStable" | `_${string}`;
 /** A replica of any protocol, as the rules of this folder see it. */
 export type Checkpointing = Omit<CheckpointingReplica<StateMessage | Request, SharedRecord, StateReason>, Others>;

@@ -5,7 +5,6 @@ import type { StateMessage } from "./messages.js";
 import type { Checkpointing, StateReason } from "./replica.js";
 import { onFetchState, onStateNodes, reasonToDropNodes } from "./state-transfer.js";
 
-/** How a replica with the state `R` handles one kind of message from another replica. */
 export interface Rule<R, M extends MessageBase, Reason> {
   reasonToDrop?(r: R, message: M, from: ReplicaId): Reason | null;
   on(r: R, signed: Signed<M>, from: ReplicaId): void;

@@ -8,11 +8,11 @@ import type { FetchState, StableCheckpoint, StateNodes } from "./messages.js";
 import type { Checkpointing, StateReason, Transfer } from "./replica.js";
 
 const PATHS_MAX = 256;
-/** A transfer without progress turns to a newer checkpoint after this many intervals. The limit doubles each time, for slow links. */
+/** A transfer without progress switches to a newer checkpoint after `min` intervals. The limit doubles with each switch, for slow links. */
 const INTERVALS_WITHOUT_NODES = { min: 8, max: 64 };
 /**
- * A replica that has discarded the next batch answers with the proof of a later checkpoint. But it also sends such proofs in answer to a
- * status. So this replica waits this many more intervals for the batch before it fetches the state.
+ * If the asked replica has discarded the next batch, it sends the proof of a later checkpoint instead. But such a proof can also answer
+ * a status, with the batch still to come. So this replica waits this many more intervals before it fetches the state.
  */
 const GONE_INTERVALS = 2;
 /** A replica also fetches the state after this many intervals without a new batch. */
@@ -53,7 +53,7 @@ export function driveTransfer(r: Checkpointing): void {
     losePatience(r, source);
     transfer.asked.delete(source);
   }
-  // All replicas might have discarded the target. Liars could hide that by sending a node now and then, so only f+1 senders reset `waited`.
+  // If all correct replicas have discarded the target, liars could drag the transfer out node by node. So only f+1 senders reset `waited`.
   transfer.waited += 1;
   const most = Math.min(INTERVALS_WITHOUT_NODES.min * 2 ** catchUp.abandoned, INTERVALS_WITHOUT_NODES.max);
   if (transfer.waited < most || ahead.seq <= transfer.target.seq) return proceed(r, transfer);
@@ -69,12 +69,12 @@ export function fetchFirstState(r: Checkpointing): void {
   r.catchUp.goneFor = GONE_INTERVALS;
 }
 
-/** Turns to a newer checkpoint if the other replicas have probably discarded the target before sending any of it. */
+/** Switches to a newer checkpoint if no part of the target has arrived, and the other replicas have probably discarded it by now. */
 export function replaceTarget(r: Checkpointing): void {
   const { ahead, transfer } = r.catchUp;
   if (ahead === null || transfer === null || transfer.isServed) return;
   if (transfer.target.seq >= oldestOffered(r, ahead)) return;
-  // The asked replicas might be silent. If the target changes often, their requests never time out. So they count as slow from now on.
+  // Count the asked replicas as slow now. If the target changes often, no request times out, so a silent replica would never be noticed.
   for (const source of transfer.asked.keys()) losePatience(r, source);
   startTransfer(r, ahead);
 }
@@ -136,7 +136,7 @@ export function onFetchState(r: Checkpointing, { message: { seq, paths } }: Sign
     return;
   }
   // Keep the state for the asker. Otherwise, a busy cluster could discard each state before a slow link has delivered it.
-  // The state must be recent, or a liar could make this replica keep it forever.
+  // Only a recent state is kept. Otherwise, a liar could make this replica keep an old state forever by asking for it again and again.
   const isRecent = seq >= oldestOffered(r, r.stable);
   if (isRecent && r.catchUp.lent.get(from)?.seq !== seq) r.catchUp.lent.set(from, { seq, intervals: 0 });
   const nodes = nodesAt(snapshot.root, paths.slice(0, PATHS_MAX), answerBytes(r.config), r.ports.hash);

@@ -7,7 +7,7 @@ import type { CheckpointVotes, StableCheckpoint } from "./messages.js";
 import type { Checkpointing } from "./replica.js";
 import { fetchFirstState } from "./state-transfer.js";
 
-/** Earlier versions wrote a fetched state to the log, as `leaves` records and then an `installed` record. */
+/** Earlier versions of bft wrote a fetched state to the log, as `leaves` records and then an `installed` record. */
 type CheckpointRecord = Readonly<{ kind: "stable" | "installed"; checkpoints: CheckpointVotes }>;
 type LeavesRecord = Readonly<{ kind: "leaves"; seq: SeqNum; leaves: readonly Uint8Array[] }>;
 
@@ -22,7 +22,7 @@ export function beginWith(r: Checkpointing, saved: SavedState, codec: MessageCod
   const state = r.provenState(saved, ({ seq }) => r.logged.get(seq)?.stateDigest);
   if (state !== null) return installState(r, state.root, { ...state, certificate: r.logged.get(state.seq)?.certificate ?? [] });
   if (saved.state === null) return;
-  // A new member might have copied its state from a liar (replication/succession.ts). Any other unproven state means a damaged disk.
+  // No quorum has signed this state. That means a damaged disk, unless a new member has copied it from a liar (replication/succession.ts).
   if (r.config.start === undefined || r.logged.has(saved.state.seq)) throw unproven("saved", saved.state.seq);
   r.copy = saved.state.root;
 }
@@ -52,7 +52,6 @@ export function replayState(r: Checkpointing, record: CheckpointRecord | LeavesR
   installState(r, state.root, checkpoint);
 }
 
-/** Call this after you have replayed the records. */
 export function endRecovery(r: Checkpointing): void {
   r.logged.clear();
   r.stableIsNew = false;

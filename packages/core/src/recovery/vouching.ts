@@ -7,7 +7,7 @@ import type { Checkpointing } from "./replica.js";
 
 // Clients must have signed the requests in a batch. A replica vouches for these signatures by proposing the batch or voting for it.
 // As in TOCS '02, a replica trusts a batch once f+1 replicas vouch for it, because a correct replica has then checked the signatures.
-// Unlike in that paper, only the f replicas after the proposer check at once. Checking is expensive, so the others first wait for votes.
+// Unlike in that paper, only f replicas check at once: the next ids after the proposer. Checks are slow, so the others wait for votes.
 
 type Vote = Readonly<{ from: number; message: object }>;
 

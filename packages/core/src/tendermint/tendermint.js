@@ -106,7 +106,7 @@ export default {
           // L14 to L19. Unlike in the paper, nobody proposes or waits without requests. If others wait, the proposer sends even an empty batch.
           const batch = self === proposer ? (my.valid ?? replica.take({ orEmpty: isBusy })) : null;
           if (batch !== null) replica.tell({ kind: "proposal", height, round, digest: batch.digest, batch, polka: my.polka });
-          // L57. The proposer might have begun this round a whole timeout later than this replica (Lemma 5). So this timeout doubles once more.
+          // L57. The proposer might begin this round a whole timeout late (Lemma 5). So this timeout can double once more than the others.
           if (isBusy && isOver("propose", 11)) return vote("prevote", null);
         }
 

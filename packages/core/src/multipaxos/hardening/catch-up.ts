@@ -14,7 +14,7 @@ import { type CatchUp, follow, type PaxosState, type Proposal, stepDown } from "
 const ANSWER_INSTANCES_MAX = 128;
 /** A replica abandons a snapshot transfer after this many ticks without progress. */
 const PATIENCE = 17;
-/** Each part of a snapshot has about one mebibyte. */
+/** Each part has about one mebibyte, so this limits a snapshot to about 4 GiB. */
 const PARTS_MAX = 4096;
 
 function isAhead(r: PaxosState, id: ReplicaId): boolean {
@@ -64,7 +64,6 @@ function askFrom(r: PaxosState, catchUp: CatchUp, source: ReplicaId): void {
 
 export function onFetch(r: PaxosState, from: ReplicaId, { message }: Signed<Fetch>): PaxosDropReason | null {
   if (message.from > r.lastExecuted) return "nothing-to-tell";
-  // If `low` is 0, this replica has discarded nothing, and needs to send no snapshot.
   if (message.from <= r.low && r.low > 0) {
     sendSnapshot(r, from, 0 as SeqNum, 0);
     return null;
@@ -90,7 +89,6 @@ function* chosenFrom(r: PaxosState, from: SeqNum): Iterable<{ readonly seq: SeqN
   }
 }
 
-/** The value needs no proof, because replicas trust each other in this protocol. */
 export function onChosen(r: PaxosState, _from: ReplicaId, { message, attachment }: Signed<Chosen>): PaxosDropReason | null {
   const { seq, ballot, digest, last } = message;
   const known = r.instances.get(seq)?.chosen;

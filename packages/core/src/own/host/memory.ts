@@ -3,7 +3,7 @@ import { frozen } from "./values.js";
 
 type Values = Record<string, unknown>;
 
-/** Remembered fields by their names on disk. With `rememberEach`, a name starts with its sequence number, as in `7 digest`. */
+/** The names and values of remembered fields. With `rememberEach`, a name starts with its sequence number, as in `7 digest`. */
 export type Entries = readonly (readonly [string, unknown])[];
 
 /** One remembered field. `saved` is its value on disk, or `UNSAVED`. */
@@ -24,7 +24,7 @@ export class Memory {
   readonly #earlier: Map<string, unknown>;
   /** The cells of each sequence number. The key null is for `remember`. */
   readonly #cells = new Map<number | null, readonly Cell[]>();
-  /** One getter and setter per field position. All objects share them, because separate functions would be slow. */
+  /** The n-th field of every remembered object uses the n-th getter and setter, because new functions for each object are slow. */
   readonly #accessors: PropertyDescriptor[] = [];
   #changes: { readonly cell: Cell; readonly before: unknown }[] = [];
   #forgotten = 0;
@@ -33,7 +33,6 @@ export class Memory {
     this.#earlier = new Map(Object.entries(saved));
   }
 
-  /** The number of changes since the event began. */
   get changes(): number {
     return this.#changes.length;
   }

@@ -15,7 +15,6 @@ export type Decision = Readonly<{ seq: number; epoch: number; batch: Batch; beca
 export type Executed = Decision & Readonly<{ view: number }>;
 export type Context = Pick<HostState, "config" | "system" | "ports" | "service">;
 
-/** What a replica of a hosted protocol has besides the protocol's own memory. */
 export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
   readonly protocol: Protocol;
   readonly toleratesLies: boolean;
@@ -31,7 +30,7 @@ export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
   written = new Set<string>();
   /** The replicas that have said that they are about to stop, and have sent no status since. */
   readonly leaving = new Set<ReplicaId>();
-  /** The stuck replicas that were sent this replica's latest messages in this status interval. */
+  /** The stuck replicas to which this replica has already resent its messages in this status interval. */
   readonly helped = new Set<ReplicaId>();
   executedAtTick = -1;
   stuckTicks = 0;
@@ -46,7 +45,7 @@ export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
     this.places = new Set(["batch", ...this.tallies.map(({ name }) => name)]);
   }
 
-  /** Nobody waits for a leader that is about to stop. That rule is off while more than f replicas stop, or most views would end at once. */
+  /** Whether to stop waiting for `leader` because it is about to stop. Never if more than f are stopping: most views would end at once. */
   isLeaving(leader: number | null): boolean {
     return this.leaving.size <= this.config.faults && this.leaving.has(leader as ReplicaId);
   }

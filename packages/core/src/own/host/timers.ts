@@ -9,7 +9,7 @@ type Round = number | string | undefined;
 type Timer = { readonly round: Round; readonly isHurried: boolean; fired: boolean };
 type Asked = Readonly<{ ms: number; round: Round; isHurried: boolean }>;
 
-/** The timers of a protocol's code. A timer runs for as long as `advance` keeps asking for it. */
+/** The timers of a protocol's code. A timer runs for as long as each run of `advance` calls `waited` with its name. */
 export class Timers {
   readonly running = new Map<string, Timer>();
   readonly #r: HostState;
@@ -24,7 +24,6 @@ export class Timers {
     if (this.#asked.size > 0) this.#asked.clear();
   }
 
-  /** `isHurried` is true if the leader is about to stop. */
   waited(name: string, ms: number, round: Round, isHurried: boolean): boolean {
     if (name === STATUS_TIMER) throw new RangeError(`a timer cannot have the name "${name}"; choose another one`);
     if (!(ms >= 0)) throw new RangeError(`waited("${name}") needs a number of milliseconds, not ${ms}`);

@@ -37,7 +37,7 @@ export class Certified implements Certificate {
 const BATCH = "(batch)";
 export const CERTIFICATE = "(certificate)";
 
-/** The name of the only field that can contain `value`, or null if any field can. */
+/** The field in which a message must carry `value`: `batch` for a batch, or a certificate's name. Null if any field will do. */
 function placeOf(value: unknown): string | null {
   if (typeof value !== "object") return null;
   if (value instanceof Batch) return "batch";
@@ -52,7 +52,6 @@ function isMisplaced(places: Places, field: string, value: unknown): boolean {
   return place === null ? places.has(field) && value !== null && value !== undefined : place !== field;
 }
 
-/** Converts values to JSON, and collects their batches and certificates. */
 export class Writer {
   readonly batches: Batch[] = [];
   readonly certificates: PackedCertificate[] = [];

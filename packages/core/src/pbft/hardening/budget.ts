@@ -8,7 +8,7 @@ import type { ReplicaState } from "../state.js";
 /** What each message costs its sender (recovery/budget.ts). */
 export const COSTS = {
   ...STATE_COSTS,
-  /** A pre-prepare is free. But one with a forged request uses up the whole budget (vouching.ts), and the next ones are then refused. */
+  /** Free, but listed: after a forged request has used up the primary's budget (vouching.ts), its next pre-prepares are refused. */
   "pre-prepare": 0,
   "fetch-batch": 2,
   "fetch-committed": 4,
@@ -20,10 +20,10 @@ export const COSTS = {
   "short-new-view": 32,
 } satisfies Partial<Record<PbftMessage["kind"], number>>;
 
-/** The service steps that all fast reads together can use per millisecond. They take at most 0.8 ms, which leaves time for other work. */
+/** All fast reads together can use this many service steps per millisecond. That takes at most 0.8 ms, and leaves time for other work. */
 const READ_STEPS_PER_MS = 16_000;
 
-/** A client can use about half of the steps, or less if other clients read, too. A refused client sends an ordered read instead. */
+/** A client can read until it has used as many steps as remain: half of them, if it reads alone. It then sends ordered reads instead. */
 export function mayRead({ reads, config }: ReplicaState, client: ClientId): boolean {
   return (reads.byClient.get(client) ?? 0) < READ_STEPS_PER_MS * config.statusIntervalMs - reads.steps;
 }

@@ -13,7 +13,7 @@ import type { DropReason } from "../drop-reasons.js";
 import type { Committed, Decided, FetchCommitted } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
-// PBFT's messages for recovery/catch-up.ts. A quorum of commits proves each batch.
+// PBFT's messages for recovery/catch-up.ts. Without MACs, a quorum of commits proves each batch. The rules for MACs follow further down.
 
 export function askForCommitted(r: ReplicaState, source: ReplicaId): void {
   r.catchUp.unconfirmed.clear();
@@ -48,7 +48,6 @@ export function reasonToDropCommitted(r: ReplicaState, { seq }: Committed, from:
   return seq > r.log.high && !isAwaited(r, from) ? "above-window" : null;
 }
 
-/** Accepts a batch whose commits are from any view of this epoch (replication/epochs.ts). */
 export function onCommitted(r: ReplicaState, signed: Signed<Committed>, from: ReplicaId): void {
   if (r.config.macs === true) return onUnproven(r, signed, from);
   const { signer, message, attachment } = signed;
@@ -56,7 +55,7 @@ export function onCommitted(r: ReplicaState, signed: Signed<Committed>, from: Re
   const pull = r.catchUp.pull?.source === from ? r.catchUp.pull : null;
   const slot = r.log.slot(seq);
   if (slot === null) {
-    // The rest of the answer is above H, too. So this replica stops waiting for the rest.
+    // This batch is above H, and so are the remaining batches of the answer. So this replica stops waiting for them.
     if (pull !== null) pull.upTo = r.log.high;
     return r.drop(signer, "committed", "above-window");
   }
@@ -84,7 +83,6 @@ function refuseBatch(r: ReplicaState, from: ReplicaId, reason: DropReason): void
 // Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind gets no proof that a batch committed.
 // Instead, it waits until f+1 replicas say so, because at least one of them is correct.
 
-/** One `decided` message names enough batches to confirm several answers to `fetch-committed`. */
 const BATCHES_TOLD_MAX = 256;
 
 type Told = Decided["batches"][number];
@@ -108,7 +106,8 @@ function decidedAfter(r: ReplicaState, after: SeqNum): Decided {
 /**
  * An epoch ends with the batch in which a replica joins again (replication/epochs.ts). After executing that batch, a replica no longer
  * votes in the epoch, so it cannot help slower replicas to commit the batch. With MACs, it cannot prove the commits either.
- * So it executes the batch only once a quorum says that the batch has committed. Then f+1 correct replicas can confirm it, even after a restart.
+ * So it executes the batch only once a quorum says that it has committed. That quorum has f+1 correct replicas, which have saved the batch
+ * and can confirm it to the slower ones, even after a restart.
  */
 export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean {
   if (r.config.macs !== true) return true;

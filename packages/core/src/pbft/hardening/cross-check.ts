@@ -9,13 +9,13 @@ export function showPrePrepare(r: ReplicaState, slot: Slot, { signer, message }:
   const { prePrepare, shown } = slot;
   const voter = signer.id as ReplicaId;
   if (prePrepare === null || prePrepare.message.digest === message.digest || voter === r.self || shown.has(voter)) return;
-  // The primary has already sent its pre-prepare to all replicas, and knows what it has signed.
+  // A primary need not show its pre-prepare, because it has broadcast it. Nor does it need to see one, because it signed it.
   if (r.isPrimary || voter === r.primary) return;
   shown.add(voter);
   r.send(voter, prePrepare);
 }
 
-/** A new-view proves itself (§4.4). A second pre-prepare proves that the primary lied. So both can be relayed. */
+/** Any replica may relay a new-view, which contains its own proof (§4.4), or a conflicting pre-prepare, which convicts the primary. */
 export function mayBeRelayed(r: ReplicaState, { kind, message }: PbftSigned): boolean {
   if (message.kind !== "pre-prepare") return kind === "new-view";
   const accepted = r.log.peek(message.seq)?.prePrepare?.message;

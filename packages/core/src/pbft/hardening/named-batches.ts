@@ -17,7 +17,6 @@ export function withKnownBatches(r: ReplicaState, V: readonly Signed<ViewChange>
   return V.filter((each) => missing.get(each)?.length === 0);
 }
 
-/** Asks the signer of each view-change for the batches that might exist nowhere else. */
 export function fetchNamedBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]): void {
   for (const [{ signer }, batches] of missingBatches(r, V))
     for (const { seq, digest } of batches.slice(0, BATCHES_ASKED_MAX)) {
@@ -27,7 +26,7 @@ export function fetchNamedBatches(r: ReplicaState, V: readonly Signed<ViewChange
     }
 }
 
-/** For each view-change: its batches above min-s that this replica lacks. A batch that f+1 name is omitted, because a correct replica has it. */
+/** Each view-change's batches above min-s that this replica lacks. If f+1 name a batch, it is not listed: a correct replica has it. */
 function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
   const min = minSeq(r, V);
   const namedIn = ({ message }: Signed<ViewChange>) =>
@@ -39,7 +38,7 @@ function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
 }
 
 function lacks(r: ReplicaState, { seq, digest }: PrePrepare): boolean {
-  // An executed number needs no batch. The log has no room for a batch above H yet, so this replica fetches that batch later.
+  // These batches don't count as missing: an executed one is not needed, and one above H is fetched later, once the log has room for it.
   if (seq <= r.lastExecuted || seq > r.log.high || digest === r.nullBatch.digest) return false;
   const slot = r.log.peek(seq);
   return slot === null || batchOf(slot, digest) === undefined;

@@ -6,9 +6,9 @@ import type { Patience, ReplicaState } from "../state.js";
 
 /**
  * Three rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
- * 1. The timer (§4.4) runs for the oldest waiting request. In a view change, it runs for the new-view once a quorum has asked for one.
- * 2. The limit (not in the paper): no request can wait for more than `TIMEOUTS_MAX` timeouts. Otherwise, a lying primary could keep
- *    restarting the timer with the older requests of a lying client.
+ * 1. The timer (§4.4) runs for the oldest waiting request. In a view change, it runs from a quorum of view-changes until the new-view.
+ * 2. The limit (not in the paper): a backup starts a view change once any request has waited for `TIMEOUTS_MAX` timeouts. Otherwise,
+ *    a lying primary could starve a request: it would execute a lying client's older requests one by one, and each would restart the timer.
  * 3. The pace (from Aardvark, NSDI '09 §5.2): a backup replaces a primary that proposes each request just before the timer fires.
  */
 
@@ -17,7 +17,7 @@ export const VIEW_CHANGE_TIMER = "view-change";
 /** The timeout stops doubling. Otherwise, a cluster could stand still for many minutes after a long outage. */
 const DOUBLINGS_MAX = 6;
 const SLOW_PRIMARIES_MAX = 10;
-/** The timeout halves after this many calm status intervals in a view (`onInterval`). */
+/** The timeout halves after this many calm status intervals in a view. */
 const CALM_INTERVALS = 8;
 /** The limit of rule 2. A lower limit could blame a correct primary for a long queue. */
 const TIMEOUTS_MAX = 4;
@@ -41,13 +41,13 @@ export function adjustTimer(r: ReplicaState): void {
 }
 
 /**
- * With MACs, the primary's timer runs, too. Replicas cannot prove their executions then (docs/adr/0078), so some can fall behind.
- * Perhaps only f+1 correct replicas still wait for a request. A view change needs all of them, and the primary can be one of them.
+ * With MACs, the primary's timer runs, too. Replicas then cannot prove to others that a batch committed (docs/adr/0078).
+ * So just f+1 correct replicas might be left waiting for a request. A view change needs them all, even if one is the primary.
  */
 function waitsFor(r: ReplicaState): Patience["timedFor"] {
   if (r.abstaining) return null;
   if (r.inView) return r.isPrimary && r.config.macs !== true ? null : r.pool.oldest();
-  // All of `viewChanges` are for this view or a later one, so their senders have left the old view.
+  // A view-change for a later view counts, too, because its sender has also left the old view.
   return r.viewChanges.size >= r.system.quorum ? `new-view ${r.view}` : null;
 }
 
@@ -66,12 +66,12 @@ export function onViewChangeTimer(r: ReplicaState): string | null {
 /** Rules 2 and 3. Returns the reason to start a view change, or null. */
 export function onInterval(r: ReplicaState): string | null {
   const { patience } = r;
-  // The interval counts if this replica was up to date at any moment.
+  // Rules 2 and 3 skip an interval only if this replica was behind for all of it.
   // Otherwise, a lying primary could escape blame by making this replica fall behind at the end of each interval.
   const counts = patience.wasUpToDate;
   patience.wasUpToDate = !isBehind(r);
   if (!r.inView) return null;
-  // If requests wait and this view has executed none, the timeout might still be too short. Such an interval is not calm.
+  // An interval is calm if no request waits, or if this view has executed a request. Otherwise, the timeout might still be too short.
   if (r.pool.size === 0 || r.batchesWithWork !== patience.batchesBeforeView) patience.calmIntervals += 1;
   const idle = isIdle(r);
   if (patience.calmIntervals >= CALM_INTERVALS) {
@@ -97,8 +97,8 @@ export function lateRequests(r: ReplicaState, batch: Batch): number {
 }
 
 /**
- * Rule 3: a primary is too slow if `LATE_SHARE` of the requests were late. A late request has waited for two idle intervals.
- * After a primary was judged too slow, the next primary is judged on twice as many requests.
+ * Rule 3: a primary is too slow if `LATE_SHARE` of the requests were late. A request is late if it waited through two status intervals
+ * in which the primary had nothing else to do. After a primary was too slow, the next primary is judged on twice as many requests.
  */
 function tooSlow(r: ReplicaState): string | null {
   const { patience } = r;

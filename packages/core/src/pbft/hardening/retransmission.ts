@@ -22,10 +22,10 @@ const ANSWER_SLOTS_MAX = 32;
 /** If a batch is larger than this, the primary resends only its digest, because most backups already have the batch. */
 const SMALL_BATCH_BYTES = 2048;
 
-/** A replica asks for this many batches per status interval. That takes less than half of its budget (recovery/budget.ts). */
+/** A replica asks for at most this many batches per status interval, so that it stays within its budget (recovery/budget.ts). */
 export const BATCHES_ASKED_MAX = 24;
 
-/** TOCS '02 §5.2 (recovery/catch-up.ts). */
+/** TOCS '02 §5.2: in each status interval, a replica reports its progress (recovery/catch-up.ts) and asks for what it lacks. */
 export function onStatusTimer(r: ReplicaState): void {
   r.emit({ kind: "start-timer", timer: STATUS_TIMER, delayMs: r.config.statusIntervalMs });
   renewBudgets(r);
@@ -54,7 +54,7 @@ export function fetchMissingBatches(r: ReplicaState): void {
   for (const slot of missing.slice(0, BATCHES_ASKED_MAX)) fetchBatch(r, slot);
 }
 
-/** A batch can be large. So the first attempt asks one replica, and each later attempt twice as many. It prefers the batch's voters. */
+/** A batch can be large. So the first attempt asks one replica, and each later attempt twice as many. Its voters are asked first. */
 function fetchBatch(r: ReplicaState, slot: Slot): void {
   if (slot.prePrepare === null) return;
   const { seq, digest } = slot.prePrepare.message;
@@ -80,7 +80,7 @@ function lacksBatch(slot: Slot): boolean {
   return prePrepare !== null && unproven === null && batchOf(slot, prePrepare.message.digest) === undefined;
 }
 
-/** If the primary lied, a quorum can commit another batch than the one that this replica has accepted. */
+/** If the primary lied, a quorum can commit another batch than the one that this replica accepted. This replica then fetches that batch. */
 export function fetchCommittedElsewhere(r: ReplicaState, slot: Slot, { seq, digest }: Commit, from: ReplicaId): void {
   if (commitsElsewhere(r, slot, digest) !== null) r.send(from, r.sign({ kind: "fetch-batch", seq, digest }));
 }

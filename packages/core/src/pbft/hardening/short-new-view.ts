@@ -30,7 +30,7 @@ export function wholeNewView(r: ReplicaState): Signed<NewView> | null {
   if (viewChanges.some(({ payload }, i) => r.ports.hash(payload) !== named[i]?.digest)) return null;
   const message: NewView = { kind: "new-view", view, viewChanges, prePrepares };
   const payload = pbftCodec.encode(message);
-  // A liar might have signed its view-change in two ways. This replica then gets the whole new-view in answer to a later status.
+  // This fails if a liar gave the primary another signature for its view-change. The whole new-view then comes in answer to a status.
   if (!r.ports.verify(short.signer, payload, signature)) return null;
   return { kind: "new-view", signer: short.signer, message, payload, signature, attachment: null };
 }
