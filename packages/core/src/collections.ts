@@ -18,7 +18,6 @@ export function getOrCreate<K, V>(map: { get(key: K): V | undefined; set(key: K,
   return value;
 }
 
-/** Returns `count` successive numbers. */
 export function range(count: number, first = 0): number[] {
   return Array.from({ length: count }, (_, index) => first + index);
 }
@@ -35,7 +34,6 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** An object with a field for each of the `names`. */
 export function objectOf<T>(names: readonly string[], fieldOf: (name: string) => T): Record<string, T> {
   return Object.fromEntries(names.map((name) => [name, fieldOf(name)]));
 }

@@ -82,17 +82,15 @@ function hiddenCertificate(a: Statement, b: Statement): Contradiction | null {
 
 /** How many subjects are kept for each signer. Under full load, they cover a few seconds or minutes. */
 const SUBJECTS_MAX = 20_000;
-/** The oldest subjects are deleted until this fraction of the limit is left. */
+/** Once there are too many subjects, the oldest are deleted until this fraction of the limit is left. */
 const KEPT_PART = 0.9;
 const VIEW_CHANGES_MAX = 100;
 
 class Signer<Tag> {
-  /** The first message about each subject. A forged message is replaced once a genuine one contradicts it. */
+  /** The first message about each subject. Its signature is unchecked: if it turns out to be forged, a genuine message replaces it. */
   readonly messages = new Map<string, Deposition<Tag>>();
   readonly viewChanges: Deposition<Tag>[] = [];
-  /** The highest view that the signer's view-changes ask for. */
   highestWanted = 0;
-  /** Subjects with a contradiction. */
   readonly found = new Set<string>();
 }
 

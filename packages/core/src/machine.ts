@@ -68,7 +68,7 @@ export const HAND_OVER_TIMER = "hand-over";
 
 /** The host carries out the effects in order. Some only inform people, traces and checkers. */
 export type Effect<M extends MessageBase> = Readonly<
-  /** The host writes the record before it sends any later message. If a quorum has the data, the record needs no `sync`. */
+  /** The host writes the record before it sends any later message. `sync` can be false if a quorum already has the record's data. */
   | { kind: "persist"; record: Uint8Array; sync: boolean }
   | { kind: "send"; to: ReplicaId; signed: SignedOf<M> }
   | { kind: "broadcast"; signed: SignedOf<M> }
@@ -91,7 +91,10 @@ export interface SavedCheckpoint {
   readonly stateDigest: Digest;
   readonly state: Snapshot;
   readonly records: readonly Uint8Array[];
-  /** True if the state came from other replicas. No record leads to it, so it must be durable before any later message is sent. */
+  /**
+   * True if the earlier records don't lead to this state. The state must then be durable before any later message is sent. Raft's snapshots
+   * don't set this flag.
+   */
   readonly isFetched?: boolean;
 }
 
@@ -130,7 +133,7 @@ export interface MachineStatus {
   /** The votes for up to `CHECKPOINTS_SHOWN` of the latest unstable checkpoints, in ascending order. */
   readonly checkpointVotes: readonly { readonly seq: number; readonly replicas: readonly number[] }[];
   readonly checkpoint: { readonly seq: number; readonly stateDigest: string };
-  /** Null unless the replica has lost its disk and not joined again. Only earlier releases give `until` a value. */
+  /** Set if the replica has lost its disk and has not joined again. Only earlier releases give `until` a value. */
   readonly abstaining: { readonly until: number | null } | null;
   /** `missing` is null if the replica cannot know how much of the state is left. */
   readonly transfer: { readonly seq: number; readonly fetched: number; readonly missing: number | null } | null;

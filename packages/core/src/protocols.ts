@@ -53,7 +53,6 @@ export function protocolNamed(name: string): Protocol {
   return protocol;
 }
 
-/** A protocol that this release does not know gets the words of PBFT. */
 export function wordsOf(protocol: string): ProtocolWords {
   return (protocols.get(protocol) ?? PBFT).words;
 }
@@ -67,7 +66,6 @@ export function trustsLeader(protocol: string): boolean {
   return protocols.get(protocol)?.toleratesLies === false;
 }
 
-/** True for users' own modules, and for their programs in any language. */
 export function isOfUser(protocol: string): boolean {
   return !ALL_PROTOCOL_NAMES.includes(protocol);
 }

@@ -16,7 +16,7 @@ import { changeCode, isCodeOperation, type ServiceHost, serviceNow } from "./ser
 import { PrefixStore, type Store } from "./store/store.js";
 import { arrayIn, isWireText, quotedLength } from "./wire/text.js";
 
-/** Limits the results of one request. A leaf of the state tree can hold those of 16 requests, and must fit into a message. */
+/** Limits the results of one request. A leaf of the state tree can hold the results of 16 requests, and must fit into a message. */
 const RESULTS_BYTES_MAX = 262_144;
 
 const TOO_MANY_STEPS = `the operations of this request used more than ${grouped(REQUEST_STEPS_MAX)} steps; submit fewer operations per request`;
@@ -29,7 +29,7 @@ export function lacksRoom({ ok, value }: OperationResult): boolean {
   return !ok && value !== null && LACKS_ROOM.test(value);
 }
 
-/** `store` is the service's part of the host's store. */
+/** `store` is the part of `host.store` that holds the service's data. */
 type Call = (
   host: ServiceHost,
   store: Store,
@@ -76,7 +76,7 @@ function checked(result: OperationResult, bytesMax: number): OperationResult {
 /** Marks the first operation of a request that has an idempotency key. The state stores the results for the latest keys. */
 const MARK = "\0once ";
 
-/** Gets a sequence number, but changes nothing: replicas refuse it for its missing key. A backup uses it to mark a moment. */
+/** Is ordered, but changes nothing: it lacks an idempotency key, so it fails. `bft backup` copies the data at its sequence number. */
 export const NO_OPERATION = MARK;
 
 /** After this many keys, each new key replaces the oldest one. */
@@ -127,14 +127,12 @@ export const callOrdered: Call = (host, store, { client, seq, steps = new StepBu
   return results === null ? refuse(TOO_LONG) : [succeeded("executed"), ...results];
 };
 
-/** Whether `callOrdered` can read `text` as the stored results of an idempotency key. */
 export function isRemembered(text: string): boolean {
   const [fingerprint, results] = arrayIn(text);
   if (typeof fingerprint !== "string" || !Array.isArray(results)) return false;
   return results.every((each) => typeof each?.ok === "boolean" && (each.value === null || typeof each.value === "string"));
 }
 
-/** Also stores the order in which keys arrived, to find the oldest one. */
 function remember(memory: Store, key: string, results: string): void {
   const next = Number(memory.get("next") ?? "0");
   const oldest = memory.get(`n${next % KEYS_MAX}`);

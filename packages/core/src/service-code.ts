@@ -29,7 +29,7 @@ type Command =
  */
 const NOW = "now";
 /**
- * An empty piece with this index makes a refusal final: if the new code fails to start, its version number is used up. Otherwise,
+ * If the new code fails to start and an empty piece with this index is present, the version number is used up (a final refusal). Otherwise,
  * somebody could replay the signed commands later, and start the code after all. Earlier releases don't know this rule.
  */
 const FINAL = "final";
@@ -68,7 +68,6 @@ export function codeOperations(
   });
 }
 
-/** Null if the code has never changed. */
 export function codeIn(tree: MerkleStore): string | null {
   const store = codeStore(tree);
   const now = store.get(NOW);
@@ -94,7 +93,7 @@ export function serviceNow({ service, store: tree }: ServiceHost): Service {
   return builder.serviceOf(now, () => (isSigned(now) ? provenCode(builder, tree, now) : codeNamed(builder, tree, now)));
 }
 
-/** Earlier releases omitted the signature. Replicas still run unsigned code, but refuse it in a state from a single replica. */
+/** Earlier releases omitted the signature. Replicas still run unsigned code, but refuse it if one replica alone vouches for the state. */
 function isSigned(name: string): boolean {
   return name.split(" ").length > 3;
 }
@@ -166,7 +165,7 @@ function orderedCode(host: ServiceHost, data: Store, steps: StepBudget, operatio
   const [, , pieces, digest] = command;
   const name = `${version} ${pieces} ${digest} ${signature}`;
   const result = orUndone(host.store, () => {
-    // Check even a cached version, or replicas with different caches could disagree.
+    // Check the code even if this version is cached. Otherwise, replicas with different caches could disagree.
     const code = provenCode(builder, host.store, name);
     const next = builder.serviceOf(name, () => code);
     // If the operator starts the same code again, the data already has the new form.

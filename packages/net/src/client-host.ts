@@ -11,7 +11,6 @@ export interface ClientHostOptions extends EndpointOptions<ClientHostMessage> {
   readonly machine: { step(input: ClientInput): readonly ClientEffect[] };
   readonly replicas: readonly PeerAddress[];
   readonly onResult: (effect: ClientEffect) => void;
-  /** Called if a connection could not be opened, or has ended. */
   readonly onClosed?: (replica: ReplicaId, reason: CloseReason) => void;
   /** Returns a reason to drop the reply without checking its signature. */
   readonly reasonToDrop?: (from: Principal, message: ClientHostMessage) => string | null;

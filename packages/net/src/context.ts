@@ -23,7 +23,7 @@ export const DEFAULT_LIMITS = {
   handshakeTimeoutMs: 2_000,
   /** If a second program connects as the same client, the first must answer a ping within this time, or loses its connection. */
   aliveWithinMs: 1_000,
-  /** Between machines, a link pings its replica, because TCP takes minutes to notice that a host has lost its power or address. */
+  /** Between machines, a link pings its replica, because TCP takes minutes to notice that a machine has lost its power or address. */
   linkCheckMs: 2_000,
   linkAnswerMs: 3_000,
   /** If a peer exceeds these rates, we pause reading from it. */

@@ -23,7 +23,6 @@ export function dial(encryption: Encryption, host: string, port: number, onReady
   return socket.once("connect", () => socket.setNoDelay(true));
 }
 
-/** Wraps `socket` in TLS with the certificate `own`. Without a certificate, the connection is not encrypted. */
 export function accepted(socket: Socket, own: SecureContext | null): Socket {
   return own === null ? socket : new (tls().TLSSocket)(socket, { isServer: true, secureContext: own });
 }

@@ -130,7 +130,7 @@ export abstract class Endpoint<M extends MessageBase, Options extends EndpointOp
   }
 }
 
-/** Limits the keys of each map of counts. It is enough for a thousand clients with a dozen reasons each. */
+/** Limits the entries of each map of counts. That is enough for a thousand clients with a dozen reasons each. */
 const NAMES_MAX = 16_384;
 const OTHER = "other";
 

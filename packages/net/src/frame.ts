@@ -84,7 +84,6 @@ export class FrameQueue {
     this.bytes += frame.length;
   }
 
-  /** Returns how many frames it dropped. */
   dropOldest(bytesMax: number): number {
     let dropped = 0;
     while (this.#first !== null && this.bytes > bytesMax) {

@@ -36,7 +36,7 @@ const PING = 0xfe;
 const PONG = 0xff;
 const PONG_WITH_TIME_BYTES = 9;
 
-/** Frames share a write up to this size. */
+/** Several frames are joined into one write to the socket, up to this size. */
 const WRITE_BYTES_MAX = 256 << 10;
 
 /**
@@ -64,15 +64,12 @@ export class FramedSocket {
   #cancelTimeout: () => void = () => undefined;
   isClosed = false;
   #held = false;
-  /** A received frame that `admit` has delayed. */
   #waiting: Uint8Array | null = null;
   #cancelSleep: (() => void) | null = null;
-  /** Queued frames wait until the handshake ends. */
   #open = false;
   #flushing = false;
   #heardAt: number;
   readonly #onHeard = new Set<() => void>();
-  /** True after a write has filled the socket, until its `drain` event. */
   #full = false;
 
   /** `queue` has the frames to write, and can outlive the socket. */
@@ -113,8 +110,8 @@ export class FramedSocket {
   };
 
   /**
-   * `onProven` must call `open`, `detach` or `refuse`. With `looksUp`, the socket must first look up a host name. The timeout
-   * then starts after the lookup, because slow name servers aren't the peer's fault.
+   * Runs the handshake. `onProven` must call `open`, `detach` or `refuse`. Set `looksUp` if the socket was given a host name, not an IP
+   * address. The handshake's timeout then starts only after the DNS lookup, because a slow name server isn't the peer's fault.
    */
   authenticate<Proven extends Agreed>(handshake: Handshake<Proven>, onProven: (proven: Proven) => void, looksUp = false): void {
     if (looksUp) this.#socket.once("lookup", () => this.#startTimeout());
@@ -158,13 +155,13 @@ export class FramedSocket {
     return this.#socket.resume();
   }
 
-  /** True if the peer was heard recently, or answers a ping. Also true while reading is on hold, because we can't tell. */
+  /** True if the peer has sent something recently, or answers a ping. Also true after `hold`, because we couldn't see an answer. */
   async isAlive(withinMs: number): Promise<boolean> {
     if (this.isClosed) return false;
     return this.#held || this.#context.clock.now() - this.#heardAt < withinMs || this.answers(withinMs);
   }
 
-  /** Pings the peer. False while reading is on hold, because we couldn't see an answer. */
+  /** Pings the peer, and returns whether any bytes arrive in time. False after `hold`, because we couldn't see an answer. */
   answers(withinMs: number): Promise<boolean> {
     const { clock } = this.#context;
     if (this.isClosed || this.#held) return Promise.resolve(false);
@@ -232,7 +229,6 @@ export class FramedSocket {
     this.#handleSoon();
   }
 
-  /** With `flushes`, first sends the bytes that are in the socket's buffer. */
   close(reason: CloseReason, flushes = false): void {
     if (this.isClosed) return;
     this.isClosed = true;
@@ -294,7 +290,8 @@ export class FramedSocket {
     if (body[0] === PING) {
       const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
       if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeMs()))), 1);
-      // A peer that never reads must not fill our memory with pongs. Once it reads, any bytes show that we are alive.
+      // Skip the pong if the socket is full, or a peer that never reads could fill our memory with pongs. The peer doesn't need this pong:
+      // it accepts any bytes from us as a sign of life.
       if (!this.#socket.writableNeedDrain) this.writeNow(pong);
     } else if (body.length === PONG_WITH_TIME_BYTES) {
       this.#onTime(Number(Buffer.from(body).readBigUInt64BE(1)));

@@ -10,7 +10,7 @@ const KIND = { hello: 1, challenge: 2, proof: 3, welcome: 4, refusal: 5 } as con
 
 export const HANDSHAKE_FRAME_BYTES_MAX = 128;
 
-/** A hello of format 2 names no range of versions, so the releases that send it are refused. */
+/** Older releases send format 2, which names no range of versions. They are refused. */
 const HELLO_FORMAT = 3;
 
 /**
@@ -36,7 +36,7 @@ const HINT_BYTES = 8;
 const BY_DIALLER = Uint8Array.of(0);
 const BY_ACCEPTOR = Uint8Array.of(1);
 
-/** The acceptor tells the dialler these reasons, so that a person learns what to change. It sends the index, so only append. */
+/** The refusals that the acceptor tells the dialler, so that a person learns what to change. The index is sent, so add new ones last. */
 const TOLD = [
   "handshake-version",
   "handshake-cluster",
@@ -56,7 +56,10 @@ export type HandshakeRefusalCode = ToldRefusal | "handshake-malformed" | "handsh
 export interface Self {
   /** Random, and the same for all connections of a process. */
   readonly session: Uint8Array;
-  /** `EXECUTION_VERSION`. Replicas with different versions refuse each other, because their results could differ. */
+  /**
+   * Combines `EXECUTION_VERSION` and, if a user's code runs, the major version of Node.js. Replicas with different numbers refuse each
+   * other, because their results could differ.
+   */
   readonly execution: number;
   /**
    * Identifies what runs the user's code, such as `Unicode 15.1`. Replicas that name different engines refuse each other.

@@ -33,7 +33,7 @@ export interface HostObserver<M extends MessageBase> extends EndpointObserver<M>
 export interface Acquaintances {
   /** Called before this host handles its first message from `replica`. */
   note(replica: ReplicaId): void;
-  /** Tells `replica` whether it can be new. `asks` is true if it has connected only to ask. Older releases never set `asks`. */
+  /** The answer to whether `replica` is new. `asks` is true if it has connected only to ask. Older releases never set `asks`. */
   answerTo(replica: ReplicaId, asks: boolean): number;
 }
 
@@ -44,7 +44,7 @@ export interface HostOptions<M extends MessageBase> extends EndpointOptions<M> {
   readonly filter?: OutgoingFilter;
   /** The earlier clusters that this cluster continues (docs/adr/0077). */
   readonly ended?: readonly EndedCluster[];
-  /** On several machines, lets other replicas find out that they have lost their disks. */
+  /** On several machines, lets this replica tell another replica whether that one is new or has lost its disk. */
   readonly acquaintances?: Acquaintances;
   /** If set, the replicas agree on a time, and tolerate this many wrong clocks (core/src/replication/agreed-time.ts). */
   readonly faults?: number;

@@ -89,7 +89,7 @@ class FaultyLink {
   readonly #held: Held[] = [];
   #heldBytes = 0;
   #cancelTimer: () => void = () => undefined;
-  /** The due time of the last frame that wasn't held back. The next frames must not be due before it. */
+  /** The due time of the last frame that wasn't reordered. Later frames must not be due before that time. */
   #lastDueAtMs = 0;
   #numbers = 0;
   #lastDelivered = 0;

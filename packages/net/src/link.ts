@@ -18,7 +18,6 @@ export interface LinkStatus {
   readonly replica: number;
   readonly connected: boolean;
   readonly queuedBytes: number;
-  /** Why the last connection ended or failed. */
   readonly problem: Problem | null;
 }
 
@@ -163,7 +162,7 @@ export async function dialAsOperator(options: DialOptions): Promise<Socket | Pro
   return typeof answer === "string" ? answer : answer.connection.detach();
 }
 
-/** Asks `options.replica` whether the calling replica is new (core/src/disk/first-start.ts). */
+/** Asks the peer `options.replica` whether it has ever heard from us. core/src/disk/first-start.ts explains the returned number. */
 export async function askWhetherNew(options: DialOptions): Promise<number | Problem> {
   const answer = await shakeHands({ ...options, asks: true });
   if (typeof answer === "string") return answer;

@@ -1,6 +1,6 @@
 import type { LogEntry } from "@bft/core";
 
-/** Work that is still running is a promise. Finished work is undefined, because promises would slow down a fast disk. */
+/** A promise while the work is running. Undefined if it is already done, because waiting for a promise would slow down a fast disk. */
 export type Work = Promise<void> | undefined;
 
 export function afterwards(work: Work, next: () => void): Work {

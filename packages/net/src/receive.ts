@@ -14,7 +14,6 @@ export type ReceiveRefusal =
   | "signature-invalid"
   | "mac-invalid";
 
-/** A message whose signature was not checked, or is not valid. */
 type Unproven<M extends MessageBase> = Readonly<{ from: Principal; message: M["kind"]; signature: Uint8Array }>;
 
 export type Received<M extends MessageBase> = Readonly<

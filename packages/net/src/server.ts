@@ -27,7 +27,7 @@ export class ListenError extends Error {
   override readonly name = "ListenError";
 }
 
-/** Keeps one connection per principal. A replica only sends on its connection. A client also receives its replies there. */
+/** Accepts one connection from each replica and client. We only read from a replica's connection. On a client's, we also reply. */
 export class Server {
   readonly #context: NetContext;
   readonly #events: ServerEvents;
@@ -108,7 +108,7 @@ export class Server {
     });
     handshake.next();
     this.#pending.add(connection);
-    // Close the oldest connection if too many are pending. It is rarely honest, because a handshake takes only milliseconds.
+    // If too many connections are pending, close the oldest. It rarely belongs to a correct peer, whose handshake takes milliseconds.
     const [oldest] = this.#pending;
     if (this.#pending.size > limits.pendingConnectionsMax) oldest?.close("pending-connections-full");
   }
@@ -118,11 +118,11 @@ export class Server {
     const { aliveWithinMs } = this.#context.limits;
     const old = this.#peers.get(principalName(peer));
     if (old === undefined || bytesEqual(old.session, session)) return false;
-    // Recent traffic proves nothing for a replica, which might just have restarted. Only an answer to a ping counts.
+    // A replica might just have restarted, so recent traffic doesn't prove that its old process is alive. Only an answer to a ping does.
     return peer.role === "client" ? old.connection.isAlive(aliveWithinMs) : old.connection.answers(aliveWithinMs);
   }
 
-  /** The connection counts as pending until it closes. */
+  /** The connection stays in `#pending` until it closes, so `pendingConnectionsMax` limits such connections, too. */
   #tellSuccessor({ answer }: EndedCluster, { peer, welcome }: ProvenDialler, connection: FramedSocket): void {
     // The operator expects lines of JSON after the handshake, and would not understand the frame.
     if (peer.role === "operator") return connection.refuse("handshake-cluster");

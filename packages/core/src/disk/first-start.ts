@@ -13,7 +13,7 @@ export const ASKS_TOO = INTEGER_MAX;
 
 /** `key` is the asker's public key. `executed` is how much the answering replica has executed since the cluster began. */
 export function answerTo(key: string, record: ReplicaRecord | null, executed: number): number {
-  // A replica that has lost its list must not answer 0, because the asker might have been on that list.
+  // Without its `heard` list, a replica must not answer 0, because the asker might have been on that list.
   const mightHaveHeard = record === null || record.heard === null || record.heard.includes(key);
   return Math.max(mightHaveHeard ? 1 : 0, executed);
 }

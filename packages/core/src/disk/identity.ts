@@ -12,17 +12,14 @@ export class DamageError extends Error {
 
 /** The files of one replica, in its folder or in the simulator. */
 export interface Disk {
-  /** Null if the record is missing or damaged. */
   readRecord(): ReplicaRecord | null;
   logs(): readonly string[];
-  /** The public keys whose secret keys are on this disk. */
   keys(): readonly string[];
   carryOut(change: Change): void;
   /** Replays an earlier cluster's log. Without a saved state, starts from `beginning`. @throws DamageError or RecoveryError */
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase>;
-  /** The state with which the first cluster began. */
   initialState(): SavedState["state"];
-  /** A recent state that was copied from any other replica, for a new replica. */
+  /** The recent state that a new replica has copied from another replica, which might have lied. */
   copiedState(): SavedState["state"];
   removeCopy(): void;
 }
@@ -38,7 +35,7 @@ export class Identity {
   #cluster: ClusterHere = { id: "", earlier: [], key: null };
   #record: ReplicaRecord | null = null;
   #hadRecord = true;
-  /** Cached by the name of the log, because replaying takes time. */
+  /** The outcome of replaying each log, by the log's name. It is cached, because replaying takes time. */
   readonly #read = new Map<string, Heritage | Error>();
 
   constructor(disk: Disk, isSpread: boolean) {
@@ -70,7 +67,6 @@ export class Identity {
     return decision;
   }
 
-  /** Makes the changed record durable. If `change` returns null, the record stays as it is. */
   update(change: (record: ReplicaRecord) => ReplicaRecord | null): void {
     const record = this.#record && change(this.#record);
     if (record === null) return;
@@ -88,8 +84,8 @@ export class Identity {
   }
 
   /**
-   * Call this if the replica has left, its key is gone, and nobody on this machine takes its place in `cluster`.
-   * `cluster` can be newer than the cluster that `enter` got.
+   * Call this once the replica has left and its key is deleted, unless a new member of `cluster` will continue with its logs. `cluster` can
+   * be newer than the cluster that was passed to `enter`.
    */
   vacate(cluster: ClusterHere): void {
     this.#cluster = cluster;
@@ -129,7 +125,7 @@ export class Identity {
 
   #stateOf(log: NamedLog): ReturnType<Found["read"]> {
     if (!this.#disk.logs().includes(log.name)) this.note(log, new DamageError("its log is missing"));
-    // The newest log is not read yet. The caller opens it later, and calls `note` if it is damaged.
+    // Assume that the current cluster's log is intact. The caller opens it later, and calls `note` if it is damaged.
     if (log.cluster === this.#cluster.id && !this.#read.has(log.name)) return "knows-votes";
     const heritage = this.#heritageOf(log);
     if (heritage instanceof Error) return "damaged";
@@ -146,7 +142,7 @@ export class Identity {
       return heritageOf(this.#disk.replay(log, () => this.beginningOf(log)));
     } catch (error) {
       if (error instanceof DamageError || error instanceof RecoveryError) return error;
-      // If the record is lost, earlier logs can be lost, too. Then `log` is replayed from a wrong state, which can cause a RangeError.
+      // After a loss, the previous cluster's log can be missing. Replaying `log` then starts from a wrong state, and can throw this error.
       if (log.lost && error instanceof RangeError) return error;
       throw error;
     }

@@ -19,7 +19,7 @@ export type LogChange = Readonly<
   | { kind: "remove-segments"; before: SeqNum }
 >;
 
-/** Makes `entries` durable. A fetched state can't be computed from earlier records, so it is saved before its segment begins. */
+/** The changes that make `entries` durable. Earlier records don't lead to a fetched state, so it is saved before its segment begins. */
 export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
   const at = entries.findLastIndex(({ kind }) => kind === "checkpoint-stable");
   const checkpoint = entries[at];
@@ -28,7 +28,8 @@ export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
     return [{ kind: "append", records: recordsIn(entries), sync }];
   }
   const { seq, state: root, records } = checkpoint;
-  // Records that follow a fetched state must stay out of the old segment. The last checkpoint repeats those that are needed.
+  // Records after a fetched state don't apply to the old state, so the old segment must not get them. The last checkpoint repeats those
+  // that are still needed.
   const fetchedAt = entries.findIndex((entry) => entry.kind === "checkpoint-stable" && entry.isFetched === true);
   const isFetched = fetchedAt >= 0;
   const before = recordsIn(entries.slice(0, isFetched ? fetchedAt : at));
@@ -40,7 +41,7 @@ export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
   return changes;
 }
 
-/** Saves the state of a checkpoint that was not fetched. That takes a while, so the host does it in the background. */
+/** For a checkpoint without `isFetched`. The records on disk lead to its state, so the host can save the state in the background. */
 export function changesToSave({ seq, state: root }: Pick<SavedCheckpoint, "seq" | "state">): readonly LogChange[] {
   return [
     { kind: "save-state", seq, root, isFetched: false },

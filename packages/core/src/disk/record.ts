@@ -6,7 +6,10 @@
 export interface ReplicaRecord {
   /** The public key with which this replica has voted, if any. */
   readonly key: string | null;
-  /** The last log gets all new records. The earlier logs yield its first state, so they stay until it has saved a state. */
+  /**
+   * One log for each cluster, oldest first. New records go to the last log. Its first state is computed by replaying the earlier logs, so
+   * they are kept until the last log has saved a state of its own.
+   */
   readonly logs: readonly NamedLog[];
   /** On several machines: the public keys of the members that have ever sent this replica a message. Null if the list was lost. */
   readonly heard: readonly string[] | null;
@@ -14,9 +17,9 @@ export interface ReplicaRecord {
 
 export interface NamedLog {
   readonly cluster: string;
-  /** The name of the log's folder. Empty if the replica has no place in this cluster, and so no log. */
+  /** The name of the log's folder. Empty if the replica is not a member of this cluster, and so has no log for it. */
   readonly name: string;
-  /** True if votes in this cluster might be lost, and the log doesn't say so yet. */
+  /** True if the replica might have lost votes in this cluster, and has not yet written that fact into the log. */
   readonly lost: boolean;
 }
 
@@ -78,7 +81,7 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
 
   const knowsVotes = record === null ? knowsWithoutRecord(isSpread, last, isNew) : knowsVotesFrom(last, cluster.id, read);
   if (knowsVotes === null) return { role: "asks", changes: [] };
-  // Reading takes time, so logs before the last one are checked only if this cluster's log has to be replaced.
+  // Reading a log takes time. So normally only the last log is checked for damage. If this cluster's log is being replaced, all are.
   const isLegible = (log: NamedLog) => log.name !== "" && (isOwn || log === last ? read(log) !== "damaged" : true);
   const earlier = logs.filter((log) => log.cluster !== cluster.id && isLegible(log));
   const log = { cluster: cluster.id, name: newName(cluster.id, record === null ? undefined : last), lost: !knowsVotes };
@@ -88,7 +91,7 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   const aside: readonly Change[] = isOwn && found.logs.includes(last.name) ? [{ kind: "set-aside", name: last.name }] : [];
   // Without a record, the new log can get the name of the old log, so set the old log aside first.
   if (record === null) changes.push(...aside);
-  // A crash must not leave a log without a record, because that looks like lost votes.
+  // Write a record before creating the log. If a crash left a log without a record, the next start would assume that votes were lost.
   if (record === null && knowsVotes) changes.push(...writing(NEVER_VOTED));
   changes.push({ kind: "create-log", name: log.name }, { kind: "sync" }, ...writing(next));
   if (record !== null) changes.push(...aside);
@@ -107,7 +110,10 @@ function decideWithoutKey({ isSpread, cluster, keys, record }: Found, hasLeft: b
   return { role: "waits", changes: record === null && isNew === true ? writing(NEVER_VOTED) : [] };
 }
 
-/** A replica that lost its disk in an earlier cluster might already have voted in `cluster` before the loss. */
+/**
+ * Whether the replica is sure that it has never voted in `cluster`, for which it has no usable log. It can't be sure if it lost its disk
+ * and has not joined again: the lost disk might already have held votes in `cluster`.
+ */
 function knowsVotesFrom(last: NamedLog | undefined, cluster: string, read: Found["read"]): boolean {
   if (last === undefined || last.name === "") return last?.lost !== true;
   return last.cluster !== cluster && !last.lost && read(last) === "knows-votes";
@@ -156,14 +162,15 @@ function logsWithoutRecord({ cluster, logs }: Found): readonly NamedLog[] {
 }
 
 /**
- * The record of a replica without a place in `cluster`. It still names the cluster, because somebody could copy the replica's
- * first files to this machine again. The replica must not then vote in an earlier cluster as if it were new.
+ * The record of a replica that has left, and is not a member of `cluster`. Somebody could later copy the replica's original key and
+ * `cluster.json` to this machine again. The record names `cluster`, so `decide` sees that these files are outdated. Otherwise, the replica
+ * could vote in an old cluster as if it had never voted there.
  */
 export function withoutPlace({ key, logs }: ReplicaRecord, cluster: string, read: Found["read"]): ReplicaRecord {
   return { key, logs: [{ cluster, name: "", lost: !knowsVotesFrom(logs.at(-1), cluster, read) }], heard: [] };
 }
 
-/** Call this once the newest log itself says that votes are lost, or the replica has joined again. */
+/** Clears the `lost` flags. Call this once the newest log itself says that votes are lost, or once the replica has joined again. */
 export function withLossInLog(record: ReplicaRecord): ReplicaRecord {
   return { ...record, logs: record.logs.map((log) => ({ ...log, lost: false })) };
 }

@@ -83,7 +83,7 @@ const requestList = list(
 const commandList = list(struct(command, checkCommand), REQUESTS_MAX);
 
 function readList<T>(field: Field<readonly T[]>, bytes: Uint8Array): readonly T[] | null {
-  // In CBOR, a command with one operation has nine items.
+  // In CBOR, a command with one operation has nine items, so `itemsMax` allows ten for each request.
   const decoded = decodeBytes(bytes, { depthMax: 4, itemsMax: 10 * REQUESTS_MAX }, (value) => field.read(value, "requests"));
   return decoded.ok ? decoded.message : null;
 }

@@ -12,7 +12,7 @@ export interface Pending {
   retryMs: number;
 }
 
-/** Ignores the views, because correct replicas can be in different views during a view change. */
+/** Doesn't compare `view`, because correct replicas can be in different views during a view change. */
 export function equalReplies(a: Reply, b: Reply): boolean {
   if (a === b) return true;
   return (
@@ -31,14 +31,14 @@ export function timerOf(pending: Pending): string {
   return `retry ${pending.request.message.timestamp}`;
 }
 
-/** A measurement lasts this many requests. All replicas answer them, so the client learns which replicas are fast. */
+/** The length of a measurement, in requests. During a measurement, all replicas reply, so the client learns which ones are fast. */
 const LEARNING = { min: 4, max: 1024 } as const;
 /** The number of requests between two measurements. Only the fast replicas answer these. */
 const PREFERRING = 128;
 
 /**
- * Chooses the `count` fastest replicas to reply. If they fail, the next measurement lasts twice as long. A liar can be fast during
- * measurements and silent afterwards, but it then gets fewer and fewer chances to delay the client.
+ * Asks only the `count` fastest replicas to reply. If their replies don't confirm a result, the next measurement lasts twice as long. So a
+ * liar that is fast during measurements and silent afterwards gets fewer and fewer chances to delay the client.
  */
 export class PreferredRepliers {
   /** How often each replica was among the first to agree in this measurement. */

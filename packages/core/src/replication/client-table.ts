@@ -79,6 +79,7 @@ export class ClientTable {
     const { client, session, oldest } = request;
     const row = this.#row(client);
     if (row.session !== session) {
+      // In the new session, all earlier timestamps count as executed.
       row.floor = lastOf(row);
       row.replies.length = 0;
       row.session = session;
@@ -116,7 +117,7 @@ export class ClientTable {
     if (known !== undefined) return known;
     const head = this.#store.get(String(client));
     const [session, floor] = head === undefined ? [null, 0] : (JSON.parse(head) as [SessionId, number]);
-    // ':' sorts after the digits.
+    // ':' sorts after the digits, so this range has all replies of the client.
     const entries = this.#store.scan(`${client}/`, `${client}/:`, this.#window);
     const replies = entries.map(([key, text]) => ({ timestamp: Number(key.slice(key.indexOf("/") + 1)), text }));
     const row: ClientRow = { session, floor, replies, saved: new Set(replies.map(({ timestamp }) => timestamp)) };
@@ -125,7 +126,6 @@ export class ClientTable {
   }
 }
 
-/** Whether `ClientTable` can read this entry of its store. */
 export function isReadable(key: string, text: string): boolean {
   const isResult = (value: unknown) =>
     Array.isArray(value) && typeof value[0] === "boolean" && (value[1] === null || typeof value[1] === "string");
@@ -144,7 +144,6 @@ function lastOf({ floor, replies }: ClientRow): Timestamp {
   return (replies.at(-1)?.timestamp ?? floor) as Timestamp;
 }
 
-/** Searches from the end, because clients mostly ask for recent replies. */
 function find({ replies }: ClientRow, timestamp: number): { readonly text: string } | undefined {
   return replies.findLast((reply) => reply.timestamp === timestamp);
 }
@@ -164,8 +163,9 @@ export function firstIn({ id, after }: Session): number {
 }
 
 /**
- * `later` counts the replicas that report another session with a timestamp above `after`. `couldFollow` counts only those of them
- * whose session might have begun after session `id` executed a request. The sessions in `earlier` cannot have done so.
+ * Finds out whether another program has begun a session for this client. `later` counts the replicas that report a session other than `id`,
+ * with a timestamp above `after`. `couldFollow` counts only the reports whose session might have begun after session `id` executed a
+ * request. The sessions in `earlier` are known to be older than `id`.
  */
 export function laterSessions(
   { id, after }: Session & { readonly after: Timestamp },

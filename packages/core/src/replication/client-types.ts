@@ -6,7 +6,6 @@ import type { Beginning, Successor } from "./succession-messages.js";
 export interface ClientRules {
   /** How many matching replies confirm a result: a quorum if reads are fast, else `liars` + 1. */
   readonly answers: number;
-  /** How many replicas can lie. */
   readonly liars: number;
   /** At least this many replicas eventually answer. */
   readonly quorum: number;
@@ -33,7 +32,7 @@ export interface ClientConfig extends ClientRules {
 }
 
 export type ClientInput = Readonly<
-  /** With `enough`, not all replicas have to reply. Requests with `inOrder` execute in the order of their submission. */
+  /** With `enough`, only as many replicas must reply as the client needs. Requests with `inOrder` execute in the order of submission. */
   | { kind: "submit"; operations: readonly string[]; readOnly?: boolean; replies?: "all" | "enough"; inOrder?: boolean }
   | { kind: "message"; signed: SignedOf<ClientMessage | Successor> }
   | { kind: "timer-fired"; timer: string }
@@ -50,7 +49,7 @@ export type ClientEffect = Readonly<
   | { kind: "submitted"; timestamp: Timestamp }
   /** Enough replicas gave matching replies (§4.1). This happens once per request. */
   | { kind: "accepted"; outcome: Outcome }
-  /** The request has a new timestamp. Either it was a read that got no quorum, or another program's session came first. */
+  /** The request was resubmitted with a new timestamp: it was a read without a quorum, or another program began its session first. */
   | { kind: "fell-back"; from: Timestamp; to: Timestamp }
   /** A new cluster continues the client's cluster. The host must answer with `succeed`. */
   | ({ kind: "succeeded"; proof: Signed } & Beginning)

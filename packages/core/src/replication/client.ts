@@ -99,7 +99,7 @@ export class Client {
     if (!operations.every(isWireText))
       throw new RangeError("an operation must be well-formed Unicode text that does not begin with a byte order mark");
     const timestamp = this.#nextTimestamp++ as Timestamp;
-    // Reads are ordered until the session has begun, because requests of an earlier program could still execute.
+    // Until this session has begun, an earlier program's requests could still execute. So reads are ordered until then.
     const isFastRead = readOnly && reads === "fast" && this.#hasBegun;
     const previous = inOrder && !isFastRead ? this.#lastInOrder : null;
     const primary = this.#primary();
@@ -124,7 +124,7 @@ export class Client {
     this.#effects.push({ kind: "submitted", timestamp });
     if (!isFastRead && primary !== null && this.#linksUp.has(primary)) this.#send(primary, pending);
     else this.#sendToAll(pending);
-    // Such a protocol always sends to all, but only `repliers` answer. `sentToAll` would mean that everybody must answer.
+    // A protocol can ask all replicas, but want answers only from `repliers`. With `sentToAll`, the client would expect all to answer.
     if (this.#config.asks === "all") pending.sentToAll = request.message.repliers === null;
     this.#startTimer(pending);
     return timestamp;
@@ -218,7 +218,7 @@ export class Client {
   }
 
   #onLastSession(from: ReplicaId, last: LastSession): void {
-    // Reports can arrive in any order.
+    // A replica's answers can arrive out of order, so keep the one with the highest timestamp.
     if (last.timestamp >= (this.#lastSessions.get(from)?.timestamp ?? 0)) this.#lastSessions.set(from, last);
     const { after } = this.#session;
     if (after === null) {
@@ -232,7 +232,7 @@ export class Client {
     if (neverBegan || isReplaced) this.#beginSession(neverBegan);
   }
 
-  /** The last executed timestamp, according to the reports about sessions other than `id`. */
+  /** The client's last executed timestamp, according to the replicas that report a session other than `id`. */
   #lastBefore(id: SessionId): Timestamp {
     const others = [...this.#lastSessions.values()].filter(({ session }) => session !== id);
     return this.#believable(others.map(({ timestamp }) => timestamp)) as Timestamp;
@@ -268,7 +268,7 @@ export class Client {
     this.#effects.push({ kind: "start-timer", timer: SESSION_TIMER, delayMs: this.#config.retryMs });
   }
 
-  /** Waits for a quorum of reports if possible. With fewer, all reports might be out of date, and the session would never begin. */
+  /** Waits for a quorum of answers if possible. Fewer answers might all be outdated, and a session with a wrong `after` never begins. */
   #onSessionTimer(): void {
     if (this.hasSession) return;
     this.#sessionTries += 1;
@@ -301,7 +301,7 @@ export class Client {
     if (pending.request.message.readOnly) return this.#fallBack(pending);
     if (this.#isAmongOldest(pending)) {
       this.#askAll(pending);
-      // If only the leader keeps requests, only the client can repeat a lost request. So it must do that more often.
+      // If only the leader keeps requests, no other replica can repeat a lost request. So the client retries more often.
       const longest = (this.#onlyLeaderReplies ? 2 : 8) * this.#config.retryMs;
       pending.retryMs = Math.min(2 * pending.retryMs, longest);
     }

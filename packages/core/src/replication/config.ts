@@ -27,11 +27,11 @@ export interface ReplicaConfig {
   readonly macs?: boolean;
   /** How many digests one step computes for a checkpoint (recovery/). The default of 200 takes one or two milliseconds. */
   readonly digestsPerStep?: number;
-  /** A longer answer to another replica is split. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
+  /** An answer to another replica is split if it exceeds this size. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
   readonly answerBytesMax?: number;
   /** Executed batches are kept this many checkpoint intervals, for replicas that are behind. The default is 16. */
   readonly intervalsKept?: number;
-  /** In PBFT, most replicas get a larger new-view in a short form, and a larger view-change is resent less often. Default: 64 KiB. */
+  /** Above this size, PBFT sends most replicas a short form of a new-view, and resends a view-change less often. Default: 64 KiB. */
   readonly wholeNewViewBytes?: number;
 }
 
@@ -63,7 +63,7 @@ export function startOf({ start }: Pick<ReplicaConfig, "start">): SeqNum {
   return start?.seq ?? (0 as SeqNum);
 }
 
-/** The largest proposal that a replica accepts. There is room for the encoding, so no correct leader exceeds it. */
+/** The largest proposal that a replica accepts. The limit leaves room for the encoding, so no correct leader exceeds it. */
 export function proposalBytesMax({ batchBytesMax, batchOperationsMax }: ReplicaConfig): number {
   return 2 * batchBytesMax + 16 * batchOperationsMax + 1024;
 }

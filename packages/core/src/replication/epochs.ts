@@ -29,14 +29,12 @@ export function viewInEpoch(view: number): number {
   return view % VIEWS_PER_EPOCH;
 }
 
-/** Null if no view has this name. */
 export function viewNamed(name: string): View | null {
   const [, epoch = "0", rest = ""] = /^(?:(\d{1,9}):)?(\d{1,15})$/.exec(name) ?? [];
   const view = Number(epoch) * VIEWS_PER_EPOCH + Number(rest);
   return rest === "" || view > INTEGER_MAX || viewName(view) !== name ? null : (view as View);
 }
 
-/** Whether `next` is in the current epoch of `state`, and `view` is in an earlier epoch. */
 export function beginsEpoch({ state }: { readonly state: { readonly epoch: Epoch } }, view: View, next: View): boolean {
   return epochOf(view) < state.epoch.number && epochOf(next) === state.epoch.number;
 }
@@ -56,7 +54,7 @@ export function viewIn(epoch: number, view: number, replicas: number): View {
   return (Math.ceil((epoch * VIEWS_PER_EPOCH) / replicas) * replicas + view) as View;
 }
 
-/** Client ids from this number on stand for replicas that ask to join. */
+/** A replica that asks to join again uses the client id `CLIENTS_MAX` plus its own id. Real clients have lower ids. */
 export const CLIENTS_MAX = 2 ** 32 - 256;
 
 type Authored = Readonly<{ client: ClientId }>;
@@ -65,12 +63,10 @@ export function joinerId(replica: ReplicaId): ClientId {
   return (CLIENTS_MAX + replica) as ClientId;
 }
 
-/** The replica that asks to join with this request. Null for a client's request. */
 export function joinerIn({ client }: Authored): ReplicaId | null {
   return client < CLIENTS_MAX ? null : ((client - CLIENTS_MAX) as ReplicaId);
 }
 
-/** The only principal that can sign the request. */
 export function authorOf(request: Authored): Principal {
   const joiner = joinerIn(request);
   return joiner === null ? clientPrincipal(request.client) : replicaPrincipal(joiner);

@@ -26,7 +26,7 @@ export const PLAIN_WORDS = {
 
 export type Said = Readonly<{ one: string; many: string }>;
 
-/** For each topic, a protocol names the section of its paper. The name is empty if no section covers the topic. */
+/** For each of these subjects, a protocol names the section of its paper that covers it, or leaves the name empty. */
 const NO_SECTIONS = {
   model: "", // the faults that the protocol tolerates, and the size of a quorum
   lies: "",

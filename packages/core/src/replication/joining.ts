@@ -31,8 +31,8 @@ export class JoinLimits {
   readonly #joined = new Map<ReplicaId, { readonly last: Timestamp; readonly intervals: number }>();
 
   /**
-   * Whether the next batch can execute this request to join. Only one timestamp is allowed. Otherwise, a liar could send different
-   * requests to the leader and the backups. The backups would wait in vain for theirs, and replace the leader.
+   * Whether the next batch can execute this request to join. Only one timestamp is allowed. Otherwise, a liar could send one request to the
+   * leader and another to the backups. The backups' request would never execute, so they would replace a correct leader.
    */
   allow({ clients }: ReplicatedState, joiner: ReplicaId, { client, after, timestamp }: Request): boolean {
     const last = clients.last(client).timestamp;

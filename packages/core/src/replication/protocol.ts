@@ -15,7 +15,6 @@ export function isOwnModule(name: string): boolean {
   return /[\\/]|\.[cm]?[jt]s$/.test(name);
 }
 
-/** Tells which encoded messages carry MACs, in a cluster that uses MACs. */
 export function macRule({ codec, macs = [] }: Pick<Protocol, "codec" | "macs">): (payload: Uint8Array) => boolean {
   const kinds: ReadonlySet<string | null> = new Set(["reply", ...macs]);
   return (payload) => kinds.has(codec.kindOf(payload));

@@ -37,7 +37,7 @@ export type StateAt = Readonly<{ seq: SeqNum; stateDigest: Digest; root: Snapsho
 
 /** The length has no limit, because a replica trusts its own records. */
 export const recordBytes = bytes(Number.MAX_SAFE_INTEGER);
-/** A record with this field holds a part of a fetched state. An `installed` record follows the last part. */
+/** A field of the records that store a fetched state in parts. An `installed` record follows the last part. */
 export const leaves = list(recordBytes, 4096);
 
 /** What all protocols' replicas have in common. `M` are the messages, and `R` the records on disk. */
@@ -173,14 +173,12 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     if (this.lostDisk) this.emit({ kind: "abstaining", until: null });
   }
 
-  /** Adds leaves from the log to the fetched state at `seq`. Another `seq` begins a new state. */
   readLeaves(seq: SeqNum, leaves: readonly Uint8Array[]): void {
     const grown = withLeaves(this.#read?.seq === seq ? this.#read.root : null, leaves);
     if (grown === null) throw new RecoveryError("a fetched state in the log cannot be read");
     this.#read = { seq, root: grown.root };
   }
 
-  /** The state that `readLeaves` has built, or null if it has another digest. */
   readState(seq: SeqNum, stateDigest: Digest): StateAt | null {
     const root = this.#read?.seq === seq ? this.#read.root : null;
     return rootDigest(root, this.ports.hash) === stateDigest ? { seq, stateDigest, root } : null;

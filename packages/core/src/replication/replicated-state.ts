@@ -10,7 +10,7 @@ import { ClientTable, isReadable } from "./client-table.js";
 import { EPOCHS_MAX, type Epoch, FIRST_EPOCH, nextWithRemainder } from "./epochs.js";
 import { readSuccession } from "./succession.js";
 
-/** This key is missing in the first epoch, so that the states of earlier releases keep their digests. */
+/** In epoch 0, the state has no entry with this key, so that states from earlier releases of bft keep their digests. */
 const EPOCH = "e/epoch";
 /** The operator's order that ended the cluster (succession.ts), and its sequence number. */
 const END = "e/end";
@@ -52,7 +52,7 @@ export class ReplicatedState {
     this.tree.put(END, JSON.stringify([seq, order]));
   }
 
-  /** Adds the batches of unrelated earlier clusters, so that a service never sees a sequence number twice. */
+  /** If the data came from an unrelated cluster, adds that cluster's batches, so that a service never sees a sequence number twice. */
   seqForService(seq: SeqNum): SeqNum {
     return (Number(this.tree.get(EARLIER) ?? 0) + seq) as SeqNum;
   }
@@ -87,7 +87,7 @@ export function successorState(ended: Snapshot): Snapshot {
   const { number, start } = epochIn(tree.get(EPOCH)) ?? FIRST_EPOCH;
   const { leader = 0, replicas = 1 } = readSuccession(endOf(ended)?.order ?? "") ?? {};
   tree.delete(END);
-  // Choose the epoch whose first leader is `leader` (`firstViewOf`).
+  // Skip to the next epoch in which `leader` is the first leader (`firstViewOf`).
   const next = nextWithRemainder(number + 1, leader, replicas);
   tree.put(EPOCH, JSON.stringify([next, start]));
   return tree.snapshot();
@@ -141,7 +141,7 @@ function endIn(text: string | undefined): LastOrder | null {
   return Number.isSafeInteger(seq) && typeof order === "string" ? { seq: seq as SeqNum, order } : null;
 }
 
-/** To save memory, keys with the same hash share one time of change. The hash is the same on all replicas, so replies still match. */
+/** To save memory, keys with the same hash share one entry of `#changes`. All replicas use the same hash, so replies still match. */
 const BUCKETS = 4096;
 
 /** The service's data. Records when entries last changed, so that fast reads can tell apart two writes of the same value. */

@@ -6,9 +6,8 @@ import type { Request } from "./messages.js";
 
 interface Waiting {
   readonly request: Signed<Request>;
-  /** Null if the request came from the client. */
   readonly relayedBy: ReplicaId | null;
-  /** True if the client chose to ask this replica. The client then expects its reply, even if `repliers` does not name it. */
+  /** True if the client sent the request to this replica on purpose. It then expects a reply, even if `repliers` omits this replica. */
   fromClient: boolean;
   proposed: boolean;
   /** True if a batch contained the request while its `previous` request was still waiting. */
@@ -19,7 +18,7 @@ interface Waiting {
   since: number;
 }
 
-/** A request is late after this many idle intervals (see `age`). One is too few: the request might have come at its very end. */
+/** A request is late after this many idle intervals (see `age`). One is too few, because a request can arrive just before it ends. */
 const LATE_INTERVALS = 2;
 
 export type RequestKey = string;
@@ -180,7 +179,6 @@ export class RequestPool {
     if (waiting !== undefined) this.#mark(waiting, true);
   }
 
-  /** Afterwards, only the requests in `keys` and the postponed requests count as proposed. */
   setProposed(keys: ReadonlySet<RequestKey>): void {
     for (const [key, waiting] of this.#waiting) this.#mark(waiting, waiting.isPostponed || keys.has(key));
   }
@@ -211,7 +209,6 @@ export class RequestPool {
 
 const SIGNATURE_AND_ID_BYTES = 80;
 
-/** Takes at least one request, even if it is too large. */
 function fillBatch(waiting: Iterable<Waiting>, { batchOperationsMax, batchBytesMax }: ReplicaConfig): readonly Waiting[] {
   const taken: Waiting[] = [];
   let operations = 0;

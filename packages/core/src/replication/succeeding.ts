@@ -17,7 +17,7 @@ const TIMER = "succession";
 const LATE_TIMER = "find-successor";
 /** Once the end is proven, a replica that stays in the next cluster repeats the proof for this many status intervals. */
 const HELPING_INTERVALS = 2;
-/** A replica that leaves repeats the proof this long. A replica that is behind has this long to catch up in the old cluster. */
+/** A replica that leaves repeats the proof for this many intervals. One that is behind has as long to catch up in the old cluster. */
 const TRYING_INTERVALS = 8;
 
 const REASONS = {
@@ -67,7 +67,6 @@ class EndingReplica implements Machine<MessageBase> {
   readonly #ends = new Map<ReplicaId, Signed<End>>();
   /** The replicas that have sent us the proof of the end. */
   readonly #proven = new Set<ReplicaId>();
-  /** The operator's order, once this replica has executed it. */
   #order: string | null = null;
   #proof: Signed<Successor> | null = null;
   /** The effect that moves this replica to the next cluster. Null before the proof exists, and after the move. */
@@ -173,12 +172,14 @@ class EndingReplica implements Machine<MessageBase> {
     const signers = ends.map(({ signer }) => signer.id);
     if (this.#proof === null && isEnough(signers, this.#system, succession))
       this.#adopt(successorOf(order, ends), { seq: own.seq, stateDigest: own.stateDigest, order });
-    // A replica that leaves waits until all that stay have the proof. One that stays can hand it out later, so their ENDs suffice.
+    // A replica that leaves waits until all staying replicas have the proof. A replica that stays can still send them the proof from the
+    // next cluster, so it waits only for their ENDs.
     const isStaying = succession.stay.includes(this.#config.self);
     const isReady = (id: ReplicaId) => this.#proven.has(id) || (isStaying && this.#ends.has(id));
     if (succession.stay.every((id) => isReady(id as ReplicaId))) this.#leave();
   }
 
+  /** Must run only once: a second call would set `#move` again, and the replica could move to the next cluster twice. */
   #adopt(successor: Successor, beginning: Beginning): void {
     this.#proof = this.#sign(successor);
     this.#move = { kind: "succeeded", ...beginning, proof: this.#proof };
@@ -204,7 +205,7 @@ class EndingReplica implements Machine<MessageBase> {
     this.#move = null;
   }
 
-  /** A replica that lacks its cluster's first state asks whether the cluster has ended. Otherwise, it might wait forever. */
+  /** A replica that lacks its cluster's first state asks whether the cluster has ended, or it might wait for that state forever. */
   #findSuccessor(): void {
     const { start, statusIntervalMs } = this.#config;
     if (start === undefined || this.#proof !== null || this.#inner.inspect().lastExecuted >= start.seq) return;
@@ -227,7 +228,7 @@ class EndingReplica implements Machine<MessageBase> {
   }
 }
 
-/** Whether the cluster might have ended with this effect. The last request begins an epoch, and a fetched state can include it. */
+/** Whether the cluster might have ended: its last request causes `epoch-began`, and a fetched state can include that request. */
 function canEnd({ kind }: Effect<MessageBase>): boolean {
   return kind === "epoch-began" || kind === "state-installed";
 }

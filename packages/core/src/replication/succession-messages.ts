@@ -26,7 +26,6 @@ export type SuccessionMessage = End | Successor | { readonly kind: "find-success
 
 export const successionCodec: MessageCodec<SuccessionMessage> = codecOf(SHAPES, { depthMax: 4, itemsMax: 2_000 });
 
-/** The state with which the next cluster begins, and the order that ended the old cluster. */
 export type Beginning = Readonly<{ seq: SeqNum; stateDigest: Digest; order: string }>;
 
 type Verifier = Readonly<{ ports: Pick<Ports, "hash" | "verify">; system: Pick<QuorumSystem, "replicas" | "quorum"> }>;
@@ -36,8 +35,8 @@ export function digestOfOrder(order: string, { hash }: Pick<Ports, "hash">): Dig
 }
 
 /**
- * Whether the ENDs of `signers` prove the end. They must be a quorum, so that this cluster cannot decide anything more. Also, the
- * next cluster needs a correct replica with the last state. So more signers must stay than the next cluster tolerates faults.
+ * Whether the ENDs of `signers` prove the end. The signers must be a quorum, so that this cluster cannot decide anything more. Also, the
+ * next cluster needs a correct replica with the last state. So at least f+1 signers must stay, where f is that of the next cluster.
  */
 export function isEnough(
   signers: readonly number[],

@@ -18,7 +18,7 @@ export interface Succession {
   readonly stay: readonly number[];
   /** The first leader. It must be in `stay`. */
   readonly leader: number;
-  /** What else the hosts need to know about the next cluster. */
+  /** Further details of the next cluster. Only the host reads them. */
   readonly about: string;
 }
 
@@ -36,7 +36,6 @@ export function isSuccession([first, ...others]: readonly string[]): boolean {
 
 type Executor = Readonly<{ service: Service; system: QuorumSystem; canEnd: boolean }>;
 
-/** Whether the batch ends an epoch (epochs.ts). */
 export function endsEpoch(r: Executor, { commands }: { readonly commands: readonly Pick<Command, "client" | "operations">[] }) {
   const isOrder = (operations: readonly string[]) => isSuccession(operations) && orderedSuccession(r, operations[0] as string).ok;
   return commands.some((command) => joinerIn(command) !== null || isOrder(command.operations));
@@ -61,7 +60,6 @@ export function whyNoSuccession(system: QuorumSystem, { replicas, faults, stay }
   return `at least ${needed} replicas must stay, not ${stay.length}; make the change in several steps`;
 }
 
-/** Checks an order of the operator. The cluster ends only if the result is `ok`. */
 export function orderedSuccession(
   { service, system, canEnd }: Executor,
   operation: string,

@@ -198,7 +198,7 @@ export function withLeaves(root: Snapshot, leaves: Iterable<Uint8Array>): { read
   return { root: result };
 }
 
-/** A leaf from a file, decoded on first use. So a large state loads much sooner, and unused entries stay outside of the heap. */
+/** A leaf from a file. It is decoded on first use, so a large state loads much faster, and unused entries take no heap memory. */
 export class StoredLeaf implements Leaf {
   readonly kind = "leaf";
   readonly owner = null;

@@ -53,7 +53,6 @@ export class StateFetch {
     return null;
   }
 
-  /** The whole state, once nothing is wanted any more. */
   root(digest = this.#digest): Snapshot {
     const node = this.#nodes.get(digest);
     invariant(node !== undefined, "every wanted node was fetched");

@@ -91,7 +91,7 @@ export class MerkleStore implements Store {
   #root: Snapshot;
   /** Nodes with this owner are changed in place (trie.ts). Each snapshot replaces the owner, which freezes the existing nodes. */
   #owner = {};
-  /** The old values that `attempt` might restore. Null outside of `attempt`. */
+  /** The values before each change, so that `attempt` can undo the changes. Null outside of `attempt`. */
   #before: { readonly key: string; readonly value: string | undefined }[] | null = null;
 
   constructor(root: Snapshot = null) {

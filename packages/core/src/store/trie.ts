@@ -18,17 +18,15 @@ export type Snapshot = TrieNode | null;
 export interface Leaf {
   readonly kind: "leaf";
   readonly size: number;
-  /** The first key; empty if there is none. */
   readonly sample: string;
   readonly keys: readonly string[];
   /** Keys and values have separate lists, because an object for each entry would burden the garbage collector. */
   readonly values: readonly string[];
-  /** Null if not computed yet. */
   readonly entryDigests: (Digest | null)[];
   /** Null if not computed yet, or after a change in place. */
   digest: Digest | null;
   readonly owner: Owner;
-  /** The encoded entries, if nobody has needed them yet (`StoredLeaf`). */
+  /** The encoded entries of a `StoredLeaf`, until they are decoded. */
   readonly encoded?: Uint8Array | null;
 }
 
@@ -211,7 +209,7 @@ export function treeOfLeaves(leaves: readonly Leaf[]): Snapshot {
   const first = leaves[0];
   if (first === undefined || leaves.length === 1) return first ?? null;
   const last = leaves.at(-1) as Leaf;
-  // One key of each leaf is enough: two leaves part at one branch, so all their keys first differ in the same nibble.
+  // One key of each leaf is enough: whichever keys you take from two leaves, they first differ at the same position.
   const depth = commonNibbles(first.sample, last.sample);
   const samples = leaves.map(({ sample }) => sample);
   const slots = slotsFor(samples, depth, (start, end) => treeOfLeaves(leaves.slice(start, end)));
@@ -230,7 +228,6 @@ function slotsAt(node: TrieNode, depth: number): readonly Snapshot[] {
   return new Array<Snapshot>(SLOTS).fill(null).with(slotOf(node.sample, depth), node);
 }
 
-/** Turns a leaf with too many entries into a branch. */
 function split(node: Leaf): TrieNode {
   if (node.size <= LEAF_ENTRIES_MAX) return node;
   // The keys are sorted, so every key has the prefix that the first and last keys share.
@@ -289,7 +286,7 @@ function commonNibbles(a: string, b: string, max = 4 * a.length, known = 0): num
   return Math.min(max, 4 * units);
 }
 
-/** Can compare node by node, because trees with equal entries have the same shape. */
+/** Compares node by node, which works because trees with equal entries have the same shape. */
 export function sameEntries(a: Snapshot, b: Snapshot): boolean {
   if (a === b) return true;
   if (a?.kind === "leaf" && b?.kind === "leaf") return sameItems(a.keys, b.keys) && sameItems(a.values, b.values);

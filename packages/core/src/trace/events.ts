@@ -19,9 +19,10 @@ const request = { client: natural as Field<ClientId>, timestamp: natural as Fiel
 export interface ExecutedRequest extends Struct<typeof request> {}
 
 /**
- * What a machine reports about itself. Each of these events is also an effect (machine.ts). If you add an event or a field in this file, the compiler
- * names the places that must fill it in. Older traces lack a new field, so give it a default in `eventOf` in replica/src/trace/format.ts. Keep a new
- * field of a report out of `checksum` in replica/src/recording/format.ts, or `bft replay` finds a difference in older recordings.
+ * What a machine reports about itself. Each of these events is also an effect (machine.ts).
+ * If you add an event or a field in this file, the compiler names the places that must fill it in. Older traces lack a new field, so give
+ * it a default in `eventOf` in replica/src/trace/format.ts. If the field is in `REPORTS`, also keep it out of `checksum` in
+ * replica/src/recording/format.ts. Otherwise, `bft replay` finds a difference in older recordings.
  */
 const REPORTS = {
   executed: kind(
@@ -75,7 +76,7 @@ const REPLICA_EVENTS = {
       `${isNew ? "joins" : "continues in"} the cluster after ${seq}: state ${shortDigest(stateDigest)}, ${replicas} replicas, f = ${faults}`,
   ),
   "cluster-left": kind({}, () => "stops, because it is no member of the next cluster"),
-  /** Everything that the replica wrote before its last message is still on disk. */
+  /** Every record that the replica wrote before it sent its last message is still on disk. */
   crashed: kind({}, () => "crashes"),
   /** Records that were not synced might be lost. */
   "power-lost": kind({}, () => "loses power"),
@@ -105,7 +106,6 @@ const REPLICA_EVENTS = {
       /** If the message proposes several values, `seq` belongs to the first. */
       view: orNull(natural),
       seq: orNull(natural),
-      /** Null unless the message is a request. */
       timestamp: orNull(natural),
     },
     ({ message, signer, via, view, seq, timestamp }) => {

@@ -11,7 +11,7 @@ export interface Telling<M extends MessageBase> {
   /** `input` caused the effect, and provides the id of a dropped message. */
   ofEffect(effect: Effect<M>, self: ReplicaId, replicas: number, input?: Input<M> | null): ReplicaHappening | null;
   ofInput(input: Input<M>, self: ReplicaId, replicas: number): ReplicaHappening | null;
-  /** `to` is one of the receivers. A Raft vote doesn't name its candidate, who is the receiver. */
+  /** `to` is one of the receivers. Raft needs it, because a vote goes to the candidate but doesn't name the candidate. */
   statementOf(message: M, context: { readonly to: number; readonly replicas: number }): Statement;
 }
 

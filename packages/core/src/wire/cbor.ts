@@ -103,7 +103,6 @@ function refuse(code: DecodeError["code"], detail: string): DecodeError {
   return { code, detail };
 }
 
-/** To save time, decoding starts at the first byte that is not ASCII. */
 function isUtf8(bytes: Uint8Array, from: number, to: number): boolean {
   let at = from;
   while (at < to && (bytes[at] as number) < 0x80) at += 1;

@@ -67,7 +67,7 @@ export function text(lengthMax: number): Field<string> {
 export function bytes(lengthMax: number): Field<Uint8Array> {
   return {
     write: (value) => value,
-    // A view would keep the whole frame in memory.
+    // Copy the bytes, because a slice of the frame would keep the whole frame in memory.
     read: (value, name) =>
       value instanceof Uint8Array && value.length <= lengthMax ? copyBytes(value) : expected(name, `at most ${lengthMax} bytes`),
   };

@@ -54,7 +54,6 @@ export function quotedLength(text: string): number {
   return bytes;
 }
 
-/** Returns undefined if the text is not JSON. */
 export function jsonIn(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -63,7 +62,6 @@ export function jsonIn(text: string): unknown {
   }
 }
 
-/** Returns no items if the text is missing, or is not a JSON array. */
 export function arrayIn(text: string | undefined): readonly unknown[] {
   const value = text && jsonIn(text);
   return Array.isArray(value) ? value : [];

@@ -132,7 +132,6 @@ export interface Sodium {
 
 let loaded: Sodium | null | undefined;
 
-/** Returns null on a platform without a prebuilt binary, or if loading fails for another reason. */
 function loadSodium(): Sodium | null {
   if (loaded !== undefined) return loaded;
   try {

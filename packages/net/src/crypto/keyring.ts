@@ -20,7 +20,6 @@ export const CLUSTER_ID_BYTES = 16;
 /** All signed bytes begin with one of these tags, so a signature serves only one purpose. No tag is a prefix of another. */
 type SigningDomain = "bft message" | "bft handshake" | "bft operator";
 
-/** Shared by all keyrings, so that each key is checked only once. */
 const vet = cachedByKey(vetPublicKey);
 
 /** The buffer of `toSign`. All keyrings share it, because a program can have a thousand clients. */

@@ -46,7 +46,6 @@ export function readKeyFile(path: string): PrincipalKey {
   }
 }
 
-/** `path` is only for error messages. */
 export function parseKeyFile(path: string, text: string): PrincipalKey {
   const bad = (what: string): KeyFileError => new KeyFileError(`key file ${path} is damaged (${what}); restore a copy of it`);
   const parsed = jsonIn(text);

@@ -34,7 +34,7 @@ export type Macs = ReturnType<typeof macsWith>;
 
 function macsWith(own: Uint8Array, other: Uint8Array) {
   return {
-    /** Writes this connection's MAC into `placeholder`, unless one is there already. So a lie can carry a wrong MAC. */
+    /** Writes this connection's MAC into `placeholder`. A MAC that is already there stays, so that a liar can send a wrong one. */
     seal(placeholder: Uint8Array, payload: Uint8Array): void {
       if (placeholder.subarray(MAC_AT).every((byte) => byte === 0)) placeholder.set(macOf(own, payload), MAC_AT);
     },
@@ -44,7 +44,7 @@ function macsWith(own: Uint8Array, other: Uint8Array) {
   };
 }
 
-/** Never change this function. Hosts are upgraded one by one, so different releases must compute the same MACs. */
+/** Never change this function. Machines are upgraded one by one, so different releases must compute the same MACs. */
 function macOf(key: Uint8Array, payload: Uint8Array): Uint8Array {
   return createHmac("sha256", key).update(payload).digest();
 }

@@ -43,7 +43,7 @@ export function withLengthChecks({ name, publicKey, sign, verify }: SignatureSch
   };
 }
 
-/** Peers must not be able to exhaust our memory. */
+/** Limits the cache of `cachedByKey`, so that peers can't exhaust our memory. */
 const CACHED_MAX = 1024;
 
 /** Remembers what `make` derives from each key. `make` gets its own copy of the key. */

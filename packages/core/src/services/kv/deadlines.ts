@@ -90,7 +90,6 @@ export const DEADLINES: readonly Operation[] = [
   },
 ];
 
-/** Returns how many keys it has removed. */
 function purge(store: Store, now: number): number {
   const expired = store.scan(listed(0, ""), listed(now + 1, ""), PURGED_MAX);
   for (const [entry] of expired) {

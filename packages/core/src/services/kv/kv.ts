@@ -17,7 +17,6 @@ const CLEARED_MAX = 500;
 /** The next page begins after the key `next`. Null means that there are no more keys. */
 export type KeysPage = Readonly<{ keys: readonly string[]; next: string | null }>;
 
-/** The operations on all keys. */
 const ALL_KEYS: readonly Operation[] = [
   {
     usage: "keys <limit> <after>",

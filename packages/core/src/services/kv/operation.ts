@@ -20,7 +20,6 @@ export function operation(usage: string, run: (store: Store, args: readonly stri
   };
 }
 
-/** With `endsWithValue`, the last word can be any text. */
 function words(text: string, count: number, endsWithValue: boolean): readonly string[] | null {
   const parts = text.split(" ", count + 1);
   if (parts.length < count) return null;
