@@ -91,7 +91,6 @@ export function orNull<T>(work: () => T): T | null {
   }
 }
 
-/** Returns null if `work` throws a system error with one of the `codes`. */
 export function ignoring<T>(codes: readonly string[], work: () => T): T | null {
   try {
     return work();

@@ -16,7 +16,7 @@ export function addressText({ host, port }: { readonly host: string; readonly po
   return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }
 
-/** Systems give higher ports to outgoing connections. A process that dials a higher port could connect to itself. */
+/** Systems give the ports above this range to outgoing connections. A process that dials such a port could connect to itself. */
 const FREE_PORTS = { first: 15_000, count: 17_000 } as const;
 
 /** If possible, this many ports on each side stay free. A free port next to a used one might belong to a stopped replica. */
@@ -24,7 +24,6 @@ const DISTANCE = 16;
 
 type PortFlag = "--port" | "--metrics";
 
-/** Returns consecutive ports that are free and not in `taken`. */
 export async function freePorts(count: number, taken: readonly number[] = [], flag: PortFlag = "--port"): Promise<number[]> {
   const start = randomInt(FREE_PORTS.count);
   for (const distance of [DISTANCE, 0]) {
@@ -42,7 +41,6 @@ export async function freePorts(count: number, taken: readonly number[] = [], fl
   throw new ClusterError("port-busy", `there are no ${count} consecutive free ports; choose some with ${flag}`);
 }
 
-/** Returns the ports that the user has chosen with `flag`, or throws if one of them is not free. */
 export async function givenPorts(basePort: number, count: number, flag: PortFlag = "--port"): Promise<readonly number[]> {
   const last = basePort + count - 1;
   if (basePort < 1 || last > 65_535)
@@ -97,7 +95,6 @@ async function whyTaken(port: number): Promise<unknown> {
   }
 }
 
-/** Resolves with null if the connection fails, or if `signal` aborts first. */
 export async function connected(to: NetConnectOpts, signal?: AbortSignal): Promise<Socket | null> {
   const socket = connect(to);
   const isUp = await once(socket, "connect", { signal }).catch(() => void socket.destroy());

@@ -67,12 +67,10 @@ export class LineDecoder {
   #rest: Buffer = Buffer.alloc(0);
   #count = 0;
 
-  /** The length of the unfinished line. */
   get restBytes(): number {
     return this.#rest.length;
   }
 
-  /** Returns the lines that this piece completes. */
   add(piece: Buffer): readonly string[] {
     this.#rest = Buffer.concat([this.#rest, piece]);
     // In UTF-16, the byte of a line feed can belong to another character, so wait for the end of the input.
@@ -97,7 +95,6 @@ export class LineDecoder {
 
 export const natural = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
-/** Returns undefined if the text isn't JSON. */
 export function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -133,7 +130,6 @@ export function textIfThere(path: string): string | null {
   return readIfThere(path)?.toString() ?? null;
 }
 
-/** Returns 0 if the file is missing. */
 export function sizeOfFile(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
@@ -148,7 +144,7 @@ export function makeFolder(path: string): void {
   try {
     chmodSync(path, 0o700);
   } catch (error) {
-    // Our own folder can fail only if the file system ignores permissions, which `refuseOpenFolder` explains.
+    // If we own the folder, `chmod` fails only on a file system that ignores permissions. `refuseOpenFolder` reports that case.
     if (statSync(path).uid !== process.getuid?.()) throw error;
   }
 }

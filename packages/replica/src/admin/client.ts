@@ -52,7 +52,7 @@ export class AdminClient {
     if (socket !== null) return new AdminClient(socket, error, timeoutMs);
     const config = await loadCluster(dir).catch(() => null);
     const access = config === null ? "here" : accessTo(dir, config, id);
-    // This is a host's folder, but somebody has put the operator's key into it.
+    // The replica runs on another machine. This folder belongs to a different replica, but somebody has added the operator's key.
     if (access === "network") return overNetwork();
     throw access === "none" ? new NotOperatorError(id) : error();
   }
@@ -107,7 +107,6 @@ export class AdminClient {
     return this.ask("status", {});
   }
 
-  /** Calls `onUpdate` immediately, and then every `intervalMs`. */
   watch(intervalMs: number, onUpdate: (status: ReplicaStatus, events: readonly ReplicaEvent[]) => void, onClose: () => void) {
     this.stream("watch", { intervalMs }, ({ status, events }) => onUpdate(status, events), onClose);
   }

@@ -36,7 +36,7 @@ export const REQUESTS = {
   status: request({}, reportSchema.entries),
   /** Answers immediately, and then every `intervalMs`. Later answers include only new events. */
   watch: request({ intervalMs: v.pipe(integer, v.minValue(50), v.maxValue(10_000)) }, reportSchema.entries),
-  /** Answers with the kept batches after `since`, then with the last executed sequence number, and then with each new batch. */
+  /** Sends the recent batches after `since`, then the last executed sequence number (`after`), and then each new batch. */
   follow: request({ since: v.nullish(integer, null) }, { after: v.optional(integer), executed: v.optional(batch) }),
   /** A null `behaviour` makes the replica honest again. `code` is the user's own lie, for a replica on another machine. */
   behave: request({ behaviour: text, accomplices: replicas, code: v.optional(text, null) }, {}),
@@ -45,7 +45,7 @@ export const REQUESTS = {
   state: request({ seq: integer, save: v.boolean() }, { digest: text }),
   /** Deletes the file that `state` has saved. */
   "forget-state": request({}, {}),
-  /** The clock of the replica's traces. */
+  /** Reads the clock from which the times in the replica's trace come. */
   clock: request({}, { clock: v.object({ boot: text, nowMs: v.pipe(v.number(), v.finite()) }) }),
   files: request({ place: placeSchema }, { files: listOf(offeredFileSchema) }),
   /** A part of a file, compressed (RFC 1951) and in base64. */

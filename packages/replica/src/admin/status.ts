@@ -2,7 +2,8 @@ import type { ExecutedRequest } from "@bft/core";
 import * as v from "valibot";
 
 /**
- * replica-process.ts fills in these values, and cli/src/status shows them. A new value must be optional, for earlier releases.
+ * replica-process.ts fills in these values, and cli/src/status shows them. A new value must be optional, because replicas of earlier
+ * releases don't send it.
  */
 
 const number = v.pipe(v.number(), v.finite());

@@ -115,7 +115,7 @@ export class ClusterClient {
       keyring,
       encryption: config.encryption,
       replicas: peersOf(config),
-      // Drop a late reply that equals the accepted result. A different reply might prove a lie.
+      // Drop a late reply only if it equals the accepted result, because a different reply might prove a lie.
       reasonToDrop: (_from, message) =>
         message.kind === "reply" && !this.#pending.has(message.timestamp) && machine.isKnown(message) ? "already-accepted" : null,
       onResult: (effect) => (effect.kind === "succeeded" ? this.#succeed(host, effect) : this.#onEffect(effect)),
@@ -168,7 +168,6 @@ export class ClusterClient {
     void host.close();
   }
 
-  /** Executes the operations as one request. */
   async submit(operations: readonly string[], options: SubmitOptions = {}): Promise<SubmitOutcome> {
     this.check(operations);
     const { timeoutMs = SUBMIT_TIMEOUT_MS, linger = true } = options;
@@ -202,8 +201,8 @@ export class ClusterClient {
   }
 
   /**
-   * Waits until a change of the members ends the cluster `clusterId`, and returns the next cluster. If this client has ordered
-   * the change, `ordered` is the timestamp of its request, which the error then names.
+   * Waits until a change of the members ends the cluster `clusterId`, and returns the next cluster. If this client has submitted the
+   * change, pass that request's timestamp as `ordered`, so that a timeout error can name the request.
    */
   async nextCluster(clusterId: string, timeoutMs: number, ordered: Timestamp | null = null): Promise<ClusterConfig> {
     await this.#conditions.until(() => this.#config.clusterId !== clusterId || this.#fatal !== null, timeoutMs);
@@ -273,7 +272,7 @@ export class ClusterClient {
   #onEffect(effect: ClientEffect): void {
     switch (effect.kind) {
       case "submitted":
-        // Outside `submit`, the client only repeats a request with a new timestamp. The case `fell-back` handles that.
+        // This effect also occurs when the client repeats a request with a new timestamp. The case `fell-back` handles that.
         if (this.#submitting === null) return;
         this.#submitting.timestamp = effect.timestamp;
         this.#pending.set(effect.timestamp, this.#submitting);
@@ -363,7 +362,6 @@ class Conditions {
   }
 }
 
-/** The accepted answer, and what each replica said. */
 export type SubmitOutcome = Outcome & { readonly client: number; readonly latencyMs: number };
 
 export interface LyingClient {

@@ -67,7 +67,7 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
     }
   }
 
-  /** Returns false if the folder now has an unrelated cluster. If only the members have changed, follows the new members. */
+  /** Returns false if the folder now has an unrelated cluster. If only the members have changed, also subscribes to the new members. */
   function isSame(present: ClusterConfig): boolean {
     if (present.clusterId === config.clusterId) return true;
     if (!present.earlier.includes(config.clusterId)) return false;
@@ -111,7 +111,6 @@ export class AgreedOrder extends EventEmitter {
   readonly #waiting = new Map<number, ExecutedBatch[]>();
   /** Null until a quorum of replicas has reported. */
   #next: number | null = null;
-  /** True if the folder now contains an unrelated cluster. */
   isReplaced = false;
 
   constructor(needed: number, quorum: number) {
@@ -137,7 +136,7 @@ export class AgreedOrder extends EventEmitter {
   }
 
   /**
-   * Notes how far `replica` has executed, and chooses the first batch as soon as possible. That batch follows `start`.
+   * Notes how far `replica` has executed. Also chooses `start`, after which `take` delivers batches, as soon as both conditions hold:
    * - A quorum must report everything after `start`, so that enough honest reports arrive for each batch.
    * - An honest replica must have executed `start`, so that no request from now on can be in an earlier batch.
    */

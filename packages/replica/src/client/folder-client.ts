@@ -15,7 +15,7 @@ export class ReplacedError extends ClusterError {
   /** True if the old cluster might have executed the request. */
   readonly wasSent: boolean;
 
-  /** `message` without the next step. */
+  /** The error's `message`, without the advice on what to do next. */
   readonly what: string;
 
   constructor(dir: string, clusterId: string, wasSent: boolean) {
@@ -32,9 +32,9 @@ export function mightTakeEffect(error: unknown): boolean {
 }
 
 /**
- * A client for programs that run for a long time. Somebody might replace the folder's cluster, for example from a backup, and so
- * lose confirmed changes. Then all open calls throw ReplacedError. If no call is open, the next call throws.
- * After that, calls use the new cluster.
+ * A client for programs that run for a long time. Somebody might replace the folder's cluster, for example from a backup, which can lose
+ * confirmed changes. To warn the program, all open calls then throw ReplacedError. If no call is open, the next call throws. After that,
+ * calls use the new cluster.
  */
 export class FolderClient
   implements Pick<ClusterClient, "submit" | "check" | "close" | "window" | "reachable" | "config" | "timesAhead">

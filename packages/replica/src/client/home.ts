@@ -88,14 +88,14 @@ const clientFileSchema = v.object({
   protocol: v.nullable(v.string()),
 });
 
-/** The ids of all clients that have a client file, by name. */
+/** The identities that no command may borrow, by name: those of programs, of new replicas, and of revoked clients (`clientGiven`). */
 export function clientsElsewhere(dir: string): ReadonlyMap<string, number> {
   const paths = new ClusterPaths(dir);
   const ids = numbersIn(namesIn(paths.clients), /^client-(\d+)\.given$/);
   return new Map(ids.map((id) => [textIfThere(paths.clientGiven(id)) ?? "", id]));
 }
 
-/** People can give only such names. bft's own names, for new replicas and revoked clients, contain spaces. */
+/** A name for `bft client add` must match this. It can't clash with the names of new replicas and revoked clients, which have spaces. */
 export const PROGRAM_NAME = /^[\w.-]{1,64}$/;
 
 export function programsElsewhere(dir: string): ReadonlyMap<string, number> {
@@ -117,7 +117,7 @@ export async function clientFile(dir: string, name: string): Promise<{ readonly 
 }
 
 function giveAway(paths: ClusterPaths, clients: number, name: string): number {
-  // The operator needs one identity to revoke the others.
+  // Never give away the last identity, because the operator needs one to revoke the others.
   if (clientsElsewhere(paths.dir).size >= clients - 1) throw new ClusterError("no-free-client", whyNoClient(paths, clients));
   using lease = leaseClient(paths, clients);
   writeFileSync(paths.clientGiven(lease.id), name, { mode: 0o600, flush: true });

@@ -54,7 +54,6 @@ export function noQuorum({ dir, config, unreachable, timeoutMs, request }: Unans
   return new NoQuorumError(what, next(`follow it with: bft explain ${requestText(request)}`), request);
 }
 
-/** Returns null if enough replicas can answer. */
 export function whyTooFew(
   dir: string | null,
   { replicas: { length }, faults }: ClusterConfig,
@@ -105,7 +104,7 @@ export class NoQuorumError extends ClusterError {
   /** This request might still be executed. Null if none was sent. */
   readonly request: { readonly client: number; readonly timestamp: number } | null;
 
-  /** `message` without the next step. */
+  /** The error's `message`, without the advice on what to do next. */
   readonly what: string;
 
   constructor(what: string, next: string, request: NoQuorumError["request"]) {

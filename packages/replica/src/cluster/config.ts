@@ -41,7 +41,7 @@ const positive = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 const port = v.pipe(positive, v.maxValue(65_535));
 const hex32 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, "expected 64 hexadecimal digits"));
 
-/** Increase this whenever a file format changes. Otherwise, replicas take logs in the old format for damaged ones. */
+/** Increase this whenever a file format changes. Otherwise, replicas would treat logs in the old format as damaged. */
 export const CLUSTER_VERSION = 3;
 /** A cluster with `initial` or `start` gets a higher version, so that releases without that setting refuse the cluster. */
 export const VERSION_WITH_INITIAL_STATE = 4;
@@ -87,9 +87,9 @@ const clusterConfigSchema = settings({
   module: v.nullish(settings({ digest: hex32, sources: v.array(settings({ path: v.string(), digest: hex32 })) }), null),
   /** The digest of the state with which the cluster began. Null if that state was empty. */
   initial: v.nullish(hex32, null),
-  /** A change of the members ends one cluster and begins another (docs/adr/0077). This cluster began with this state. */
+  /** The state that this cluster took over when the members changed (docs/adr/0077). Null if they have never changed. */
   start: v.nullish(settings({ seq: natural, stateDigest: hex32 }), null),
-  /** The ids of the clusters that such changes have ended, oldest first. */
+  /** Each change of the members ends a cluster and begins another. These are the ids of the ended clusters, oldest first. */
   earlier: v.optional(v.array(v.string()), []),
   faults: natural,
   replicas: v.pipe(
@@ -104,7 +104,7 @@ const clusterConfigSchema = settings({
   reads: v.picklist(["ordered", "fast"]),
   /** `fsync`: records are on disk before messages that depend on them are sent. `buffered`: a power cut can lose records. */
   durability: v.picklist(["fsync", "buffered"]),
-  /** With `off`, replicas keep no traces, which `bft check` and `bft explain` need. */
+  /** With `off`, replicas write only a minimal trace, from which `bft check` and `bft explain` can conclude nothing. */
   trace: v.optional(v.picklist(["full", "off"]), "full"),
   /** `macs`: commits and replies carry MACs (docs/adr/0078). `none`: ANYONE CAN SPEAK FOR ANYONE; only for measurements. */
   auth: v.optional(v.picklist(["signatures", "macs", "none"]), "signatures"),
@@ -120,7 +120,7 @@ const clusterConfigSchema = settings({
   timeouts: settings({
     /** If a request takes longer, a backup asks for a new view (§4.4). The timeout doubles with each failed view (§4.5.2). */
     viewChangeMs: positive,
-    /** Each replica reports its state at this interval, and the others send whatever the replica lacks. */
+    /** At this interval, each replica tells the others how far it has got, and they send whatever it lacks. */
     statusMs: positive,
     /** A client waits this long before it sends its request to all replicas (§4.1). */
     clientRetryMs: positive,
@@ -130,7 +130,6 @@ const clusterConfigSchema = settings({
     checkpointInterval: positive,
     batchOperationsMax: positive,
     batchBytesMax: positive,
-    /** Batches in flight. */
     pipelineDepth: positive,
     operationBytesMax: positive,
     /** Unanswered requests per client. */
@@ -145,7 +144,7 @@ export function isSpread({ encryption }: Pick<ClusterConfig, "encryption">): boo
   return encryption === "tls";
 }
 
-/** The settings that a backup keeps. */
+/** The settings that `bft backup` saves. */
 const KEPT = ["service", "module", "faults", "reads", "durability", "trace", "auth", "crypto", "timeouts", "limits"] as const;
 export const keptSettingsSchema = v.object({
   ...v.pick(clusterConfigSchema, KEPT).entries,
@@ -157,7 +156,6 @@ export const keptSettingsSchema = v.object({
 export type KeptSettings = v.InferOutput<typeof keptSettingsSchema>;
 export type ServiceModule = NonNullable<ClusterConfig["module"]>;
 
-/** The timeouts are long enough for a busy laptop. */
 export const DEFAULT_TIMEOUTS: ClusterConfig["timeouts"] = { viewChangeMs: 1500, statusMs: 250, clientRetryMs: 500 };
 export const DEFAULT_LIMITS: ClusterConfig["limits"] = {
   checkpointInterval: 128,
@@ -231,7 +229,6 @@ export function requireOperator(dir: string, { operator }: ClusterConfig): void 
   if (operator === null) throw new ClusterError("refused", `this cluster comes from an earlier release of bft; ${next}`);
 }
 
-/** Error messages name `source` as the file of the key. */
 export function keyringOf(config: ClusterConfig, self: Member, { seed }: Pick<PrincipalKey, "seed">, source: string): Keyring {
   const options = publicOptions(config);
   const scheme = config.auth === "none" ? selectScheme("none") : options.scheme;
@@ -247,7 +244,7 @@ function publicKeyOf({ replicas, clients, operator }: ClusterConfig, { role, id 
   return (role === "replica" ? replicas : clients)[id]?.publicKey ?? null;
 }
 
-/** The keys accept only real signatures, even with `auth: none`. */
+/** The returned object really verifies signatures, even with `auth: none`. The keyring of such a cluster doesn't (`keyringOf`). */
 export function publicKeysOf(config: ClusterConfig): PublicKeys {
   return new PublicKeys(publicOptions(config));
 }

@@ -89,7 +89,7 @@ export function remedyOf(dir: string, file: string, isWhole: (copy: Buffer) => b
   return `it has no intact copy; ${withoutCopy(dir, file)}`;
 }
 
-/** Suggests `--fresh` only for a cluster on one machine. On several machines, it could delete the only copy of a key. */
+/** Suggests `--fresh` only for a cluster on one machine. On several machines, `--fresh` could delete the only copy of a key. */
 function withoutCopy(dir: string, file: string): string {
   const paths = new ClusterPaths(dir);
   if (hasEnded(dir)) return `copy ${paths.dir} again from a backup, or from another machine of the cluster`;
@@ -103,11 +103,10 @@ export function isOfOneMachine(dir: string): boolean {
   return replicaKeyFiles(dir).length === (isOfOperator ? 0 : 1);
 }
 
-/** Returns the command that restores the file from an intact copy. */
 function intactCopy(dir: string, file: string, isWhole: (copy: Buffer) => boolean): string | null {
   const paths = new ClusterPaths(dir);
   const numbers = file === paths.config ? numbersIn(namesIn(paths.allEarlier), /^(\d+)$/).reverse() : [];
-  // The configuration from before a change of the members works too, because replicas repeat the change (`clusterAfter`).
+  // A `cluster.json` from before a change of the members works too, because replicas derive the newer one from it (`clusterAfter`).
   const earlier = numbers.map((number) => new ClusterPaths(paths.earlier(number)).config);
   const copy = [paths.copyOf(file), ...earlier].find((path) => existsSync(path) && isWhole(readFileSync(path)));
   return copy === undefined ? null : `cp ${shellWord(copy)} ${shellWord(file)}`;
@@ -115,7 +114,6 @@ function intactCopy(dir: string, file: string, isWhole: (copy: Buffer) => boolea
 
 export type Settings<Name extends keyof ClusterConfig> = { readonly [Field in Name]?: ClusterConfig[Field] | undefined };
 
-/** Picks the settings in `names` that are not undefined. */
 export function given<Name extends keyof ClusterConfig>(settings: Settings<Name>, names: readonly Name[]) {
   const present = names.filter((name) => settings[name] !== undefined);
   return objectOf(present, (name) => settings[name as Name]) as Partial<Pick<ClusterConfig, Name>>;
@@ -175,8 +173,8 @@ export async function removeCluster(dir: string): Promise<void> {
   const paths = new ClusterPaths(dir);
   const replicas = replicasIn(dir);
   const sockets = [paths.lifeline, ...replicas.map((id) => paths.adminSocket(id))];
-  // The order matters after a crash. A copy without `cluster.json`, or `cluster.json` without data, looks like a damaged cluster.
-  // The keys stay longer, because they tell `createCluster` to finish an interrupted deletion.
+  // The order matters, because a crash can interrupt the deletion. Delete `copies` before `cluster.json`, and `cluster.json` before the
+  // data, or the rest would look like a damaged cluster. The keys stay longer, because they tell `createCluster` to finish the deletion.
   const folders = [paths.copies, paths.lies, paths.clients];
   const records = [paths.allEarlier, paths.history, paths.evidence];
   const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];

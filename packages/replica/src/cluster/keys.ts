@@ -72,13 +72,12 @@ export function replicaKeyIn(paths: ClusterPaths, { replicas }: Pick<ClusterConf
   return keysIn(paths, id).find(({ publicKey }) => toHex(publicKey) === replicas[id]?.publicKey);
 }
 
-/** Returns the usual path if no file contains the replica's key. */
 export function keyFileOf(paths: ClusterPaths, config: Pick<ClusterConfig, "replicas">, id: number): string {
   return replicaKeyIn(paths, config, id)?.path ?? paths.replicaKey(id);
 }
 
 export function clientKeyIn(paths: ClusterPaths, { id, publicKey }: ClusterConfig["clients"][number]): KeyInFile | undefined {
-  // Look at the next key first, because another process might be renaming its file.
+  // Read `nextClientKey` first. Another process might rename it to `clientKey`, and in the opposite order we could miss the key.
   const keys = truthy([paths.nextClientKey(id), paths.clientKey(id)].map(keyAt));
   return keys.find((key) => toHex(key.publicKey) === publicKey);
 }
@@ -108,7 +107,8 @@ export function renameKeys(paths: ClusterPaths, config: Pick<ClusterConfig, "rep
   for (const client of config.clients) {
     const file = paths.nextClientKey(client.id);
     if (!existsSync(file) || clientKeyIn(paths, client)?.path !== file) continue;
-    // Only the process that renames the key frees the identity. A slower process might free it after another program got it.
+    // Only the process that renames the key may free the identity. If a slower process did so too, it might take the identity away from a
+    // program that has got it meanwhile.
     if (renameIfThere(file, paths.clientKey(client.id))) rmSync(paths.clientGiven(client.id), { force: true });
   }
 }
@@ -117,7 +117,7 @@ export function removeKey(paths: ClusterPaths, id: number, publicKey: string | u
   for (const key of keysIn(paths, id)) if (toHex(key.publicKey) === publicKey) rmSync(key.path, { force: true });
 }
 
-/** Returns false if another process has already done the same. */
+/** Returns false if another process has already renamed `from`, or has created the folder `to`. */
 export function renameIfThere(from: string, to: string): boolean {
   return ignoring(["ENOENT", "ENOTEMPTY", "EEXIST"], () => renameSync(from, to)) !== null;
 }

@@ -61,7 +61,6 @@ export interface NewClusterOptions extends Settings<Chosen> {
   readonly service: string | (Pick<BuiltService, "name" | "code"> & { readonly sources: ServiceModule["sources"] });
   /** By default, the code is built from the module that `protocol` names. */
   readonly protocolCode?: string | undefined;
-  /** By default, replicas begin with an empty state. */
   readonly initial?: Snapshot;
   readonly clients?: number | undefined;
 }
@@ -89,7 +88,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
   const { config, keys } = withMembers(plan, faults, addresses);
-  // A key without a configuration remains if the deletion or the creation of a cluster was interrupted.
+  // If the deletion or creation of a cluster was interrupted, the folder has keys but no configuration. Clean up then too.
   if (exists || existsSync(new ClusterPaths(dir).replicaKey(0))) await removeCluster(dir);
   await writeFolder(dir, { ...config, metrics }, keys, plan);
   return loadCluster(dir);
@@ -184,7 +183,7 @@ async function writeFolder(dir: string, config: ClusterConfig, keys: readonly Pr
   makeFolder(paths.dir);
   refuseOpenFolder(paths.dir);
   if (initial !== null) await writeState(paths.initialState, { seq: 0, root: initial });
-  // This record tells a replica that it is new. On several machines, it asks the others instead (core/src/disk/first-start.ts).
+  // `NEVER_VOTED` tells a replica that it is new. On several machines, a replica asks the others instead (core/src/disk/first-start.ts).
   for (const { id } of isSpread(config) ? [] : config.replicas) {
     const folder = paths.replica(id);
     makeFolder(folder);
@@ -221,7 +220,7 @@ function faultsFor({ settings }: Plan, hosts: number, wish: number | undefined):
   );
 }
 
-/** A backup can contain settings with which no replica could start. */
+/** The settings might come from a backup file, so check that a replica can start with them. */
 function refuseUnusable({ settings, clients }: Plan, faults: number, replicas: number): void {
   const { protocol, reads, timeouts, limits } = settings;
   const noReads = whyNotRead(protocol, reads);

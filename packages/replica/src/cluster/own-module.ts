@@ -78,7 +78,7 @@ export function allowCode(dir: string): void {
 /** Refuses a file of another user, unless `allowCode` was called for `dir`. */
 export function readCode(dir: string, file: string): Buffer {
   using opened = openFile(file);
-  // Check the owner of the name, which can be a link, and the owner of the content that we have opened.
+  // `file` can be a link, so check both the link's owner and the owner of the file that we have opened.
   const owner = [lstatSync(file).uid, fstatSync(opened.fd).uid].find((uid) => !isTrusted(uid));
   if (owner === undefined || allowedFolders().includes(realpathSync(resolve(dir)))) return readFileSync(opened.fd);
   throw new ClusterError(

@@ -51,7 +51,10 @@ export class ClusterPaths extends Folder {
   readonly clientLease = (id: number): string => join(this.clients, `client-${id}.json`);
   readonly clientLied = (id: number): string => join(this.clients, `client-${id}.lied`);
 
-  /** Exists if `bft client add` has given this identity to a program, and contains the program's name. */
+  /**
+   * Exists if no command may borrow this identity. Contains a name: that of a program (`bft client add`), `new replica …` for a replica
+   * that is about to join, or `ended …` for a revoked identity whose new key is not in this folder.
+   */
   readonly clientGiven = (id: number): string => join(this.clients, `client-${id}.given`);
 
   readonly replicaKey = (id: number): string => join(this.keys, `replica-${id}.json`);
@@ -65,7 +68,7 @@ export class ClusterPaths extends Folder {
   readonly heldState = (id: number): string => join(this.replica(id), "backup");
   readonly trace = (id: number): string => join(this.replica(id), "trace");
   readonly recording = (id: number): string => join(this.replica(id), "recording");
-  /** The lock for copying a replica's files. It is outside the replica's folder, because its holder can rename that folder. */
+  /** The lock for copying a replica's files. It is outside the replica's folder, because `collectFrom` can rename that folder. */
   readonly collecting = (id: number): string => `${this.replica(id)}.collecting.json`;
   /** The clock of the replica's machine (replica-clock.ts). */
   readonly clock = (id: number): string => join(this.replica(id), "clock.json");
@@ -101,7 +104,7 @@ export function hasEnded(dir: string): boolean {
   return existsSync(new ClusterPaths(dir).proofOfEnd);
 }
 
-/** Includes replicas that are about to join. */
+/** Also lists the keys of replicas that are about to join. */
 export function replicaKeyFiles(dir: string): readonly { readonly id: number; readonly file: string }[] {
   const { keys } = new ClusterPaths(dir);
   return namesIn(keys).flatMap((name) => {
@@ -118,10 +121,7 @@ export function isRemote(dir: string, id: number): boolean {
   return !namesIn(paths.keys).some((name) => name.startsWith("replica-"));
 }
 
-/**
- * How commands in a folder reach a replica: `here` through its socket, or over the `network` with the operator's key. The folder
- * of another replica's host has no access.
- */
+/** How commands reach a replica: through its socket (`here`), over the `network` as the operator, or not at all (`none`). */
 export type Access = "here" | "network" | "none";
 
 export function accessTo(dir: string, { encryption }: { readonly encryption: "tls" | "none" }, id: number): Access {

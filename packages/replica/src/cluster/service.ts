@@ -20,7 +20,7 @@ type OnEngineError = ((message: string) => void) | undefined;
 export function serviceOf(dir: string, config: ClusterConfig, onEngineError?: OnEngineError): Service {
   const service = firstServiceOf(dir, config, onEngineError);
   const builder = builderOf(config, onEngineError);
-  // A built-in service needs a builder too, because earlier releases could upgrade it. Copy it, because all clusters share it.
+  // A built-in service needs a builder too, because earlier releases could upgrade it. Copy that service, because clusters share it.
   return config.module === null ? { ...service, builder } : Object.assign(service, { builder });
 }
 
@@ -57,22 +57,21 @@ export function firstServiceOf(
 function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
-  // Any client can send false signatures, and preparing the key costs as much as checking five of them.
+  // Cache the prepared key, because any client can send false signatures, and preparing the key costs as much as five checks.
   const keys = new Map<string, PublicKeys>();
   const isSigned = (clusterId: string, text: string, signature: string) => {
     const operatorOnly = getOrCreate(keys, clusterId, () => publicKeysOf({ ...config, clusterId, replicas: [], clients: [] }));
     return operatorOnly.verify("bft operator", OPERATOR, Buffer.from(text), Buffer.from(signature, "hex"));
   };
   return {
-    // The operator might have signed the code for an earlier cluster, before the members changed. Nobody can use an old command
-    // again, because each command names the version that it replaces.
+    // Also accept a command that the operator signed before the members changed. Nobody can replay an old command, because each command
+    // names the version of the code that it replaces.
     isFromOperator: (command, signature) =>
       [config.clusterId, ...config.earlier].some((clusterId) => isSigned(clusterId, command, signature)),
     isOrderForNow: (order, signature) => isSigned(config.clusterId, order, signature),
     digestOf: codeDigest,
     serviceOf(version, code) {
       const service = versions.get(version) ?? builtFrom(code(), config.service, onEngineError);
-      // Keep only the most recently used versions.
       versions.delete(version);
       versions.set(version, service);
       const [oldest = ""] = versions.keys();
@@ -114,7 +113,6 @@ export function noteServiceInUse(dir: string, { name, code, sources }: BuiltServ
   writeFileSync(new ClusterPaths(dir).serviceInUse, text, { mode: 0o600 });
 }
 
-/** Describes the service as it is after the latest upgrade. */
 export function serviceInUse(dir: string, config: ClusterConfig): Pick<Service, "name" | "usage" | "examples"> {
   const found = readInUse(dir);
   return found === null ? firstServiceOf(dir, config) : openUserService(found);

@@ -21,7 +21,6 @@ export type Wanted = PlaceName | "events";
 
 export interface CollectOptions {
   readonly wanted: readonly Wanted[];
-  /** By default, all replicas. */
   readonly replicas?: readonly number[];
   readonly timeoutMs: number;
   /** In bytes. `all` grows as more files become known. */
@@ -67,9 +66,8 @@ export async function collect(
 const PART = ".part";
 /** A partial copy continues only if this many bytes at its end match the replica's file. */
 const OVERLAP = 256;
-/** This many bytes at the start of a segment include the time of its first event. */
+/** This many bytes at the start of a segment include the time of its first event, and so identify the segment. */
 const BEGINNING = 2048;
-/** This many pieces are requested at once. */
 const AT_ONCE = 4;
 const PIECE_MS = 20_000;
 /** Copying can fail, because the replica compresses and deletes segments meanwhile. */
@@ -110,7 +108,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     if (name === undefined) return false;
     const offered = await listed("trace");
     const same = offered.find((file) => file.name === name);
-    // If the replica has only compressed or deleted this segment, it offers later segments.
+    // A replica that has merely compressed or deleted this segment offers later ones. If it offers only earlier ones, it began anew.
     if (same === undefined) return offered.length > 0 && offered.every((file) => file.name < name);
     const own = (await readFile(join(folder, name))).subarray(0, Math.min(same.bytes, BEGINNING));
     const there = await pieceOf(admin, same, 0, own.length).catch((error: unknown) => {
@@ -159,8 +157,8 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 
   /**
-   * Copies the newest segments first. If time runs out, old segments are missing, which readers of a trace expect anyway. Only
-   * the newest segment may be incomplete, so all others have the suffix `PART` until they are complete.
+   * Copies the newest segments first. If time runs out, old segments are missing, which readers of a trace expect anyway. Readers accept
+   * an incomplete segment only if it is the newest one. So all others have the suffix `PART` until they are complete.
    */
   async function copySegments(wanted: "events" | "trace" | "recording"): Promise<void> {
     const place = wanted === "events" ? "trace" : wanted;

@@ -18,7 +18,7 @@ interface Place {
   readonly bytesMax: number;
 }
 
-/** The files that a replica on another machine shows to its operator. */
+/** A place is a kind of file that the operator can copy from a replica on another machine. */
 export const PLACES = {
   trace: {
     folderOf: (paths, replica) => paths.trace(replica),
@@ -75,7 +75,6 @@ export function offering(paths: ClusterPaths, replica: number) {
       return { files: (await Promise.all(found)).flat() };
     },
 
-    /** The piece is shorter than `length` if the file ends earlier. */
     async piece({ place, name, from, length }: Piece) {
       if (!PLACES[place].names.test(name)) throw new RangeError(`${name} is not a file that replicas show`);
       await using file = await open(join(PLACES[place].folderOf(paths, replica), name));

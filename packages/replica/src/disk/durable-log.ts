@@ -10,14 +10,13 @@ import { openFile, syncFolder } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 import { makesRoom } from "./ring.js";
 
-/** If the average sync is faster than this, blocking is cheaper than using another thread. */
+/** If the average sync is faster than this, the main thread syncs by itself, which is cheaper than using another thread. */
 const FAST_SYNC_MS = 2;
 /** The weight of the latest sync in the average. */
 const LATEST_SHARE = 1 / 8;
 
 /** These zeros extend the file in advance, because a sync is faster if the file's length has not changed. */
 const ROOM = new Uint8Array(256 << 10);
-/** Only groups up to this size get `ROOM`. */
 const WITH_ROOM_BYTES_MAX = 64 << 10;
 /** Larger writes are split into several groups, because each write blocks the replica. */
 const GROUP_BYTES = 4 << 20;

@@ -11,8 +11,8 @@ const MAGIC = 0x6266_7432;
 const HEADER_BYTES = 18;
 const CHECKED_FROM = 12;
 /**
- * Instead of that number, the first header has a random mark at this offset. All later groups start with the mark, so a reader
- * can find the next group after a damaged one. Clients don't know the mark, so they can't hide a fake group in an operation. If
+ * The first header has a random mark at this offset, instead of the number of durable bytes. All later groups start with the mark, so a
+ * reader can find the next group after a damaged one. Clients don't know the mark, so they can't hide a fake group in an operation. If
  * the mark is 0, later groups start with `MAGIC`.
  */
 const MARK_AT = 14;

@@ -147,7 +147,6 @@ export class ReplicaDisk implements Disk {
     return existsSync(this.logFolder(DAMAGED)) ? `; the old files are in ${basename(this.#folder)}/${DAMAGED}` : "";
   }
 
-  /** The size of the largest saved state. */
   get stateBytes(): number {
     const files = this.logs().map((name) => join(this.logFolder(name), "state"));
     return Math.max(0, ...files.map(sizeOfFile));
@@ -175,7 +174,7 @@ export class ReplicaDisk implements Disk {
  * Returns null if the replica is new or has lost its disk.
  */
 function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConfig): ReplicaRecord | null {
-  // A log named `log-…` comes from a release that writes `record.json`, so that file was lost.
+  // Only releases that write `record.json` name a log `log-…`. If there is such a log, `record.json` was lost.
   if (namesIn(folder).some(isLogName)) return null;
   const logs = [...cluster.earlier, cluster.clusterId]
     .map((clusterId, i): NamedLog => ({ cluster: clusterId, name: i === 0 ? "." : `data-${clusterId.slice(0, 8)}`, lost: false }))
@@ -196,9 +195,7 @@ function hasBegun(log: string): boolean {
   return orNull(() => readLogEnd(log, "fsync").bytes) !== 0;
 }
 
-/**
- * An empty log proves nothing, because earlier releases created the log before they asked the others whether the replica was new.
- */
+/** An empty log doesn't count. Earlier releases created the log first, and only then asked the others whether the replica was new. */
 function hasVoted(log: string): boolean {
   if (existsSync(join(log, "known-to-be-new")) || existsSync(join(log, "state"))) return true;
   const segments = segmentsIn(log);

@@ -14,7 +14,7 @@ const schema = v.object({
   }),
 });
 
-/** The record names a replica's key and logs (core/src/disk/record.ts). */
+/** `record.json` names a replica's key and logs (core/src/disk/record.ts). */
 export function recordPath(folder: string): string {
   return join(folder, "record.json");
 }

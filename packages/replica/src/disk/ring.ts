@@ -60,13 +60,11 @@ export function makesRoom(dataFolder: string, error: unknown): boolean {
 const writeInBackground = promisify(write);
 
 const FLUSH_MS = 100;
-/** If more bytes wait, they are written immediately. */
 const CHUNK_BYTES = 128 << 10;
 /** If more bytes wait, the writer gives up. The state at the start of a recording alone can have 32 MiB. */
 const WAITING_BYTES_MAX = 48 << 20;
 /** This limit keeps pauses short, because the replica does nothing else while it encodes items. */
 const ENCODED_TOGETHER_MAX = 64;
-/** A larger buffer is replaced once it is empty. */
 const BUFFER_BYTES_KEPT = 4 << 20;
 
 /** If a write takes less time, blocking is cheaper than using another thread. */
@@ -87,12 +85,12 @@ export interface RingWriterOptions {
 /** Writes an item, and returns the position after it. */
 type Encode = (buffer: Buffer, at: number) => number;
 
-/** Successive items of one segment. They must wait until `recordsDurable` reaches `needs`. */
+/** Successive items of one segment. They are written only after `recordsDurable` has reached `needs`. */
 type Group = { readonly segment: number; readonly needs: number; bytes: number };
 
 type Task = Readonly<{ needs: number; run: () => void }>;
 
-/** Writes items a little later. Callers never wait long for the disk, and continue if it fails or is too slow. */
+/** Buffers items, and writes them a little later. Callers never wait long for the disk, and continue if it fails or is too slow. */
 export class RingWriter {
   /** The caller counts the records of the protocol's log here. An item waits until all records seen before it are durable. */
   recordsSeen = 0;
@@ -109,7 +107,7 @@ export class RingWriter {
   #waitingBytes = 0;
   #groups: Group[] = [];
   #file: { readonly segment: number; readonly file: number } | null = null;
-  /** While this is above 0, another thread does the writes. */
+  /** After a slow write, this many further writes go through another thread. */
   #asyncWrites = 0;
   #timer: NodeJS.Timeout | null = null;
   #writing: Promise<void> | null = null;

@@ -20,7 +20,6 @@ function firstRecord(before: LogPlace): Uint8Array {
   return Buffer.from(JSON.stringify(before));
 }
 
-/** Leaves out the first record of each segment. */
 function joined(segments: readonly LogRecords[]): LogRecords {
   return {
     count: sum(segments, ({ count }) => count - 1),
@@ -35,7 +34,7 @@ function joined(segments: readonly LogRecords[]): LogRecords {
 }
 
 export function createLog(folder: string): void {
-  // `protocol.end` comes first, because a log without it counts as damaged.
+  // Write `protocol.end` first, because a log without that file counts as damaged.
   using end = openFile(join(folder, LOG_END), "w");
   writeLogEnd(end.fd, { seq: 0, bytes: 0, boot: bootId() });
   fsyncSync(end.fd);
@@ -92,7 +91,7 @@ export class SegmentedLog {
     // The previous process might have been killed before the name of its last segment was durable.
     syncFolder(folder);
     const log = new SegmentedLog(folder, durability, last);
-    // Replace `CLOSED` by the boot id, because a power failure can now destroy records again.
+    // The log is open again, so a power failure could lose records. Write the boot id over `CLOSED`, so that the next start can tell.
     if (end.boot === CLOSED) log.#moveEnd(true);
     const powerFailed = end.boot !== CLOSED && (end.boot === null || end.boot !== bootId());
     return { log, records: joined(read), tornBytes, powerFailed };

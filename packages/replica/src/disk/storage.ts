@@ -22,7 +22,7 @@ import { readOwnState, writeState } from "./state-file.js";
 const STATE = "state";
 const FETCHED_STATE = /^fetched-(\d+)$/;
 
-/** The state is saved at a checkpoint once the records since the last save are this large, relative to the state. */
+/** At a checkpoint, the state is saved if the records since the last save have reached this fraction of the state's size. */
 const SAVE_AT_PART = 1 / 8;
 const SAVE_AT_CHECKPOINTS = 64;
 /** The state is also saved after this much time spent executing, because a restart has to repeat that work. */
@@ -37,7 +37,7 @@ export interface StorageOptions {
   readonly initial?: () => SavedState["state"];
   /** The sequence number at which this cluster began. Earlier releases gave the first segment this number instead of 0. */
   readonly start?: number;
-  /** The size of the state in the log from before the members changed. It serves as `stateBytes` until the first save. */
+  /** The size of the state that the replica saved before the members changed. It serves as `stateBytes` until the first save. */
   readonly earlierBytes?: number;
   /** True if the replica has forgotten its votes, and the log doesn't say so yet. */
   readonly lost?: boolean;
@@ -176,10 +176,7 @@ function useFetched(folder: string, seq: number): undefined {
   syncFolder(folder);
 }
 
-/**
- * Cleans up after a crash. A state from other replicas becomes the saved state if its segment has begun, and is deleted
- * otherwise.
- */
+/** Cleans up after a crash. A fetched state becomes the saved state if the log has a segment for it, and is deleted otherwise. */
 function finishSaving(folder: string): void {
   const segments = segmentsIn(folder);
   for (const name of readdirSync(folder)) {

@@ -21,7 +21,7 @@ export function crossExamine(dir: string, config: ClusterConfig) {
   );
   const proofs: FoundProof[] = [];
   const witnesses = new Set<number>();
-  /** Includes messages that are quoted in other messages. */
+  /** This count includes messages that are quoted in other messages. */
   let messages = 0;
   const add = (signer: number, message: MessageBase, payload: Uint8Array, signature: Uint8Array): void => {
     messages += 1;

@@ -106,7 +106,7 @@ export class EvidenceFolder {
     return file;
   }
 
-  /** Ignores proofs from before the last change of the members, because another replica might have had the same id then. */
+  /** Counts only proofs since the last change of the members, before which another replica might have had this id (docs/adr/0077). */
   #isEnough(names: readonly string[], accused: number): boolean {
     if (this.#sufficient.has(accused)) return true;
     if (names.length < PROOFS_PER_REPLICA_MAX) return false;
@@ -116,7 +116,6 @@ export class EvidenceFolder {
     return isEnough;
   }
 
-  /** Keeps a proof from an untrusted source if it is valid. */
   keepText(text: string, foundAtMs: number): void {
     if (!verifyProofText(text, this.#config).ok) return;
     const file = this.keep(readJson(proofFileSchema, text) as FoundProof);

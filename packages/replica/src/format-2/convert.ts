@@ -15,7 +15,6 @@ import { jsonOf, readAs, syncFolder, textIfThere } from "../text.js";
 import { readTables } from "./lmdb.js";
 import { ReplayedState } from "./log.js";
 
-/** The format of the first release. */
 const FORMAT = 2;
 
 const configSchema = v.object({

@@ -24,7 +24,7 @@ type Change = Readonly<{ seq: number } & ({ commands: readonly Command[] } | { s
 /** Reads one record. `installed` is the sequence number of the latest state that the replica has fetched from others. */
 type Read = (code: unknown, fields: readonly unknown[], installed: number) => Iterable<Change>;
 
-/** Records with the code `leaves` contain parts of a fetched state. The code `leaves + 1` completes that state. */
+/** `leaves` is the code of the records that contain parts of a fetched state. A record with the code `leaves + 1` completes that state. */
 const LOGS: ReadonlyMap<string, { readonly leaves: number; readonly reader: () => Read }> = new Map([
   ["pbft", { leaves: 7, reader: () => readPbft }],
   ["multipaxos", { leaves: 5, reader: paxosReader }],
@@ -84,7 +84,7 @@ function raftReader(): Read {
       const [index, term, value, writtenIn] = as(v.looseTuple([integer, integer, bytes, integer]), fields);
       const at = log.findIndex((entry) => entry.index >= index);
       if (index <= Math.max(executed, installed) || log[at]?.term === term) return;
-      // A repeated record must not overwrite the entry that has replaced it.
+      // Segments repeat earlier records. Such a repeated record must not overwrite the newer entry that has replaced it.
       if (writtenIn < (log.at(-1)?.writtenIn ?? 0)) return;
       if (at >= 0) log.length = at;
       log.push({ index, term, value, writtenIn });
@@ -179,7 +179,6 @@ export class ReplayedState {
     row.replied = row.replied.filter((each) => each > row.floor);
   }
 
-  /** A failed operation changes nothing. */
   #run(operation: string, client: number, seq: number): void {
     if (this.#service.name === "kv" && !KV_OPERATIONS.test(operation)) return;
     const before = this.#store.snapshot();

@@ -18,7 +18,7 @@ export const identitySchema = v.object({
   folder: v.optional(v.string()),
   /** The container and the boot in which `pid` is valid. Missing on macOS and in earlier releases. */
   container: v.optional(v.string()),
-  /** This socket next to the file shows processes in other containers that the holder is alive. */
+  /** The holder listens on this socket, next to the lock file. Processes in other containers connect to see whether it is alive. */
   socket: v.optional(v.string()),
 });
 export type ProcessIdentity = v.InferOutput<typeof identitySchema>;
@@ -175,7 +175,6 @@ function removeAll(): void {
   for (const path of openPaths) rmSync(path, { force: true });
 }
 
-/** The worker that runs `PROBE` answers with one of these. */
 const OPEN = 1;
 const CLOSED = 2;
 const PROBE = `

@@ -121,7 +121,6 @@ const SHUTDOWN_TIMEOUT_MS = 6_000;
 const KILL_TIMEOUT_MS = 10_000;
 const POLL_MS = 10;
 
-/** Throws if the replica runs in another container, where no signal can reach it. */
 export function replicaHere(dir: string, id: number): RunningReplica | null {
   const running = replicaProcess(dir, id);
   if (!running?.elsewhere) return running;
@@ -143,7 +142,6 @@ export async function stopReplica(dir: string, id: number, others: "go-on" | "st
   return true;
 }
 
-/** Returns false if the replica isn't running. */
 export function signalReplica(dir: string, id: number, name: NodeJS.Signals): boolean {
   const running = replicaHere(dir, id);
   if (running !== null) process.kill(running.pid, name);
@@ -176,7 +174,7 @@ export async function holdLifeline(dir: string, onBroken: () => void): Promise<{
   return { close: () => void socket.off("close", onBroken).destroy() };
 }
 
-/** Throws if `dir` is a copy of a running cluster's folder. Both folders have the same keys, so a replica could vote twice. */
+/** Throws if `dir` is a copy of a running cluster's folder. If the copy ran too, two processes could vote with the same key. */
 export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
   const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
   if (!answers.some(Boolean)) return;
@@ -184,7 +182,8 @@ export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfi
   const client = await ClusterClient.open(dir).catch(() => null);
   const reachable = client?.reachable ?? 0;
   await client?.close();
-  // A replica writes its process file before it listens. So read these files last, to find replicas that have just started.
+  // The replicas that answered might have just started from this very folder. A replica writes its process file before it listens, so we
+  // see that file if we look for it after the handshake.
   if (reachable === 0 || config.replicas.some(({ id }) => replicaProcess(dir, id) !== null)) return;
   throw new ClusterError(
     "refused",

@@ -58,7 +58,7 @@ export function eventOfRefusal(peer: Principal | null, reason: string, count: nu
 type OnExecuted = (batch: ExecutedBatch) => void;
 
 const CHARACTERS_MAX = 4 << 20;
-/** The memory for a batch or a text itself, in characters. */
+/** Each batch and each text counts as this many extra characters, for the memory of the object itself. */
 const OVERHEAD = 100;
 
 /**

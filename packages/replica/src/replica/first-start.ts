@@ -8,9 +8,9 @@ import type { ReplicaParts } from "./options.js";
 const ASK_EVERY_MS = 250;
 const ANSWER_TIMEOUT_MS = 2_000;
 
-/** A replica without records asks the others whether it is new (core/src/disk/first-start.ts). */
+/** A replica without a log asks the others whether it is new or has lost its disk (core/src/disk/first-start.ts). */
 export class FirstStart {
-  /** What this replica answers meanwhile, if other replicas ask whether they are new. */
+  /** While this replica still asks, it gives this answer to other replicas that ask whether they are new. */
   #answer: number = ASKS_TOO;
   /** The result of the latest attempt to ask each replica. */
   readonly links = new Map<number, LinkStatus>();

@@ -6,7 +6,6 @@ import type { Regions } from "../cluster/config.js";
 
 type LinkFaultEvent = Extract<ReplicaEvent["event"], { kind: "link-fault" }>;
 
-/** The faults on a replica's outgoing links. */
 export class LinkControl extends LinkFaults {
   readonly #self: number;
   readonly #others: readonly ReplicaId[];

@@ -55,5 +55,5 @@ export interface ReplicaParts extends ProcessParts {
   readonly log: NamedLog | null;
 }
 
-/** When the members change, this says how the next cluster begins. `proof` is the signed message about that (docs/adr/0077). */
+/** Says how the next cluster begins after a change of the members. `proof` is the signed message that proves it (docs/adr/0077). */
 export type Succeeded = Readonly<{ beginning: Beginning; proof: Uint8Array }>;

@@ -54,7 +54,7 @@ export async function runReplica(options: ReplicaProcessOptions): Promise<void> 
     running = replica;
     endWithFolder(options.dir);
     process.on("SIGTERM", () => void replica.stop("SIGTERM"));
-    // `bft down` stops all replicas, so none can take over.
+    // `bft down` sends SIGINT. It stops all replicas, so there is nobody to hand over to.
     process.on("SIGINT", () => void replica.close("SIGINT"));
     void replica.ended.then(() => lifeline?.close());
     await reportStart({ recovers: replica.recovers });
@@ -65,7 +65,7 @@ export async function runReplica(options: ReplicaProcessOptions): Promise<void> 
   }
 }
 
-/** A replica that cannot read its log creates a new one, at most this often. */
+/** A replica that cannot read its log creates a new one. It gives up after this many unreadable logs. */
 const LOGS_MAX = 3;
 
 /** Called when others can reach the replica, and again after each change of the members. */
@@ -106,7 +106,6 @@ class RunningReplica {
   readonly #end = withResolvers<string | null>();
   /** Resolves with the error that stopped the replica, or with null. */
   readonly ended = this.#end.promise;
-  /** True if the replica has stopped because it is no longer a member. */
   hasLeft = false;
   readonly #parts: ProcessParts;
   readonly #onListening: OnListening;
@@ -122,7 +121,6 @@ class RunningReplica {
     return this.#replica instanceof ReplicaProcess ? this.#replica.recovers : null;
   }
 
-  /** True if the replica is not a member yet. */
   get isWaiting(): boolean {
     return this.#replica instanceof Newcomer;
   }
@@ -152,7 +150,7 @@ class RunningReplica {
       }
       if (decision.role !== "member") return this.#stayOut(decision, cluster);
       if (await this.#runAs(decision.record.logs.at(-1), cluster, before)) return;
-      // The log was unreadable, so the next round creates a new one.
+      // The log was unreadable, so the next iteration creates a new one.
       damagedLogs += 1;
       if (damagedLogs === LOGS_MAX) throw new ClusterError("start-failed", `it cannot read a new log: ${identity.whyLost}`);
     }
@@ -221,7 +219,7 @@ class RunningReplica {
     text.info("this replica is not a member of the cluster any more");
     this.hasLeft = true;
     removeKey(paths, id, old.replicas[id]?.publicKey);
-    // On one machine, keep the data for a new replica with the same id.
+    // Delete the replica's logs. But on one machine, keep them if a new replica gets this id, because it takes over the same folder.
     if (isSpread(next) || next.replicas[id] === undefined) identity.vacate(clusterHere(next, id));
     this.#end.resolve(null);
   }

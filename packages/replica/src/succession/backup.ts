@@ -33,7 +33,7 @@ import { readJson, textIfThere } from "../text.js";
 /** What a new cluster needs to continue with the data of another. Contains no keys. */
 export interface Backup {
   readonly settings: KeptSettings;
-  /** Null if built in. */
+  /** Null for a built-in service. */
   readonly serviceCode: string | null;
   readonly protocolCode: string | null;
   readonly state: Snapshot;
@@ -81,7 +81,7 @@ function backupIn(dir: string, config: ClusterConfig, { file, seq, digest }: Sav
   };
 }
 
-/** Copies the state of a running cluster to the file `to`. The reader must check the content. */
+/** Copies the state of a running cluster to the file `to`. The copy comes from one replica, which might lie, so check it before use. */
 export async function copyState(dir: string, to: string): Promise<void> {
   await saveState(dir, await loadCluster(dir), ({ file }) => {
     copyFileSync(file, to);
@@ -130,7 +130,7 @@ async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   return { digest, holders: ids };
 }
 
-/** Tries the replicas in turn, because any of them can fail, hang or send a wrong file. A slow attempt continues meanwhile. */
+/** Tries the replicas in turn, because any of them can fail, hang or send a wrong file. If one is slow, also starts on the next. */
 async function useFirst<T>(
   ids: readonly number[],
   failures: unknown[],

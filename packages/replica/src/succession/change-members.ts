@@ -17,6 +17,10 @@ import { copyState } from "./backup.js";
 import { hasBeenMember, latestCluster } from "./earlier-clusters.js";
 import { type MemberAddress, type NextMembers, orderFor, whoStays } from "./next-cluster.js";
 
+// The operator changes the members by submitting a signed order (docs/adr/0077). `dir` is the operator's folder. On one machine, the
+// replicas share that folder. On several machines, each new replica gets a folder of its own, which people copy to its machine (its
+// host). Until it is a member, the new replica talks to the cluster as a client (newcomer.ts).
+
 export type MemberChange = Readonly<
   | { kind: "replace"; replicas: readonly number[] }
   /** By default, `count` is the smallest number of replicas that tolerates `faults`. */
@@ -24,9 +28,9 @@ export type MemberChange = Readonly<
 >;
 
 /**
- * Splits `change` into steps, because new replicas don't have the state yet. A growing cluster first adds replicas and raises f
- * later, so that the old replicas are a quorum after each step. A shrinking cluster lowers f by 1 per step, so that enough
- * replicas stay (`whyNoSuccession`).
+ * Splits `change` into steps. New replicas don't have the state yet, so the old ones must be a quorum after each step. A growing cluster
+ * therefore first adds replicas, and raises f only in the last step. A shrinking cluster lowers f by 1 per step, because a larger step
+ * could leave too few of the old replicas (`whyNoSuccession`).
  */
 export function stepsTo(config: ClusterConfig, change: MemberChange): readonly MemberChange[] {
   if (change.kind === "replace") return [change];
@@ -53,7 +57,7 @@ export interface PlannedChange extends NextMembers {
 interface Present {
   readonly leader: number | null;
   readonly up: readonly number[];
-  /** The hosts of the new replicas, in order. Some already have a key. */
+  /** The hosts of the new replicas, in order. `key` is set if an interrupted command has already written that host's folder. */
   readonly hosts?: readonly (Readonly<{ host: string; port: number }> & { readonly key: PrincipalKey | null })[];
 }
 
@@ -104,9 +108,7 @@ async function placesHere(config: ClusterConfig, added: readonly number[]) {
   return added.map((id) => ({ host: LOOPBACK, port: config.replicas[id]?.port ?? ports[id - config.replicas.length] ?? 0 }));
 }
 
-/**
- * Returns the key that an interrupted change has left. That change can still take effect, so this change must use the same key.
- */
+/** An interrupted change might have left a key for replica `id`. That change can still take effect, so we must reuse the key. */
 function unusedKey(dir: string, config: ClusterConfig, id: number): PrincipalKey | null {
   const paths = new ClusterPaths(dir);
   renameKeys(paths, config);
@@ -127,7 +129,8 @@ export async function prepareNewcomers(dir: string, config: ClusterConfig, { key
     if (config.replicas[id] === undefined) {
       if (there.some((each) => each !== left && !hasBeenMember(dir, config, each)))
         throw new ClusterError("refused", "an interrupted command has just changed the members after all; try again");
-      // Forget any removed replica that had this id. If `left` exists, an interrupted command has already done so.
+      // A removed replica might have had this id, so delete its key and reset its `record.json`. If the new key (`left`) exists, an
+      // interrupted command has already done both.
       if (left === undefined) {
         rmSync(paths.replicaKey(id), { force: true });
         writeRecord(folder, NEVER_VOTED);
@@ -164,7 +167,7 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
   const ids = numbersIn(namesIn(paths.keys), /^next-replica-(\d+)\.json$/);
   const keys = ids.flatMap((id) => keyAt(paths.nextReplicaKey(id)) ?? []);
   if (keys.length === 0) {
-    // Read `cluster.json` again. If somebody had restored an old copy of it, the replicas might just have updated the file.
+    // No change is pending. But `config` might come from an old `cluster.json` that somebody restored, so look for a newer cluster.
     const now = latestCluster(dir, await loadCluster(dir));
     return now.clusterId === config.clusterId ? config : now;
   }
@@ -176,7 +179,6 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
 
 const CHANGE_TIMEOUT_MS = 60_000;
 
-/** Returns the configuration of the next cluster, which is then also in `dir`. */
 export async function orderChange(dir: string, config: ClusterConfig, plan: PlannedChange): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
   await using client = await ClusterClient.open(dir);
@@ -191,7 +193,8 @@ export async function orderChange(dir: string, config: ClusterConfig, plan: Plan
 const FOLLOW_TIMEOUT_MS = 10_000;
 
 /**
- * Returns the key of the new replica `id` in the host's `folder`, unless the operator in `dir` has revoked that replica's client.
+ * Returns the key of the new replica `id` from its host's `folder`. Returns null if the key is missing, or if the operator has revoked
+ * the replica's client. Without that client, the replica could not say that it is ready.
  */
 export function newcomerIn(dir: string, folder: string, id: number): PrincipalKey | null {
   const path = new ClusterPaths(folder).nextReplicaKey(id);
@@ -199,7 +202,7 @@ export function newcomerIn(dir: string, folder: string, id: number): PrincipalKe
   return key !== null && clientFor(dir, key) !== undefined ? key : null;
 }
 
-/** The name of the client that a new replica uses. It includes the key, because an abandoned new replica can have the same id. */
+/** Names a new replica's client. The name includes the key, because an earlier attempt to add a replica might have used the same id. */
 function clientOf({ principal, publicKey }: PrincipalKey): string {
   return `new replica ${principal.id} (${toHex(publicKey).slice(0, 8)})`;
 }
@@ -211,9 +214,9 @@ function clientFor(dir: string, key: PrincipalKey): number | undefined {
 }
 
 /**
- * Returns the clients that the next change of the members revokes, so that their identities become free. These are the clients of
- * new replicas, and the clients that `adoptNext` has marked as `ended`. The replicas in `waiting` keep their clients, because
- * they join with a later change.
+ * Returns the clients that the next change of the members should revoke, so that their identities can be used again:
+ * - the clients of new replicas, except for the replicas in `waiting`, which join only in a later step;
+ * - the clients named `ended`, for which this folder has only an outdated key (see `adoptNext`).
  */
 export function clientsToEnd(dir: string, waiting: readonly PrincipalKey[]): readonly number[] {
   const needed = waiting.map((key) => clientFor(dir, key));

@@ -11,6 +11,10 @@ import { ClusterError } from "../errors.js";
 import { jsonOf, linkAt, makeFolder, namesIn, readIfThere, readJson, syncFolder, textIfThere, unfinishedFor } from "../text.js";
 import { nextCluster } from "./next-cluster.js";
 
+// On one machine, all replicas and commands share one folder. On several machines, each replica's machine (its host) has a folder with
+// only that replica's key. The operator's folder has the keys of the operator and the clients, and copies of the replicas' traces and
+// recordings. Each folder has its own `cluster.json`, so each must be updated when the members change.
+
 /**
  * Each change of the members ends a cluster, and the next cluster continues with its state (docs/adr/0077). The folder
  * `earlier/N` keeps the ended cluster's `config`, and the signed `proof` of which cluster came next.
@@ -25,9 +29,10 @@ export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: 
   const paths = new ClusterPaths(dir);
   const folder = paths.earlier(next.earlier.length);
   if (clusterIdIn(folder) !== config.clusterId) writeEarlier(paths, folder, { config, proof });
-  // If `cluster.json` already has `next`, the copied traces might belong to the new replicas, and must stay where they are.
+  // Skip this step if `cluster.json` already describes `next`. By then, a command might have copied the new replicas' traces here.
   if (clusterIdIn(dir) === config.clusterId) keepRecords(paths, config, next);
-  // Mark each revoked client as taken, unless this folder has its new key. An older copy of the operator's folder lacks that key.
+  // A revoked client gets a new key. If this folder was copied before that key was made, it has only the old key, which the replicas now
+  // refuse. Mark such an identity as given away, so that no program borrows it.
   for (const client of next.clients) {
     const { id, publicKey } = client;
     if (publicKey === config.clients[id]?.publicKey || !existsSync(paths.clientKey(id)) || clientKeyIn(paths, client)) continue;
@@ -47,7 +52,7 @@ export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig 
   throw new ClusterError("cluster-damaged", `${paths.config} is older than the data of the replicas; restore a newer copy of it`);
 }
 
-/** Like `clusterAfter`, but goes on to the newest cluster. A replica that is behind might have written an old `cluster.json`. */
+/** Writes and returns the newest cluster that the proofs in `earlier/` lead to. That is `config` itself if it has not ended. */
 export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig {
   const next = writeNext(new ClusterPaths(dir), config);
   return next === null ? config : latestCluster(dir, next);
@@ -70,7 +75,8 @@ export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginn
 }
 
 /**
- * Updates the hosts' folders that lie next to the operator's folder. People copy such a folder again if its host loses its disk.
+ * `bft init` writes the hosts' folders next to the operator's folder, and people copy them to the hosts. This function keeps the
+ * originals up to date, because a host that loses its disk needs a new copy.
  */
 export function adoptInHostFolders(dir: string, now: ClusterConfig): void {
   const clusters = earlierClusters(dir, now);
@@ -114,7 +120,7 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   writeFileSync(before.proofOfEnd, proof, { mode: 0o600, flush: true });
   writeConfig(before, config);
   syncFolder(before.dir);
-  // `folder` might belong to a deleted cluster, if an earlier release was interrupted during `bft up --fresh`.
+  // Earlier releases could leave `folder` behind if `bft up --fresh` was interrupted. It then describes the deleted cluster.
   const found = clusterIdIn(folder);
   if (found !== null && found !== config.clusterId) rmSync(folder, { recursive: true });
   renameIfThere(unfinished.path, folder);
@@ -123,12 +129,11 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
 
 const isWhole = (copy: Buffer) => !("problem" in parseClusterConfig(jsonOf(copy.toString())));
 
-/** Reads the ended clusters that `earlier` names, oldest first. */
 export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "earlier">): readonly EarlierCluster[] {
   const paths = new ClusterPaths(dir);
   return earlier.flatMap((clusterId, index) => {
     const folder = paths.earlier(index + 1);
-    // A host lacks the clusters that ended before it joined.
+    // A host's folder lacks the clusters that ended before its replica joined.
     if (!existsSync(folder)) return [];
     const { config: file, proofOfEnd } = new ClusterPaths(folder);
     const config = parseClusterConfig(jsonOf(textIfThere(file) ?? ""));
@@ -162,15 +167,14 @@ export function answersOf(paths: ClusterPaths, cluster: ClusterConfig, id: numbe
   });
 }
 
-/** Returns no bytes if the proof is missing. */
 export function proofOfEnd(dir: string): Uint8Array {
   return readIfThere(new ClusterPaths(dir).proofOfEnd) ?? new Uint8Array();
 }
 
 /**
- * The operator's folder has copies of each replica's trace and recording. This function moves the copies of each leaving replica
- * aside, because a new replica with the same id would overwrite them. The call can be repeated after a crash.
- * Unlike `collectFrom`, it does not take the lock `collecting`.
+ * Moves the operator's copies of each leaving replica's trace and recording aside. Otherwise, the files of a new replica with the same id
+ * would overwrite them. The call can be repeated after a crash.
+ * Known race: this function doesn't take the lock `collecting`, so it can move a folder while `collectFrom` copies into it.
  */
 function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConfig): void {
   if (!isSpread(last) || !existsSync(paths.operatorKey)) return;

@@ -30,7 +30,7 @@ export class Newcomer {
     const client = existsSync(file) ? await ClusterClient.openFile(file) : await ClusterClient.open(paths.dir);
     await client.submit([NO_OPERATION]).then(
       () => onAnswer(client.config),
-      // The error is normal if the replica has just become a member, because that change revokes the replica's client.
+      // If the replica has just become a member, its client is revoked and the no-op fails. Ignore the error in that case.
       (error) => {
         if (replicaKeyIn(paths, client.config, id) === undefined) throw whyNotReady(error, id, client);
       },

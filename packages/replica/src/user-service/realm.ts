@@ -175,7 +175,7 @@ export class Realm {
       const property = Object.getOwnPropertyDescriptor(prototype, name);
       if (!property?.writable || !property.configurable) continue;
       const { value, enumerable = false } = property;
-      // A setter for this `constructor` would slow down arrays and regular expressions in the whole process.
+      // Skip the `constructor` of arrays and regular expressions, because a setter there would slow them down in the whole process.
       if (name === "constructor" && /Array|RegExp/.test((value as { readonly name: string }).name)) continue;
       const { get, set } = {
         get: () => value as unknown,
