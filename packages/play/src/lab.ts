@@ -9,11 +9,10 @@ import { screen } from "./screen.js";
 import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.js";
 import { bookingFor, passengerOf } from "./text/names.js";
 
-/** `bft play --protocol` and `--behaviour` write the user's own modules into the page, by path. */
+/** `bft play --protocol` and `--behaviour` write the user's own modules into the page. The keys are the modules' paths. */
 interface OwnModules {
   readonly protocols?: Readonly<Record<string, OwnProtocol>>;
   readonly lies?: Readonly<Record<string, unknown>>;
-  /** The protocol to begin with. */
   readonly first?: string;
 }
 
@@ -24,7 +23,6 @@ readLiesWith((path) => lieOf(lies[path], path));
 export const ALL_PROTOCOLS: readonly string[] = [...ALL_PROTOCOL_NAMES, ...Object.keys(protocols)];
 const OWN_LIES: readonly BehaviourInfo[] = Object.keys(lies).map((path) => behaviourOf(DEFAULT_PROTOCOL, path));
 
-/** The first word of each operation that the simulated service knows. */
 const OPERATIONS = (SERVICES.get("kv")?.usage.split(" | ") ?? []).map((usage) => usage.split(" ")[0]);
 
 const PEOPLE = ["Alice", "Bob", "Carol", "Dan", "Erin", "Frank", "Grace"] as const;
@@ -150,7 +148,7 @@ export class Lab extends PageState {
     const { lesson, player } = this;
     const { setup, orders, end, run } = player;
     const { chapter } = lesson;
-    // After a reload, the page shows the same chapter, or the end of the reader's own run.
+    // Update the address, so that a reload shows the same chapter, or the end of the reader's own run.
     const address = chapter === null ? linkText({ setup, orders, t: end }) : `chapter=${CHAPTERS.indexOf(chapter) + 1}`;
     history.replaceState(null, "", `#${address}`);
     const asked = new Set(run.requests.map(({ operation }) => passengerOf(operation)));

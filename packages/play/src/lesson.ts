@@ -10,7 +10,7 @@ export class Lesson {
   readonly player: Player;
   chapter: Chapter | null;
   #guesses = new Map<Step, Guess>();
-  /** The reader's place in `pages`. It is valid only for this run and this time. */
+  /** The reader's place in `pages`. As soon as the player shows another run or time, the reader is on page 0 again. */
   #read = { run: null as Run | null, t: 0, page: 0 };
 
   constructor(setup: Setup, chapter: Chapter | null) {
@@ -94,7 +94,7 @@ export class Lesson {
     this.#read = { run, t, page: clamp(this.page + by, 0, this.pages.length - 1) };
   }
 
-  /** `done` counts the steps taken. `isOnPath` is false if the reader has done anything else. */
+  /** `done` counts the steps taken. `isOnPath` is false if the reader has given an order that is not part of these steps. */
   get progress(): { readonly done: number; readonly isOnPath: boolean } {
     const steps = this.chapter?.steps ?? [];
     const textOf = (faults: number, orders: readonly Order[]) => [`f=${faults}`, ...orders.map(orderText), ""].join("\n");

@@ -13,7 +13,6 @@ export interface LiveState {
   readonly chart: Chart | null;
   readonly executed: number;
   readonly replicas: readonly (Omit<ReplicaState, "at" | "slot"> & { readonly id: number })[];
-  /** Null if the network is not partitioned. */
   readonly groups: readonly (readonly number[])[] | null;
   readonly lies: readonly BehaviourInfo[];
 }
@@ -73,7 +72,7 @@ export class Live extends PageState {
     const shown = ({ executed, replicas, groups }: LiveState) => JSON.stringify([executed, replicas, groups]);
     if (state !== null && shown(state) === shown(next)) return;
     const { facts, executed, replicas, groups } = next;
-    // If the number of replicas has changed, the old chart shows the wrong members.
+    // Keep the previous chart only if the number of replicas is unchanged. Otherwise, it shows the wrong members.
     const old = state?.facts.replicas === facts.replicas ? state.chart : null;
     const latest = next.chart ?? old;
     this.state = { ...next, chart: latest };

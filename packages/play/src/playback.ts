@@ -7,7 +7,6 @@ import { captionAt, turningPoints } from "./text/caption.js";
 const PACE = 0.1;
 /** Messages that arrive within this time of each other count as simultaneous. */
 const MOMENT_MS = 22;
-/** The time that the reader gets for a new sentence. */
 const READING_MS = 500;
 const READING_MS_PER_WORD = 190;
 
@@ -19,7 +18,7 @@ export class Playback {
   clock: StoryClock;
   readonly start: number;
   t: number;
-  /** The latest moment that the page has shown. */
+  /** The furthest moment that the page has shown so far. */
   protected shown: number;
   isPlaying = true;
   speed = 1;
@@ -118,7 +117,6 @@ export class Playback {
     this.speed = SPEEDS[(SPEEDS.indexOf(this.speed) + 1) % SPEEDS.length] ?? 1;
   }
 
-  /** Simultaneous arrivals count once. */
   #arrivals(): readonly number[] {
     const all = ascending(this.run.messages.flatMap(({ lost, arrives }) => (lost || arrives <= this.start ? [] : arrives)));
     return all.filter((arrives, i) => (all[i + 1] ?? Number.POSITIVE_INFINITY) - arrives > MOMENT_MS);

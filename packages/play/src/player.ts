@@ -11,7 +11,7 @@ import { Simulation, START } from "./run/simulation.js";
 export class Player extends Playback {
   setup: Setup;
   orders: readonly TimedOrder[] = [];
-  /** A second cluster can run another protocol with the same orders. */
+  /** One simulation, or two if `setup.beside` names a second protocol. Both get the same orders. */
   simulations: readonly Simulation[];
   #end = START;
   #endings: readonly Ending[] | null = null;
@@ -56,7 +56,7 @@ export class Player extends Playback {
   act(orders: readonly Order[], pauseMs = 0): void {
     const { t } = this;
     if (!this.isAtRest) this.#begin(this.orders.filter(({ at }) => at <= t));
-    // If an order and a timer are due together, a replay could swap them. So orders avoid whole milliseconds, when most timers fire.
+    // If an order and a timer were due together, a replay could swap them. Most timers fire at whole milliseconds, so add half of one.
     const first = Math.floor(Math.max(t, ...this.simulations.map(({ cluster }) => cluster.now)) + 0.5) + 0.5;
     this.#obey(orders.map((order, index) => ({ at: first + index * pauseMs, order })));
     this.#playFrom(first);

@@ -8,7 +8,7 @@ interface Page {
   readonly playback: Playback | null;
   /** Runs while nothing is moving. Returns true if there is more to do. */
   work?(): boolean;
-  /** Returns false if the key is not one of this page's own. */
+  /** Returns false if the page has no use for the key. The key then controls the playback. */
   press?(key: string): boolean;
 }
 

@@ -7,9 +7,9 @@ export type Placed = { readonly event: TraceEvent; readonly row: number };
 
 interface Item {
   readonly event: TraceEvent;
-  /** The place of the event's phase, in the order of the papers: by view, then by slot, then by phase. */
+  /** Sorts the events as the papers do: by view, then by slot, then by phase. */
   readonly rank: number;
-  /** A new era begins before and after each group of faults. Eras keep their order, so no event moves past a fault. */
+  /** Counts up before and after each group of faults. A lower era gets its rows first, so no event moves past a fault. */
   readonly era: number;
   /** The event shares a row with the previous event of its process. */
   readonly attached: boolean;
@@ -28,7 +28,7 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
   const placed: Placed[] = [];
   const losses = events.filter(({ kind }) => kind === "lost");
   const rowOfSending = new Map<string, number>();
-  /** The stage of a round is the highest rank that has a row so far. */
+  /** By `Round`: its stage, which is the highest rank among its events that already have a row. */
   const stages = new Map<number, number>();
   const stageOf = (rank: number) => Math.max(rank, stages.get(roundOf(rank)) ?? 0);
   for (let row = 0; ; row++) {
@@ -42,7 +42,7 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
     const stage = stageOf(rank);
     addRow(bands, row, ranks.placeOf(stage), protocol);
     for (const { queue, head } of [first, ...heads.filter((each) => each !== first)]) {
-      // An event whose phase is already over does not need a row of its own.
+      // A late event, such as a prepare after the first commit, can share a row with events of any phase.
       const isLate = head.rank < stageOf(head.rank);
       const fits = head.era === era && (head.rank === rank || head.rank === stage || isLate);
       if (!fits || !isReady(head)) continue;
@@ -100,7 +100,7 @@ export function processOf(event: TraceEvent): string {
   return event.kind === "delivered" ? event.to : "the world";
 }
 
-/** Each copy of a message gets two names, with and without its sender, because only some arrivals name the sender. */
+/** Names the sent messages, for `Item.needs`. Only some arrivals name the sender, so a copy gets a name with it and one without. */
 function sentNames(event: TraceEvent): readonly string[] {
   if (event.kind === "sent" || event.kind === "relayed")
     return event.to.flatMap((to) => [`${event.id} to ${to}`, `${event.id} from replica ${event.replica} to ${to}`]);
@@ -130,7 +130,6 @@ function rankAt(round: number, phase: Phase): number {
 
 function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
   const rounds = roundsIn(events, seqs);
-  /** The indexes of each slot's rounds, in ascending order. */
   const ofSeq = groupBy(rounds.keys(), (index) => rounds[index]?.seq ?? null);
   const ranks = new Map<string, number>();
   for (const event of events)
@@ -160,7 +159,7 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
     const topic = topicOf(statement);
     if (topic === null) return null;
     const { phase, view, seqs } = topic;
-    // A `chosen` message belongs to the highest charted slot that it covers.
+    // A `chosen` message is about all slots up to `upTo`. It counts for the highest of them that the chart shows.
     const upTo = statement.kind === "chosen" ? statement.upTo : 0;
     const covered = [...ofSeq.keys()].flatMap((seq) => (seq !== null && seq <= upTo ? seq : []));
     if (covered.length > 0) return remember(id, rankAt(lastRound(Math.max(...covered), view), phase));

@@ -4,12 +4,12 @@ import { isOfView } from "./chart.js";
 import { type EventOf, type Replay, requestKey, type Scope, topicOf } from "./selection.js";
 import { isBackgroundTimer, type ReplicaSnapshot, snapshotAfter, UNKNOWN } from "./states.js";
 
-/** Whether an event belongs in the chart. `between` means: only if an event that surely belongs follows it. */
+/** Whether an event belongs in the chart. A `between` event is held back, and is added when a later event belongs. */
 type Belongs = boolean | "between";
 
 export const EVENTS_MAX = 20_000;
 const BETWEEN_MAX = 200;
-/** A liar can propose the batch of another slot. So the chart remembers the batches of slots that are this near. */
+/** A liar can propose another slot's batch. To name that batch, the chart remembers the batches within this distance of its last slot. */
 const NEAR = 100;
 
 /** Collects a chart's events in bounded memory, during the second pass over the trace. */
@@ -20,7 +20,6 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   const viewMessages = new Set<string>();
   /** For each link, the highest slot that a `chosen` or `accepted` message has covered. */
   const reportedUpTo = new Map<string, number>();
-  /** Pairs of a new leader and a replica that it has sent a message to. */
   const announced = new Set<string>();
   const invoked = new Set<string>();
   const repeatFilter = new RepeatFilter();
@@ -51,15 +50,15 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (between.length > BETWEEN_MAX) between.shift();
   }
 
-  /** If a crash is in `between`, the chart can still show it. So that replica must begin as a running one. */
+  /** The states with which the chart begins. If a crash is in `between`, the chart may show it later, so that replica begins as up. */
   function statesNow(): readonly ReplicaSnapshot[] {
     const crashes = new Set(between.flatMap((event) => (event.kind === "crashed" ? [event.replica as number] : [])));
     return snapshots.map((snapshot, id) => (crashes.has(id) ? { ...snapshot, up: true } : snapshot));
   }
 
   /**
-   * The cluster has executed a batch, so the events in `between` probably did not cause the view change. Discards them.
-   * Keeps a crash if the batch was proposed before it, because such a batch can finish without the crashed leader.
+   * Empties `between` when a batch is executed before the view change. The cluster still worked, so those events are hardly the cause.
+   * A crash stays if the batch was proposed before the crash, because such a batch can finish without the crashed leader.
    */
   function forget(executed: number): void {
     between = between.filter((event) => executed <= (proposedAtCrash.get(event) ?? -1));
@@ -79,7 +78,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     // Only the chart of a view change begins with the events that led to the change.
     if (events.length === 0) return view === null ? false : "between";
     isViewChangeOver ||= view !== null && snapshots.every((replica) => !replica.up || (replica.view ?? 0) >= view);
-    // A replica that was down can still join the view after its restart.
+    // Keep crashes and restarts even after the view change, because a restarted replica can still join the view.
     if (event.kind === "crashed" || event.kind === "started") return "between";
     return isViewChangeOver ? false : "between";
   }
@@ -92,7 +91,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (event.kind === "took") return ofTook(event);
     if (event.kind === "relayed") return chartedIds.has(event.id) || (view === null && isOfView(event.message) && "between");
     if (event.kind === "dropped" || event.kind === "lost") return event.id !== null && chartedIds.has(event.id);
-    // An arrival at a replica has its own `took` event.
+    // Only clients need `delivered` events, because an arrival at a replica also has a `took` event.
     if (event.kind === "delivered") return event.to.startsWith("client ") && chartedIds.has(event.id);
     if (event.kind === "executed" && view !== null && events.length === 0) forget(event.seq);
     if (event.kind === "executed" || event.kind === "checkpoint-stable") return seqs.has(event.seq);
@@ -109,13 +108,13 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
       let upTo = 0;
       if (statement.kind === "chosen") upTo = statement.upTo;
       if (statement.kind === "accepted") upTo = statement.seq;
-      // `covers` also records what a receiver knows, so every receiver needs the call.
+      // Use `filter`, not `some`, because `covers` must update `reportedUpTo` for every receiver.
       const covering = upTo === 0 ? [] : to.filter((each) => covers(`${statement.kind} ${replica} ${each}`, upTo));
       return covering.length > 0 || topic.seqs.some((seq) => seqs.has(seq));
     }
     if (topic.view !== view) return false;
     if (isOfView(topic.phase)) return true;
-    // A new leader announces itself with its first message to each replica.
+    // Multi-Paxos and Raft have no new-view message. Instead, show the new leader's first message to each replica.
     if (topic.phase !== "accept" && topic.phase !== "chosen") return false;
     const newReceivers = to.filter((each) => isNew(announced, `${replica} ${each}`));
     return newReceivers.length > 0;
@@ -141,7 +140,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   replay((event) => {
     if (event.kind === "sent") proposed = Math.max(proposed, ...(topicOf(event.statement)?.seqs ?? []));
     if (event.kind === "crashed") proposedAtCrash.set(event, proposed);
-    // An event without requests can still have a full batch, because it omits requests that were executed before.
+    // An `executed` event omits requests that were executed before. If it lists none, the batch can still contain some.
     if (event.kind === "executed" && event.requests.length > 0 && Math.abs(event.seq - last) <= NEAR)
       batches.set(event.digest, operationsText(event.requests.flatMap(({ operations }) => operations)));
     const place = belongs(event);
@@ -152,7 +151,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (newPart !== null && place === "between") keepBetween(newPart);
     if ("replica" in event) snapshots[event.replica] = snapshotAfter(snapshots[event.replica] ?? UNKNOWN, event);
   });
-  // If a running replica lacks a charted slot, the later events can show why.
+  // If a running replica has not executed the last charted slot, add the events that were held back. They can show why.
   const isStuck = snapshots.some(({ up, lastExecuted }) => up === true && (lastExecuted ?? 0) < last);
   if (seqs.size === 0 || isStuck) events.push(...kept());
   const { repeats } = repeatFilter;
@@ -163,7 +162,7 @@ export type Collected = ReturnType<typeof collect>;
 
 /** A chart shows only the first copy of a message from each sender to each receiver. */
 class RepeatFilter {
-  /** By message and receiver: how many more drops to show. Each sent copy allows one, and so does a client's untraced copy. */
+  /** By message and receiver: how many more `dropped` events to show. Allows one per copy from a replica, and one for a client's copy. */
   readonly #dropsLeft = new Map<string, number>();
   readonly #seen = new Set<string>();
   /** Messages whose latest arrival is not in the chart, by id and replica. */

@@ -82,6 +82,7 @@ export function symbol(kind: MarkKind, at: Point, own: Attributes = {}): string 
 
 export function arrow(outcome: Outcome, lying: boolean, colour: string, from: Point, to: Point, name = ""): string {
   const length = Math.hypot(to.x - from.x, to.y - from.y);
+  // A lost message stops well before its receiver. A question mark needs more room than an arrowhead.
   const end = before(from, to, outcome === "lost" ? length * 0.35 : outcome === "unknown" ? 14 : 2);
   const dashes = lying ? "7 3" : outcome === "unknown" ? "3 4" : null;
   const shaft = line(from, end, { stroke: colour, "stroke-width": lying ? 2.2 : 1.3, "stroke-dasharray": dashes });

@@ -5,7 +5,7 @@ import { SMALL_LETTER } from "./layout.js";
 
 const SIZE = 11;
 export const BOLD_LETTER = 6.3;
-/** The halo interrupts any line that a label has to cover. */
+/** A white outline around the letters keeps a label readable where it covers a line. */
 const HALO = { stroke: PAPER, "stroke-width": 3.5, "paint-order": "stroke", "stroke-linejoin": "round" } as const;
 
 export interface Label {

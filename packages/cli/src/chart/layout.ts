@@ -24,7 +24,7 @@ const SLOT_NUMBERS = 18;
 const BELOW = 34;
 const FIRST_STRIP = 30;
 
-/** Rows `from` to `to` (exclusive) of the chart. */
+/** A long chart wraps into strips, as text wraps into lines. A strip shows the rows `from` to `to` (exclusive). */
 export type Strip = Readonly<Record<"from" | "to" | "top", number>>;
 
 export type Layout = ReturnType<typeof layoutOf>;
@@ -38,7 +38,7 @@ export function layoutOf(chart: Chart, widthMm: number) {
   const width = Math.round(pointsIn(widthMm) * UNITS_PER_POINT);
   const left = MARGIN + Math.max(0, ...names) + 8;
   const room = width - left - MARGIN;
-  // The arrow of a message that did not arrive ends one row after `sentRow`.
+  // If a message did not arrive, its arrow ends one row after `sentRow`. That can be beyond the chart's last row.
   const rowCount = messages.reduce((most, { sentRow }) => Math.max(most, sentRow + 2), rows.length);
   const ranges = rangesOf(bands, rowCount, Math.max(1, Math.floor(room / COLUMN_MIN)));
   const longest = Math.max(...ranges.map(({ from, to }) => to - from));
@@ -62,7 +62,7 @@ export function layoutOf(chart: Chart, widthMm: number) {
   };
 }
 
-/** Ends each strip at the end of a slot, or else of a phase, unless that leaves the strip half empty. */
+/** Ends a strip where a slot ends, or else where a phase ends, provided that the strip is then more than half full. */
 function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
   const phases = bands.map((band) => band.from);
   const slots = bands.flatMap((band, index) => (bands[index - 1]?.seq === band.seq ? [] : band.from));
@@ -74,7 +74,6 @@ function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
     ranges.push({ from, to });
     from = to;
   }
-  // A very short last strip joins the previous strip.
   const [before, last] = ranges.slice(-2);
   if (before !== undefined && last !== undefined && last.to - last.from <= rowsMax / 5)
     ranges.splice(-2, 2, { from: before.from, to: last.to });

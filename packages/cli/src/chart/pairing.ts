@@ -62,12 +62,12 @@ export function pairMessages(
   function onTook({ id, replica, via, signer, timestamp, message, view, seq }: EventOf<"took">, row: number): void {
     const to = `replica ${replica}`;
     const from = lanes.get(via);
-    // A `dropped` event doesn't say which sender's copy it means, so `onDropped` guesses. This arrival can correct the guess.
+    // `onDropped` has to guess which sender's copy was dropped. If it chose the copy that arrives now, that copy was taken after all.
     const guessed = () => copiesBefore(row, id, to).find((each) => each.from === from && each.fate === "dropped");
     const sent = nextCopy(id, to, row, from) ?? guessed();
     if (sent !== undefined) return arrive(sent, row, "taken");
     if (timestamp !== null && via === signer) return onRequest(id, `${signer}#${timestamp}`, via, to, row, "taken");
-    // This message already arrived once, or the sender's trace does not contain it.
+    // No sent copy matches this arrival. Either the message arrives a second time, or the sender's trace lacks it.
     const before = arrived.get(`${id} ${lanes.get(to)}`);
     const phase = before?.phase ?? (timestamp === null ? phaseOf(message) : "request");
     if (phase === null) return;
@@ -81,7 +81,7 @@ export function pairMessages(
     const to = `replica ${replica}`;
     const next = nextCopy(id, to, row);
     if (next !== undefined) return arrive(next, row, "dropped", reason);
-    // The replica first took the message, then dropped it after checking the signature.
+    // No copy is under way. So the replica may have dropped a copy that it had taken, after checking the signature.
     const taken = arrived.get(`${id} ${lanes.get(to)}`);
     if (taken?.fate === "taken") Object.assign(taken, { fate: "dropped", because: reason });
     else if (message === "request") {
@@ -95,7 +95,7 @@ export function pairMessages(
     if (message !== undefined) Object.assign(message, { fate: "lost", because });
   }
 
-  /** A client does not record where it sends a request, so the chart adds the message on arrival. */
+  /** A client does not record where it sends a request. So the chart adds the message only when a replica receives it. */
   function onRequest(id: string, request: string, from: string, to: string, row: number, fate: Fate, because?: string) {
     const rowBefore = Math.max(0, row - 1);
     const detail = operationsText(requests.get(request)?.operations ?? []) || null;

@@ -12,7 +12,7 @@ export const SLOTS_MAX = 100;
 /** A chart draws this many requests of each slot, and only counts the rest. */
 const REQUESTS_DRAWN = 3;
 const VIEWS_KEPT = 1000;
-/** A chart of the last slots skips up to this many empty ones, because in HotStuff empty batches follow each request. */
+/** In HotStuff, empty batches follow each request. So a chart of the last slots can leave out this many empty slots at the end. */
 const EMPTY_MAX = 8;
 
 export type EventOf<Kind extends TraceEvent["kind"]> = Extract<TraceEvent, { kind: Kind }>;
@@ -37,7 +37,6 @@ export function findScope(selection: Selection, replay: Replay) {
   let [first, last] = [Number.POSITIVE_INFINITY, 0];
   let viewIsTraced = false;
 
-  /** `requests` is null unless the event is an execution. */
   function onSeq(seq: number, digest: string | null, requests: readonly ExecutedRequest[] | null): void {
     if (seq === 0) return;
     [first, last] = [Math.min(first, seq), Math.max(last, seq)];
@@ -77,7 +76,6 @@ export function findScope(selection: Selection, replay: Replay) {
   const requests = requestsByKey(shown.flatMap(([, { drawn }]) => drawn));
   const scope = {
     seqs: new Set(shown.map(([seq]) => seq)),
-    /** Null unless the chart shows a view change. */
     view: selection.kind === "view" ? selection.view : null,
     requests,
     notDrawn: sum(shown, ([, { count }]) => count) - requests.size,

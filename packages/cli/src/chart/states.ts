@@ -24,7 +24,7 @@ export function isBackgroundTimer(timer: string): boolean {
 }
 
 export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): ReplicaSnapshot {
-  // A restart clears link faults, but a simulated liar keeps lying.
+  // A restart clears link faults. It leaves `behaviour` as it is, because a simulated liar can go on lying.
   if (event.kind === "started")
     return { ...before, up: true, view: event.view, viewChange: null, lastExecuted: event.lastExecuted, links: new Map() };
   if (event.kind === "crashed" || event.kind === "broke") return { ...before, up: false, viewChange: null };
@@ -89,7 +89,7 @@ export function trackStates(
     for (const seq of topic.seqs) if (seqs.has(seq)) count(slotAt(replica, seq, topic.view), sender, replica, topic);
   }
 
-  /** If `view` is higher than the slot's view, the slot begins again, unless the replica has executed it. */
+  /** Returns the replica's slot. A higher `view` discards the slot's votes, unless the replica has executed the slot. */
   function slotAt(replica: number, seq: number, view: number): Slot {
     const known = slots[replica]?.get(seq);
     if (known !== undefined && (view <= known.view || known.phase === "executed")) return known;
@@ -116,7 +116,6 @@ export function trackStates(
   return changes;
 }
 
-/** Only the first vote of each sender counts. */
 function count(slot: Slot, sender: number, replica: number, { phase, view, digest }: Topic): void {
   if (view < slot.view) return;
   if (phase === "pre-prepare" || phase === "accept" || (phase === "accepted" && sender === replica)) {

@@ -81,7 +81,7 @@ function endsOf({ from, to, sentRow, arrivedRow }: ChartMessage, { x, y }: Layou
   return { start: { x: x(sentRow), y: y(from) }, end: { x: x(arrivedRow ?? sentRow + 1), y: y(to) } };
 }
 
-/** Only the first copy of a request, a lie or an `entered-view` mark gets a label. */
+/** Chooses what can get a label. Among copies of a request or a lie, and among equal `entered-view` marks, only the first can. */
 function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage | Mark> {
   const isAsked = ({ phase, from }: ChartMessage) => phase === "request" && lanes[from]?.role === "client";
   const told = messages.filter((message) => message.detail !== null && (message.lying || isAsked(message)));
@@ -97,7 +97,6 @@ function messageLabel({ lying, detail }: ChartMessage, { name, fill, ink }: Look
   return { text: shorten(name || (detail ?? ""), 20), ground: fill, fill: ink, places };
 }
 
-/** Moves apart the marks that share a process and a row. */
 function sideBySide(marks: readonly Mark[], { x, y, column }: Layout) {
   const kinds = new Map<string, Set<string>>();
   return marks.map((mark) => {

@@ -35,7 +35,7 @@ export function chartLines(chart: Chart, columns: number): Line[] {
   return all.map((line) => fitLine(escaped(line), columns));
 }
 
-/** Notes get `NOTES` columns if long lane names still fit. Otherwise they get `NOTES_MIN`, if possible. */
+/** Leaves `NOTES` columns for notes, or as few as `NOTES_MIN` if long lane names need the room. `LANE_MIN` overrides both. */
 function laneWidth(lanes: number, room: number): number {
   const widest = Math.max(LONG_NAME, Math.floor((room - NOTES) / lanes));
   const width = Math.min(LANE_MAX, widest, Math.floor((room - NOTES_MIN) / lanes));
@@ -73,7 +73,7 @@ function centreOf(lane: number, width: number): number {
   return lane * width + Math.floor((width - 1) / 2);
 }
 
-/** The first line of a phase names the phase. A later line names its message if that is from another phase, like a late vote. */
+/** The first line of a phase shows the phase's name. Later lines name only a message from another phase, such as a late vote. */
 function label(item: TextItem, phase: string, begins: boolean): Span {
   if (begins) return span(phase.padEnd(MARGIN), "strong");
   const other = item.kind === "messages" && item.group[0].label !== phase ? item.group[0].label : "";
@@ -183,7 +183,6 @@ function listedMessages({ lanes }: Chart, messages: Group<ChartMessage>): Span {
   return span(text, messages.some(isBad) ? "bad" : "plain");
 }
 
-/** If `isShort` is true, the lanes are so narrow that a symbol marks the primary. The legend then explains it. */
 function legendLines({ messages, lanes, protocol }: Chart, columns: number, isShort: boolean): Line[] {
   const item = (sign: string, tone: Tone, text: string) => [span(sign, tone), span(` ${text}   `, "dim")];
   const outcomes = outcomesOf(messages).map((outcome) => OUTCOMES[outcome]);

@@ -29,7 +29,7 @@ export const RENDERERS = {
 type ChartFormat = keyof typeof RENDERERS;
 export const CHART_FORMATS = Object.keys(RENDERERS) as readonly ChartFormat[];
 
-/** For all other formats, the extension is the format's name. */
+/** Lists only the extensions that differ from their format's name. */
 const EXTENSIONS: Readonly<Record<string, ChartFormat>> = { ".txt": "text", ".htm": "html", ".mmd": "mermaid" };
 
 export function formatOf(named: ChartFormat | null, file: string | null): ChartFormat | null {

@@ -14,9 +14,9 @@ export interface TraceSource {
   readonly header: MergedHeader;
   /** Returns events in causal order. Can omit what the selection does not need. Null selects everything. */
   read(selection: Selection | null): Iterable<TraceEvent>;
-  /** One clause for each trace that the latest `read` could not finish. */
+  /** For error messages: why the latest `read` stopped early, with one entry for each damaged trace. */
   damage(): readonly string[];
-  /** If tracing is off, a clause that says how to turn it on. */
+  /** For error messages: how to turn tracing on. Null unless it is off. */
   readonly silence: string | null;
 }
 
@@ -24,7 +24,7 @@ export interface TraceSource {
 const END_BYTES = 1 << 20;
 const SLOT_BYTES = 128 << 10;
 const VIEWS_NAMED = 8;
-/** Wait only briefly for other machines, because the next redraw can show late events. */
+/** How long to wait for traces from other machines. It is short, because the next chart can show the events that came too late. */
 const COLLECT_MS = 3_000;
 
 /** @throws CliError if the traces do not contain the selection */
@@ -45,7 +45,7 @@ function drawFrom(source: TraceSource, selection: Selection) {
   return result.ok ? result : draw(null);
 }
 
-/** If the source lacks the selection, also searches the `cluster`'s traces from before each change of the members. */
+/** If `source` lacks the selection, also searches the traces that `cluster` wrote before its members changed. */
 export async function chartFrom(source: TraceSource, selection: Selection, cluster: Cluster | null = null): Promise<Chart> {
   const own = drawFrom(source, selection);
   if (own.ok) return own.chart;

@@ -67,7 +67,7 @@ export const NUMBER = "format(datum.value, datum.value < 10000 ? ',~f' : '~s')";
 const LOGARITHMIC_FROM = 20;
 const POWERS = Array.from({ length: 10 }, (_, power) => 10 ** (power - 2));
 
-/** `intervals` has the ends of the confidence intervals. A logarithmic axis cuts off those that reach far below all values. */
+/** `intervals` has the ends of the confidence intervals. A logarithmic axis cuts off an interval that reaches far below all values. */
 export function axisFor(title: string, values: readonly number[], intervals = values) {
   const type = "quantitative";
   const [lowest, highest] = [Math.min(...values), Math.max(...values)];
@@ -96,10 +96,9 @@ interface View {
   readonly layers: (x: object) => readonly object[];
 }
 
-/** The height of a panel, by the number of panels. */
+/** The height of each panel in a plot with 1, 2, 3, or more panels. */
 const HEIGHTS = [110, 72, 72, 52] as const;
 
-/** Puts panels below each other. Only the last panel labels the horizontal axis. */
 export function stacked(views: readonly View[], x: object, width: number): object {
   return {
     bounds: "flush",

@@ -1,7 +1,7 @@
 const POINTS_PER_INCH = 72;
 export const MM_PER_INCH = 25.4;
 
-/** The approximate width of a page's text, and of one of two columns. */
+/** The approximate width of the text on a printed page, and of a column on a page with two columns. */
 export const PAGE_MM = 178;
 export const COLUMN_MM = 84;
 

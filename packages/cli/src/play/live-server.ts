@@ -22,7 +22,6 @@ import { livePage } from "./page.js";
 const LOOPBACK = "127.0.0.1";
 const ORDER_BYTES_MAX = 1_024;
 const SUBMIT_TIMEOUT_MS = 8_000;
-/** A page needs only a few connections and short messages. */
 const LIMITS = { maxHeaderSize: 8_192, headersTimeout: 10_000, requestTimeout: 10_000 } as const;
 const CONNECTIONS_MAX = 16;
 
@@ -86,7 +85,7 @@ export async function startLiveServer(given: Cluster, pageFile: string, port: nu
     }
   }
 
-  /** The client keeps resending an unanswered request, so a cluster that recovers still executes it. */
+  /** After the timeout, the client goes on resending the request. So if the cluster recovers, it still executes the request. */
   async function submit(operation: string): Promise<string> {
     const { results } = await (await client.open()).submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
     return `The cluster answered: ${results.map(({ value }) => value ?? "no value").join("; ")}`;

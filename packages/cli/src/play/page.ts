@@ -39,7 +39,6 @@ export function writeRunPage(file: string, pageFile: string, facts: ChartFacts, 
   writingTo(file, "--page", () => writeFileSync(file, page));
 }
 
-/** Returns a page with a simulated cluster and the user's own modules. */
 export function labPage(pageFile: string, protocol: string | undefined, lie: string | undefined): string {
   if (protocol === undefined && lie === undefined) return readFileSync(pageFile, "utf8");
   try {

@@ -20,7 +20,7 @@ export function replayAll(request: ReplayWish, onLife: (life: number) => void) {
     untilMs: until === null ? null : calendarTime(request, until, boot),
     nowMs: Date.now(),
     running,
-    /** Signatures are compared only if the replica's key is on this machine. */
+    /** True if the replica's own signatures are compared. That needs its key on this machine. */
     signatures: isOurs && !hasEnded(dir),
     dirFlag: dirFlag(dir),
   };

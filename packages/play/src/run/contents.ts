@@ -18,7 +18,7 @@ export class Contents {
 
   /** Names `key` after its operations. A key is the digest of a batch, or identifies a request or an answer. */
   define(key: string, operations: readonly string[]): void {
-    // A liar can propose the same request twice.
+    // A liar can put the same request into a batch twice. The name is then `2×Alice`, for example.
     const counted = [...groupBy(operations, nameOf)].map(([name, { length }]) => (length === 1 ? name : `${length}×${name}`));
     this.call(key, counted.join(", "), operations.some(isWrite));
   }
@@ -46,7 +46,7 @@ export class Contents {
   colourOf(key: string): Colour {
     const name = this.#names.get(key);
     if (name === "") return grey("faint");
-    // The page doesn't know every batch: a liar can make up a digest.
+    // A key has no name if a liar made up the digest, for example. Such a key gets a colour of its own.
     if (name === undefined && !this.#coloured.includes(key)) this.#coloured.push(key);
     const place = this.#coloured.indexOf(name ?? key);
     if (place < 0) return grey("muted");

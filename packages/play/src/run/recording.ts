@@ -14,7 +14,6 @@ export interface Recording {
 /** The playback ignores the recorded times, which vary too much. It puts at least this much time between two rows. */
 const ROW_MS = 4;
 
-/** Returns a function that converts a row of the chart to a time in the playback. */
 export function timesOf({ rows, messages, bands }: Chart): Times {
   const arriving = groupBy(messages, ({ arrivedRow }) => arrivedRow);
   const times: number[] = [];
@@ -105,7 +104,7 @@ function addStates(run: Run, chart: Chart, timeOf: Times): void {
     run.change(replica, {
       at,
       up: state.up !== false,
-      // A recording doesn't name the leader, so take the last replica that acted as one.
+      // A chart doesn't say which leader a replica follows, so take the last replica that acted as a leader.
       leader: (led.findLast(({ sent }) => sent <= at) ?? first)?.from ?? null,
       election: state.viewChange === null ? null : [replica],
       lastExecuted: state.lastExecuted ?? 0,

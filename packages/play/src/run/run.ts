@@ -24,7 +24,7 @@ export const BY_IMPORTANCE = [...RARE, ...USUAL];
  */
 export type Phase = (typeof BY_IMPORTANCE)[number];
 
-/** Messages of other kinds are drawn only if they help a replica to catch up. */
+/** The phase of each kind of message. A message of another kind is drawn only if it helps a replica to catch up. */
 export const PHASES: Readonly<Record<string, Phase>> = {
   request: "request",
   "pre-prepare": "propose",
@@ -149,14 +149,14 @@ export class Run {
   disagreement: Disagreement | null = null;
   /** When a client first got a wrong answer. */
   misledAt = Number.POSITIVE_INFINITY;
-  /** True if the clients' answers contradict each other. False if they only differ from what was executed. */
+  /** How clients were misled. True if their answers contradict each other, and false if these only differ from what was executed. */
   isContradictory = false;
   /** By replica: when it will suspect its leader. `until` is null while no timer runs. */
   readonly clocks: readonly { readonly at: number; readonly until: number | null }[][];
   /** `groups` is null when the network is whole. */
   readonly partitions: { readonly at: number; readonly groups: readonly (readonly number[])[] | null }[] = [];
   readonly states: readonly ReplicaState[][];
-  /** The page counts from 1, and skips these sequence numbers. Their batches are empty, or only prepare the story. */
+  /** The page numbers the batches from 1, and skips these sequence numbers. Their batches are empty, or only set up the cluster. */
   readonly unnumbered = new Set<number>();
   #bursts: { readonly known: number; readonly all: readonly Burst[] } = { known: 0, all: [] };
 
@@ -177,7 +177,7 @@ export class Run {
     const first = this.executions.find((each) => each.seq === seq && this.#isCorrect(each)) ?? execution;
     const differs = first.says !== digest || first.results !== execution.results;
     if (differs && this.#isCorrect(execution)) this.disagreement ??= { at, seq, replicas: [first.replica, replica] };
-    // A number that seemed empty gets its place back if a disagreeing replica executes a request there.
+    // If replicas disagree, one can execute an empty batch, and another a request. The page must then show this number after all.
     if (this.isEmpty(seq)) this.unnumbered.add(seq);
     else this.unnumbered.delete(seq);
   }
@@ -187,7 +187,6 @@ export class Run {
     return !this.states[replica]?.some((state) => state.lie !== null && state.at <= at);
   }
 
-  /** Adds the replica's next state. Also adds a mark if the replica has crashed, started, or changed how it lies. */
   change(replica: number, state: ReplicaState): void {
     const { at, up, lie } = state;
     const before = this.states[replica]?.at(-1) ?? state;
@@ -208,7 +207,6 @@ export class Run {
     return this.stateAt(replica, t).lie === null;
   }
 
-  /** Returns the votes that the replica has for the sequence number from `focusAt`. */
   slotAt(replica: number, t: number): Slot | null {
     const seq = this.focusAt(t);
     if (seq === null) return null;
@@ -280,7 +278,7 @@ export class Run {
     return focus;
   }
 
-  /** A story is one version of what a leader says. Groups the honest receivers by the story in their first message. */
+  /** Here, a story is one version of what a sender claims. Groups the honest receivers by the story in their first message. */
   storiesIn(messages: readonly Message[], t: number): readonly { readonly says: string; readonly to: readonly number[] }[] {
     const firsts = [...groupBy(messages, ({ to }) => to).values()].map(([first]) => first);
     const honest = firsts.filter(({ to }) => this.isHonest(to, t));
@@ -295,7 +293,6 @@ export class Run {
     return this.storiesIn(this.about(this.focusAt(t), t).filter(isLie), t);
   }
 
-  /** The answers from `liar` that differ from what another replica told the same client. */
   falseAnswersOf(liar: number, t: number): readonly Message[] {
     const asked = this.askedAt(t);
     const answers = this.messages.filter((each) => each.phase === "reply" && each.sent <= t && each.sent > asked);

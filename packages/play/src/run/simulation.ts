@@ -10,13 +10,13 @@ import { clientAt, factsOf, HOP_MS, type Message, PHASES, type ReplicaState, Run
 /** A run continues this long after its last message, so that the reader sees the effect. */
 export const LINGER_MS = 40;
 
-/** A cluster is stuck after this long without progress. By then, clients have asked again, and replicas have voted twice. */
+/** A cluster counts as stuck after this long without progress. That leaves time for clients' retries and for view changes. */
 const STUCK_MS = 8_000;
 
-/** Liars can keep a cluster busy forever, so the page shows at most this much at once. */
+/** Liars can keep a cluster busy forever, so the simulation stops at most this long after an order. */
 const LONG_MS = 30_000;
 
-/** The story begins when the cluster has a leader and has executed the first requests. */
+/** The reader sees the run from this time on. By then, the cluster has a leader, and has executed the requests that set it up. */
 export const START = 4_000;
 
 const HASHING = simPorts(clientPrincipal(clientId(0)));
@@ -31,13 +31,12 @@ function planOf(setup: Setup) {
   };
 }
 
-/** True if a client accepted a wrong answer. */
 export function isMisleading({ checker }: Violation): boolean {
   return checker === "linearizability" || checker === "answered";
 }
 
 interface Said extends Pick<Message, "phase" | "seq" | "says" | "value"> {
-  /** Two messages between the same processes have the same topic only if one repeats the other. */
+  /** A message counts as repeated if an earlier one had the same sender, receiver and topic. */
   readonly topic: string;
 }
 
@@ -52,7 +51,7 @@ export class Simulation {
   readonly #changed = new Set<number>();
   /** The drawn messages, by sender, receiver and topic. The value is true if a copy arrives. */
   readonly #drawn = new Map<string, boolean>();
-  /** By receiver: the highest sequence number that a drawn message has called decided. */
+  /** By receiver: the highest sequence number that a drawn message has announced as decided. */
   readonly #decided = new Map<number, number>();
   readonly #lies = new Map<number, string | null>();
 
@@ -131,13 +130,12 @@ export class Simulation {
     return `${answered} ${run.executions.length} ${states.map(({ leader, election }) => (election === null ? leader : null))}`;
   }
 
-  /** True if correct replicas disagree, and no client waits any more. */
   #hasBrokenSince(begun: number): boolean {
     const { disagreement, requests } = this.run;
     return disagreement !== null && disagreement.at >= begun && requests.every(({ answer }) => answer !== null);
   }
 
-  /** True if every request is answered, and each connected quorum has a leader and has executed equally far. */
+  /** True if every request is answered, and wherever a quorum is connected, its replicas have a leader and the same `lastExecuted`. */
   get #isSettled(): boolean {
     const { run } = this;
     const { now } = this.cluster;
@@ -145,7 +143,7 @@ export class Simulation {
     return (run.partitionAt(now) ?? [run.replicas]).every((group) => {
       const up = group.map((id) => run.stateAt(id, now)).filter((state) => state.up);
       if (up.length < run.facts.quorum) return true;
-      // Replicas that wait for a leader will soon elect another one.
+      // If a replica's timer runs, and its leader is down or cut off, the replica will soon start an election.
       const isLed = group.every((id) => {
         const { leader, lie } = run.stateAt(id, now);
         const hasLeader = leader !== null && run.stateAt(leader, now).up && group.includes(leader);
@@ -168,7 +166,7 @@ export class Simulation {
     if (misleading.length === 0) return;
     run.isContradictory = misleading.some(({ checker }) => checker === "linearizability");
     if (run.misledAt !== Number.POSITIVE_INFINITY) return;
-    // Executions count too, because an answer can prove wrong only when correct replicas execute the request.
+    // Also try the times of executions. An answer may turn out wrong only later, when correct replicas execute the request.
     const answers = run.requests.flatMap(({ answer }) => answer ?? []);
     const times = ascending([...run.executions, ...answers].map(({ at }) => at));
     let [from, to] = [0, times.length - 1];
@@ -283,7 +281,7 @@ export class Simulation {
     const reply = message as unknown as { client: number; timestamp: number; results: readonly { value: string | null }[] };
     const value = reply.results.map((each) => each.value ?? "nothing").join(", ");
     const request = `request ${reply.client} ${reply.timestamp}`;
-    // Skip replies to requests from before the story. Replicas repeat such replies after a restart.
+    // Skip replies to requests from before `START`. Replicas repeat such replies after a restart.
     if (!this.run.requests.some(({ says }) => says === request)) return null;
     // A "yes" or "ok" has the request's colour.
     const says = value === "yes" || value === "ok" ? request : `answer ${value}`;
@@ -291,7 +289,7 @@ export class Simulation {
     return { phase: "reply", seq: null, says, value, topic: `${says} ${request}` };
   }
 
-  /** All operations before the story are called "free", because they only make the seat free. */
+  /** The operations before `START` only set up the free seat, so they all get the name "free". */
   #define(key: string, operations: readonly string[], at: number): void {
     if (at > START || operations.length === 0) this.run.contents.define(key, operations);
     else this.run.contents.call(key, "free");

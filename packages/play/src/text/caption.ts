@@ -11,9 +11,9 @@ interface Caption {
 
 const TOGETHER_MS = 40;
 
-/** One caption names all votes for a new leader within this time, so that no caption appears for only a moment. */
+/** A caption also names votes for a new leader that follow this soon. Otherwise, the caption would change after only a moment. */
 const SOON_MS = 12;
-/** Votes for a proposal follow within this time. */
+/** Replicas vote within this time after a proposal. */
 const SOON_AFTER_MS = 400;
 
 /** The phases that repeat for each sequence number. */
@@ -91,7 +91,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
       return replyText(run, burst);
     case "elect": {
       const votes = messages.filter(({ sent }) => sent <= t + SOON_MS);
-      // A liar can call for a vote at any time.
+      // A liar can call for a vote without any timeout, so don't say that it gives up on its leader.
       if (messages.some(({ lying }) => lying)) return `${sendersDo(votes, "call")} for a new ${primary}.`;
       const isOne = new Set(votes.map(({ from }) => from)).size === 1;
       return `${sendersDo(votes, "give")} up on ${isOne ? `its ${primary}, and votes` : `their ${primary}, and vote`} for a new one.`;
@@ -162,7 +162,7 @@ function requestText(run: Run, { messages }: Burst): string {
   return `${people === "" ? "The client" : people} cannot reach ${replicas(down)}, and ask${asking.length === 1 ? "s" : ""} all others.`;
 }
 
-/** What `liar`, or else the latest leader, proposed for the burst's sequence number. */
+/** What `liar` proposed for the burst's sequence number. Without `liar`, what the latest leader proposed. */
 function storiesAbout(run: Run, { seq, messages: [{ sent }] }: Burst, liar?: number) {
   const isRecent = (each: Message) => each.sent <= sent + TOGETHER_MS && each.sent > sent - SOON_AFTER_MS;
   const told = run.messages.filter((each) => each.phase === "propose" && each.seq === seq && isRecent(each));

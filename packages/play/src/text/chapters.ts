@@ -49,7 +49,7 @@ function answerTo(run: Run, t: number, operation: string): string | null {
 const isBooked = (run: Run, t: number, name: string) => answerTo(run, t, bookingFor(name)) === "yes";
 const disagrees = (run: Run, t: number) => run.disagreementAt(t) !== null;
 
-/** The names that correct replicas have next to the first booking. */
+/** The people whose booking a correct replica has executed as number 1. */
 function ownersAt(run: Run, t: number): ReadonlySet<string> {
   const first = run.executions.filter(({ seq }) => run.numberOf(seq) === 1 && !run.unnumbered.has(seq));
   const correct = first.filter(({ at, replica }) => at <= t && run.isHonest(replica, t));

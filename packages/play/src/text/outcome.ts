@@ -25,7 +25,7 @@ export function outcomeAt(run: Run, t: number): string {
   return `${NUMBERS[count] ?? count} replicas keep the same list of bookings. One seat is free.`;
 }
 
-/** True if no replica executes the last proposal. A recording has no other sign that a request stayed unanswered. */
+/** True if no replica executes the last proposal. In a recorded run, nothing else shows that a request stayed unanswered. */
 function endsUndecided(run: Run, t: number): boolean {
   const focus = run.focusAt(t);
   const isOver = run.messages.every(({ arrives }) => arrives <= t);

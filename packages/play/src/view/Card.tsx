@@ -30,12 +30,12 @@ export function Card(props: CardProps) {
   const logged = executions.filter(({ seq }) => !run.unnumbered.has(seq));
   const room = w < 210 ? 2 : 3;
   const places = isDense ? 1 : room;
-  // The disputed entry always comes first. With room for only one entry, prefer one that had an effect.
+  // An entry on which replicas disagree always comes first. If only one entry fits, prefer one that had an effect.
   const disputed = logged.find(({ seq }) => isBroken && seq === disagreement.seq);
   const first = disputed ?? (isDense ? logged.findLast(({ took }) => took) : undefined);
   const log = logged.filter((each) => each !== first).slice(-places);
   if (first !== undefined) log.splice(0, log.length - places + 1, first);
-  // A recording can begin long after the cluster started.
+  // `executions` can lack earlier batches, for example if a recorded run begins long after the cluster started.
   const hasEarlier = run.isRecorded || lastExecuted > (executions.at(-1)?.seq ?? 0);
   const heard = run.heardBy(id, t).length;
   const shortTitle = w < 86 ? "" : id;
@@ -110,7 +110,7 @@ function chipAt(x: number, y: number, width: number, text: string, { fill, ink }
   );
 }
 
-/** The lower part of a card. It shows a socket for each vote that the replica needs, or what a liar has told whom. */
+/** The lower part of a card. It shows a circle (`socket`) for each vote that the replica needs, or what a liar has told whom. */
 function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: CardProps) {
   const { facts, contents } = run;
   const { primary, phases } = facts.words;
@@ -127,7 +127,7 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
     const words = `The ${primary} says`;
     return [text(first, words), chip(first, digest, 18 + words.length * 6.6, `${run.numberOf(slot.seq)} `)];
   }
-  // The replica executed the request with too few votes, because others sent proof of their decision.
+  // The replica has executed the slot without a quorum of commits. So other replicas have sent it proof of the decision.
   if (slot !== null && digest !== null && slot.seq <= lastExecuted && slot.commits.length < facts.quorum)
     return isDense ? null : text(first, card.w < 230 ? "Others proved it" : "The others proved their votes");
   const rounds = phases.flatMap(({ name, shows }) => (shows === "prePrepared" ? [] : [{ name, by: slot?.[shows] ?? [] }]));

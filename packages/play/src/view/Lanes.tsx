@@ -34,7 +34,7 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
     draw();
   };
   const names = ["client", ...run.replicas.map((id) => `replica ${id}`)];
-  // A line that begins left of the view can reach into it.
+  // Include 200 pixels left of the visible part, because a line that begins there can reach into it.
   const [from, to] = [timeAt(shift - 200), timeAt(shift + width)];
   const isInView = (time: number) => time > from && time < to;
   const messages = run.messages.filter(({ sent, arrives }) => isInView(arrives) || isInView(sent));
@@ -122,7 +122,7 @@ function phaseTitles(run: Run, messages: readonly Message[], xOf: Scale, left: n
     const step = `${name} ${seq}`;
     if (name === undefined || step === last.step) continue;
     const end = xOf(sent) + name.length * 6.2;
-    // If a title doesn't fit yet, stop. Otherwise, a shorter title of a later step could take its place.
+    // The title reaches past what the reader has seen. Stop here, or a shorter title of a later step could take its place.
     if (end > right) break;
     if (xOf(sent) < last.end) continue;
     titles.push(<Text x={xOf(sent) + 1} y="-7" class="muted" font-size="10" text={name} />);

@@ -105,7 +105,6 @@ function changeTheme(): void {
   style.colorScheme = isDark ? "light" : "dark";
 }
 
-/** These phases aren't steps of a request. */
 const EXTRA: Partial<Record<Phase, string>> = { elect: "Vote", vote: "Vote", "catch-up": "Catch up", proof: "Proof" };
 
 function PhaseName({ run, phase }: { readonly run: Run; readonly phase: Phase | null }) {

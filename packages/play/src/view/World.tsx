@@ -55,7 +55,7 @@ export function World(props: WorldProps) {
       onPointerDown={(event) => {
         const target = event.target as Element;
         if (state === undefined || target.closest(".drawing") === null || target.closest("[role=button]") !== null) return;
-        // The line must also end if the reader lets go outside the picture.
+        // Capture the pointer, so that the line also ends if the reader lets go outside the picture.
         box.current?.setPointerCapture(event.pointerId);
         setStroke([pointAt(event), pointAt(event)]);
         state.open({ chosen: null });
@@ -88,7 +88,7 @@ function Stage(props: StageProps) {
   const { run, t, state, place, onCard } = props;
   const flying = run.inTheAir(t);
   const wanted = flying.length === 0 && state?.opened.chosen === null ? state.wanted : undefined;
-  // Two groups need only one line.
+  // Skip the first group, because two groups need only one line between them.
   const cuts = run.partitionAt(t)?.slice(1) ?? [];
   const [one, other] = run.disagreementAt(t)?.replicas.map((id) => place.spots[id]) ?? [];
   const isBroken = one !== undefined && other !== undefined;

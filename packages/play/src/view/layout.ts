@@ -28,7 +28,7 @@ export function layoutFor(replicas: number, w: number, h: number) {
 
 /** `r` is the radius of a replica, and `token` is the radius of a message. */
 function inRows(replicas: number, w: number, bottom: number, isDense: boolean) {
-  // A single card in the lower row would hide the clients' messages.
+  // Of three replicas, two go into the lower row. A single card would be in the middle, and hide the clients' messages.
   const top = replicas === 3 ? 1 : Math.ceil(replicas / 2);
   const r = isDense ? 14 : 24;
   const isShort = bottom < 2 * CARD + 190;
@@ -67,7 +67,6 @@ function inArcs(replicas: number, w: number, bottom: number, isDense: boolean) {
   return { spots, r, token, isShort };
 }
 
-/** True if the count of received messages fits between a card's title and its note. */
 export function hasRoomForCount(note: string, cardW: number): boolean {
   const [countEnd, noteWidth] = [120, 12 + note.length * 6.5];
   return countEnd + noteWidth <= cardW;

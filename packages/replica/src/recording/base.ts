@@ -8,7 +8,7 @@ import { encodeItem, ITEM, type Item, jsonItem } from "./format.js";
 export type RecordedBase = Readonly<{ config: ReplicaConfig; saved: SavedState }>;
 
 const headSchema = v.object({
-  /** The replica's constructor checks the settings. */
+  /** Only the types are checked here. The replica's constructor checks the values. */
   config: v.record(v.string(), v.union([natural, v.boolean(), v.object({ seq: natural, stateDigest: v.string() })])),
   lost: v.boolean(),
   powerFailed: v.optional(v.boolean(), false),
@@ -19,7 +19,6 @@ const headSchema = v.object({
 });
 const entriesSchema = v.array(v.tuple([v.string(), v.string()]));
 
-/** Returns null if the base needs more than `bytesMax` bytes. */
 export function encodeBase(base: RecordedBase, bytesMax: number): Buffer[] | null {
   // Check the size first, because encoding a large state is slow.
   if (isLonger(base.saved.state?.root ?? null, bytesMax)) return null;

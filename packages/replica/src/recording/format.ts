@@ -6,7 +6,7 @@ import type { RingBounds } from "../disk/ring.js";
 import { orNull } from "../errors.js";
 import { natural } from "../text.js";
 
-/** A segment is a sequence of items. Each item has a length, a CRC-32, a kind and a body. Numbers are big-endian. */
+/** Each file (segment) of a recording is a sequence of items. An item has a length, a CRC-32, a kind and a body. Numbers are big-endian. */
 export const RECORDING_VERSION = 2;
 
 export const ITEM = { header: 1, base: 2, entries: 3, record: 4, baseEnd: 5, input: 6 } as const;
@@ -18,11 +18,11 @@ export const headerSchema = v.object({
   clusterId: v.string(),
   replica: natural,
   protocol: v.string(),
-  /** Only times from the same boot of the machine can be compared. */
+  /** Identifies the boot of the machine. Times from different boots can't be compared. */
   boot: v.nullable(v.string()),
   /** Identifies a run of the process by the number of its first segment. */
   life: natural,
-  /** Which segment has the base, which is what the replica started with. A base that is too large is not recorded. */
+  /** The base is what the replica started with. It is in this segment, is in an earlier one, or was too large to record. */
   base: v.picklist(["here", "earlier", "too-large"]),
   /** Number of this run's inputs in earlier segments. */
   inputsBefore: natural,
@@ -199,7 +199,7 @@ export function markKind({ code }: EffectMark): string {
 }
 
 /**
- * For a message, the checksum covers the signature instead of the payload. Equal payloads get equal signatures.
+ * For a message, the checksum covers the signature instead of the payload. That works because signing is deterministic.
  * For an execution, it omits the results, because a different result would also show in replies and checkpoints.
  */
 export function checksum(effect: Effect<MessageBase>): number {

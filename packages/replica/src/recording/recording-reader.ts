@@ -18,11 +18,11 @@ export type RecordingPart =
   /** The header is damaged, so the segment's run is unknown. */
   | { readonly kind: "unreadable" };
 
-/** Why a run lacks its base, by the `base` field of the run's first header. */
+/** If a run's base can't be read, the `base` field in the run's oldest remaining header tells why. */
 const NO_BASE = { here: "damaged", earlier: "beginning-gone", "too-large": "base-too-large" } as const;
 export type NoBase = (typeof NO_BASE)[RecordingHeader["base"]];
 
-/** If inputs are missing, skips the rest of their run. A run without a base keeps its inputs, which can serve as evidence. */
+/** After a gap in a run's inputs, skips the rest of that run. Yields inputs even if the base is missing, because they can be evidence. */
 export function* readRecording({ folder, clusterId, replica }: RecordingOf): Generator<RecordingPart> {
   let life: number | null = null;
   /** The number of inputs in this run so far. Null after a gap. */

@@ -13,7 +13,6 @@ import {
 } from "./format.js";
 import type { RecordingOf } from "./recording-reader.js";
 
-/** The base can take up at most this share of a recording. */
 const BASE_SHARE = 0.5;
 
 export interface RecordingOptions extends RecordingOf {
@@ -37,7 +36,7 @@ export class RecordingWriter extends RingWriter {
       header: (segment, isFirst) => {
         if (isFirst) run.life = segment;
         const items = unwritten === null ? [] : encodeBase(unwritten, bounds.totalBytesMax * BASE_SHARE);
-        // Release the base, or the replica's first state would stay in memory.
+        // Drop this reference, or the state with which the replica started would stay in memory.
         unwritten = null;
         if (items === null) run.isBaseTooLarge = true;
         const header: RecordingHeader = {

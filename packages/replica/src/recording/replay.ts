@@ -169,7 +169,7 @@ function isSame(mark: EffectMark | undefined, effect: Effect<MessageBase> | unde
 /** Selects one run of a replica, or all runs if `life` is null. The selection ends after the input with the number `upTo`. */
 export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null; upTo?: number }>;
 
-/** Uses the replica's service, and its key if the key is here. @throws ClusterError if either can't be used */
+/** Uses the replica's service, and also its key if that is on this machine. @throws ClusterError if either can't be used */
 export function replayReplica(wish: ReplayWish, onLife?: ReplayWith["onLife"]): ReplayReport {
   const { dir, cluster, replica } = wish;
   const service = serviceOf(dir, cluster);
@@ -179,7 +179,7 @@ export function replayReplica(wish: ReplayWish, onLife?: ReplayWith["onLife"]): 
 
 export function* recordedParts({ dir, cluster, replica, life, upTo }: ReplayWish): Generator<RecordingPart> {
   const folder = new ClusterPaths(dir).recording(replica);
-  /** Ignores limits and timeouts, because they can change between runs. */
+  /** Doesn't compare limits and timeouts, because they can change between runs. */
   const fitsCluster = ({ config }: RecordedBase) =>
     config.self === replica &&
     config.replicas === cluster.replicas.length &&
@@ -228,7 +228,7 @@ function portsWithoutKey({ cluster, replica }: ReplayWish): Ports {
   };
 }
 
-/** The checksum of an effect with a made-up signature can't match the recording. */
+/** True if the effect contains a made-up signature. Its checksum then can't match the recording, so only its kind is compared. */
 function lacksSignature(effect: Effect<MessageBase>): boolean {
   if (effect.kind === "persist") return hasMark(effect.record);
   if (effect.kind === "checkpoint-stable") return effect.records.some(hasMark);

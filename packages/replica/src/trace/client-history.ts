@@ -7,7 +7,7 @@ import { openFile, readJson } from "../text.js";
 import { type HistoryHeader, historyHeaderSchema, lineOf, TRACE_VERSION } from "./format.js";
 import { beginningOf, bytesIn, packParts } from "./packing.js";
 
-/** Limit on the total size of a cluster's histories. */
+/** Limit on the total size of the files in which a cluster's clients record their requests and answers. */
 const HISTORY_BYTES_MAX = 64 << 20;
 /** A client begins a new file only if its current file has reached this share of `HISTORY_BYTES_MAX`. */
 const FILE_PART_MIN = 1 / 1024;
@@ -31,7 +31,7 @@ interface ClientHistoryOptions {
 const allowances = new Map<string, number>();
 
 /**
- * Records each request before it is sent. At the size limit, each history continues in a new file, old files are packed,
+ * Records each request before it is sent. At the size limit, each history continues in a new file, old files are compressed,
  * and the oldest are deleted. If the disk fails, the client continues without a history.
  */
 export class ClientHistory {
@@ -69,7 +69,7 @@ export class ClientHistory {
     this.#flush();
   }
 
-  /** Request `from` gets a new timestamp. Call this in the same turn of the event loop that sends the new request. */
+  /** The client resends its request under a new `timestamp`, instead of `from`. Send it in the same turn of the event loop. */
   fellBack(from: number, timestamp: number): void {
     this.#put({ kind: "fell-back", client: this.#header.client, from, timestamp });
     this.#flush();
@@ -137,7 +137,6 @@ export class ClientHistory {
   }
 }
 
-/** `isFinished` is false if the last line is incomplete. */
 function stateOf(path: string): { readonly part: number; readonly isFinished: boolean } {
   if (!existsSync(path)) return { part: 0, isFinished: true };
   const [header = ""] = beginningOf(path, HEADER_BYTES_MAX).split("\n");

@@ -19,9 +19,9 @@ type JudgedCluster = Pick<ClusterConfig, "clusterId" | "replicas" | "faults" | "
  */
 export class ClusterTrace {
   readonly histories: ReadHistories;
-  /** Executed requests that are missing from the histories for no known reason. Only `events` changes the two counts. */
+  /** Counts executed requests that the histories lack for no known reason. Only `events()` updates this count and the next one. */
   unknownRequests = 0;
-  /** Executed requests of programs with a client file. Such programs keep no history. */
+  /** Counts executed requests from programs that connect with a client file. Such programs keep no history. */
   requestsElsewhere = 0;
   /** False if the processes ran on several machines. The replicas' times are then only estimates. */
   readonly hasOneClock: boolean;
@@ -53,7 +53,7 @@ export class ClusterTrace {
     this.hasOneClock = traces.every(({ boot, shiftMs }) => boot === traces[0]?.boot && shiftMs === 0);
     const boot = this.hasOneClock ? (traces[0]?.boot ?? null) : bootId();
     this.#isOfThisBoot = boot === bootId();
-    // Times from an earlier boot can't be compared with `end`, but all such events came before it.
+    // Times from an earlier boot can't be compared with `end`. All events of that boot happened before `end`, so omit none.
     const until = this.#isOfThisBoot ? end : Number.POSITIVE_INFINITY;
     const options = { folder: paths.history, clusterId, boot, until, before };
     const from = window.kind === "judged" ? judgedFrom(cluster, traces, historiesSince(options)) : beginningOf(cluster, traces);
@@ -107,7 +107,7 @@ export class ClusterTrace {
   events(): Generator<TraceEvent> {
     const readers = this.#readers.filter((_, replica) => !this.#omitted.includes(replica));
     const streams = [this.histories.events, ...readers.map((reader) => reader.events())];
-    // With estimated times, a message could seem to arrive before it was sent.
+    // Without a common clock, the times are estimates. In the order of these times, a message could arrive before it was sent.
     const merged = this.hasOneClock ? mergedByTime(streams) : mergedCausally(streams);
     return withUnknown(merged, this.histories, this.#clientsElsewhere, this);
   }
@@ -185,7 +185,7 @@ export function* withUnknown(
     for (const { client, timestamp, operations } of event.kind === "executed" ? event.requests : []) {
       const request = requestText({ client, timestamp });
       if (known.has(request)) continue;
-      // If a complete part of the history lacks the request, the client never sent it. Add nothing, so that the checkers notice.
+      // The history is complete around this timestamp, so the client never sent the request. Add no event, so that the checkers notice.
       if (covered.some((range) => range.client === client && range.first <= timestamp && timestamp <= range.last)) continue;
       known.add(request);
       const isBeforeHistories = since !== null && event.at < since + OPEN_MS_MAX;

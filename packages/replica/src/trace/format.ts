@@ -48,7 +48,7 @@ export function headerIn(text: string): SegmentHeader | null {
   return readJson(segmentHeaderSchema, text.split("\n", 1)[0] ?? "");
 }
 
-/** Several processes can use a client's identity, one after another. Each begins with this line. */
+/** Several processes can act as the same client, one after another. Each writes this line before its events. */
 export const historyHeaderSchema = v.object({
   ...common,
   client: natural,
@@ -60,7 +60,7 @@ export type HistoryHeader = v.InferOutput<typeof historyHeaderSchema>;
 /** A line that is not an event. It counts the dropped messages since the process started, by reason. */
 export const droppedSchema = v.object({ dropped: v.record(v.string(), natural) });
 
-/** A line from an earlier release: the client recorded nothing after this time, but might have sent more requests. */
+/** Only older versions of bft wrote this line. The client recorded nothing after this time, but might have sent more requests. */
 export const endedSchema = v.object({ ended: v.number() });
 
 export function firstTimeIn(text: string): number | null {

@@ -41,7 +41,7 @@ export const OPEN_MS_MAX = 60_000;
 interface HistoryOptions extends Omit<TraceReaderOptions, "replica"> {
   /** Files that ended long before this time are not read. */
   readonly from?: number;
-  /** The ids of the clusters before each change of the members. Their histories are in the same files. */
+  /** The ids of earlier clusters, which ended when the members changed. Their histories are in the same files. */
   readonly before?: readonly string[];
 }
 
@@ -101,7 +101,7 @@ function rank({ kind }: TraceEvent): number {
 }
 
 function sectionsIn(path: string): readonly Section[] {
-  // The last part is empty, or a line that a killed process did not finish.
+  // Drop what follows the last newline: nothing, or a line that a killed process did not finish.
   const lines = (textOf(path) ?? "").split("\n").slice(0, -1);
   const sections: Section[] = [];
   for (const [index, line] of lines.entries()) {
@@ -124,7 +124,7 @@ function headerOf(line: string): HistoryHeader | null {
   return line.startsWith('{"version":') ? readJson(historyHeaderSchema, line) : null;
 }
 
-/** A client's timestamps always increase, so a section has every request between its first and its last. */
+/** The range of timestamps in which the section has every request of its client. This relies on timestamps that always increase. */
 function coverage({ header: { client }, events, damage }: Section) {
   const timestamps = events.flatMap((event) => (event.kind === "invoked" || event.kind === "fell-back" ? event.timestamp : []));
   const [first] = timestamps;

@@ -15,11 +15,10 @@ export function* mergedByTime<Item extends { readonly at: number }>(streams: rea
   }
 }
 
-/** How far to read ahead in each stream, in search of a message's sender. */
 const AHEAD = 4096;
 const REMEMBERED = 1 << 16;
 
-/** Merges events by time, but an arrival waits for its sending. This works only if the sending is at most `ahead` events away. */
+/** Merges by time, but puts the sending of a message before its arrival. Looks for the sending only `ahead` events into each stream. */
 export function* mergedCausally(streams: readonly Iterable<TraceEvent>[], ahead = AHEAD): Generator<TraceEvent> {
   const processes = streams.map((stream) => new Process(stream, ahead));
   const sent = new RecentNames();
@@ -103,8 +102,8 @@ class Process {
   }
 
   /**
-   * Stops at a restart. A crash can erase the record that a message was sent, and the restarted process can send it again.
-   * A receiver of the first copy must not wait for the second copy.
+   * Reads ahead, but not past a restart. A crash can erase a `sent` event, and the restarted process can send that message again.
+   * If the second `sent` event were visible, a receiver of the first copy would wrongly wait for it.
    */
   #readOn(): void {
     while (this.#read.length < this.#ahead && this.#restart === null) {

@@ -15,7 +15,6 @@ const headerSchema = v.object({
 export type MergedHeader = Omit<v.InferOutput<typeof headerSchema>, "version" | "merged">;
 
 const PIECE_BYTES = 1 << 20;
-/** Much longer than any event. */
 const LINE_BYTES_MAX = 16 << 20;
 
 export function mergedHeaderLine({ protocol, replicas, faults }: MergedHeader): string {
@@ -28,7 +27,7 @@ interface MergedTrace {
   events(onDamage: (what: string) => void): Generator<TraceEvent>;
 }
 
-/** Reads an untrusted file. `problem` is a clause that says why the file is not a trace. */
+/** Reads an untrusted file. `problem` says why the file is not a trace. */
 export function readMerged(path: string): MergedTrace | { readonly problem: string } {
   try {
     const [first] = linesOf(path);
@@ -43,7 +42,6 @@ export function readMerged(path: string): MergedTrace | { readonly problem: stri
 function* eventsOf(path: string, onDamage: (what: string) => void): Generator<TraceEvent> {
   const lines = linesOf(path);
   try {
-    // Skip the header.
     lines.next();
     for (const { number, text } of lines) {
       const event = eventOf(jsonOf(text));

@@ -24,13 +24,13 @@ const NEWLINE = 10;
  * If the process is killed, at least one of the two files remains.
  */
 export async function pack(path: string, omitted: RegExp | null = null): Promise<void> {
-  // Another process might be packing the same file.
+  // The name is unique, because another process might be packing the same file.
   const unfinished = `${path}.${randomUUID()}${UNFINISHED}`;
   const gzip = createGzip({ level: constants.Z_BEST_SPEED });
   async function* pieces(): AsyncGenerator<Buffer> {
     for await (const lines of piecesOf(path)) {
       const kept = omitted === null ? lines : without(omitted, lines);
-      // Copy a small piece, because gzip can still hold it when the next read overwrites the buffer.
+      // After a small piece, the pipeline reads on without waiting for gzip. Copy such a piece, or the next read could overwrite it.
       yield kept.length < gzip.writableHighWaterMark ? Buffer.from(kept) : kept;
     }
   }
@@ -116,7 +116,7 @@ let packing: Promise<void> = Promise.resolve();
 
 /**
  * Packs the full files of clients' histories, and deletes the oldest ones. Never fails.
- * Calls run one after another. Otherwise, one could delete a newer file while another still packs the oldest.
+ * Calls run one after another. Otherwise, one call could delete a newer file while another call still packs the oldest file.
  */
 export function packParts(folder: string, bytesMax: number): Promise<void> {
   packing = packing.then(() => packNow(folder, bytesMax));

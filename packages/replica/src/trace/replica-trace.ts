@@ -35,7 +35,6 @@ export class ReplicaTrace {
   readonly #self: ReplicaId;
   readonly #writer: TraceWriter;
   readonly #dropped = new Map<string, number>();
-  /** The latest content of counters and heartbeats, for `#isNew`. */
   readonly #latest = new Map<string, string>();
   /** Without these limits, useless messages could push important events out of the trace. */
   readonly #rateLimits = new Map<string, () => number>();

@@ -17,7 +17,7 @@ const BETWEEN_STATES_MS = 300_000;
 
 /**
  * Packs old segments in the background. They lose the events that no checker needs, and shrink to a tenth.
- * Also keeps a state every few minutes, because `bft check` can judge answers only if it knows the state before them.
+ * Also keeps the replica's state every few minutes. When old segments are gone, `bft check` needs a state from which to judge answers.
  */
 export class SegmentPacker {
   readonly #folder: string;
@@ -37,7 +37,7 @@ export class SegmentPacker {
   async run(): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
-    // This fails on file systems without hard links.
+    // Ignore errors, because some file systems have no hard links.
     orNull(() => keepState(this.#folder, this.#state));
     try {
       await removeUnfinished(this.#folder);

@@ -19,7 +19,7 @@ export interface Segment extends RingSegment {
 
 const JUST_DELETED = { bytes: 0, header: null, position: null, beginsAt: null };
 
-/** Reads only the beginning of each segment. Packed segments lack arrivals, so in a chart their messages would look lost. */
+/** Reads only the beginning of each segment. Charts must omit packed segments: these lack arrivals, so messages would look lost. */
 export function traceSegments(folder: string, includesPacked = false, shiftMs = 0): readonly Segment[] {
   const segments = ringSegments(folder).filter(({ path }) => includesPacked || !isPacked(path));
   const read = (path: string) => {
@@ -44,7 +44,6 @@ export function segmentsOf(clusterId: string, all: readonly Segment[]): { segmen
   return { segments, isWhole: first >= 0 && segments.every(({ number }, i) => number === from + i) };
 }
 
-/** If a new process began the segment, its `started` event contains the position. */
 function positionIn(text: string, header: SegmentHeader | null): Position | null {
   if (header === null || !header.begins) return header?.standing ?? null;
   const events = text.split("\n").map((line) => eventOf(jsonOf(line), { replica: header.replica }));
@@ -95,16 +94,16 @@ const END: Position = { view: Number.POSITIVE_INFINITY, lastExecuted: Number.POS
 const AROUND = 256 << 10;
 const VIEW_CHARACTERS = 1 << 20;
 
-/** The events that change the replica's state. A client's text can't match, because JSON escapes its quotes. */
+/** The events that change the replica's state. Such text inside a client's operation can't match, because JSON escapes its quotes. */
 const STATE_EVENTS =
   /"kind":"(?:started|crashed|disk-lost|behaves|broke|view-change-started|view-entered|abstaining|votes-again|state-installed|link-fault)"/g;
 
-/** Returns the earlier `STATE_EVENTS`, and then the lines in the window. Omits the header. */
+/** Returns the `STATE_EVENTS` from before the window, and then the lines in the window. Omits the header. */
 export function linesIn(window: TraceWindow, text: string): readonly string[] {
   const [from, to] = rangeIn(window, text);
   const start = from <= 0 ? 0 : text.indexOf("\n", from) + 1;
   const end = to >= text.length ? text.length : text.indexOf("\n", to) + 1 || text.length;
-  // The last part is empty, or a line that a killed process did not finish.
+  // Drop what follows the last newline: nothing, or a line that a killed process did not finish.
   const lines = text.slice(start, end).split("\n").slice(0, -1);
   if (start === 0) return lines.slice(1);
   const states = [...text.slice(0, start).matchAll(STATE_EVENTS)];
@@ -119,7 +118,7 @@ function rangeIn(window: TraceWindow, text: string): readonly [from: number, to:
       ? [`"seq":${window.seq},`, `"seq":${window.seq}}`]
       : [`"view":${window.view},`, `"newView":${window.view},`];
   const mentions = names.map((name) => text.indexOf(name)).filter((at) => at >= 0);
-  // The first mention might be at the start of the next segment, so read the end of this one.
+  // This segment never mentions the number. Read its end anyway, because the next segment might mention it right at its start.
   if (mentions.length === 0) return [text.length - AROUND, text.length];
   const first = Math.min(...mentions);
   const last = Math.max(...names.map((name) => text.lastIndexOf(name)));

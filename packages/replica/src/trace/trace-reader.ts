@@ -30,7 +30,7 @@ function emptySummary(replica: number, segments: readonly Segment[], fromTheBegi
     fromTheBeginning,
     /** False if one of the replica's processes ran with `--trace off`. */
     traced: segments.every(({ header }) => header?.traced !== false),
-    /** The latest JavaScript engine that ran the user's code and is not ours. It can have given other results. */
+    /** Set if the user's code ran on another JavaScript engine than ours, which can give other results. Names the latest such engine. */
     otherEngine: segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
     lastExecuted: 0,
     lied,

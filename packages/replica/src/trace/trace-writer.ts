@@ -10,7 +10,7 @@ export interface TraceWriterOptions {
   readonly folder: string;
   readonly clusterId: string;
   readonly replica: number;
-  /** This replica's clusters before each change of the members. Other clusters in the folder had another replica with this id. */
+  /** The ids of earlier clusters that had this replica as a member. In the folder's other clusters, another replica had its id. */
   readonly before?: readonly string[];
   /** The file with the replica's latest saved state. */
   readonly state?: string;
@@ -72,7 +72,7 @@ export class TraceWriter extends RingWriter {
     advance(this.#standing, event);
   }
 
-  /** Use `add` for events, because they also update the next header. */
+  /** Use `add` for events, because it also updates `standing` for the header of the next segment. */
   writeLine(value: object): void {
     const line = lineOf(value);
     this.write(UTF8_BYTES_MAX * line.length, (buffer, at) => at + buffer.write(line, at));
@@ -84,7 +84,7 @@ const UTF8_BYTES_MAX = 3;
 
 /**
  * The latest header says whether the replica lied before that header. Each lie after it has a `behaves` event.
- * A client's text can't match the pattern, because JSON escapes its quotes.
+ * Text inside a client's operation can't match the pattern, because JSON escapes its quotes.
  */
 function everLied(folder: string, clusters: readonly string[]): boolean {
   for (const { path } of ringSegments(folder).toReversed()) {

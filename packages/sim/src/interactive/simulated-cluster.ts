@@ -23,7 +23,7 @@ export class SimulatedCluster {
   readonly events: TraceEvent[] = [];
   readonly world: World;
   readonly #actions: Action[] = [];
-  /** What the `link` orders since the last `heal` order have done. */
+  /** The link faults that were ordered since the last `heal`. */
   readonly #impaired: Deed[] = [];
 
   /** @throws RangeError if the plan names an unknown protocol, service or behaviour */
