@@ -9,7 +9,7 @@ export const CUT: LinkImpairment = { ...SOUND, drop: 1 };
 /** A fault, or the repair of a fault. `R` stands for one or more replicas. */
 export type Fault<R = readonly number[]> = Readonly<
   | { kind: "kill"; replicas: R }
-  /** A paused process keeps its memory and its connections, but sends nothing. */
+  /** With `pause`, a process keeps its memory and its connections, but sends nothing. */
   | { kind: "restart" | "pause" | "resume"; replicas: R }
   /** A `behaviour` of null makes the replicas honest again. */
   | { kind: "byzantine"; replicas: R; behaviour: string | null }
@@ -157,7 +157,7 @@ function shown(text: string): string {
   return quoted(text.slice(0, 40));
 }
 
-/** `parseFault` reads this text back. But if an end of a link is an empty list, the parser needs `IDS_OR_NONE`. */
+/** `parseFault` reads this text back. A link from or to no replicas is written with `none`, which only `IDS_OR_NONE` can read. */
 export function faultText(fault: Fault): string {
   const oneWay = "oneWay" in fault && fault.oneWay ? " --one-way" : "";
   switch (fault.kind) {

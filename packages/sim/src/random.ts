@@ -1,4 +1,4 @@
-/** The generator mulberry32. The same seed always gives the same sequence. */
+/** The generator mulberry32. */
 export class Random {
   #state: number;
 

@@ -86,7 +86,6 @@ export interface Moment {
   readonly roles?: ReadonlyMap<string, readonly number[]>;
 }
 
-/** Sets such as `backups` leave out the replicas in `except`. */
 export function select(selector: Selector, moment: Moment, except: readonly number[] = []): Parsed<readonly number[]> {
   const found: number[] = [];
   for (const each of selector) {

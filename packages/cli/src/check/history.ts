@@ -33,7 +33,7 @@ export function checkClients(
   try {
     checked = order.explains(history, service, before) ? line(NAME, looked) : lineOf(history, service, before.root);
   } catch (error) {
-    // A kept state can come from another machine, and be malformed.
+    // The saved state might have been copied from another machine, and so might be malformed.
     if (before.seq === 0) throw error;
     const state = `the kept state after sequence number ${before.seq}`;
     return orUnknown(line(NAME, looked), `${state} cannot be used (${reasonOf(error)})`);

@@ -63,7 +63,6 @@ export function reportOf(
 
 const TONES: Readonly<Record<CheckVerdict, Tone>> = { holds: "good", violated: "bad", unknown: "warn" };
 const VERDICT_WIDTH = "violated".length;
-/** Longer explanations are cut off, but not in the JSON output. */
 const WHY_LENGTH_MAX = 2_000;
 
 export function checkLines({ verdict, summary, liars, checks, since, before }: CheckReport, width: number): readonly Line[] {

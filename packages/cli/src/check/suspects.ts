@@ -9,9 +9,8 @@ function* groupsOf(ids: readonly number[], size: number): Generator<readonly num
 }
 
 /**
- * Returns all groups of hosts that could lie, smallest first. Together with the `faulty` hosts, a group has at most f members.
- * A host can write anything into its own records. So on several machines, a rule counts as broken only if it stays broken
- * whichever group's records are left out.
+ * Returns all groups of replicas whose machines could be lying, smallest first. A group and the `faulty` replicas are at most f together.
+ * A lying machine can forge its trace. So a violation is certain only if it remains when any one group's traces are left out.
  */
 export function suspectsIn(replicas: number, faults: number, faulty: readonly number[]) {
   const ids = range(replicas);
@@ -19,7 +18,7 @@ export function suspectsIn(replicas: number, faults: number, faulty: readonly nu
   return groups.filter((hosts) => new Set([...hosts, ...faulty]).size <= faults);
 }
 
-/** For a violation that follows only from what `hosts` say about themselves. */
+/** For a violation that disappears if the reports of these replicas are left out. */
 export function unlessTheyLie(checked: CheckLine, hosts: readonly number[]): CheckLine {
   const but = `this follows only from the reports of ${replicasNamed(hosts)}, which are a lie or show a fault there`;
   return checked.verdict === "violated" ? { ...doubted(checked, but), replicas: hosts } : checked;

@@ -15,7 +15,7 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
   const checks = new Checks(factsOf(trace, config));
   const found: (Violation | null)[] = [];
   const history: TraceEvent[] = [];
-  /** Requests that no client history contains. Their times come from other clocks, so they count as the earliest requests. */
+  /** Requests that only the replicas' traces show. Their times come from other machines' clocks, so they are put before all others. */
   const timeless: TraceEvent[] = [];
   const recorded = trace.hasOneClock ? null : new Set(trace.histories.events);
   const order = new ExecutedOrder();
@@ -47,7 +47,7 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
   };
 }
 
-/** A host can write anything into its own records. So on several machines, more than f must report the same requests. */
+/** A lying machine can forge its trace. So on several machines, a batch counts only once more than f replicas have reported it. */
 function isConfirmed(
   { replica, seq, requests }: Extract<TraceEvent, { readonly kind: "executed" }>,
   config: ClusterConfig,
@@ -59,7 +59,7 @@ function isConfirmed(
   return getOrCreate(reports, digest, () => new Set()).add(replica).size > config.faults;
 }
 
-/** Looks for a group of hosts without whose records no rule is broken (suspects.ts). */
+/** Looks for up to f replicas whose traces might be forged: without those traces, no rule is broken (suspects.ts). */
 function judgedWithout(trace: ClusterTrace, config: ClusterConfig) {
   for (const hosts of isSpread(config) ? suspectsIn(config.replicas.length, config.faults, trace.liars) : []) {
     const rest = trace.without(hosts);
@@ -110,7 +110,7 @@ export function checkTrace(
     lines: [orUnknown(traced, unreadable ?? gaps), ...rules],
     history: (honest ?? all).history,
     order: (honest ?? all).order,
-    /** If some hosts might have lied, this trace lacks their records. */
+    /** Omits the replicas whose traces might be forged. */
     trace: honest?.trace ?? trace,
   };
 }
@@ -214,7 +214,7 @@ export function ruleLines(
     if (first === undefined) return checked;
     const { what, replicas, seq } = first;
     const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
-    // Only the accused replica's own records show whether it was told to lie.
+    // A replica that the user told to lie (`bft byzantine`) is no violation. But only its own trace shows that, and that trace is missing.
     const [, accused] = replicas;
     if (name === "equivocation" && accused !== undefined && silent.includes(accused)) {
       const why = `there is proof that replica ${accused} lied, but its records are missing, so it is not known whether it was told to`;

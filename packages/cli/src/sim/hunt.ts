@@ -29,7 +29,7 @@ export interface HuntProgress {
   readonly done: number;
   readonly totals: HuntTotals;
   readonly violations: readonly SeedViolation[];
-  /** What a user's program did differently when the first seed passed and ran again. */
+  /** The first seed runs twice even if it passes. This is what a user's program did differently the second time. */
   readonly different: string | null;
 }
 

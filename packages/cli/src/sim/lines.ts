@@ -103,7 +103,6 @@ export function violationLines(found: FoundViolation): readonly Line[] {
   ];
 }
 
-/** For a seed that passed, but behaved differently when it ran again. */
 export function differenceLine(seed: number, different: string): Line {
   return [span(`seed ${seed}: `, "strong"), span(printable(different), "warn")];
 }
@@ -136,7 +135,7 @@ export function verdictLine(violation: Violation | null, undecided = false, miss
   ];
 }
 
-/** After its first line, a violation's text has what a user's program wrote before it ended. */
+/** If a user's program crashed, its last output follows the first line of the violation's text. */
 export function panicLines(violation: Violation | null): readonly Line[] {
   const [, ...lines] = violation?.what.split("\n") ?? [];
   return lines.map((line) => [span(`  ${printable(line)}`)]);

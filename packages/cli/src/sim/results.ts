@@ -18,7 +18,7 @@ export class ResultsFolder {
     });
   }
 
-  /** Returns the path of the new file. @throws CliError if it cannot be written */
+  /** @throws CliError if the file cannot be written */
   write(name: string, text: string): string {
     const file = path.join(this.path, name);
     writingTo(file, "--out", () => writeFileSync(file, text));

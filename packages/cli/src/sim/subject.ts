@@ -62,7 +62,6 @@ export function pinFlagsText(texts: PinTexts): string {
   return flags.join("");
 }
 
-/** No transcript is this long. */
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 const COMPLETE = "a transcript already contains its seed and all options; omit either the file or the other flags";

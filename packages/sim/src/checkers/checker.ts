@@ -106,7 +106,6 @@ export class RequestMap<T> {
     return getOrCreate(this.#clients, client, () => new LatestMap<number, T>(10_000));
   }
 
-  /** True if a value for this timestamp might have been dropped. */
   forgot(client: number, timestamp: number): boolean {
     return timestamp <= (this.of(client).dropped ?? Number.NEGATIVE_INFINITY);
   }

@@ -24,7 +24,7 @@ export class Checks {
   readonly #byKind = new Map<EventKind, Checker[]>();
   /** Each replica's events since it last sent a message. A crash can still undo them. */
   readonly #held = new Map<number, TraceEvent[]>();
-  /** The highest sequence number in each replica's replies. A reply precedes its `executed` event, and proves it durable. */
+  /** The highest sequence number in each replica's replies. A replica replies only after writing, so executions up to here are durable. */
   readonly #replied = new Map<number, number>();
 
   constructor(facts: ClusterFacts, further: readonly ((knowledge: Knowledge) => Checker)[] = []) {
@@ -52,14 +52,13 @@ export class Checks {
     const isNew = kind === "cluster-entered" && event.isNew;
     if ("replica" in event) {
       if (ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null)) this.#held.delete(event.replica);
-      // After a power failure, a replica can execute a batch again. Its old reply doesn't prove that the new execution is durable.
+      // These events can undo executions. So earlier replies no longer prove that an execution is durable.
       if (isNew || kind === "disk-lost" || kind === "power-lost") this.#replied.delete(event.replica);
       if (CAN_BE_UNDONE.has(kind) && (this.#knowledge.lies(event.replica) || this.#holds(event))) return null;
     }
     return isNew || EVEN_OF_LIARS.has(kind) ? this.#show(event) : this.#showOfCorrect(event);
   }
 
-  /** Holds `event` back if it isn't durable yet, or if earlier events of its replica are held back. */
   #holds(event: Extract<TraceEvent, { readonly replica: number }>): boolean {
     const isDurable = event.kind === "executed" && event.seq <= (this.#replied.get(event.replica) ?? 0);
     if (isDurable && !this.#held.has(event.replica)) return false;

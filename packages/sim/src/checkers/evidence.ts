@@ -36,9 +36,10 @@ export function evidence(knowledge: Knowledge): Checker {
     const signer = signerOf(signed.signer, lost.get(signed.signer));
     const recent = sinceDiskLoss.add({ ...signed, signer });
     const hidden = found?.rule === "hidden-certificate";
-    // After a disk loss, a correct replica can contradict its earlier view-changes and new-views, even with a commit.
+    // A correct replica forgets its view-changes and new-views with its disk. So compare them only with messages since the last loss.
     if (kind === "commit") return hidden ? recent : found;
-    // But its view-changes can't omit an earlier commit, because it doesn't vote until a stable checkpoint covers those commits.
+    // One exception: even after a loss, a view-change must not hide an earlier commit. The replica abstains until a stable checkpoint
+    // covers its earlier commits.
     return hidden ? found : recent;
   }
 

@@ -7,7 +7,7 @@ type Size = Pick<ClusterFacts, "replicas" | "faults">;
 
 /** Each change of the members begins a new cluster, with higher sequence numbers and views than the previous cluster. */
 interface Cluster extends Size {
-  /** The correct size of a quorum. A broken protocol might use another size. */
+  /** The size that a quorum should have. A protocol with a bug might use another size. */
   readonly quorum: number;
   /** The last sequence number of the previous cluster. */
   readonly start: number;
@@ -95,7 +95,6 @@ export class Knowledge {
     return this.#clusters.some(({ liars, faults }) => liars.size > (this.toleratesLies ? faults : 0));
   }
 
-  /** Returns null if the view's number doesn't determine the leader. */
   leaderOf(view: number): number | null {
     return protocolNamed(this.facts.protocol).leaderOf(view, this.clusterIn(view).replicas);
   }

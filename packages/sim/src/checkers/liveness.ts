@@ -16,7 +16,7 @@ export function lagMsOf(withinMs: number): number {
   return Math.min(withinMs / 8, Math.max(LAG_MS, withinMs * LAG_SHARE));
 }
 
-/** Clients can submit requests until the end. So only the requests from this first share of the time limit need an answer. */
+/** Clients submit requests until the end. Only those submitted before this share of the time limit has passed need an answer. */
 const OLD_SHARE = 3 / 4;
 
 const NEW_REPLICA = { up: true, view: 0, executed: 0, abstaining: false };
@@ -30,8 +30,8 @@ export function liveness(knowledge: Knowledge): Checker {
   let cause = "the network healed";
   let lagMs = LAG_MS;
   /**
-   * `latest` is the highest executed sequence number. At most once in `lagMs`, the checker takes a sample of it: `recent`, at the
-   * time `since`. The sample before is `due`. It is at least `lagMs` old, so every replica must have reached it.
+   * `latest` is the highest executed sequence number. At most once per `lagMs`, it is copied to `recent`, at the time `since`. The old
+   * `recent` then becomes `due`. So `due` is at least `lagMs` old, and every replica must have reached it.
    */
   const highest = { latest: 0, recent: 0, due: 0, since: 0 };
 

@@ -28,7 +28,7 @@ export function lostDisk(knowledge: Knowledge): Checker {
     },
     "never-heard-of": ({ replica }) => void lost.delete(replica),
     abstaining({ replica, until }) {
-      // Earlier releases have no epochs. There, the replica votes again above the sequence number `until`.
+      // Only traces of earlier releases set `until`. Those releases have no epochs, so this rule doesn't apply to them.
       if (until !== null) lost.delete(replica);
       if (ever.has(replica) || knowledge.lies(replica) || !knowledge.knowsWhatCameBefore) return null;
       return finding(replica, "does not vote, although it has lost nothing");

@@ -78,7 +78,7 @@ export function exactlyOnce(): Checker {
 
 /** An operator's order that the replicas have refused must also fail if it is repeated (core/src/service-code.ts). */
 export function finalRefusals(): Checker {
-  /** For each version of the code, the sequence number after which a refusal is final. */
+  /** For each version of the code, the sequence number of the operator's "final" marker. Only refusals after that marker are final. */
   const finals = new Map<string, number>();
   const refused = new Map<string, number>();
 
@@ -94,7 +94,7 @@ export function finalRefusals(): Checker {
   }
 
   return checkerOf("final-refusals", {
-    // Replicas refuse a request that has an order and further operations. That refusal says nothing about the order, so skip it.
+    // Skip requests with several operations. Replicas refuse an order in such a request, but might accept the same order alone.
     executed: (event) =>
       event.requests.map(({ operations: [order = "", more], results: [result] }) =>
         result && more === undefined ? judge(order, result, event) : null,
@@ -160,7 +160,7 @@ export function answered(knowledge: Knowledge): Checker {
         (each) => (entry.readOnly !== false || each.seq === seq) && sameResults(each.results, results),
       );
       if (right === true || entries.forgot(client, timestamp)) return null;
-      // With more than f liars, a client can accept a correct result before a correct replica sends it.
+      // No correct replica has sent this answer yet. But one still might, if the trace is inexact or if more than f replicas lie.
       if (!knowledge.knowsWhatCameBefore || knowledge.tooManyLiars) {
         if (entry?.readOnly === false) entry.accepted = claim;
         return null;

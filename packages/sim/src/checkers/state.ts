@@ -42,7 +42,7 @@ export function monotone(knowledge: Knowledge): Checker {
 
   return checkerOf("monotone", {
     started({ replica, abstaining, view, lowWaterMark, lastExecuted }) {
-      // A replica that lacks its cluster's first state has never voted in that cluster, so it may start from nothing.
+      // A replica that hasn't got the state with which its cluster began has never voted there. So it, too, may start from zero.
       if (abstaining || lastExecuted < knowledge.startOf(replica)) known.delete(replica);
       return [raise(replica, "view", view), raise(replica, "low", lowWaterMark), raise(replica, "executed", lastExecuted)];
     },
@@ -71,7 +71,7 @@ export function checkpointEquality(knowledge: Knowledge): Checker {
   const firsts = slotMap<{ readonly replica: number; readonly stateDigest: string }>();
 
   function compare(replica: number, seq: number, stateDigest: string, verb: string): Finding | null {
-    // A cluster's first state differs from the previous cluster's last state at the same `seq`. So it gets a key of its own.
+    // A new cluster begins at the `seq` at which the old one ended, but with another digest. So its first state is stored at `seq + 0.5`.
     const isFirst = seq > 0 && seq === knowledge.startOf(replica);
     const first = getOrCreate(firsts, isFirst ? seq + 0.5 : seq, () => ({ replica, stateDigest }));
     if (first.stateDigest === stateDigest) return null;
@@ -112,7 +112,7 @@ export function boundedMemory(knowledge: Knowledge, boundsWith: (leadersMax: num
 export function broke(knowledge: Knowledge): Checker {
   return checkerOf("broke", {
     broke({ replica, error }) {
-      // To make a user's program lie, the simulator gives it false inputs (program/lies/false-world.ts). So it may fail.
+      // The simulator makes a user's program lie by giving it false inputs (program/lies/false-world.ts). It may crash on those.
       if (knowledge.lies(replica) && error.startsWith("ProgramError")) return null;
       const who = knowledge.lies(replica) ? `the liar ${replica}` : `replica ${replica}`;
       return { what: `${who} stopped because of a bug: ${error.replace(/^ProgramError: /, "")}`, replicas: [replica], seq: null };
@@ -133,8 +133,8 @@ export function failed(knowledge: Knowledge): Checker {
 }
 
 /**
- * A replica never refuses a correct replica's message for a reason that proves a fault (core/src/replication/explanations.ts).
- * The rule needs the true sender. So it is off if liars can relay messages, and in live traces, which report unverified senders.
+ * Some reasons to refuse a message prove that its sender is faulty (core/src/replication/explanations.ts). They must never hit a correct
+ * sender. The rule is off if the sender is uncertain: liars can relay messages, and live traces don't verify senders.
  */
 export function refusals(knowledge: Knowledge): Checker {
   const { facts } = knowledge;
@@ -144,7 +144,7 @@ export function refusals(knowledge: Knowledge): Checker {
     dropped({ replica, from, message, reason }) {
       const why = reasons[reason];
       if (why?.kind !== "fault" || !from.startsWith("replica") || knowledge.hadLiars) return null;
-      // In a protocol with certificates, all messages have the kind `own`.
+      // In a protocol that `own/host` runs, the kind `own` stands for all of the protocol's messages, so it tells the user nothing.
       const kind = message === "own" ? "" : ` (${message})`;
       return finding(replica, `refused a message of the correct ${from}${kind}, because ${why.words}`);
     },

@@ -34,7 +34,6 @@ export interface Ballot {
   readonly receivers: (Set<number> | null)[];
 }
 
-/** If a phase has two ballots, a voter or the primary lied. */
 export type ViewVotes = Readonly<Record<VoteKind, Ballot[]>>;
 
 /** Limits what liars can add: the views per slot, and the digests per phase. */
@@ -141,7 +140,7 @@ export class Acceptances {
     return [...this.#acknowledged.keys()].some((view) => this.#countStored(view, leaderOf(view), seq) >= quorum);
   }
 
-  /** The proposal for `seq` that was chosen in an earlier view, in `epoch` or later. The leader of `view` must repeat it. */
+  /** The proposal for `seq` that was chosen before `view`, ignoring epochs below `epoch`. The leader of `view` must propose it again. */
   chosenBefore(seq: number, view: number, { quorum, epoch }: { readonly quorum: number; readonly epoch: number }) {
     for (const [earlier, { "pre-prepare": proposals }] of this.#votes.views(seq)) {
       if (earlier >= view || epochOf(earlier) < epoch) continue;

@@ -19,7 +19,6 @@ export type LinearizabilityVerdict =
 
 export interface CheckOptions {
   readonly service: Service;
-  /** By default, the state before the first request is empty. */
   readonly initial?: State;
   /** How many operations the search may try. The search for a minimal example gets another such budget. */
   readonly budget: number;
@@ -60,7 +59,6 @@ export function checkHistory(history: History, { service, initial = null, budget
 const STEPS_PER_REQUEST = 100;
 const GUESS_SHARE = 0.1;
 
-/** Tries a short search, then a guess of which pending requests took effect, and only then the full search. */
 function decide(model: Model, history: History, facts: ServiceFacts, budget: Budget): Found {
   const limited = (steps: number, purpose: "verdict" | "guess") => {
     const own = { left: Math.min(steps, budget.left) };
@@ -101,7 +99,7 @@ function violated(part: Part, model: Model, facts: ServiceFacts, steps: number):
 const REQUESTS_SHOWN = 8;
 const OPERATIONS_SHOWN = 4;
 
-/** `right` is the correct answer to `furthest.stuck`. Null means unknown. */
+/** `right` is the correct answer to `furthest.stuck`, if known. */
 function explain(part: string, offending: History, furthest: Furthest | null, right: readonly OperationResult[] | null): string {
   const where = part === "everything" ? "" : ` on ${part}`;
   const claim =

@@ -41,7 +41,6 @@ export interface Touched {
   readonly prefixes: readonly string[];
 }
 
-/** We only know that a refused operation changes nothing. */
 const UNKNOWN_SERVICE: ServiceFacts = {
   anonymous: false,
   touches: () => null,
@@ -82,7 +81,7 @@ export function factsOf(service: Service): ServiceFacts {
   return withIdempotency(known ?? UNKNOWN_SERVICE);
 }
 
-/** All idempotency keys count as this one key. They depend on each other, because a new one can displace an old one. */
+/** All idempotency keys count as this one key of the store. They depend on each other, because a new one can displace an old one. */
 const MEMORY = "\0once";
 
 /** A request with an idempotency key might have no effect, depending on earlier requests. */
@@ -178,7 +177,7 @@ function exchangeOf({ operations, results }: HistoryOperation): Exchange {
     const { key } = read;
     const use = (value: string | null) => {
       uses.push({ key, value });
-      // The value need not come from an earlier request if this request has no answer, or has already used `key` itself.
+      // An earlier request must have written the value, unless this request has no answer, or has already touched `key` itself.
       if (result !== null && !met.has(key)) needs.push({ key, value });
     };
     switch (read.word) {

@@ -35,7 +35,10 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   const open = new Map<string, Open>();
   const liars = new Set<number>();
   const reflected = new Set<Open>();
-  /** When a client first got an answer from beyond `after`. Later requests stay, because an older answer to them is a violation. */
+  /**
+   * When a client first got an answer with a `seq` above `after`. Requests invoked later are never left out: if one of them gets an older
+   * answer, the check must see that violation.
+   */
   let firstLater = Number.POSITIVE_INFINITY;
   let place = 0;
   for (const event of events) {

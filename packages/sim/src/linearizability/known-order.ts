@@ -26,7 +26,7 @@ export class ExecutedOrder {
     this.#last = Math.max(this.#last, seq);
   }
 
-  /** The first sequence number after the last gap, or null if nothing was executed. Traces have gaps if their beginning is gone. */
+  /** The first sequence number after the last gap, or null if nothing was executed. Deleting old trace files can leave gaps. */
   get first(): number | null {
     let first = this.#last;
     while (this.#batches.has(first - 1)) first -= 1;
@@ -48,7 +48,7 @@ export class ExecutedOrder {
 function explains(executed: readonly OrderedRequest[], history: History, model: Model): boolean {
   const order = operationsOf(executed, history);
   if (order === null) return false;
-  /** When any request from each position on was first answered. A request that begins later must follow that position. */
+  /** For each position, when the first request from there on was answered. A request invoked later must follow that position. */
   const earliestAnswer = new Float64Array(executed.length + 1).fill(Number.POSITIVE_INFINITY);
   for (let position = executed.length - 1; position >= 0; position--)
     earliestAnswer[position] = Math.min(earliestAnswer[position + 1] as number, order.operations[position]?.returned ?? Infinity);
@@ -86,8 +86,8 @@ function explains(executed: readonly OrderedRequest[], history: History, model: 
 }
 
 /**
- * `operations` has the entry of `history` for each executed request, or null if `history` lacks that client. The other answered
- * requests must be `reads`, which replicas don't order (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
+ * Matches each executed request with its entry in `history`, or with null if `history` lacks that client. Answered requests that were never
+ * executed must be fast reads (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
  */
 function operationsOf(executed: readonly OrderedRequest[], history: History) {
   const clients = new Set(history.map(({ client }) => client));

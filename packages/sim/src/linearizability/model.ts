@@ -3,7 +3,7 @@ import { CODE_VERSION_OPERATION, callOrdered, callService, MerkleStore, PrefixSt
 import { sameResults } from "../collections.js";
 import type { HistoryOperation } from "./history.js";
 
-/** Null is the empty state. Old states are cheap, because states share their identical parts. */
+/** Null is the empty state. Keeping old states is cheap, because states share their identical parts. */
 export type State = Snapshot;
 
 /** A history has no sequence numbers, so we cannot check a service whose answers depend on them. */
@@ -27,7 +27,6 @@ export function modelOf(service: Service, initial: State = null) {
   return {
     initial,
     run,
-    /** Returns the new state, or "illegal" if the request's answer is wrong in this state. */
     step(before: State, request: Request & Pick<HistoryOperation, "readOnly" | "results">): State | "illegal" {
       const { readOnly } = request;
       // Releases give different answers when asked for the version of the code, so accept any answer.

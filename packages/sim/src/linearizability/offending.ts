@@ -43,7 +43,7 @@ export function until(history: History, at: number): History {
 function thinned(history: History, facts: ServiceFacts, fails: (history: History) => boolean): History {
   let kept = history;
   for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    // Requests with `usesValuesOf` can depend on each other, and then go only together. Sort them into the first chunk.
+    // Requests with `usesValuesOf` can depend on each other, so they can only be removed together. Sorting puts them into one chunk.
     const uses = (request: HistoryOperation) => Number((facts.exchange(request)?.usesValuesOf.length ?? 0) > 0);
     const candidates = kept.toSorted((a, b) => uses(b) - uses(a));
     for (let i = 0; i < candidates.length; i += size) {

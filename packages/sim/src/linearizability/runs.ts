@@ -33,7 +33,7 @@ export function* runsTo(
     budget.left -= request.operations.length;
     return model.run(state, request).state;
   };
-  // Try the closest requests first. If the answer is a sum, small requests can then add the remainder.
+  // Try first the requests that bring the result closest to the answer. If the answer is a sum, small requests can then add the rest.
   const ranked = kinds
     .map((kind) => ({ kind, missing: missingIn(after(before, kind)) }))
     .sort((a, b) => a.missing - b.missing)

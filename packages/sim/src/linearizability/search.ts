@@ -20,13 +20,12 @@ export type Found =
 export interface Furthest {
   /** An order in which all answers are correct. It can include pending requests. */
   readonly ordered: readonly HistoryOperation[];
-  /** The state after `ordered`. */
   readonly state: State;
   /** The remaining request with the earliest answer. It must come next, but its answer is wrong here. */
   readonly stuck: Answered;
 }
 
-/** A pending request, which has no answer, has just been ordered. The next request must reveal its effect. */
+/** A pending (unanswered) request has just been ordered. The next request must reveal it, that is, behave differently because of it. */
 interface Unobserved {
   readonly kind: number;
   readonly before: State;
@@ -41,7 +40,7 @@ interface Position {
 }
 
 interface Step extends Position {
-  /** First the chosen moves, then all requests without an effect that could come next. */
+  /** The moves of this step: the chosen ones, and then all requests without an effect whose answers were correct after them. */
   readonly made: readonly number[];
   /** The highest move of an answered request so far, or -1. */
   readonly highest: number;
@@ -157,7 +156,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
 
   function enter(state: State, last: Unobserved | null, chosen: readonly number[], highestBefore: number): void {
     const taken = takeEffectless(state);
-    // If a request was taken, its answer became correct only through the pending request `last`, and so revealed its effect.
+    // A request in `taken` had a wrong answer before the pending request `last`. So it has revealed the effect of `last`.
     const unobserved = taken.length > 0 ? null : last;
     const highest = taken.reduce((a, b) => Math.max(a, b), highestBefore);
     const step: Step = { state, unobserved, made: [...chosen, ...taken], highest, moves: [], tried: 0, runs: null };
@@ -248,7 +247,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     previous[next[move] as number] = move;
   }
 
-  /** Identifies the set of moves so far. To be short, the key lists the unordered requests below `highest`. */
+  /** Identifies the set of moves made so far. To stay short, the key lists `highest` and the lower moves that were not made. */
   function keyFor(highest: number): string {
     let key = String(highest);
     for (let at = next[end] as number; at < highest; at = next[at] as number) key += `,${at}`;
@@ -272,10 +271,10 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   }
 }
 
-/** True if `now` allows no next move that `dead` did not allow. If the states are equal, `now` is then a dead end, too. */
+/** True if the dead end `dead` allowed every move that `now` allows. If both have the same state, `now` is a dead end, too. */
 function covers(dead: Unobserved | null, now: Unobserved | null): boolean {
   if (dead === null) return true;
-  // A longer run of pending requests rules out more continuations. So does a run that touches more groups of keys.
+  // `now` allows fewer moves if it has more pending requests in a row, or if they touch more groups of keys.
   if (now === null || dead.kind !== now.kind || dead.length > now.length) return false;
   return dead.groups.every((group) => now.groups.includes(group)) && sameEntries(dead.before, now.before);
 }

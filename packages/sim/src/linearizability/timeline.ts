@@ -4,14 +4,14 @@ import { answered, type History, type HistoryOperation } from "./history.js";
 import type { Model, State } from "./model.js";
 
 /**
- * Each move of a search chooses the next request. A move is a number. The answered requests have the lowest numbers, in order of
- * invocation. Then come the kinds of pending requests, which have no answer. Identical pending requests are of one kind.
+ * The search builds an order move by move. A move is the number of the request that comes next. Answered requests have the lowest numbers,
+ * in order of invocation. Pending requests, which have no answer, follow. Identical ones form a kind, and share a number.
  */
 export function timelineOf(history: History, facts: ServiceFacts) {
   const alike = new Map(facts.alike(history).map((request, i) => [history[i], request]));
   const asModelled = (original: HistoryOperation) => alike.get(original) ?? original;
   const known = history.filter(answered).sort((a, b) => a.invoked - b.invoked);
-  // No answer shows whether a pending request without an effect was executed.
+  // Leave out pending requests that change nothing, because no answer can depend on them.
   const unanswered = history.filter((request) => !answered(request) && !isEffectless(facts, request));
   const kinds = groupBy(unanswered, (original) => {
     const { client, operations } = asModelled(original);
@@ -26,7 +26,6 @@ export function timelineOf(history: History, facts: ServiceFacts) {
     invoked: known.map(({ invoked }) => invoked),
     returned: known.map(({ returned }) => returned),
     effectless: known.map((request) => isEffectless(facts, request)),
-    /** The requests of each kind, in order of invocation. */
     pending,
   };
 }

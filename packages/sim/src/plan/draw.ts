@@ -35,7 +35,7 @@ export function drawPlan(seed: number, { like, ...given }: Pins): Plan {
   }
 }
 
-/** `like` always copies these options, because they depend on each other. For example, `f` limits the number of liars. */
+/** The option `like` imitates another seed. It always copies these options, because they depend on each other, as `f` and `liars` do. */
 const TOGETHER: ReadonlySet<OptionName> = new Set([
   "scene",
   "protocol",
@@ -64,7 +64,7 @@ const REPLICAS = 4;
 /** A little longer than the view-change timeout. */
 const ROUND_MS = 1_500;
 const REQUESTS_PER_ROUND = 4;
-/** The ways to split the four replicas and the copy into two groups. One group can be empty. */
+/** The number of ways to split the four replicas and the twin's second copy into two groups. One group can be empty. */
 const SPLITS = 2 ** REPLICAS;
 
 export function twinsScenarios(rounds: number): number {
@@ -91,7 +91,7 @@ export function twinsPlan(index: number, rounds: number): Plan {
   };
 }
 
-/** The bits of `choice` name the replicas of one group. The copy is never in that group, or each split would occur twice. */
+/** The bits of `choice` name the replicas of one group. The twin's second copy is always in the other, so that no split occurs twice. */
 function split(round: number, choice: number): Action[] {
   const away = range(REPLICAS).filter((replica) => ((choice >> replica) & 1) === 1);
   return at(round * ROUND_MS, away.length === 0 ? MEND : deedsOf({ kind: "partition", groups: [away] }, REPLICAS + 1));

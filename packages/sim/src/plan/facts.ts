@@ -9,7 +9,8 @@ export function factsOf(plan: Plan): ClusterFacts {
   const { checkpointInterval, clientWindow, batchOperationsMax, viewChangeTimeoutMs, statusIntervalMs } = settings;
   const liars = lyingReplicas(plan);
   const isQuick = 10 * network.delayMsMax <= viewChangeTimeoutMs && 4 * statusIntervalMs <= viewChangeTimeoutMs;
-  // If messages overtake each other, the first request that a backup receives can be the last one that the primary proposes.
+  // With reordering, the request that a backup is timing can be the last that the primary orders. If ordering all open requests takes
+  // longer than the timeout, that backup rightly starts a view change.
   const canTimeOut = network.reorder && workMsOf(plan) > viewChangeTimeoutMs;
   return {
     protocol,
@@ -72,7 +73,7 @@ function timingOf(plan: Plan): Timing | null {
   const { viewChangeTimeoutMs, statusIntervalMs, clientRetryMs } = settings;
   const liarsMax = protocolNamed(plan.protocol).toleratesLies ? faults : 0;
   const workMs = workMsOf(plan);
-  // A replica can drop a message that arrives out of order. The others resend it after the next status message.
+  // The timeout must also cover status intervals: a replica that drops an early message gets it again only after its next status report.
   const isQuick = 2 * workMs + 2 * statusIntervalMs <= viewChangeTimeoutMs;
   const hasFaults = plan.actions.some(({ kind }) => kind !== "submit");
   if (hasFaults || !isTimely(plan) || lyingReplicas(plan).length > liarsMax || !isQuick) return null;

@@ -21,11 +21,14 @@ const quietWith = (random: Random): Pins =>
 const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> = {
   none: () => ({}),
 
-  /** Clients write two values to one key, and a liar makes replicas fall behind. So outdated replicas can send equal replies. */
+  /**
+   * Tests fast reads. A liar makes replicas fall behind, and the only key has just two values. So replicas with different old states often
+   * send the same outdated reply.
+   */
   "old-values"(random) {
     const workload = { service: "kv", clients: 8, requests: 200, bursts: 0, keys: 1, values: 2, gets: 0.7 };
     const cluster = { f: 1, checkpoint: 8, pipeline: 4, batch: 1, window: 1, "delay-ms": 2, reads: "fast" } as const;
-    // After a power cut, a replica can lack a write that it has already acknowledged.
+    // Power cuts also make replicas outdated: a replica can forget that it has executed a write.
     const faults = { liars: 1, behaviour: "stale-read", "power-cuts": random.pick([0, 0, 4]), trouble: 2_000 };
     return { ...CALM, ...workload, ...cluster, ...faults };
   },
@@ -52,7 +55,7 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     const cluster = { f: 1, checkpoint: random.pick([1, 4]), pipeline: 8, batch: 16, window: 8, "answer-bytes": 200 };
     const links = { "delay-ms": random.pick([2_000, 4_000]), "timeout-ms": 1_000, "retry-ms": 300, trouble: 8_000 };
     const steady = random.chance(0.7);
-    // Busy clients would repeat each request many times before its answer can arrive.
+    // `healed` is never "busy" here: over such slow links, busy clients would flood the replicas with retries.
     return { ...CALM, ...workload, ...cluster, ...links, steady, healed: "few", trials: random.pick([0, 1, 1]) };
   },
 
@@ -90,7 +93,6 @@ const hasChanges = (seed: number) => seed > 200 && [4, 7].includes(seed % 11);
 const hasMishaps = (seed: number) => seed > 200 && [1, 7].includes(seed % 11);
 const hasMacs = (seed: number) => seed > 200 && seed % 13 === 5;
 
-/** How to draw an option: pick from a list, or call a function. */
 type Draw<T> = readonly T[] | ((random: Random) => T);
 
 const often = (many: number) => [0, 0, 1, 2, many];
@@ -168,9 +170,9 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     pipeline: (random) => Math.min(random.pick([1, 2, 4, 16]), 2 * option("checkpoint")),
     batch: [1, 4, 16],
     window: [1, 2, 8, 16],
-    // A timeout that is shorter than the delays has to double a few times before messages arrive in time.
+    // The short timeouts can be below the message delays. Views then change until the timeout has doubled often enough.
     "timeout-ms": contested ? [200, 50, 50] : [1_000, 1_000, 1_000, 200, 50],
-    // If clients retry soon, all replicas get each request. The backups can then measure how long the primary takes to order it.
+    // With 20 ms, clients soon send each request to all replicas. That tests how backups detect a primary that delays requests.
     "retry-ms": [300, 300, 20],
     reads: hasFastReads ? ["ordered", "ordered", "fast"] : ["ordered"],
     auth: [hasMacs(seed) ? "macs" : "signatures"],

@@ -56,7 +56,7 @@ export interface Heal {
   readonly answersOnly?: true;
 }
 
-/** A wiped replica restarts at once, and a killed one when the others have recovered. `blackout` cuts the power of all. */
+/** After `wipe`, the replica restarts at once. After `kill`, it restarts when the others have recovered. A `blackout` hits all replicas. */
 export type Trial = Readonly<{ kind: "wipe" | "kill"; replica: number } | { kind: "blackout" }>;
 
 type Pace = "checkpointInterval" | "pipelineDepth" | "clientWindow" | "viewChangeTimeoutMs" | "statusIntervalMs";
@@ -90,7 +90,7 @@ export interface NetworkPlan {
   readonly echo: number;
   /** If false, links preserve the order, as TCP does. */
   readonly reorder: boolean;
-  /** If true, retransmissions don't help: a link loses every message that was sent before, except requests. */
+  /** If true, a link loses every repetition of a message, so retransmissions don't help. Only repeated requests still arrive. */
   readonly once?: true;
 }
 
@@ -106,7 +106,7 @@ export type Deed = Readonly<
   /** The next correct replica that reaches `moment` crashes after `changes` more changes to its disk, and restarts after `ms`. */
   | { kind: "ambush"; moment: (typeof MOMENTS)[number]; changes: number; torn: number; ms: number }
   | { kind: "damage"; replica: number; part: Part }
-  /** The replica starts for the first time, instead of at the beginning of the run. */
+  /** The replica does not start with the others. This action is its first start. */
   | { kind: "install"; replica: number }
   /** The replica stops. Its next start finds no key, or the `cluster.json` of its first cluster. */
   | { kind: "mislay"; replica: number; file: Mislaid }
@@ -124,7 +124,6 @@ export type Deed = Readonly<
   /** An `impairment` of null repairs the links, even if they were cut. */
   | { kind: "impair"; from: Ids; to: Ids; impairment: LinkImpairment | null }
   | { kind: "mend" }
-  /** A `behaviour` of null makes the replica honest again. */
   | { kind: "behave"; replica: number; behaviour: string | null; accomplices: Ids }
   /** The replica needs this long for each input. */
   | { kind: "slow"; replica: number; inputMs: number }
@@ -147,7 +146,7 @@ export function lyingReplicas({ liars, twins, actions }: Plan): Ids {
 /** A fault of the links that lasts for at most this share of the timeout must not depose a leader. */
 export const HICCUP_SHARE = 0.1;
 
-/** Maximum number of clients in a scenario, including the one without a name. */
+/** The most clients in a scenario. One of them is reserved for steps that name no client. */
 export const CLIENTS_MAX = 8;
 
 export const NO_FAULTS = { late: 0, lateMsMax: 0, drop: 0, duplicate: 0, echo: 0, reorder: false };

@@ -15,7 +15,7 @@ import { largestWork, nextWork } from "./workload.js";
 export const HEALED_WITHIN_MS = 240_000;
 /** The time limit is also at least this many message delays, which matters over slow links. */
 const HEALED_WITHIN_DELAYS = 200;
-/** Protocols with certificates get more time, because Tendermint begins each batch with short timeouts (L54). */
+/** Protocols that `own/host` runs get more time, because Tendermint begins each batch with short timeouts (line 54 of its algorithm). */
 const HEALED_WITHIN_DELAYS_HOSTED = 500;
 
 /** @throws RangeError if pinned options are incompatible, or name an unknown behaviour */
@@ -75,7 +75,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
   };
 }
 
-/** A replica that is behind can never catch up if it gets only small answers while many clients stay busy. */
+/** If many clients stay busy, a replica that fetches missed batches in such small answers never catches up. `healOf` avoids that case. */
 const SMALL_ANSWER_BYTES = 1_000;
 const BUSY_CLIENTS_MAX = 3;
 
@@ -96,7 +96,7 @@ function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, cor
   const random = new Random(seed, "healing");
   const outside = without(correct, ...core);
   const deaf = random.chance(0.3) ? outside : [];
-  // A stopped replica that has lost its disk never joins again, so it remains one of the f faulty ones.
+  // Wiped replicas outside the core never join again, so they stay faulty. A trial may wipe another one only if f allows that.
   const mayWipe = liars.length + without(wiped, ...core).length < f;
   const mayKill = core.length > protocolNamed(protocol).quorums(replicas, f).quorum;
   const kinds = mayWipe ? (["wipe", "wipe", "kill"] as const) : (["kill"] as const);
@@ -112,7 +112,7 @@ function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, cor
   return { ...usual, ...(deaf.length > 0 && { deaf }), ...(trials.length > 0 && { trials }) };
 }
 
-/** Some lies need a view change or a state transfer, which are rare. So half of the plans with such a lie cause that event. */
+/** Some lies need a view change or a state transfer, which rarely happen by chance. So half of the plans with such a lie force one. */
 function staged(seed: number, drawn: PlanOptions, { liars, correct }: Roles, pins: Pins) {
   const { protocol, replicas, trouble } = drawn;
   const events = liars.map(({ behaviour }) => behaviourOf(protocol, behaviour).occasion.needs);
@@ -128,7 +128,7 @@ function staged(seed: number, drawn: PlanOptions, { liars, correct }: Roles, pin
     const extra = [...at(time, kill(primary, random.below(12))), ...at(Math.floor(time + trouble / 2), restart(primary))];
     return { options: drawn, extra };
   }
-  // A replica fetches a state only if the others have discarded its missing batches. So checkpoints must be frequent.
+  // A replica fetches a state only if the others have discarded the batches that it missed. Frequent checkpoints make them do so.
   const checkpoint = pins.checkpoint ?? new Random(seed, "staged checkpoint").pick([1, 2]);
   const options = { ...drawn, checkpoint, requests: pins.requests ?? Math.max(40, drawn.requests) };
   if (primary === undefined) return { options, extra: [] };
@@ -141,7 +141,6 @@ function staged(seed: number, drawn: PlanOptions, { liars, correct }: Roles, pin
 function submissions(seed: number, options: PlanOptions, { lyingClients }: Roles, faults: readonly Action[]): Action[] {
   const { requests, clients, service, batch, trouble, bursts } = options;
   const random = new Random(seed, "workload");
-  // Requests come at any time, only at the beginning, in bursts with pauses in between, or shortly before and after faults.
   const times = new Random(seed, "times of requests");
   const span = times.chance(0.2) ? trouble / 10 : trouble;
   const anyTime = () => Math.floor(times.next() * span);
@@ -216,7 +215,7 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
     }),
     ...mended("clogs", ifAnyStruck(options.clogs), 0.4, (random) => clog([random.pick(struck)], allOrOne(random, all))),
     ...mended("losses", ifAnyStruck(options.losses), 0.6, (random) => {
-      // If the messages of one phase are lost, replicas lock batches that nobody can execute yet.
+      // Often lose the messages of one phase, because replicas then lock batches that nobody can execute yet.
       const message = isHosted && random.chance(0.7) ? random.pick(words.phases).name : random.pick(losable);
       return { kind: "lose", message, from: isAnybody ? allOrOne(random, all, 0.6) : struck, to: allOrOne(random, all, 0.6) };
     }),
@@ -253,8 +252,8 @@ function powerFailure(random: Random, time: number, all: Ids, later: () => numbe
 }
 
 /**
- * No answered write may be lost if all replicas lose power at once. So a client writes just before such a blackout, and reads
- * just after it. Or links fail first, so that the power fails in the middle of a view change.
+ * In a blackout, all replicas lose power at once. This function adds one of two tests to each blackout. In the first, a client writes just
+ * before it and reads just after it. In the second, links fail beforehand, so that the power fails during a view change.
  */
 function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Action[]): Action[] {
   const { replicas, clients, requests, "delay-ms": delayMs, "timeout-ms": timeoutMs, "retry-ms": retryMs } = options;
@@ -300,7 +299,6 @@ function mishapsOf(seed: number, options: PlanOptions, roles: Roles, changes: re
   const installed = late.flatMap((replica) => at(core.includes(replica) ? soonAfter(0) : trouble, { kind: "install", replica }));
   const mishap = (): Deed[] => {
     const [lost] = wiped;
-    // Disks often fail together with the power.
     if (lost !== undefined && !random.chance(0.5)) return [...all.map((id) => powerCut(id, 0, 1000)), loss(random, 0.5, lost)];
     const file = random.pick(MISLAID);
     return allOrOne(random, all).map((replica) => ({ kind: "mislay", replica, file }));
@@ -330,7 +328,7 @@ function hiccups(seed: number, options: PlanOptions, work: readonly Action[]): A
   });
 }
 
-/** The operator orders two changes of the service's code, which can fail (world/clusters.ts). Clients repeat some orders. */
+/** The operator orders two changes of the service's code, which can fail (world/clusters.ts). Clients also replay some of these orders. */
 function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): readonly Action[] {
   const random = new Random(seed, "orders");
   const orders = [0, 1].flatMap((before) => codeOperations(before, "", "", () => signatureFor(0)));
@@ -356,7 +354,7 @@ function changesOf(seed: number, options: PlanOptions, { liars, wiped }: Roles):
     const smaller = replicasFor(now.f - 1);
     const mayShrink = now.f > 1 && faulty.filter((id) => id < smaller).length < now.f;
     const any = truthy<Change["kind"]>(["replace", "replace", now.f < FAULTS_MAX && "grow", mayShrink && "shrink"]);
-    // With mishaps, the operator undoes the previous change. So new replicas can get the ids of replicas that have left.
+    // In a plan with mishaps, the cluster grows after it shrank, and the reverse. New replicas then reuse the ids of former members.
     const back = truthy<Change["kind"]>([last === "shrink" && "grow", last === "grow" && mayShrink && "shrink"]);
     const kind = random.pick(mishaps > 0 && back.length > 0 ? back : any);
     last = kind;

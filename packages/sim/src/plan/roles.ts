@@ -39,7 +39,7 @@ export function rolesOf(seed: number, options: PlanOptions) {
   // After losing its disk, a replica counts as faulty until it votes again.
   const wiped = random.sample(correct, Math.min(options.wipes, Math.max(0, f - liars.length)));
   const lyingClients = Array.from({ length: Math.min(options["lying-clients"], clients) }, (_, index) => {
-    // Only a scene uses the lie `accomplice` (options.ts).
+    // The lie `accomplice` is never drawn, because it only helps lying replicas (see `starvation` in options.ts).
     const { name } = random.pick(CLIENT_BEHAVIOURS.filter((each) => each.name !== "accomplice"));
     const pinned = options["client-behaviour"];
     return { client: clients - 1 - index, behaviour: known(CLIENT_BEHAVIOURS, pinned === ANY ? name : pinned) };
@@ -53,7 +53,6 @@ export function rolesOf(seed: number, options: PlanOptions) {
   return { ...cast, struck, core: liars.length > f ? [] : without(correct, ...struck) };
 }
 
-/** The core is empty if there are too many liars. */
 function coreOf(random: Random, options: PlanOptions, correct: Ids, wiped: Ids): Ids {
   const { protocol, scene, f, replicas, liars } = options;
   if (liars > f) return [];
@@ -65,7 +64,7 @@ function coreOf(random: Random, options: PlanOptions, correct: Ids, wiped: Ids):
   return ascending(random.sample(firm, quorums(replicas, f).quorum));
 }
 
-/** Often gives the first liar the id with the most opportunities to lie: 0 in the first view, or 1 in view changes. */
+/** Often makes the first liar the primary that its lie needs: replica 0 leads the first view, and replica 1 leads the next one. */
 function withBestSeat(random: Random, protocol: ProtocolName, liars: Plan["liars"]): Plan["liars"] {
   const [first, ...others] = liars;
   if (first === undefined) return liars;

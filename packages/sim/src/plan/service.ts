@@ -1,7 +1,6 @@
 import { SERVICES, type Service } from "@bft/core";
 import type { Plan } from "./plan.js";
 
-/** @throws RangeError if the service is unknown */
 export function serviceOf({ service, settings: { operationSteps } }: Pick<Plan, "service" | "settings">): Service {
   const named = serviceNamed(service);
   if (operationSteps === 0) return named;

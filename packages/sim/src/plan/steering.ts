@@ -1,12 +1,12 @@
 import { getOrCreate } from "@bft/core";
 import { Random } from "../random.js";
 
-/** Seeds come in blocks of this size. A seed needs no results of its own or the previous block, so threads rarely wait. */
+/** Seeds come in blocks of this size. Steering a seed uses only results from at least two blocks earlier, so threads rarely wait. */
 const BLOCK = 64;
 /** A steered seed aims at the rarest of this many random situations. */
 const DRAWN = 8;
 
-/** Steers a search towards rare situations in which replicas drop messages. To do so, seeds imitate the runs that reached them. */
+/** Steers a search towards rare situations in which replicas drop messages. A steered seed copies options from a run that had one. */
 export class Steering {
   readonly situations = new Set<string>();
   readonly #from: number;
@@ -22,7 +22,7 @@ export class Steering {
     this.#steers = steers;
   }
 
-  /** Returns a seed. Before `choose(next)`, the caller must pass all lower seeds to `learn`, in order. */
+  /** Before it calls `choose(next)`, the caller must have passed all seeds below the returned one to `learn`, in order. */
   needs(next: number): number {
     const block = Math.floor((next - this.#from) / BLOCK);
     return this.#from + (block - 1) * BLOCK;

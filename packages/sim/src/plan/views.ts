@@ -47,7 +47,7 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
   const retryMs = new Random(seed, "retries in views").chance(early.share) ? early.ms : 1_000;
   const size = { f, replicas: replicasFor(f), requests: isStable ? 24 : 16, "retry-ms": retryMs };
   const links = {
-    // Requests arrive in different orders, so correct leaders propose different batches.
+    // Even this small delay lets requests reach the replicas in different orders, so correct leaders propose different batches.
     "delay-ms": 2,
     "timeout-ms": random.pick(isStable ? [24, 40, 40, 100] : [24, 40, 200]),
     trouble: isStable ? 2_000 : 1_200,
@@ -110,7 +110,7 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
     const lose = (message: string, from: Ids, to: Ids): Action => ({ at: 0, kind: "lose", message, from, to, view });
     // Each replica in `to` misses one correct vote. It then reaches a quorum only if the liars vote like the correct replicas.
     const missing = (votes: string, to: Ids) => to.map((id) => lose(votes, [random.pick(othersOf(id))], [id]));
-    // Hides the last votes from the liars. Otherwise, liars would often learn a decision first, and then say no more about it.
+    // Hides the last phase's votes from the liars. A liar that learns of a decision moves on, and tells no more lies about that batch.
     const unaware = () => (hasTwoVotes && random.chance(0.7) ? [lose(lastVotes, othersOf(random.pick(correct)), lying)] : []);
     const divided = () => [...missing(lastVotes, correct), ...unaware()];
     const decidedByOne = () => [...missing(lastVotes, othersOf(one)), ...unaware()];
@@ -120,14 +120,14 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
       ...(random.chance(0.5) ? divided() : unaware()),
     ];
     const witnessed = () => {
-      // The witness is usually cut off in the next view, so it must not lead that view. Most leaders take turns.
+      // The witness is usually cut off in the next view, so it must not lead that view. In most protocols, replica `view % n` leads.
       witness = random.pick(othersOf((view + 1) % replicas));
       return [lose(firstVotes, all, othersOf(witness)), ...(random.chance(0.8) ? [lose(firstVotes, all, lying)] : [])];
     };
     const whole = () => [];
     const noProposal = () => [lose(proposal, all, random.chance(0.3) ? [one] : all)];
     const alone = () => [random.chance(0.5) ? lose(ANY_MESSAGE, all, [one]) : lose(ANY_MESSAGE, [one], all)];
-    // If the previous view locked a batch, often lose this proposal. A liar can then lead before anybody repeats that batch.
+    // If the previous view locked a batch, often lose this view's proposal. A liar can then lead before that batch is proposed again.
     const isSilent = isLocked && random.chance(0.3);
     const absent = witness;
     witness = null;

@@ -52,7 +52,7 @@ export function simulate(
     delivered,
     executed,
     answered: sum(clients, ({ answered }) => answered),
-    /** Includes the views of executions, because some protocols don't report when they enter a view. */
+    /** The highest view. It also comes from `executed` events, because some protocols don't report when they enter a view. */
     view,
     crashes: sum(replicas, ({ crashes }) => crashes),
     transfers: sum(replicas, ({ transfers }) => transfers),

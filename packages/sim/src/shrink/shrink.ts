@@ -65,7 +65,7 @@ function passesFor({ checker, at }: Violation): readonly Pass[] {
     calmerNetwork,
     plainerSettings,
     plainerHeal,
-    // These settings slow the cluster down, and that alone can violate liveness.
+    // Skip these settings for liveness violations: they slow the cluster down, which could cause such a violation without any bug.
     (best) => (checker === "liveness" ? [] : eachSetting(best, ONE_AT_A_TIME)),
     plainerActions,
     shorterTime,
@@ -152,7 +152,7 @@ function* plainerHeal(best: Best): Iterable<Plan> {
   }
 }
 
-/** Moves everything earlier. Keeps the time limit of the recovery, because even a cluster without faults might need it. */
+/** Moves actions earlier. Never shortens `heal.withinMs`, because even a cluster without a bug could then miss that limit. */
 function* shorterTime(best: Best): Iterable<Plan> {
   const { actions, heal } = best.plan;
   const last = actions.at(-1)?.at ?? 0;
@@ -174,7 +174,7 @@ function* shorterTime(best: Best): Iterable<Plan> {
   yield* firstOf(best, rounded);
 }
 
-/** `time` must keep the actions in order. For the end of the faults, `index` is the number of actions. */
+/** `time` must keep the actions in order. It is also called for `heal.at`, with an `index` after the last action. */
 function atTimes(plan: Plan, time: (at: number, index: number) => number): Plan {
   return {
     ...plan,
@@ -187,7 +187,6 @@ function* fewerLiars(best: Best): Iterable<Plan> {
   yield* fewer(best, "liars");
   for (const copy of [...best.plan.twins.keys()].reverse()) yield withoutProcesses(best.plan, [best.plan.replicas + copy]);
   yield* fewer(best, "lyingClients");
-  // A silent liar is the easiest one to understand.
   for (const [index, { replica }] of best.plan.liars.entries())
     yield { ...best.plan, liars: best.plan.liars.with(index, { replica, behaviour: "silent" }) };
 }
@@ -200,7 +199,6 @@ function* fewerClients(best: Best): Iterable<Plan> {
   }
 }
 
-/** First lowers f together with the number of replicas. Then removes spare replicas. */
 function* fewerReplicas(best: Best): Iterable<Plan> {
   for (let before: Plan | null = null; before !== best.plan && best.plan.faults > 1; ) {
     before = best.plan;

@@ -90,7 +90,6 @@ const PATTERNS = Object.entries(SENTENCES).map(([kind, sentence]) => {
   return { kind, pattern: new RegExp(`^${groups}$`, "s") };
 });
 
-/** A fault such as a partition becomes several deeds. */
 export function readDeeds(text: string, replicas: number): readonly Deed[] {
   for (const { kind, pattern } of PATTERNS) {
     const found = pattern.exec(text);
@@ -129,7 +128,6 @@ function readTrials(text: string): readonly Trial[] {
   });
 }
 
-/** Returns null if `text` is not the end of the faults. */
 export function readHeal(at: number, text: string): Heal | null {
   const [, core, withinMs = "", clients, deaf, trials, canStayBehind] = END.exec(text) ?? [];
   if (core === undefined) return null;

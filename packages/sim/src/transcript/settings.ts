@@ -1,7 +1,6 @@
 import type { Plan } from "../plan/plan.js";
 import { clipped, idList, readIds, readNumber, readWhole, Unreadable } from "./text.js";
 
-/** A transcript's plan, together with its purpose. */
 export type Head = Plan & { readonly purpose: string };
 
 /** A `name: value` line at the top of a transcript. */
@@ -92,7 +91,6 @@ const ofPlan = settingsIn((head) => head);
 const ofSettings = settingsIn((head) => head.settings);
 const ofNetwork = settingsIn((head) => head.network);
 
-/** Covers everything above the script. */
 export const SETTINGS: readonly Setting[] = [
   ofPlan("purpose", "purpose", matching(/^(.+)$/, "one line that says what the scenario shows")),
   ofPlan("seed", "seed", whole),

@@ -34,7 +34,6 @@ export function readOperations(text: string): string[] {
   throw new Unreadable(`operations must be JSON strings with commas between them, ${example}; got: ${clipped(text)}`);
 }
 
-/** Shortens and escapes untrusted text for an error message. */
 export function clipped(text: string): string {
   return quoted(text.length > 60 ? `${text.slice(0, 60)}…` : text).slice(1, -1);
 }

@@ -13,7 +13,7 @@ export interface Transcript {
   readonly plan: Plan;
   /** The checker that must find a violation, or null if all checks must pass. */
   readonly violated: string | null;
-  /** The lines of the important events up to the violation. Null if any events are allowed. */
+  /** The lines of the important events up to the violation. If null, a replay compares only the verdict. */
   readonly trace: readonly string[] | null;
 }
 
@@ -43,7 +43,7 @@ function verdictText(violated: string | null): string {
 
 export type TracedRun = Readonly<ReturnType<typeof tracedRun>>;
 
-/** Runs the plan, and keeps the important events until the violation. A checker might detect that violation much later. */
+/** Runs the plan, and keeps the important events up to the time of the violation. The run itself can go on much longer. */
 export function tracedRun(
   plan: Plan,
   simulate: (plan: Plan, onEvent: (event: TraceEvent) => void) => SimulationReport,
@@ -121,7 +121,7 @@ class Lines {
 }
 
 function readSettings(lines: Lines): Head {
-  // The settings and the script replace every value in this plan.
+  // Any plan will do as a start, because the settings and the script replace all its values.
   const plan = { ...drawPlan(0, {}), purpose: "" };
   const numbers = new Map<string, number>();
   for (;;) {

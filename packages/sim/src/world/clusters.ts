@@ -19,7 +19,6 @@ import { getOrCreate, OperationError, principalName, range, readSuccession, succ
 import { replicaIds } from "../byzantine/lie.js";
 import type { Change, Plan } from "../plan/plan.js";
 
-/** A replica as the others see it. */
 export interface Member {
   readonly id: ReplicaId;
   readonly process: number;
@@ -52,7 +51,6 @@ export interface Cluster extends Pick<ReplicaConfig, "replicas" | "faults" | "st
 
 export type Succeeded = Beginning & { readonly proof: Signed };
 
-/** `proof` shows that the cluster follows the previous one. */
 export type Following = Cluster & { readonly proof: Signed };
 
 export class Clusters {
@@ -152,12 +150,12 @@ export function nextFromOperator({ id, cluster }: Member): Following | null {
   return isEnough || others.some((each) => each.earlier.left.has(cluster)) ? null : next;
 }
 
-/** An order is signed for one cluster. A change of the members ends that cluster, so a competing change is then invalid. */
+/** The operator signs each order for one cluster. So after one change of the members, a competing order is invalid. */
 export function signatureFor(cluster: number): string {
   return `operator-of-cluster-${cluster}`;
 }
 
-/** A simulated change of the code keeps the service. Its migration fails if the store has fewer entries than this. */
+/** A simulated change of the code installs the same service again. To test failures, its migration needs this many entries in the store. */
 const ENTRIES_MIN = 3;
 
 /** Returns a service that also executes the operator's orders for the cluster with this number. */
@@ -183,7 +181,7 @@ export function operated(service: Service, cluster: number): Service {
 export function orderOf(change: Change, { number, replicas, faults }: Cluster, { replicasFor }: Protocol): string | null {
   const all = range(replicas);
   const sign = () => signatureFor(number);
-  // Any member that stays can lead first, even one that is down or lies.
+  // The first leader of the next cluster can be any member that stays, even one that is down or lies.
   const order = (next: Omit<Succession, "about" | "leader">) =>
     successionOperation({ ...next, leader: next.stay[number % next.stay.length] ?? 0, about: change.kind }, sign);
   if (change.kind === "replace") {

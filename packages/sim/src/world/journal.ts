@@ -73,7 +73,6 @@ export class Journal {
     this.#identity?.forgetEarlierLogs();
   }
 
-  /** The process ends, and at most `torn` of the newest entries are lost. */
   crash(torn: number): void {
     // Drop the waiting events, because their records might be lost.
     if (torn > 0) this.#untold = [];

@@ -19,7 +19,7 @@ interface About {
   readonly view: () => unknown;
 }
 
-/** Replaces the kind of message in a `lose` action, so that a link loses every message about one view. */
+/** A `lose` action can name this instead of a kind of message. The link then loses every message about one view. */
 export const ANY_MESSAGE = "message";
 
 interface Link {
@@ -27,7 +27,6 @@ interface Link {
   cut: boolean;
   parted: boolean;
   lost: readonly Lost[];
-  /** The waiting messages, or null if the link isn't clogged. */
   clogged: (() => void)[] | null;
   impairment: LinkImpairment;
   /** The ids of all sent messages, if the plan has `once`. */

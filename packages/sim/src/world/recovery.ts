@@ -10,7 +10,7 @@ import type { World } from "./world.js";
 const LOOK_AFTER_MS = 50;
 const PAUSE_SHARE = 1 / 10;
 const BUSY_MS = 100;
-/** If a replica is down, clients stay busy this long, so that the replica misses more batches than the others keep. */
+/** If a replica is down, clients stay busy this long. By then, the others have discarded batches that it missed. */
 const BUSY_WITHOUT_ONE_MS = 4_000;
 
 /** Ends the faults, and runs the trials (`Heal` in plan/plan.ts). The core is the set of replicas that must recover. */
@@ -30,7 +30,7 @@ export function recover(world: World): void {
   finishOn(world, null, () => tryOn(world, trials));
 }
 
-/** If the members change, the plan can't know who will form a quorum. So all correct replicas must finish. */
+/** The first cluster's core. If the members change, nobody knows in advance who will form a quorum, so it has all correct replicas. */
 function firstCoreOf({ plan, hasChanges }: World): readonly number[] {
   return hasChanges ? without(range(plan.replicas), ...lyingReplicas(plan)) : plan.heal.core;
 }
@@ -97,12 +97,12 @@ function finishOn(world: World, down: number | null, next: () => void): void {
   if (isBusy) keepBusy();
 
   function lookLater(executed: number): void {
-    // A replica can lack what was executed during the last pause. So no pause may exceed the lag that the checker allows.
+    // A run can end while a replica lacks the batches of the last pause. So no pause may exceed the lag that the liveness checker allows.
     const pauseMs = clamp(PAUSE_SHARE * (scheduler.now - began), LOOK_AFTER_MS, lagMsOf(withinMs));
     scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => look(executed));
   }
 
-  /** Clients can keep the cluster busy forever. So a replica only has to reach `executed`, the highest number at the last look. */
+  /** Under load, some replica is always behind. So each only has to reach `executed`, the highest sequence number at the last look. */
   function look(executed: number): void {
     const core = coreNow();
     for (const replica of world.replicas) {
@@ -118,7 +118,7 @@ function finishOn(world: World, down: number | null, next: () => void): void {
       isSettled ||= !isWaiting && scheduler.now >= busyUntil;
       if (isSettled && openWork().length === 0) return next();
     }
-    // New requests show whether earlier ones get answers even under load.
+    // Keep submitting while old requests wait, to test that the cluster answers those even under load.
     if (load !== "idle" && isWaiting) submit();
     lookLater(Math.max(executedBefore, ...states.map((state) => state?.lastExecuted ?? 0)));
   }

@@ -63,7 +63,7 @@ export class Scheduler {
     this.now = Math.max(this.now, time);
   }
 
-  /** Leaves out the tasks that are due at exactly `time`, so that the caller can act before they run. */
+  /** Unlike `runTo`, leaves the tasks that are due at exactly `time`, so that the caller can act before they run. */
   runBefore(time: number): void {
     while (this.nextDue < time) this.step();
     this.now = Math.max(this.now, time);

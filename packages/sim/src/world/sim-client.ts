@@ -19,7 +19,6 @@ export class SimClient {
   /** The timestamps of the requests that must be executed in order. */
   readonly inOrder = new Set<number>();
   readonly #world: Surroundings;
-  /** The latest cluster that this client knows. */
   cluster: Cluster;
   readonly #lie: string | null;
   #behaviour: ClientBehaviour | null;
@@ -107,7 +106,6 @@ export class SimClient {
 
   get #keepsOrder(): boolean {
     const { seed, settings } = this.#world.plan;
-    // Half of the programs ask for their requests to be executed in order.
     return settings.inOrder !== "never" && (this.#session + this.id + seed) % 2 === 1;
   }
 
@@ -166,8 +164,8 @@ export class SimClient {
       }
     }
     if (next !== null) return this.#succeed(next);
-    // If another program might have used the same key, the client gives up on a request, and cancels the request's timer.
-    // A new program then submits the request again.
+    // The client machine gives up on a request if another program might have used its key. Only the cancelled retry timer shows that. The
+    // simulator then restarts the client, and submits the request again.
     const cancelled = effects.flatMap((effect) => (effect.kind === "cancel-timer" ? effect.timer : []));
     const lost = [...this.#open].flatMap(([timestamp, open]) => (cancelled.includes(`retry ${timestamp}`) ? [open] : []));
     if (lost.length === 0 || this.isLying) return;

@@ -20,7 +20,7 @@ export class SimDisk implements Disk {
   readonly #unsynced = new Set<string>();
   #recordBefore: ReplicaRecord | null | undefined;
 
-  /** If the replicas are spread over several machines, a new replica starts without a record. */
+  /** The record is the replica's `record.json`. On several machines, a new replica starts without that file. */
   constructor(isSpread: boolean) {
     this.#record = isSpread ? null : NEVER_VOTED;
   }
@@ -157,7 +157,7 @@ export class SimLog {
     }
   }
 
-  /** What a replica finds when it starts. @throws DamageError */
+  /** @throws DamageError */
   content(): Pick<SavedState, "state" | "records" | "powerFailed"> {
     if (this.isDamaged) throw new DamageError("its log is damaged");
     const fetched = this.#fetched;

@@ -42,8 +42,8 @@ export class SimMember extends SimReplica implements Member {
     this.world.reached(this, "enter");
     // On one machine, all processes share `cluster.json`. So a replica finds the newest cluster that any replica has seen.
     if (!isSpread) this.#follow(clusters.adoptedAfter(this));
-    // If the others don't consider this replica new, it acts as if it had lost its disk, even at a late first start.
-    // Only this start can report that to the checkers, because later starts don't ask the others.
+    // A replica that the others don't consider new acts as if it had lost its disk, even if this is its first start. Tell the checkers now,
+    // because later starts don't ask the others again.
     if (isNew === false && !this.#hasLost) this.#noteLoss();
     if (isNew === true && clusters.isUnheard(this)) this.tell({ kind: "never-heard-of", replica: this.id });
     for (;;) {
@@ -54,7 +54,7 @@ export class SimMember extends SimReplica implements Member {
       if (decision.role === "leaves") return this.#leave(this.cluster);
       if (decision.role === "waits") return this.tell({ kind: "cluster-left", replica: this.id });
       if (decision.role === "outdated") {
-        // The replica's folder also contains the proofs of how the earlier clusters ended.
+        // The disk is in a later cluster than `cluster.json`. A real replica then catches up with the proofs in its folder.
         this.#follow(clusters.between(this.cluster, clusters.named(decision.cluster)));
         continue;
       }
@@ -122,7 +122,7 @@ export class SimMember extends SimReplica implements Member {
   follow(next: Following): void {
     if (this.machine !== null) return this.moveTo(next, this.machine, this.#signedAgain(next.proof));
     if (this.#asked === null) return;
-    // This replica asks whether it is new, and no replica is left to answer. But the operator knows the current members.
+    // The replica still asks whether it is new, but the others have moved on. So the operator restarts it in the next cluster.
     this.stop();
     this.#follow([next]);
     this.start();
@@ -164,7 +164,7 @@ export class SimMember extends SimReplica implements Member {
     this.die();
     this.disk.wipe();
     this.earlier.left.clear();
-    // On several machines, the keys and the configuration are lost with the disk. The operator restores the first ones.
+    // On several machines, the key and `cluster.json` are lost too. The operator restores the files that the replica first had.
     if (this.world.isSpread) {
       this.disk.keyFiles.clear();
       this.disk.keyFiles.add(this.key);

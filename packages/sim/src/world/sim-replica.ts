@@ -33,10 +33,9 @@ const LONG_LOG = 256;
 const BUSY_DISK_MS_MAX = 20;
 /** In this share of its crashes, a replica was about to stop anyway, and has begun to hand over its role as leader. */
 const PLANNED_STOPS = 1 / 4;
-/** No replica starts this often. So the session numbers of two replicas with the same id never overlap. */
+/** `life` never gets this high. A replica's session numbers start at a multiple of this, so they differ from its predecessor's. */
 const LIVES_MAX = 1_000_000;
 
-/** The process has ended just before a change to its disk. */
 class Crashed extends Error {}
 
 /** A replica's process: it gives inputs to the machine, carries out the effects, and crashes. `SimMember` starts the process. */
@@ -67,7 +66,7 @@ export abstract class SimReplica {
   readonly #busyDisk: Random;
   readonly #stops: Random;
   readonly #timers: Timers;
-  /** Must stay one object within a cluster, because it is the key of a liar's memory (protocols/hosted/lies/speaker.ts). */
+  /** A liar's memory is stored under this object (protocols/hosted/lies/speaker.ts). So replace it only when the cluster changes. */
   #config: ReplicaConfig;
   #isFlushing = false;
   #behaviour: Behaviour<MessageBase> | null = null;
@@ -135,7 +134,6 @@ export abstract class SimReplica {
     this.take({ kind: "timer-fired", timer });
   }
 
-  /** A new process knows only what is on the disk. */
   protected newProcess(): void {
     this.life += 1;
     this.identity = new Identity(this.disk, this.world.isSpread);
@@ -218,7 +216,7 @@ export abstract class SimReplica {
     for (const [input, cluster] of waiting) this.take(input, cluster);
   }
 
-  /** Null makes the replica honest. @throws RangeError if there is no behaviour with this name */
+  /** @throws RangeError if there is no behaviour with this name */
   behave(behaviour: string | null, accomplices: Ids): void {
     const { cluster, world } = this;
     const own = { config: this.#config, ports: world.portsOf(this.principal, cluster), service: cluster.service };
@@ -281,9 +279,9 @@ export abstract class SimReplica {
     this.tell({ kind: "retained", replica: this.id, retained: machine.inspect().retained });
   }
 
-  /** A restart must work at any moment, but few crashes hit a critical moment. So test restarts without a crash, too. */
+  /** A restart must work at any moment, but few crashes hit a critical one. So test that a machine can be built from the disk now. */
   #tryToRecover(): void {
-    // A liar's disk can contain anything, and a user's program is slow to start.
+    // Skip liars, whose disks can contain anything, and users' programs, which are slow to start.
     if (this.lies > 0 || this.world.protocol.end !== undefined) return;
     const { log } = this.journal;
     this.journal.flush();
@@ -379,7 +377,7 @@ export abstract class SimReplica {
       if (to !== this.id) this.world.send(sender, replicaPrincipal(to as ReplicaId), effect.signed);
   }
 
-  /** A new replica has taken over the id. The old replica can keep running for the others, but the trace omits it. */
+  /** A new replica has taken over this id. On several machines, the old replica keeps running, but its events no longer enter the trace. */
   retire(isReplacedHere: boolean): void {
     this.#isRetired = true;
     // On one machine, the new replica starts only after the old one has ended.
@@ -425,9 +423,9 @@ export function settingsOf(
   { seed, clients, settings }: Plan,
   self: ReplicaId,
 ): Omit<ReplicaConfig, "replicas" | "faults" | "start"> {
-  // If replicas kept batches in every run, they would rarely have to fetch a state.
+  // Most runs keep no batches below the stable checkpoint. Otherwise, a replica that is behind would rarely have to fetch a state.
   const intervalsKept = seed % 4 === 0 ? 4 : 0;
-  // A primary replaces a larger new-view with a short one. Simulated new-views are small, so only a limit of 0 tests that.
+  // Above this size, a primary sends a short form of its new-view. Simulated new-views are small, so some runs set the limit to 0.
   const wholeNewViewBytes = seed % 8 === 7 ? 0 : 1 << 16;
   const macs = settings.auth === "macs";
   return { self, clients, ...settings, macs, intervalsKept, wholeNewViewBytes, operationBytesMax: OPERATION_BYTES_MAX };

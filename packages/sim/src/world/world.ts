@@ -28,7 +28,7 @@ import { SimClient } from "./sim-client.js";
 import { SimMember } from "./sim-member.js";
 import type { Sender, Surroundings } from "./surroundings.js";
 
-/** How often a liar gives new replicas a false first state. Otherwise, they get no copy: a true one would only save time. */
+/** The probability that a liar hands new replicas a false copy of the state. True copies are not simulated: they would only save time. */
 const COPIES_FROM_LIARS = 0.5;
 
 export interface Flight {
@@ -97,11 +97,10 @@ export class World implements Surroundings {
     this.clients = Array.from({ length: plan.clients }, (_, id) => new SimClient(id as ClientId, firstClient + id, this));
   }
 
-  /** Starts the replicas. `run` does this itself. */
   begin(): void {
     const later = this.plan.actions.flatMap((each) => (each.kind === "install" ? [each.replica] : []));
     for (const replica of this.replicas) if (!later.includes(replica.id)) this.start(replica);
-    // Each replica must know before any fault that it is new. That takes two rounds, because at first no replica can tell.
+    // Before any fault, each replica must learn that it is new. All ask twice, as the first answer is often "I'm asking too".
     for (let round = 0; round < 2; round++) for (const replica of this.replicas) replica.askOthers();
     this.#hasBegun = true;
   }
@@ -231,7 +230,6 @@ export class World implements Surroundings {
     if (client?.cluster === cluster) client.take({ kind: "message", signed: signed as SignedOf<ClientMessage> });
   }
 
-  /** `because` is null if the message arrives. */
   #tellFate(from: Principal, to: Principal, signed: Signed, because: string | null): void {
     if (!this.detail) return;
     const ends = { from: principalName(from), to: principalName(to) };
@@ -277,14 +275,13 @@ export class World implements Surroundings {
     // Replicas that are down also count as faulty, because they might have lost their disks.
     let faulty = ended.members.filter((each) => each.isLying || each.status()?.abstaining !== null).length;
     return this.clusters.after(ended, succeeded, (id, cluster) => {
-      // Most new replicas wait for their cluster (`waitIn`). Any other looks as if it had lost its disk, and counts as faulty.
+      // Most new replicas start before their cluster does (`waitIn`). One that starts later seems to have lost its disk, and so is faulty.
       const waits = faulty >= cluster.faults || new Random(this.plan.seed, `new replica ${id} of ${cluster.id}`).chance(0.9);
       if (!waits) faulty += 1;
       return this.#recruit(id, cluster, waits, liar && falseCopy(liar.state(), succeeded, random));
     });
   }
 
-  /** `copy` is a false state that a liar gives to the new replica. */
   #recruit(id: ReplicaId, cluster: Cluster, waits: boolean, copy: SavedState["state"]): SimMember {
     const before = this.replicas[id];
     const old = this.clusters.named(cluster.earlier.at(-1) ?? "");
@@ -323,7 +320,7 @@ const DEEDS: ByKind<Deed, [world: World], void> = {
     if (file === "cluster.json") clusters.adopted = clusters.first;
     replicas[replica]?.mislay(file);
   },
-  // On several machines, a new replica would only wait, so the new key would change nothing.
+  // Only on one machine does the unused key end up on the disk of the running replica.
   abandon({ replica }, { replicas, clusters, isSpread }) {
     if (!isSpread) replicas[replica]?.disk.keyFiles.add(keyName(replica, clusters.latest.number + 1));
   },
