@@ -11,7 +11,6 @@ import { operationsText } from "../cluster/operation-text.js";
 import { chartPage } from "../play/page.js";
 import { counted } from "../terminal/text.js";
 
-/** The chart of a long run shows only its first and last events. */
 const [FIRST_MAX, LAST_MAX] = [200, 200];
 
 /** We don't know the phases of a program's messages, so the rows follow the clock. */
@@ -26,7 +25,6 @@ export function chartOfWorld(plan: Plan, all: readonly TraceEvent[], title: stri
     invoked: (event) => asks("asks", event),
     "fell-back": (event) => asks("asks again", event),
   });
-  // Messages that are still under way at the end had no effect.
   return { ...chart, messages: chart.messages.filter(({ fate }) => fate !== "unknown") };
 }
 
@@ -35,7 +33,6 @@ function inRows(events: readonly TraceEvent[]) {
   const placed: Placed[] = [];
   const busy = new Set<string>();
   const asked = new Set<string>();
-  /** The drawn messages that have not arrived yet. */
   const underWay: string[] = [];
 
   /** Things that happen at the same time to different processes share a row. */
@@ -43,7 +40,7 @@ function inRows(events: readonly TraceEvent[]) {
     const phase = event.kind === "sent" ? inOwnWords(event.id, event.statement).label : "";
     const last = rows.at(-1);
     const isOtherPhase = phase !== "" && last?.phase !== "" && last?.phase !== phase;
-    // A request arrives in a later row than the one in which its client asked again.
+    // A client's retry (`fell-back`) ends its row, so that the repeated request arrives in a later row.
     if (last?.at !== event.at || isOtherPhase || busy.has(processOf(event)) || placed.at(-1)?.event.kind === "fell-back") {
       rows.push({ at: event.at, phase, seq: null });
       busy.clear();

@@ -18,7 +18,6 @@ const INTERPRETERS: Readonly<Record<string, () => string>> = {
   ".sh": () => "sh",
 };
 
-/** How to build a program, and how to grade it then. */
 const BUILDS: Readonly<Record<string, (file: string, name: string) => readonly [build: string, grade: string]>> = {
   ".c": (file) => [`cc -o replica ${file}`, "bft grade replica"],
   ".go": (file) => [`go build -o replica ${file}`, "bft grade replica"],
@@ -56,7 +55,7 @@ export function directCommand(command: string): string {
 function directPython(name: string): string {
   const options = { encoding: "utf8", stdio: "pipe" } as const;
   const found = orNull(() => execFileSync(name, ["-c", "import sys; print(sys.executable)"], options).trim());
-  // If Python cannot run, the program fails to start too, and the shell says why.
+  // If the lookup fails, keep the name. Starting the program then fails too, and the shell reports why.
   return found ? shellWord(found) : name;
 }
 

@@ -20,7 +20,6 @@ export interface TestResult {
   readonly failed: { readonly world: number | null; readonly because: string; readonly isUnfinished?: true } | null;
 }
 
-/** A line that a replica printed to stderr. */
 export type Print = Readonly<{ at: number; replica: number; text: string }>;
 
 export function ungraded({ stage: onlyStage, test: onlyTest, world }: Choice, because: string): readonly TestResult[] {
@@ -50,7 +49,6 @@ export class Grader {
   readonly #choice: Choice;
   readonly #programs: Programs;
   #hasHung = false;
-  /** Receives what the copies of the program print to stderr. */
   #onPrint: ((replica: number, text: string) => void) | null = null;
 
   constructor(name: string, command: string, programs: Programs, choice: Choice) {
@@ -85,7 +83,7 @@ export class Grader {
       const plan = planOf(this.#protocol, test, world - 1, seed);
       const { failure, wasLiedTo, answered: count } = this.#judge(plan, test);
       if (failure !== null && this.#programs.isTimeUp) return this.#unfinished(passed, only === null ? test.worlds.length : 1);
-      // Repeating a world in which the program hung would only take time.
+      // Repeat a failed world to see whether the program is deterministic. Skip that if the program hung, because it would take long.
       const difference = failure === null || this.#hasHung ? null : this.#protocol.whyDifferent(() => this.#judge(plan, test));
       if (failure !== null) return { world, because: difference ?? failure.because };
       lies += Number(wasLiedTo);

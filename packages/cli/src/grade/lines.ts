@@ -34,7 +34,7 @@ export function withoutRepetition(result: TestResult, earlier: readonly TestResu
 }
 
 export function againCommand(program: string, { seed }: Choice, { stage, test, failed }: TestResult): string {
-  // No single world fails if the program does too little in all of them.
+  // If the program passed every world but did too little, there is no failed world. Then suggest world 1.
   return `bft grade ${program} --stage ${stage} --test ${test} --world ${failed?.world ?? 1}${seed === 1 ? "" : ` --seed ${seed}`}`;
 }
 

@@ -33,7 +33,7 @@ const END_BYTES = 1 << 16;
 const LINES_SHOWN = 12;
 const LENGTH_SHOWN = 1_500;
 
-/** The first frames of a stack are in the user's program. More frames would push the exception's message out of sight. */
+/** A stack trace is cut after its first frames, which are in the user's program. More would push the exception's message out of sight. */
 const FRAMES_SHOWN = 2;
 
 const PANIC = /^(panic: |fatal error: |thread '.*' .*panicked at )/;

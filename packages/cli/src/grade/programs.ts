@@ -66,7 +66,7 @@ export class Programs {
   }
 
   whyUnusable(command: string): string | null {
-    // The first answer has its own time limit.
+    // No budget is needed here, because `LIMITS.startMs` limits the first answer.
     this.allow(Number.POSITIVE_INFINITY);
     const why = whyUnusable(this.start(command));
     return why?.startsWith(STARTS_TOO_SLOWLY) === true ? (whySilent(command) ?? why) : why;
@@ -96,7 +96,7 @@ export class Programs {
   }
 }
 
-/** Closes a silent program's input, to see whether it forgot to flush. Null if it is just slow. */
+/** Runs a silent program again and closes its input, to see whether it forgot to flush its answer. Null if it is just slow. */
 function whySilent(command: string): string | null {
   const options = { input: `${FIRST_LINE}\n`, timeout: LIMITS.startMs, killSignal: "SIGKILL", encoding: "utf8" } as const;
   const { stdout } = spawnSync("sh", ["-c", command], { ...options, stdio: ["pipe", "pipe", "ignore"] });
@@ -162,14 +162,14 @@ function running(pid: number, pipe: Pipe, folder: string, places: BigInt64Array,
       const answer = bytes.toString("utf8");
       if (!isUtf8(bytes)) fail(NOT_UTF8);
       if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
-      // If the line is not JSON, the caller reports that. Whether a second line has arrived yet must not change the error.
+      // If the first line is not JSON, let the caller report that. Otherwise, the error would depend on when a second line arrives.
       if (newline === part.length - 1 || !isJson(answer)) return answer;
       const more = part.toString("utf8", newline + 1);
       fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print what is for you to stderr`);
     }
   }
 
-  /** An extra line would be taken as the answer to the next input. */
+  /** Fails if the program has printed an extra line, because that line would be mistaken for the next answer. */
   function refuseUnasked(): void {
     try {
       const count = readSync(pipe.peek, buffer, 0, buffer.length, null);

@@ -26,7 +26,6 @@ export function gradesCsv(grades: readonly Grade[]): string {
     const points = new Map(grade.results.map((result) => [nameOf(result), result.points]));
     const first = grade.results.find(({ failed }) => failed !== null);
     const note = grade.unusable ?? (first === undefined ? "" : `${nameOf(first)} ${first.title}: ${first.failed?.because}`);
-    // A test that was not chosen has no points.
     return [grade.program, pointsOf(grade), ...tests.map((test) => points.get(test) ?? ""), note];
   });
   // A spreadsheet would execute a text that begins like a formula.

@@ -28,7 +28,7 @@ export async function runGrade(
   onProgress: (grades: readonly Grade[]) => void,
 ): Promise<readonly Grade[]> {
   const programs = new Programs(files.watchdog);
-  /** If there are several programs, each one gets only a single line. */
+  /** Null if several programs are graded, because each one then gets only a line of summary. */
   const details = subjects.length === 1 ? output : null;
   const columns = Math.min(outputWidth(COLUMNS), COLUMNS);
   const grades: Grade[] = [];

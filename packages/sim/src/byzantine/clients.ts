@@ -6,7 +6,6 @@ import { type BehaviourInfo, hasFired, type LiarContext, type Lies, replicaIds }
 
 type ClientEffects = readonly ClientEffect[];
 
-/** Turns an honest client's effects into a liar's effects. */
 export type ClientBehaviour = (input: ClientInput, honest: ClientEffects) => ClientEffects;
 
 export interface ClientLiarContext extends Pick<LiarContext, "ports" | "random"> {
@@ -126,7 +125,7 @@ function withTimestamps(context: ClientLiarContext, odd: (truth: Request) => num
   return altering(({ message }) => signRequest(context, { ...message, timestamp: odd(message) as Timestamp }));
 }
 
-/** Sends each new request to all replicas, each in the `version` for that replica. `version` must give the same result each time. */
+/** Sends each replica its own `version` of a request. For the same request and replica, `version` must always return the same. */
 function sendingVersions(
   { replicas }: ClientLiarContext,
   version: (truth: Signed<Request>, to: ReplicaId) => Signed<Request>,
@@ -143,7 +142,7 @@ function sendingVersions(
 }
 
 const TIMER = "lie: requests";
-/** The pause between two useless requests. It is so short that each replica always waits for one of them. */
+/** The pause between two useless requests. It is so short that every replica always has a useless request pending. */
 const TURN_MS = 240;
 /** The useless requests must end, because a replica might not catch up while the cluster is busy. */
 const REQUESTS_MAX = 400;

@@ -13,7 +13,6 @@ const REPLAY_CHANCE = 0.4;
 const EARLIER_CHANCE = 0.3;
 const INVENTED_END_CHANCE = 0.01;
 const DELAY_IN_INPUTS = 4;
-/** For lies about the time when a new cluster replaces the old one (core/src/replication/succession.ts). */
 const NEW_MEMBERS = { needs: "new-members", share: 0 } as const;
 
 /** The answer to `cas` is "yes" or "no", so the opposite is a lie that a client could believe. */
@@ -24,7 +23,7 @@ export const COMMON_LIES = {
     summary: "receives everything and sends nothing",
     create: () => (_input, honest) => withoutMessages(honest),
   },
-  /** Because of this lie, a client waits for f+1 matching replies (§4.1). */
+  /** This lie is the reason why a client waits for f+1 matching replies (§4.1). */
   "wrong-reply": {
     summary: "executes correctly, but sends the client another result",
     create(liar) {
@@ -76,7 +75,7 @@ export const COMMON_LIES = {
           if (truth === null || places.length === 0) return effect;
           const payload = withBytesAt(truth.payload, random.pick(places), random.pick(EDGE_BYTES));
           const decoded = protocol.codec.decode(payload);
-          // Replicas decode the payload themselves. So `message` can stay as it is if the payload is unreadable.
+          // Receivers decode `payload` themselves and ignore `message`. So if the payload is unreadable, the true message can stay.
           const message = decoded.ok ? decoded.message : truth.message;
           const signed = { ...truth, kind: message.kind, message, payload, signature: ports.sign(payload) };
           return { ...effect, signed } as Effect<MessageBase>;
@@ -165,13 +164,13 @@ function toSome(liar: Liar, what: "proposals" | "votes", count: () => number): B
     const { batches = [] } = signed.message as { readonly batches?: readonly unknown[] };
     const isProposal = signed.attachment !== null || batches.length > 0;
     if (isProposal !== (what === "proposals")) return null;
-    // Remember the receivers, so that a replica can't get the message by asking for it again.
+    // A resent message goes to the same few receivers. Otherwise, a left-out replica could get it by asking again.
     const some = getOrCreate(told, messageIdOf(signed), () => liar.random.sample(liar.others, count()));
     return liar.sendWithin(some, to, signed);
   });
 }
 
-/** Delays each message by a share of one of the liar's running timeouts. The other replicas probably use the same timeouts. */
+/** Delays each message by 50% to 95% of a timeout that the liar is running. The other replicas probably use the same timeouts. */
 function lastMoment(liar: Liar): Behaviour {
   const { random } = liar;
   const running = new Map<string, number>();

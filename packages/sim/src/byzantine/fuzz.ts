@@ -75,7 +75,7 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
   }
 }
 
-/** A round is a kind of message, a view and a sequence number, whatever the protocol calls them. */
+/** Messages belong to the same round if they have the same kind, view and sequence number. */
 function roundOf(message: MessageBase): string {
   const fields = new Map(Object.entries(ownFields(message) ?? message));
   const first = (...names: readonly string[]) => names.map((name) => fields.get(name)).find((value) => value !== undefined) ?? "";

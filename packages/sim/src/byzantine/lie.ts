@@ -20,7 +20,7 @@ import { signAs } from "../world/keys.js";
 export type Effects<M extends MessageBase = MessageBase> = readonly Effect<M>[];
 type Ids = readonly ReplicaId[];
 
-/** Turns an honest replica's effects into a liar's effects. It must return each truthful effect as the same object. */
+/** Turns an honest replica's effects into a liar's effects. An effect that stays true must be returned as the same object. */
 export type Behaviour<M extends MessageBase = MessageBase> = (input: Input<M>, honest: Effects<M>) => Effects<M>;
 
 /** A liar has only its own key, so it can't forge signatures. */
@@ -68,7 +68,6 @@ export class Liar<M extends MessageBase = MessageBase> {
     return messages.flatMap((signed) => to.map((replica) => ({ kind: "send", to: replica, signed: signed as SignedOf<M> })));
   }
 
-  /** Sends the message to those replicas in `to` that belong to `group`. */
   sendWithin(group: Ids, to: Ids, signed: Signed<M>): Effects<M> {
     return to.flatMap((replica) => (group.includes(replica) ? this.send([replica], signed) : []));
   }
@@ -130,7 +129,7 @@ export function replicaIds(count: number): Ids {
   return range(count) as ReplicaId[];
 }
 
-/** Returns a function that prepends two old requests to a list: the first and the latest one it has seen. Its first result is null. */
+/** The returned function prepends the first and the latest request of its earlier calls. It returns null while it knows none. */
 export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] | null {
   let [first, last]: (T | undefined)[] = [];
   return (requests) => {

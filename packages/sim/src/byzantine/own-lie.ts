@@ -32,7 +32,6 @@ export function ownLie<M extends MessageBase>(path: string): Lie<M> {
 
       const insteadOf = ({ message, payload }: SignedOf<M>, to: number | "client"): readonly M[] | null => {
         const { plain } = protocol;
-        // The lie gets a copy, because the replica still needs the original.
         const shown = structuredClone<MessageBase>(plain === undefined ? message : plain.read(message as M));
         const answer = explainingErrors(path, () => lie(shown as unknown as Message, to, self));
         if (answer === undefined) return null;

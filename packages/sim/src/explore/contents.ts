@@ -34,7 +34,7 @@ export function contentsOf({ plain, codec }: Protocol, merges = true): (value: u
     return "requests" in value && "digest" in value ? `batch ${value.digest}` : fields(value);
   }
 
-  /** Includes what the votes in the message's certificates say, because votes on the same topic can contain different proofs. */
+  /** Includes what the votes in the message's certificates say, because two votes for the same thing can carry different proofs. */
   function messageIn({ message }: Signed): string {
     const { certificates = [] } = message as Partial<Own>;
     const votes = certificates.map(({ payloads }) => textOf(new Set(payloads.map(voteIn))));
@@ -58,7 +58,7 @@ function unordered(texts: Iterable<string>): string {
   return `{${[...texts].sort().join()}}`;
 }
 
-/** Messages, votes in certificates, and what a protocol has heard name their signers differently. */
+/** The signer is `signer` in a message, `signerId` in a certificate's vote, and `from` in a message that a protocol has stored. */
 function signerOf(value: object): unknown {
   const { signer, signerId = signer?.id, from = signerId } = value as Partial<Signed> & { signerId?: number; from?: number };
   return from;

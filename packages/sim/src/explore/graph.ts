@@ -8,7 +8,6 @@ import type { Replicas, State, Step } from "./replicas.js";
 interface Condition {
   readonly id: number;
   readonly ways: readonly { readonly bits: bigint; readonly parts: readonly Condition[] }[];
-  /** All bits on which the condition depends. */
   readonly bits: bigint;
 }
 
@@ -36,7 +35,7 @@ export class Graph {
   readonly #messages: Messages;
   /** The possible receivers of each message of a correct replica, as bits. */
   readonly #sent = new Map<Message, number>();
-  /** Each message to a receiver gets a bit, if any step needs that message. */
+  /** One bit for each pair of message and receiver that some step needs. */
   readonly #bits = new Map<string, bigint>();
   readonly #conditions = new Map<string, Condition>();
   readonly #ofLies = new Map<Message, Condition>();
@@ -90,7 +89,7 @@ export class Graph {
     });
   }
 
-  /** A liar can send a message if it has the votes for all proofs in one form of that message. */
+  /** A liar can send a message once it has all votes for the proofs in that message. Any of the message's `forms` will do. */
   #conditionOfLie({ content }: Message): Condition {
     if (!content.isSent) return this.#anyOf([[]]);
     const ofVotes = (votes: readonly Message[]) => votes.map((vote) => this.#conditionOf(vote, null));
@@ -167,7 +166,7 @@ export class Graph {
     });
   }
 
-  /** Causes that lead to this step, and that are possible after the messages in `said`. */
+  /** Returns one sequence of causes that leads to this step and needs only the messages in `said`. */
   causesOf({ before, causes }: Step, said: bigint): readonly Cause[] {
     return causes.find((each) => this.#needsOf(each, before.replica).every((part) => holds(part, said))) as readonly Cause[];
   }

@@ -17,23 +17,22 @@ export interface Message extends Arrival, Topic {
 /** What a message says, whoever signs it. */
 export interface Content {
   readonly bySigner: readonly Message[];
-  /** A real message with this content for each different way to prove it. */
+  /** The same content can be backed by different votes. For each such set of votes, this holds one message that a replica really sent. */
   readonly forms: Map<string, { readonly signed: Signed; readonly proofs: readonly Proof[] }>;
   /** False if the content appears only inside other messages. */
   isSent: boolean;
   isSentToOne: boolean;
 }
 
-/** `receivers` is 0 for a message inside another message. Only liars can take it out and use it. */
+/** `receivers` is 0 for a message inside another message. Only a liar can extract such a message and reuse it. */
 export type Said = { readonly message: Message; readonly receivers: number };
 
-/** The lists of votes from which a proof can be made. */
 type Choices = readonly (readonly Message[])[];
 
 /**
- * Everything that any replica says in any run, with the signature of each replica.
- * A liar hears everything, and can sign any of these messages. So it can vote for both sides, or show old certificates.
- * It needs no state: a lie is possible once the other replicas have signed the votes in it.
+ * All messages that correct replicas send in any run. Each exists in n copies, one signed by each replica.
+ * A liar can send any copy that has its own signature. So it can vote for both sides, or show old certificates.
+ * The search keeps no state for a liar: a liar can send a message as soon as the other replicas have signed the votes inside it.
  */
 export class Messages {
   readonly all: Message[] = [];
@@ -83,7 +82,10 @@ export class Messages {
     return [{ message, receivers }, ...hidden.map((each) => ({ message: each, receivers: 0 }))];
   }
 
-  /** In a quorum, any replica that would ever sign the same vote can replace the original signer. Call this after `findSteps`. */
+  /**
+   * Lists all sets of votes that can form this proof: in a quorum, any replica that honestly casts the same vote in some run will do.
+   * Call this after `findSteps`, which finds those replicas.
+   */
   choicesFor(proof: Proof): Choices {
     return getOrCreate(this.#choices, proof, () => {
       let choices: Choices = [[]];

@@ -32,7 +32,6 @@ export function planFor(pins: Pins, liars: readonly number[]): Plan {
   };
 }
 
-/** Starts a simulated cluster, and lets the clients send their requests. */
 export function begun(plan: Plan, onSent: ConstructorParameters<typeof World>[3]): World {
   const world = new World(plan, () => {}, false, onSent);
   world.begin();

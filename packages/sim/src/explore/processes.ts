@@ -18,10 +18,9 @@ export type Arrival = Cause & { readonly signed: Signed };
 /** A message, and the replicas that can get it, as bits. */
 export type Words = Readonly<{ signed: Signed; receivers: number }>;
 
-/** Proposals and votes with the same `topic` can cause something together. */
+/** A proposal's `topic` is its view and sequence number. A vote's `topic` also has its kind, so it groups the votes of one quorum. */
 export type Topic = Readonly<{ view: number; isProposal: boolean; topic: string }>;
 
-/** The process of a replica, with its disk. */
 export interface Live {
   readonly machine: Machine<MessageBase>;
   readonly records: Uint8Array[];

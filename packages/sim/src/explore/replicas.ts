@@ -31,7 +31,7 @@ export interface Step {
   readonly before: State;
   readonly after: State;
   readonly requests: readonly Cause[];
-  /** Each of these sequences leads to this step. Only the last cause of a sequence has a visible effect. */
+  /** Each of these sequences leads to this step. Only the last cause of a sequence has a visible effect (`isVisible`). */
   readonly causes: (readonly Cause[])[];
   readonly restarts: number;
   readonly said: readonly Said[];
@@ -59,7 +59,7 @@ export class Replicas extends Processes {
   readonly #byEffects = new Map<string, Step | null>();
   readonly #refused = new Map<string, boolean>();
   #twins = 0;
-  /** True if the protocol needs later numbers to decide the first one, as HotStuff does. Then the bound allows one number per view. */
+  /** True if the protocol needs later numbers to decide the first one, as HotStuff does. The search then allows one number per view. */
   #isChained = false;
 
   constructor(plan: Plan, bound: Bound) {
@@ -112,7 +112,7 @@ export class Replicas extends Processes {
     );
   }
 
-  /** If these inputs have a visible effect within the bound, they become a step. */
+  /** Runs these inputs, and records a step if they have a visible effect within the `bound`. */
   attempt(before: State, causes: readonly Cause[], requests: readonly Cause[] = this.requests): Outcome {
     const live = this.awake(before, requests);
     live.timers.clear();
@@ -121,10 +121,10 @@ export class Replicas extends Processes {
     if (this.#twins++ < TWINS_MAX) this.#compareTwin(before, requests, causes, effects);
     if (!this.isVisible(before.replica, effects))
       return { steps: [], timers: effects.some(({ kind }) => kind === "dropped") ? null : [...live.timers] };
-    // Many inputs have the same effects, so the restarts need to run only once.
+    // Many inputs have the same effects. Cache the step by its effects, so that the restarts in `#stepAfter` run only once.
     const name = `${before.id} ${requests === this.requests} ${effects.flatMap(nameOf)}`;
     const step = getOrCreate(this.#byEffects, name, () => this.#stepAfter(before, requests, live, history));
-    // The order of the requests matters only for what a leader proposes.
+    // If the replica proposes something, also try the requests in reverse order. In all other steps, their order doesn't matter.
     const proposes = requests === this.requests && step?.said.some(({ message }) => message.isProposal) === true;
     const others = proposes ? this.attempt(before, causes, requests.toReversed()).steps : [];
     return { steps: step === null ? [] : distinct([step, ...others]), timers: null };

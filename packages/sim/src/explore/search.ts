@@ -21,20 +21,19 @@ export interface Progress {
   replicaStates: number;
   liars: readonly (readonly number[])[];
   states: number;
-  /** The number of steps of the longest runs. */
   depth: number;
   /** Runs that looked wrong, but that the ordinary simulator could not repeat. */
   unconfirmed: number;
 }
 
-/** The disks of the correct replicas, and what they have said, as bits. */
+/** One state of the cluster: the disks of the correct replicas, and one bit in `said` for each message that they have sent. */
 export interface Cluster {
   readonly states: readonly State[];
   readonly said: bigint;
   readonly from: { readonly cluster: Cluster; readonly step: Step } | null;
 }
 
-/** The simulator continues some states to check progress. It takes the next one when the count of states has grown by this factor. */
+/** To check liveness, the simulator continues a sample of the states: one each time the number of states has grown by this factor. */
 const SAMPLED_EVERY = 1.5;
 /** Checkers can raise false alarms, because the search ignores signers. It skips a finding that was false this many times. */
 const REFUTATIONS_MAX = 5;
@@ -60,7 +59,7 @@ function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Pr
       nextSample = count * SAMPLED_EVERY;
       found = judge.continued(cluster);
     }
-    // With too many liars, rules about votes break early. The search goes on, because a real disagreement is a better example.
+    // With more than f liars, the checkers of votes complain early. Search on, because a real disagreement is a better example.
     if (found !== null && plan.liars.length <= plan.faults) break;
   }
   return found;
@@ -89,7 +88,7 @@ function judgeOf(plan: Plan, replicas: Replicas, graph: Graph) {
     const run = runTo(graph, cluster);
     const checks = new Checks(factsOf(plan));
     for (const event of eventsIn(run)) {
-      // The same finding can have other numbers and digests.
+      // Strip numbers and digests, so that findings that differ only in those count as one.
       const finding = checks.observe({ at: 0, ...event })?.what.replaceAll(/\w*\d\w*/g, "");
       if (finding === undefined || refutations.get(finding) === REFUTATIONS_MAX) continue;
       const found = confirmed(cluster);
@@ -115,8 +114,8 @@ function judgeOf(plan: Plan, replicas: Replicas, graph: Graph) {
 }
 
 /**
- * Yields the cluster after each possible step, breadth first. A cluster is not new if an earlier one allows all of its steps.
- * That is so if the replicas have the same roles in both, and the cluster has none of the messages that the earlier one lacked.
+ * Yields the cluster's state after each possible step, breadth first. A state is not new if an earlier state allows all of its steps.
+ * That holds if the replicas have the same roles in both, and none of the messages that the earlier state was `missing` has been sent.
  */
 export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: number; isNew: boolean }> {
   const { unborn } = graph;

@@ -22,15 +22,15 @@ export function* findSteps(replicas: Replicas): Generator<void> {
   }
 }
 
-/** Each call of the returned function tries what new messages have made possible in this state. */
+/** Returns a function that tries, in this state, the messages that have been found since its last call. */
 function attemptsIn(replicas: Replicas, state: State): () => void {
   /** For each sequence of messages, the timers that it starts. Null if the sequence has a visible effect, or a message is dropped. */
   const timersAfter = new Map<string, readonly string[] | null>();
   /** The results of the real code. Sequences that differ only in their signers can share one. */
   const outcomes = new Map<string, Outcome>();
-  /** For each topic, how many messages there were when it was last tried. */
+  /** For each topic (view, number and kind of vote), its number of messages at the last try. It is tried again if that number changes. */
   const tried = new Map<string, number>();
-  /** Sequences after which the replica asks a question but saves nothing. A restart forgets the question, so the answer must follow at once. */
+  /** Sequences after which the replica asks a question but saves nothing. A restart forgets it, so the answer must come in that step. */
   const questions: (readonly Message[])[] = [];
   const hasTimers = state.view < replicas.firstView + replicas.bound.timeouts;
   if (hasTimers) for (const timer of replicas.awake(state).timers) outcomeOf([], timer);
@@ -67,7 +67,7 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
     return ((receivers >> state.replica) & 1) === 0;
   }
 
-  /** Whether votes with different contents can have an effect together. If contents outnumber signers, tries one vote for each content. */
+  /** Whether to try sets that mix votes of different content. With many contents, a quick test with one vote of each decides. */
   function countTogether(votes: readonly Message[]): boolean {
     const contents = distinct(votes.map(({ content }) => content));
     const signers = distinct(votes.map(({ signer }) => signer));
@@ -103,7 +103,7 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
   }
 
   /**
-   * Tries these messages, unless a part of them already has a visible effect. Then fires each timer that needs all of them to start.
+   * Delivers these messages, unless a subset already has a visible effect. Then fires each timer that they start and no subset starts.
    * Returns true if the messages have no visible effect, so that more messages can follow.
    */
   function attempt(heard: readonly Message[]): boolean {
@@ -130,7 +130,7 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
 
   /** Whether all these votes together have a visible effect. If not, the caller need not try their subsets. */
   function causeAnything(votes: readonly Message[], proposal: readonly Message[] = []): boolean {
-    // Hosted protocols keep each replica's latest vote. Votes with equal content follow each other, so one pass tries each content.
+    // Hosted protocols keep each replica's latest vote. `votes` is grouped by content, so in one pass each content gets its turn.
     // PBFT keeps each replica's first vote. So it needs one pass for each content, in which that content comes first.
     const firsts = replicas.protocol.isHosted === true ? [null] : new Set(votes.map(({ content }) => content));
     return [...firsts].some((first) => {

@@ -23,7 +23,7 @@ import {
   type Words,
 } from "./processes.js";
 
-/** After this share of the runs, the ordinary simulator continues without faults, and the cluster must answer its clients. */
+/** The share of runs that the ordinary simulator continues without faults, to check that the clients then get their answers. */
 const CONTINUED = 0.1;
 const TOPICS_PER_TURN_MAX = 4;
 
@@ -39,16 +39,15 @@ interface Actor {
   /** The probability that the actor acts in a round. */
   readonly diligence: number;
   live: Live;
-  /** The actor is cut off before this round. */
   backIn: number;
 }
 
-/** What is likely in one run. Without such habits, all runs would be alike. */
+/** Each run draws its own probabilities. Otherwise, all runs would be alike. */
 const habitsOf = (random: Random) => ({
   rounds: random.pick([8, 16, 24, 40]),
   /** No timer fires in the last view. */
   views: random.pick([2, 3, 4]),
-  /** The probability that a replica misses a message that it can miss. */
+  /** The probability that a message is lost, if `isMissed` allows its loss. */
   misses: random.pick([0.3, 0.6, 1]),
   impatience: random.pick([0.02, 0.1, 0.3]),
   restarts: random.pick([0, 0, 0.02, 0.1]),
@@ -126,7 +125,7 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
     return topics > 0;
   }
 
-  /** Hears at most a quorum of votes on a random topic, and a proposal before or after them. Stops at the first visible effect. */
+  /** Delivers up to a quorum of votes of one kind for a random slot, and a proposal before or after. Stops at the first visible effect. */
   function hear(actor: Actor, readable: readonly Sent[]): void {
     const { topic } = random.pick(readable);
     const about = topic.split(" ").slice(0, 2).join(" ");
@@ -159,7 +158,7 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
 
   function wait(actor: Actor): void {
     if (actor.backIn > round) return;
-    // Whatever was said can arrive again.
+    // Forget what the actor has heard, so that those messages can arrive again.
     if (random.chance(0.3)) actor.heard.clear();
     for (const timer of [...actor.live.timers])
       if (random.chance(0.7) && actor.live.machine.inspect().view + 1 < habits.views) happens(actor, processes.timer(timer));
@@ -197,7 +196,7 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
     return true;
   }
 
-  /** Often, all messages that are on their way are lost too. */
+  /** Cuts the actor off for some rounds, or forever. Often, the messages under way to all replicas are lost too. */
   function cutOff(actor: Actor): void {
     actor.backIn = round + random.pick([2, 4, 8, Number.POSITIVE_INFINITY]);
     if (random.chance(0.7)) for (const each of actors) for (const sent of said) each.heard.add(sent);

@@ -6,7 +6,7 @@ import type { Knowledge } from "../checkers/knowledge.js";
 type Who = number;
 
 /**
- * A replica must not execute a request before a quorum has heard of it. Otherwise, the rest could decide differently (§4.2).
+ * A replica must not execute a request before a quorum has heard of it. Otherwise, the others could decide on another request (§4.2).
  * The checker can't read messages, so it assumes that each message carries everything that its sender had heard.
  */
 export function tooEarly(knowledge: Knowledge): Checker {
@@ -74,7 +74,7 @@ export function prompt(withinMs: number): Checker {
   });
 }
 
-/** The most messages in one run. In a stage with points, a correct program needs a few hundred. */
+/** The most messages that one run may have. In a graded stage, a correct program needs a few hundred. */
 export const FLOOD = { stages: 10_000, anywhere: 100_000 } as const;
 
 /** Without this limit, replicas that answer each message with several others would never stop. */

@@ -8,11 +8,11 @@ export class Journal {
   /** The run's seed. Programs get seeds only if they declare what they tolerate. Otherwise, this is null. */
   readonly seed: number | null;
   readonly quorums: Protocol["quorums"];
-  /** If the run is repeated, the programs must give the same answers. */
+  /** Each line that a program read, with its answer. A repeated run must give the same answers. */
   readonly answers: Readonly<Record<"line" | "answer", string>>[] = [];
   /** How many other actions came before the latest `execute`, in answer to the same line. */
   actionsBefore = 0;
-  /** Replica v mod n leads view v, as in PBFT (§2). */
+  /** The current view, as `spoke` guesses it. Replica v mod n leads view v, as in PBFT (§2). */
   view = 0;
   /** The ids of the messages that liars have changed or invented. */
   readonly lies = new Set<string>();
@@ -48,7 +48,7 @@ export class Journal {
     this.#requests.add(id);
   }
 
-  /** Guesses the view, because the grader can't read messages. A replica that mentions a request first counts as the leader. */
+  /** Guesses the view, because the grader can't read messages. The first replica to mention a new request counts as the leader. */
   spoke(replica: number, replicas: number, body: Json): void {
     if (this.#unmentioned.size === 0) return;
     const isNew = (part: Json): part is string => typeof part === "string" && this.#unmentioned.has(part);

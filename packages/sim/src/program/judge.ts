@@ -17,7 +17,6 @@ export interface Judgement {
   readonly answered: number;
 }
 
-/** Each `seed` of `bft grade` stands for this many seeds of the simulator, one for each world of a test. */
 const SEEDS_PER_CLASS = 1_000;
 
 /** A teacher can give each school class its own `seed`. The worlds then test the same rules, but differ in their details. */

@@ -31,7 +31,7 @@ export function idOf({ client, timestamp }: RequestName): string {
   return `c${client}.${timestamp}`;
 }
 
-/** Programs can use the names `sig` and `from` in their own objects, but not both in one. */
+/** Any object with both `sig` and `from` counts as a signed line. So a program's own objects must not use both names. */
 export function isSigned(value: Json): value is JsonObject & { readonly from: Json; readonly sig: string } {
   return isObject(value) && typeof value["sig"] === "string" && value["from"] !== undefined;
 }
@@ -80,7 +80,6 @@ export function withMarks(value: Json): Json {
 }
 
 const SUMMARY_LENGTH = 72;
-/** The elements of a longer list are only counted. */
 const ELEMENTS_SHOWN = 2;
 
 /** The program's own name for this kind of message. */
@@ -119,7 +118,6 @@ function valueText(value: Json): string {
   return String(value).slice(0, 12);
 }
 
-/** What one program says to others. */
 export interface Said {
   readonly kind: "message";
   readonly from: number;
@@ -154,13 +152,12 @@ const toldOfAll = tellingOf<ProgramMessage>((message) => ({
 export const telling: typeof toldOfAll = {
   ...toldOfAll,
   ofInput(input, ...context) {
-    // Programs never get the timer that announces a stop.
+    // The host fires `HAND_OVER_TIMER` before it stops a replica. Programs never get that timer, so the trace omits it.
     const isUnheard = input.kind === "timer-fired" && input.timer === HAND_OVER_TIMER;
     return isUnheard ? null : toldOfAll.ofInput(input, ...context);
   },
 };
 
-/** A cache, because a message goes to several replicas. */
 const written = new WeakMap<Uint8Array, string>();
 
 export function lineOf(signed: SignedOf<ProgramMessage>): string {

@@ -26,7 +26,6 @@ export const NOTHING_RETAINED = { slots: 0, votes: 0, requests: 0, batches: 0, v
 type Reply = Extract<Effect<ProgramMessage>, { readonly kind: "reply" }>;
 type Executed = Extract<Action, { readonly do: "execute" }>;
 
-/** A record on a program's disk, as JSON. */
 type SavedRecord = { readonly save: Json } | { readonly append: Json } | { readonly execute: Executed };
 
 const [utf8, decoder] = [new TextEncoder(), new TextDecoder()];
@@ -60,7 +59,7 @@ export function programMachine(
 
   /** @throws ProgramError if the program breaks the rules */
   function step(input: Input<ProgramMessage>): readonly Effect<ProgramMessage>[] {
-    // If the program has not set this timer, a lie has set it.
+    // Ignore a timer that the program never set. Such a timer belongs to the simulated lie of this replica.
     if (input.kind === "timer-fired" && !timersEverSet.has(input.timer)) return [];
     effects = [];
     unread = [lineFor(input)];
@@ -81,7 +80,7 @@ export function programMachine(
     if (input.kind === "timer-fired") return text({ type: "timer", name: input.timer });
     const { signed } = input;
     if (signed.kind === "request") {
-      // If the client asks again, the answer was lost.
+      // A client that repeats an executed request has missed the reply, so resend the reply.
       const reply = replies.get(idOf(signed.message));
       if (reply !== undefined) effects.push(reply);
       journal.hearRequest(requestLine(signed));
@@ -173,12 +172,12 @@ function signedBy(self: ReplicaId, body: Json, ports: Ports): SignedOf<Said> {
   try {
     return signAs(replicaPrincipal(self), ports, message, codec.encode(message));
   } catch (error) {
-    // Encoding takes one call for each level, so the stack can overflow.
+    // Encoding is recursive, so a deeply nested body overflows the stack.
     throw error instanceof RangeError ? new ProgramError("nests lists or objects too deeply") : error;
   }
 }
 
-/** A program can save megabytes with each answer. */
+/** Traces show only the start of a record, because a program can save megabytes with each answer. */
 const DESCRIBED_BYTES = 512;
 
 export function describeRecord(record: Uint8Array) {

@@ -5,7 +5,7 @@ import type { Json, JsonObject } from "./lines.js";
 export interface Program {
   /** @throws ProgramError that says what the program did instead of answering */
   ask(line: string): string;
-  /** Returns what the program has written for people since the last call. */
+  /** Returns what the program has written to stderr since the last call. */
   notes?(): string;
   end(): void;
 }
@@ -62,7 +62,6 @@ export function readActions(answer: string, line: string, replicas: number): rea
   });
 }
 
-/** Returns the reason if the action is invalid. */
 function readAction(action: JsonObject, replicas: number): Action | string {
   const invalid = (why: string) => `${why}; for example: ${EXAMPLES[action["do"] as Action["do"]]}`;
   switch (action["do"]) {

@@ -134,7 +134,7 @@ function differenceBetween({ answers: first, seed }: Journal, { answers: second 
   return `The program does not always do the same. When it read ${shown(before.line)}, it answered ${one} the first time, and ${other} the second time. ${rule}`;
 }
 
-/** False for a fault that waits for something that no program does, such as a checkpoint. */
+/** False for a fault whose trigger never occurs in a user's program, such as a stable checkpoint. */
 function canHappen(action: Action): boolean {
   if (action.kind === "ambush") return !["view-entered", "checkpoint-stable"].includes(action.moment);
   return action.kind !== "lose" || ["message", "request", "reply"].includes(action.message);

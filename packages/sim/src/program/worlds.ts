@@ -19,7 +19,7 @@ export interface Trouble {
   readonly liars?: Plan["liars"];
   readonly twins?: readonly number[];
   readonly happens?: readonly Action[];
-  /** The replicas that can answer the clients in the end. By default, all correct ones. */
+  /** The replicas that must keep the cluster working after `endsAt`. By default, all correct ones. */
   readonly core?: readonly number[];
   /** The speed of each replica's clock: 2 is twice as fast as it should be. */
   readonly clockRates?: readonly number[];
@@ -63,7 +63,6 @@ export function worldOf(protocol: string, seed: number, trouble: Trouble): Plan 
   };
 }
 
-/** This replica lies from the start. */
 export function lying(replica: number, behaviour: string): Trouble {
   return { liars: [{ replica, behaviour }] };
 }

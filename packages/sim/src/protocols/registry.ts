@@ -35,7 +35,6 @@ export function losableOf(protocol: ProtocolName): readonly string[] {
   return isHosted ? [...codec.kinds, ...words.phases.map(({ name }) => name)] : codec.kinds;
 }
 
-/** The first lie is the default. */
 export function behavioursOf(protocol: ProtocolName): readonly BehaviourInfo[] {
   return simProtocolNamed(protocol).lies.map(({ name, group, summary, holds }) => ({ name, group, summary, holds }));
 }

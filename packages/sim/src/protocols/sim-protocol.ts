@@ -12,11 +12,11 @@ export interface SimProtocol<M extends MessageBase = MessageBase> {
   /** The first lie is the default. */
   readonly lies: readonly Lie<M>[];
   readonly checkers: readonly ((knowledge: Knowledge) => Checker)[];
-  /** The most that a correct replica keeps in memory, whatever others send. The run has had at most `leadersMax` leaders. */
+  /** The most that a correct replica keeps in memory, whatever others send. `leadersMax` bounds the number of leaders so far. */
   readonly bounds: (facts: ClusterFacts, leadersMax: number) => Retained;
   /** Options of all random plans, unless the user has chosen other values. */
   readonly pins?: (random: Random, pinned: Pins) => Pins;
-  /** True if replicas can stay behind in random plans, as long as all clients get their answers. */
+  /** True if a random run passes once all clients have their answers, even if some replicas never catch up. */
   readonly canStayBehind?: true;
   /** True if the checkers need the detailed events, which are otherwise created only for people. */
   readonly needsDetail?: true;

@@ -113,7 +113,7 @@ export const EDITS = {
   }),
 };
 
-/** `undefined` removes the field or the whole body. In some languages, "%" breaks the formatting of a string. */
+/** `undefined` removes the field or the whole body. "%" catches programs that use a received text as a format string. */
 const NONSENSE: readonly (Json | undefined)[] = [null, [null], {}, "%", undefined];
 
 /** Returns copies with nonsense in place of the whole message or of one part. `seen` collects what was tried, so nothing repeats. */
@@ -133,12 +133,12 @@ export function withNonsense(body: Json, seen: Set<string>): readonly (Json | un
 /** Higher than any number that replicas reach, but not so high that programs refuse it for its size. */
 export const FAR_AHEAD = 50_000_001;
 
-/** For a message with a request: one copy for each number, in which that number is far too high. */
+/** If the message contains a request, returns one copy for each number in it, with that number set to `FAR_AHEAD`. */
 export function farAhead(body: Json): readonly Json[] {
   return found(body, isRequest).length === 0 ? [] : withEachNumber(body, FAR_AHEAD);
 }
 
-/** One copy for each number outside signed lines, with `instead` in its place. `undefined` removes the number. */
+/** Returns one copy for each number outside signed lines, with that number replaced by `instead`. `undefined` removes it. */
 export function withEachNumber(body: Json, instead: Json | undefined): readonly Json[] {
   const numbers = placesIn(body).filter(({ value, isSigned }) => typeof value === "number" && !isSigned);
   return numbers.map(({ path }) => changedAt(body, path, instead));

@@ -17,7 +17,7 @@ export interface FalseWorld {
   readonly deafTo?: number;
   /** The program never hears another replica, and no timer fires. So it stays in its first view. */
   readonly isAlone?: true;
-  /** If the program quotes a line that it said as replica `self`, the liar signs that line under its real id. */
+  /** The program believes that it is replica `self`. If it quotes its own lines, the liar signs them again under the liar's real id. */
   readonly signsItself?: true;
   /** The liar's messages name the second view instead of the first one. */
   readonly isEarly?: true;
@@ -35,7 +35,7 @@ export interface FalseWorld {
   readonly proofs?: "believed" | "genuine" | "own" | "repeated" | "chosen" | "forged" | "smuggled" | "appended" | "old" | "other";
   /**
    * The program hears each of its broadcasts again, as if the last f replicas had said the same.
-   * In place of these echoes, its proofs show nothing, forged lines, or what those replicas really said.
+   * If the program puts such an echo into a proof, the liar omits it, sends it as a forgery, or sends what that replica really said.
    */
   readonly echo?: "nothing" | "forged" | "genuine";
 }
@@ -156,7 +156,7 @@ function hasProof(line: Json): boolean {
   return hasEvidence(bodyOf(line));
 }
 
-/** The program takes every forged line for a genuine one. */
+/** Marks every forged line as valid before the program reads it. */
 function gullible(ask: Program["ask"]): Program["ask"] {
   return (line) => ask(line.replaceAll('"valid":false', '"valid":true'));
 }

@@ -13,7 +13,6 @@ const IMPATIENT_CLOCK_RATE = 100;
 
 const deceived = (summary: string, world: FalseWorld) => lie(summary, (liar) => inFalseWorld(liar, world));
 
-/** Sends other versions of each message before the true one. */
 const repeating = (summary: string, versions: (body: Json) => readonly Json[]) =>
   lie(summary, (liar) => (_, honest) => honest.flatMap((effect) => [...liar.sayVersions(effect, versions), effect]));
 

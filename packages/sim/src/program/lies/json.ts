@@ -33,12 +33,11 @@ export function hasEvidence(value: Json): boolean {
   return isEvidence(value) || partsOf(value).some(hasEvidence);
 }
 
-/** What the line says, or the value itself if nobody signed it. */
 export function bodyOf(line: Json): Json {
   return isEvidence(line) ? (line["body"] ?? null) : line;
 }
 
-/** Replaces each list of evidence, or each object in which evidence is filed by sender. */
+/** Applies `change` to each list of signed lines. An object whose values are all signed lines counts as such a list. */
 export function withLists(body: Json, change: (lines: readonly Json[]) => readonly Json[]): Json {
   return replaced(body, (part) => {
     const parts = partsOf(part);

@@ -80,7 +80,7 @@ export const ALL_COME_BACK = [
       world.at(decided + 30, ask(0, "set a 2"));
       world.has({ endsAt: decided + 4 * world.viewChanged });
       const executed = secretDecision(world, 0, rest, kill(0), restart(witness));
-      // The replicas have been through several views, and one of the next views has a dead leader.
+      // Allow extra time: the timeouts have grown with each view change, and one of the next views has a dead leader.
       world.has({ endsAt: executed + 100, withinMs: 10_000 + 20 * world.patience });
     }),
     // Replica 1 begins view 1, but the others hear of that only after they have asked for view 2. The start of view 2 is late too.

@@ -44,14 +44,13 @@ export const LYING_PRIMARY = [
     rule("A primary that says nothing is replaced.", lying(0, "silent")),
     rule("So is one that speaks only to some.", lying(0, "some")),
     rule("A silent backup does not matter.", lying(1, "silent")),
-    // Client 0 never stops asking. If a program starts its only timer again with each execution, this timer never fires.
+    // The primary ignores client 1, while client 0 keeps asking. A timer that restarts at each execution then never fires.
     rule("A primary that ignores one client is replaced, although the others get their answers.", (world) => {
       world.has({ ...lying(0, "deaf"), endsAt: 250, busy: true, withinMs: 5_000 });
       world.at(10, ask(0, "set a 1"));
       world.at(100, ask(0, "set a 2"));
       world.at(200, ask(0, "set a 3"), ask(1, "set b 4"));
     }),
-    // The last replica never loses its patience.
     rule("If enough others ask for a view, a patient replica joins them.", {
       ...lying(0, "silent"),
       clockRates: [1, 1, 1, 0.01],
@@ -67,9 +66,9 @@ export const LYING_PRIMARY = [
       for (const time of [0, 60, 120, 180].map((later) => Math.round(replaced) + later))
         for (const client of FOUR) world.at(time, ask(client, `set a ${time + client}`));
     }),
-    // Replica 0 is unheard until all replicas ask for view 1. The liar 3 gets a quorum for that view before replica 1 does.
-    // The liar begins view 1, but tells only replica 1.
-    // If replica 1 accepts that start, it sends no start of its own, and the clients must wait for view 2.
+    // Nobody hears replica 0, so all replicas ask for view 1. The liar 3 collects a quorum for that view before its primary, replica 1.
+    // The liar announces the start of view 1, but only to replica 1.
+    // If replica 1 accepts this announcement, it sends none of its own, and the clients must wait for view 2.
     rule("Only its primary begins a view.", (world) => {
       const { patience } = world;
       world.has({ ...lying(3, "usurper"), retryMs: 100, network: { ...STEADY, reorder: true } });
@@ -95,7 +94,7 @@ export const LYING_PRIMARY = [
   test("somebody lies about what was decided", { points: 3, hasLiars: true }, [
     ...FALSE_EVIDENCE.map(([text, lie]) => rule(text, (world) => falseEvidence(world, lie))),
     ...FALSE_STARTS.map(([text, lie]) => rule(text, (world) => falseStart(world, lie))),
-    // A liar votes, but changes its votes. Then the primary dies, and the others must prove what they know with the votes that they have.
+    // A liar sends false votes. Then the primary dies, and the others must build their proofs from valid votes only.
     rules("A vote that makes no sense is no part of a proof.", ["vague", "change"], (world, behaviour) => {
       world.has({ ...lying(6, behaviour), faults: 2, clients: 3, requests: 9, endsAt: 400, core: without(SEVEN, 0, 6) });
       world.at(300, kill(0));
@@ -170,8 +169,8 @@ export const LYING_PRIMARY = [
       world.at(decided - 25, world.deafen([0, 1, 2]), lie(3, "confide"));
       world.has({ endsAt: decided, core: [0, 1, 2], clockRates: [1, 1, 1, HASTIER] });
     }),
-    // Replica 3 misses the start of view 1. Some programs help it by passing on signed lines, and the liar 1 learns how they do that.
-    // Later, only replica 3 hears the liar, which passes on forged votes in the same way.
+    // Replica 3 misses the start of view 1. Some programs help it by relaying signed messages, and the liar 1 learns that format.
+    // Later, only replica 3 hears the liar, which relays forged votes in the same format.
     rule("A line that somebody passes on counts only if it is genuine.", (world) => {
       world.has({ ...lying(1, "courier"), endsAt: world.viewChanged + 300, core: [] });
       world.at(0, cutClient(0, 0), world.deafen([3]));
@@ -181,7 +180,7 @@ export const LYING_PRIMARY = [
       world.at(world.viewChanged + 10, ask(1, "set a 2"));
     }),
     // The liar's second copy begins view 1 for replica 2, which then votes in that view.
-    // The first copy hears this vote early. It begins view 1 too, and shows the vote as if replica 2 had asked for the view with it.
+    // The first copy hears this vote early. It begins view 1 too, and presents the vote as replica 2's view-change.
     rule("A vote in a view does not count as asking for this view.", (world) => {
       const asked = world.patience + 15;
       const apart = [cutClient(1, 0), cut([COPY], [0, 3])];
@@ -208,9 +207,9 @@ export const LYING_PRIMARY = [
       world.at(begins + 50, ask(1, "set a 3"));
       world.at(begins + 200, MEND, clients, part([0, 1], [2, 3, COPY]), lag([slow], [2], 100));
     }),
-    // Only replica 1 learns that number 2 was prepared. So it begins view 1 with an empty number 1.
-    // Its copy begins view 1 for replica 3 without any numbers. So replica 3 has not accepted the empty number.
-    // If replica 3 still confirms the others' votes for that number, it skips the number. But view 2 uses it for a request.
+    // Only replica 1 learns that number 2 was prepared. So it begins view 1 with a no-op at number 1.
+    // Its second copy begins view 1 for replica 3 without any proposals. So replica 3 has not accepted the no-op.
+    // If replica 3 commits the no-op anyway, because others voted for it, it skips number 1. But view 2 puts a request there.
     rule("A replica confirms only what it has accepted, even if the number is empty.", (world) => {
       const third = world.patience + 260;
       const clients = [cutClient(0, COPY), cutClient(1, COPY)];
@@ -242,7 +241,7 @@ function falseEvidence(world: Script, behaviour: string, liar = 2): void {
   world.at(60, ask(1, "set a 2"));
   world.at(200, part([0], BACKUPS), lie(liar, behaviour));
   world.at(220, ask(0, "get a"));
-  // Until now, nobody could tell replica 1 what it has missed.
+  // Replica 1 hears the others only from now on, so it could not catch up before the view change.
   world.at(200 + world.patience, MEND, part([0], BACKUPS), lag([3], FOUR, LATER_MS));
 }
 
@@ -266,11 +265,10 @@ function twoVotes(world: Script, behaviour: string): void {
   world.has({ endsAt: world.viewChanged, core: [], network: IN_STEPS });
   world.missCommits(decided, without(world.all, 2));
   world.at(decided + 5, kill(COPY), part([2], world.all));
-  // Until now, nobody could tell replica 1 what it has missed.
   world.at(15 + world.patience, MEND, part([2], world.all), lag([3], [1], LATER_MS));
 }
 
-/** The primary proposes two requests, one right after the other. Returns when the backups vote for the first one. */
+/** The primary proposes two requests, one right after the other. Returns the time at which the backups vote for the first one. */
 function twoProposals(world: Script): number {
   world.at(50, ask(0, "set a 1"));
   world.at(54, ask(1, "set a 2"));

@@ -41,7 +41,7 @@ export const PRIMARY_DIES = [
       dies(world, 100);
       world.at(150, ask(0, "set a 1"), isAlone ? [] : ask(1, "set b 2"));
     }),
-    // After a view change, replica 3 is cut off, and its clock is much too fast. A wrong program goes from view to view there.
+    // After a view change, replica 3 is cut off, and its clock is much too fast. With a wrong program, replica 3 keeps changing views.
     // Then replica 0 dies. Replicas 1 and 2 need replica 3 for a quorum, but it is many views ahead.
     rule("A replica that nobody answers does not go from view to view alone.", (world) => {
       const alone = world.patience + 200;
@@ -82,7 +82,7 @@ export const PRIMARY_DIES = [
       world.at(32, MEND);
       world.at(40, ask(1, "set a 2"));
     }),
-    // Replica 3 misses view 1, in which only replica 1 executes the request. Then replica 0 dies. The client needs a second answer.
+    // Replica 3 misses view 1, in which only replica 1 executes the request. Then replica 0 dies. The client needs f+1 answers.
     // Replica 1 is done, so it asks for no new view, and replica 2 can't begin a view alone.
     rule("A replica that has missed the beginning of a view is not left waiting.", (world) => {
       world.has({ clients: 1, network: IN_STEPS, core: BACKUPS });
@@ -143,7 +143,7 @@ export const PRIMARY_DIES = [
       world.at(world.patience + 18, world.deafen(BACKUPS));
       world.at(world.patience + 22, MEND, cutClient(1, 0));
     }),
-    // The next primary also dies, before the other replicas have voted for its repeated proposal.
+    // The primary of view 1 proposes the prepared request again, but dies before the other replicas hear each other's votes.
     rule("A replica remembers what was prepared until the next view has prepared it again.", (world) => {
       const core = without(SEVEN, 0, 1);
       const decided = lastWords(world, 2, [5, 6]);
@@ -180,7 +180,7 @@ export const PRIMARY_DIES = [
       const decided = secretDecision(world, 1, [2, 3, 4, 5], part([0], without(SEVEN, 0)), resume(6), kill(1));
       world.has({ endsAt: decided + 6_000 });
     }),
-    // In view 2, only replica 1 executes the request of view 0, and dies. Only then does its vote from view 0 arrive.
+    // In view 2, only replica 1 executes the request of view 0, and dies. Only then does replica 1's vote from view 0 arrive.
     // Replica 0 comes back with its proof for the request of view 1.
     rule("A late vote does not replace what a replica knows of a later view.", (world) => {
       const sent = rivals(world) - 25;

@@ -31,7 +31,7 @@ export function rule(text: string, story: Trouble | World["write"]): World[] {
   return rules(text, [undefined], story);
 }
 
-/** A program's measured times, with which a world can interrupt it at the decisive moment. */
+/** The measured timing of a program. A world uses it to inject a fault at the decisive moment. */
 export interface Pace {
   /** The message delays from a request to its execution. PBFT has four: request, pre-prepare, prepare and commit. */
   readonly steps: (faults: number) => number;

@@ -6,7 +6,7 @@ import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
 export const LATER_MS = 15;
 export const CROWD = { clients: 4, requests: 16, endsAt: 400 };
 
-/** The backups hear two requests. The primary hears only the later one, and proposes it. Returns when it would be executed. */
+/** The backups hear two requests. The primary hears only the later one, and proposes it. Returns the expected time of execution. */
 export function unknownRequest(world: Script): number {
   world.has({ network: IN_STEPS });
   // The primary hears no backup either, so it can't learn of the first request from them.
@@ -26,7 +26,7 @@ export function secretDecision(world: Script, replica: number, deaf: readonly nu
 }
 
 /**
- * Only the primary executes a request. Then the deeds in `then` happen: by default, the primary dies.
+ * Only the primary executes a request, and then dies. `then` can replace that death with other faults.
  * The backups have voted for that request, but an older request is waiting too. The `deaf` replicas have heard nothing.
  */
 export function lastWords(world: Script, faults: number, deaf: readonly number[], then: Deeds = [kill(0)]): number {
@@ -47,8 +47,8 @@ export function lonelyPrimary(world: Script): void {
 }
 
 /**
- * In view 0, only replica 3 learns that a request was prepared. It has no link to replica 1, which leads view 1.
- * So view 1 gives the same number to another request. Returns when view 0 would have executed its request.
+ * In view 0, only replica 3 learns that a request was prepared. Afterwards, replica 3 has no link to replica 1, which leads view 1.
+ * So view 1 gives the same number to another request. Returns the time at which view 0 would have executed its request.
  */
 export function rivals(world: Script, clockRate = HASTIER): number {
   const decided = unknownRequest(world);
@@ -62,7 +62,7 @@ export function rivals(world: Script, clockRate = HASTIER): number {
 }
 
 /**
- * Continues `rivals`. Only replica 0 learns that view 1 has prepared its request, and is then cut off.
+ * Continues `rivals`. Only replica 0 learns that the request of view 1 was prepared. Then replica 0 is cut off.
  * So view 2 returns to the request of view 0.
  */
 export function thirdView(world: Script): void {

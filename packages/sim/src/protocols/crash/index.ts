@@ -24,7 +24,7 @@ export function crashBounds({ replicas, clients, checkpointInterval, clientWindo
     slots,
     votes: replicas * slots,
     requests: (clients * clientWindow + replicas) * replicas,
-    // A replica keeps more batches while another replica fetches its state (KEPT_AFTER_FETCH).
+    // A replica keeps extra batches while another replica fetches a snapshot from it (KEPT_AFTER_FETCH).
     batches: slots + 512 * checkpointInterval,
     viewChanges: replicas,
     checkpointVotes: 0,

@@ -39,7 +39,7 @@ function voteText({ viewWord }: Knowledge, { view, seq, digest }: Vote): string 
 export function contradictions(knowledge: Knowledge): Checker {
   const said = new Map<string, LatestMap<string, string>>();
   return checkerOf("contradictions", {
-    // Too few replicas heard this replica before it lost its disk to decide anything. So it starts as a new one (docs/adr/0024).
+    // This replica lost its disk, but its earlier votes reached too few replicas to decide anything. So it starts anew (docs/adr/0024).
     "never-heard-of"({ replica }) {
       for (const key of said.keys()) if (key.startsWith(`${replica} `)) said.delete(key);
     },
@@ -58,7 +58,7 @@ export function contradictions(knowledge: Knowledge): Checker {
 
 /**
  * Once a batch is decided, no quorum votes for another one in a later view of the same epoch (docs/adr/0024).
- * It is enough that the liars could complete such a quorum, because a longer run could then execute the other batch.
+ * The checker counts all liars as voters, because in a longer run they could complete the quorum for the other batch.
  */
 export function finality(knowledge: Knowledge): Checker {
   const [firstRound, secondRound] = [new Tally(), new Tally()];

@@ -9,7 +9,7 @@ export const FOLLOWER: CrashLies = {
     holds:
       "agreement: it can be the only replica in both majorities, so a chosen value is lost; in PBFT two quorums share a correct replica",
     occasion: { needs: "view-change" },
-    /** The liar must not lead before it has forgotten its values. As leader, it would propose them again, and so do no harm. */
+    /** The liar doesn't ask for votes until it has forgotten its values. As leader, it would propose them again, and so do no harm. */
     create(liar) {
       const { messages } = liar;
       let forgetful: ReturnType<typeof secondReplica> | null = null;
@@ -45,7 +45,7 @@ export const FOLLOWER: CrashLies = {
         const message = messages.withoutValues(received.message);
         if (message === null) return [...rest, ...acks];
         const inner = hollow({ ...input, signed: { ...input.signed, kind: message.kind, message } });
-        // The hollow replica's own answers would reveal how little it has accepted.
+        // Drop the answers of `hollow`, because they would reveal that it has accepted nothing.
         return [...rest, ...inner.filter((effect) => effect.kind !== "send" || liar.own(effect) === null), ...acks];
       };
     },

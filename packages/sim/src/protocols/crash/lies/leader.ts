@@ -46,8 +46,8 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         });
       },
     },
-    // If the leader compares acknowledgements, the liar needs a majority for its true proposal, so it can deceive only half
-    // of the followers. `repeatRequest` would then break agreement, just like `equivocate`.
+    // A leader that compares acknowledgements needs a majority for its true proposal, so the liar deceives only half of the followers.
+    // The halves would get different values, so `repeatRequest` would break agreement, just like `equivocate`.
     ...(leaderCompares ? {} : { "repeat-request": repeatRequest }),
     "commit-early": {
       summary:
@@ -97,7 +97,7 @@ const repeatRequest: CrashLies[string] = {
   },
 };
 
-/** The liar remembers more replacements than a window has values. So a value that it sends again gets the same replacement. */
+/** Larger than a window, so that the liar still knows a value's replacement when it resends that value. */
 const VALUES_MAX = 2048;
 
 /** To tell the truth about a proposal, `replacing` returns the same array. */
@@ -171,7 +171,6 @@ class Leadership {
   }
 }
 
-/** All clients together usually have fewer outstanding requests than this. */
 const REQUESTS_MAX = 4096;
 
 function placeOf(seq: number, digest: string): string {
@@ -194,7 +193,7 @@ function executing({ context }: Liar) {
 
 const SWAP_TIMER = "lie: wait for another command";
 
-/** The second half of the followers gets no snapshots, because those would contain the first half's state. */
+/** Once the liar has lied, it sends no snapshots to the deceived half, because a snapshot has the state of the other half. */
 export const equivocate: CrashLies[string] = {
   summary:
     "as leader orders commands one way for half of the others and another way for the rest, and tells each client that it came first",
@@ -259,14 +258,14 @@ export const equivocate: CrashLies[string] = {
   },
 };
 
-/** Makes the second half's order by swapping neighbouring commands. That order contains only real client commands, each of them once. */
+/** Makes the "other order", which the deceived half gets, by swapping neighbouring commands. Each real command appears in it once. */
 export class OtherValues {
   readonly #ports: Ports;
-  /** The replacements, by the place of the original value: its sequence number and digest. */
+  /** The replacement of each value. The key is the value's place: its sequence number and digest. */
   readonly #others = new LatestMap<string, Value>(VALUES_MAX);
   /** A value with a single command, which waits to swap places with the next value. */
   #waiting: { readonly place: string; readonly value: Value } | null = null;
-  /** The other order already contains `command`. When the honest order reaches that command, the other order gets `instead`. */
+  /** `command` was moved forward in the other order. When the true order reaches `command`, the other order gets `instead` there. */
   #swapped: { readonly command: string; readonly instead: Command } | null = null;
   /** Commands that waited in vain for a swap. The other order appends them to the next value. */
   #late: readonly Command[] = [];
@@ -275,7 +274,6 @@ export class OtherValues {
     this.#ports = ports;
   }
 
-  /** The place of the value that still waits for a replacement. */
   get open(): string | null {
     return this.#waiting?.place ?? null;
   }
@@ -317,7 +315,7 @@ export class OtherValues {
     return this.#others.get(placeOf(seq, digest)) ?? null;
   }
 
-  /** Leaves the open place empty, because no other command arrived in time. */
+  /** No second command arrived in time. So the other order gets an empty value here, and gets the waiting command later. */
   giveUp(): void {
     if (this.#waiting === null) return;
     this.#replace(this.#waiting.place, []);

@@ -77,7 +77,7 @@ const DECEITS: ContentLies = {
       const divide = twoFaced(liar);
       const leader = hasty(liar, speaker);
       const falsified: Deceit = (truth, toAll) => {
-        // The liar can show a hidden certificate much later.
+        // The liar often withholds a message with a certificate, so that it can surprise the others with that certificate much later.
         const hides = speaker.provesVotes(truth) && liar.random.chance(0.7);
         const claim = speaker.isReport(truth) ? speaker.changed(truth, otherProof(liar, speaker, truth)) : null;
         const said = speaker.supporting(truth) ?? claim;
@@ -253,7 +253,7 @@ const versatile: ContentLies[string] = {
   summary: "tells several of these lies about proposals, votes and certificates, each time another one",
   holds: "what holds despite each of these lies also holds despite all of them",
   create(liar, speaker) {
-    // With all lies in one run, each would be too rare.
+    // Most runs use only a few of the lies. Otherwise, each lie would be told too rarely to do harm.
     const some = liar.random.sample(Object.values(DECEITS), liar.random.pick([2, 3, 4, 16]));
     const all = some.map((each) => each.create(liar, speaker));
     return (truth, toAll) => {
@@ -319,8 +319,8 @@ function saysOnlyNumbers({ fields }: Said): boolean {
 }
 
 /**
- * Proposes for the next views in advance, whatever is locked. So a proposal arrives in time even if the liar enters its view late.
- * The liar doesn't check which of those views it leads, because replicas refuse its proposals for the others.
+ * Sends proposals for the next views in advance, and ignores locks. So a proposal arrives in time even if the liar enters its view late.
+ * The liar proposes for all of those views. Replicas simply refuse the proposals for views that it doesn't lead.
  */
 function hasty(liar: Liar, speaker: Speaker) {
   const { random, config } = liar;
@@ -345,7 +345,7 @@ function hasty(liar: Liar, speaker: Speaker) {
     return speaker.changed(moved(old), proofFor(speaker, old));
   }
 
-  /** In some protocols, a leader must first prove that its view begins. Sometimes relabels an earlier proof for `inView`. */
+  /** In some protocols, a leader must prove that its view has begun. Half of the time, returns an old proof, relabelled as `inView`. */
   function opening(inView: number): readonly Said[] {
     const isOpening = (said: Said) => listsIn(said).length === 0 && speaker.isReport(said);
     const earlier = [...speaker.heard.values()].flat().findLast(isOpening);

@@ -22,9 +22,9 @@ export function proofFor(speaker: Speaker, { fields }: Said): Fields {
 }
 
 /**
- * Returns changed fields, in which each certificate of the message is another known one, or null.
- * In a chain of blocks, a block's number is higher than its certificate's number by a fixed `distance`.
- * So the liar usually changes the message's number too, to keep the message plausible.
+ * Returns changes that replace each certificate in the message with another known one, or with null.
+ * In a chain, block n might always carry the certificate of block n - 1: a `distance` of 1.
+ * The changes usually adjust the message's number to keep that distance, so that the message stays plausible.
  */
 export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: Said): Fields {
   const { name, fields } = said;
@@ -42,7 +42,7 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: S
     const distance = random.chance(0.9) ? distances.at(-1) : undefined;
     const all = speaker.certificates.filter(({ proof }) => proof.name === place);
     const known = distance === 0 ? all.filter(({ common }) => common[seq] === fields[seq]) : all;
-    // Certificates for the same number as the present one can contradict it.
+    // Rivals have the same sequence number as the message's true certificate, but might be for another batch.
     const rivals = known.filter(({ common }) => common[seq] === numberIn(fields[place], seq));
     const present = fields[place];
     const isReported = present instanceof Certificate && present.proof.payloads.length > 1;
@@ -51,7 +51,7 @@ export function otherProof({ random, protocol }: Liar, speaker: Speaker, said: S
     changes[place] = chosen;
     const about = numberIn(chosen, seq);
     if (distance !== undefined && about !== null) changes[seq] = about + distance;
-    // The first block has no certificate.
+    // Only the first block has no certificate. So a message without a certificate gets the number of the first block.
     const first = earlier.find((each) => each.fields[place] === null);
     if (distance !== undefined && distance > 0 && chosen === null && first !== undefined) changes[seq] = first.fields[seq];
   }

@@ -25,7 +25,7 @@ export class Certificate {
   readonly proof: PackedCertificate;
   /** The fields that all votes have in common. */
   readonly common: Fields;
-  /** What the certificate is about, regardless of its signers. */
+  /** The certificate's name and common fields. Two certificates have the same topic if they are about the same thing. */
   readonly topic: string;
 
   constructor(proof: PackedCertificate, common: Fields) {
@@ -43,7 +43,7 @@ export function read(own: Own, { plain, codec }: Protocol, ports: Ports): Said {
     const digest = ports.hash(bytes);
     batches.set(digest, readBatch(bytes, digest));
   }
-  // Protocols don't declare the common fields of a checkpoint's certificate. Its votes are all equal, so the first one has them.
+  // A protocol doesn't declare which fields the votes for a checkpoint share. Those votes are identical, so use the first one's fields.
   const checkpointIn = ({ payloads: [payload] }: PackedCertificate): Fields => {
     const vote = payload && codec.decode(payload);
     return vote?.ok ? { ...vote.message } : {};

@@ -21,13 +21,12 @@ const SPEAKERS = new WeakMap<Liar["config"], Speaker>();
  * If a message contains a hash of other fields, such as the id of a block, the liar learns to compute that hash for its lies.
  */
 export class Speaker extends Liar {
-  /** Recent messages of each kind, whoever sent them. */
   readonly heard = new Map<string, Said[]>();
   readonly leaders: number[] = [];
   readonly highestOfField = new Map<string, number>();
-  /** Known certificates, oldest first, and at most one for each topic. */
+  /** Known certificates, oldest first. Of several with the same name and common fields (the same `topic`), only the first is kept. */
   readonly certificates: Certificate[] = [];
-  /** For each topic of a certificate, the latest vote of each replica. */
+  /** The votes from which the liar builds certificates, by `Certificate.topic` and signer. */
   readonly #ballots = new LatestMap<string, Map<number, Vote>>(128);
   readonly #batches = new LatestMap<string, Batch>(64);
   readonly #requests = new LatestMap<string, Claimed<Request>>(16);
@@ -39,11 +38,11 @@ export class Speaker extends Liar {
   /** Maps each true hash to the hash that replaced it in a lie. */
   readonly #falsified = new LatestMap<string, string>(256);
   readonly #insisted = new LatestMap<string, true>(256);
-  /** True if other replicas are about to decide a batch that the liar proposed as a lie. */
+  /** Set when the liar sees a last-round vote for its false proposal. Its own replica lacks that batch, and must fetch the decision. */
   #isBehind = false;
   #questions = 0;
 
-  /** A liar that changes its behaviour still knows what it has heard. */
+  /** Returns the same speaker for all lies of one replica, so that a new lie knows what the replica has heard so far. */
   static of(liar: Liar): Speaker {
     return getOrCreate(SPEAKERS, liar.config, () => new Speaker(liar.protocol, liar.context));
   }
@@ -62,15 +61,12 @@ export class Speaker extends Liar {
     return this.heard.get(name) ?? [];
   }
 
-  /** Some proposals only name a batch that the receivers already have. */
+  /** Checks the message's name too, because a proposal can lack its batch if the receivers already have that batch. */
   isProposal(said: Said, toAll: boolean): boolean {
     return toAll && (said.name === this.proposalName || batchOf(said) !== null);
   }
 
-  /**
-   * A report tells the next leader what a replica knows. The liar takes any message with a list or a certificate for a report,
-   * unless `provesVotes` is true for that message.
-   */
+  /** Guesses whether the message tells the next leader what its sender knows, as PBFT's view-change does. */
   isReport(said: Said): boolean {
     const hasProofs = Object.values(said.fields).some((value) => Array.isArray(value) || value instanceof Certificate);
     return hasProofs && !this.provesVotes(said);
@@ -105,7 +101,7 @@ export class Speaker extends Liar {
     };
   }
 
-  /** Asks for the latest decisions. They show the liar what proofs look like, and let it catch up if its false proposal was decided. */
+  /** Asks another replica for its latest decisions. The liar needs them as models for false proofs, and to catch up (`#isBehind`). */
   #ask(): Effects {
     const next = this.others[this.#questions++ % this.others.length] as ReplicaId;
     const question = { kind: "fetch-decisions", after: Math.max(0, (this.highestOfField.get(this.word("seq")) ?? 0) - 4) };
@@ -163,7 +159,7 @@ export class Speaker extends Liar {
     if (list.length > max) list.splice(this.random.below(max), 1);
   }
 
-  /** Makes a certificate once a topic has enough votes. The liar signs the first vote on each topic too, which adds its own vote. */
+  /** Collects a vote, and builds a certificate once enough votes match. The liar adds its own vote by signing a copy of the first one. */
   #count({ name, fields }: Said, { signer, payload, signature }: Signed): void {
     const { ports, config } = this;
     for (const [place, { of, same }] of Object.entries(this.#rules)) {
@@ -185,8 +181,8 @@ export class Speaker extends Liar {
   }
 
   /**
-   * Makes a certificate on the same topic from the votes of random signers.
-   * Some votes also report what their senders know, so other signers can prove something else.
+   * Rebuilds a certificate from a random choice of the matching votes. Null if the liar knows too few.
+   * This matters if each vote also carries its signer's lock: the new certificate might omit the highest lock.
    */
   recounted({ proof: { name }, common, topic }: Certificate): Certificate | null {
     const votes = this.#ballots.get(topic);
@@ -199,7 +195,7 @@ export class Speaker extends Liar {
     this.#requests.set(`${request.signerId} ${request.message.timestamp}`, request);
   }
 
-  /** Changes some fields, and whatever depends on them. Certificates stay as they are. */
+  /** Applies `changes`, and updates the digests and hashes that depend on the changed fields. Certificates stay as they are. */
   changed({ name, fields }: Said, changes: Fields): Said {
     const [before, after] = [fields["batch"], changes["batch"]];
     const renamed = (value: unknown): unknown => {
@@ -229,7 +225,7 @@ export class Speaker extends Liar {
     return lie;
   }
 
-  /** Makes `said` agree with the liar's earlier lies. Null if it has none of the hashes that they replaced. */
+  /** Replaces each true hash in `said` with the false hash that the liar has proposed instead. Null if there is nothing to replace. */
   supporting(said: Said): Said | null {
     // A message with a batch answers a replica that has asked for the true proposal. So that message stays true.
     if ("batch" in said.fields) return null;
@@ -261,7 +257,7 @@ export class Speaker extends Liar {
     return (isHash(digest) && this.#batches.get(digest)) || null;
   }
 
-  /** Makes a vote for the proposal in each round. It copies the latest vote of that round, and inserts the proposal's fields. */
+  /** Makes a vote for this proposal in each phase: the latest vote heard in that phase, with the proposal's numbers and hashes. */
   votesFor({ fields }: Said): readonly Said[] {
     return this.protocol.words.phases.slice(1).flatMap(({ name }): readonly Said[] => {
       const like = this.heard.get(name)?.at(-1);

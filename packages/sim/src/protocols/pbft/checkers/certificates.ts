@@ -18,7 +18,7 @@ export function carryOver(knowledge: Knowledge): Checker {
   const judge = (vote: VoteStatement, replica: number) => {
     if (knowledge.votes.views(vote.seq).size < 2) return null;
     const committed = committedAt(knowledge, vote.seq);
-    // This commit might complete a certificate only now, after replicas have voted for another digest in a later view.
+    // A late commit can complete its certificate after replicas have voted in a later view. So check those later votes now.
     const own = committed.find(({ view, digest }) => view === vote.view && digest === vote.digest);
     const later = vote.kind === "commit" && own ? contraryLaterVote(knowledge, own, vote.seq) : null;
     if (later !== null) return later;
@@ -122,7 +122,7 @@ function conflict(knowledge: Knowledge, phase: string, one: Certificate, other: 
 /**
  * A correct replica needs a quorum to commit a batch, to execute it (§4.2), and to accept a state (§4.3).
  * The trace might lack some votes. So the checker assumes that all liars have voted.
- * It assumes the same for each replica that has executed the same batch or accepted the same state.
+ * It also counts each replica that has executed the same batch, or accepted the same state, as a voter.
  */
 export function proof(knowledge: Knowledge): Checker {
   /** The replicas that executed each batch, and those that signed each state, by sequence number and digest. */

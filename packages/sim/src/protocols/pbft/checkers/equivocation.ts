@@ -14,7 +14,7 @@ export function equivocation(knowledge: Knowledge): Checker {
   /** The latest view-changes and new-views, by kind and replica, then by view. */
   const announced = new Map<string, LatestMap<number, Statement>>();
   const forgetful = new Set<number>();
-  /** In a live trace, evidence can come before the event that makes the accused a liar. So the checker judges it only at the end. */
+  /** A real cluster's trace can show evidence before it shows that the accused is a liar. So the checker judges evidence at the end. */
   let accusation: EventOf<"evidence"> | null = null;
 
   function sent({ replica, statement }: EventOf<"sent">) {

@@ -12,7 +12,7 @@ const PLAN_LENGTH_MAX = 100_000;
 export function newView(knowledge: Knowledge): Checker {
   /** The view-changes that correct replicas sent, by view and replica. */
   const viewChanges = new LatestMap<number, Map<number, ViewChangeClaim>>(VIEWS_KEPT);
-  /** For each view, the faults in the new-views that the primary sent. Null stands for a valid new-view. */
+  /** For each view, what is wrong with each new-view that its primary sent. Null stands for a valid new-view. */
   const verdicts = new LatestMap<number, (string | null)[]>(VIEWS_KEPT);
   /** Liars that sent a short new-view, which doesn't show its view-changes (core/src/pbft/hardening/short-new-view.ts). */
   const unclear = new Set<number>();
@@ -69,7 +69,7 @@ function whyWrong(
       return `whose V contains a view-change that replica ${replica} never sent`;
   }
 
-  // The trace does not show where this epoch began.
+  // O begins above the start of the epoch. If the trace does not show that start, O cannot be checked.
   if (start === null) return null;
   const prepared = viewChanges.flatMap((each) => each.prepared);
   const low = Math.max(start, ...viewChanges.map(({ stableSeq }) => stableSeq));

@@ -57,7 +57,7 @@ export const collude: PbftLie = {
       answers.set(digest, { kind: "reply", view, client, session, timestamp, seq, ordered: true, results });
     };
 
-    /** A correct replica that commits will soon answer. The liar sends the same answer, to help it reach the f+1 that a client needs. */
+    /** A correct replica that commits will soon answer the client. The liar sends the same answer, so the client gets closer to f+1. */
     const confirm = ({ message: { digest }, signer }: Signed<Vote>): PbftEffects => {
       const reply = answers.get(digest);
       if (reply === undefined || !victims.some((id) => id === signer.id)) return [];
@@ -66,7 +66,7 @@ export const collude: PbftLie = {
 
     const forHalf = <T>(items: readonly T[], replica: ReplicaId): T | undefined => items[halves[1].includes(replica) ? 1 : 0];
 
-    /** Votes for the batch that was proposed to each replica. The primary sends no prepares (§4.2). */
+    /** Sends each correct replica votes for the batch that its half got. A primary sends no prepares (§4.2). */
     const vote = ({ view, seq }: Vote, to: readonly ReplicaId[]): PbftEffects => {
       const known = digests.get(slotName({ view, seq })) ?? [];
       const kinds = liar.leads(view) ? (["commit"] as const) : (["prepare", "commit"] as const);

@@ -30,7 +30,7 @@ function drawTactics(random: Random) {
     filler: random.pick(["empty batches", "old requests", "waiting requests"] as const),
     /** The pause between fillers, in status intervals. With null, the primary orders them only when it leaves out a backup. */
     fillsEvery: random.pick([null, 0.4, 0.8]),
-    /** If true, the primary orders a request before the same client's previous one. The replicas then skip the request. */
+    /** If true, the primary orders a client's second request before its first one. The replicas then skip the second request. */
     ordersTooEarly: random.chance(0.3),
   };
 }
@@ -59,7 +59,7 @@ export class BackupTimers {
     }
   }
 
-  /** The timer fired, but the backup did not blame the primary. */
+  /** Call this if a backup's timer has fired without a view change. The backup then starts its timer again. */
   restarted(backup: ReplicaId, now: number): void {
     const waiting = this.#waiting.get(backup);
     if (waiting !== undefined) waiting.since = now;
@@ -138,7 +138,6 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   let nextFiller = 0;
   let fillers = 0;
 
-  // `requestText` begins each name with the client and a colon.
   const isVictims = (name: string) => tactics.victim !== null && name.startsWith(`${tactics.victim}:`);
   const waiting = () => [...held.keys()].filter((name) => !isVictims(name));
   const present = (replicas: readonly ReplicaId[]) => replicas.filter((replica) => !leftOut.has(replica));

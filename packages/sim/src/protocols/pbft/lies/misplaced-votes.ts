@@ -34,7 +34,7 @@ class SeenVotes {
   }
 }
 
-/** Chooses genuine votes of `size` replicas. At least one vote differs from `place` in some field. Null if there are too few votes. */
+/** Picks genuine votes of `size` replicas, of which at least one doesn't match the fields in `place`. Null if there are too few. */
 export function misplaced<V extends MessageBase, F extends keyof V>(
   votes: readonly Claimed<V>[],
   place: Pick<V, F>,
@@ -77,7 +77,7 @@ export const misplacedVotes: PbftLie = {
     const { random, config, quorums } = liar;
     const { replicas, checkpointInterval } = config;
     const seen = new SeenVotes();
-    /** The first version of each node of the state that the liar has sent. It is soon out of date. */
+    /** The first version that the liar sent of each node of the state tree. The liar keeps sending that version, even if it is outdated. */
     const nodes = new LatestMap<string, Uint8Array>(256);
     // Votes for other batches exist only if some replicas get another proposal.
     const propose = random.chance(0.5) ? equivocate.create(liar) : null;
@@ -126,7 +126,7 @@ export const misplacedVotes: PbftLie = {
       if (later === undefined) return null;
       const { seq, stateDigest } = later.message;
       const proof = misplaced(all, { seq, stateDigest }, quorums.quorum, random);
-      // A replica looks only at the first message to see whether a proof is new.
+      // Put the highest sequence number first, because a replica ignores the proof unless its first message is about a new checkpoint.
       return proof?.toSorted((a, b) => b.message.seq - a.message.seq) ?? null;
     }
 

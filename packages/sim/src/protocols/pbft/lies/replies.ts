@@ -60,12 +60,12 @@ export const REPLIES: PbftLies = {
   },
 };
 
-/** Backups rarely catch up after a read, so that their states stay different for several reads. */
+/** The chance that the liar lets some backups catch up after a read. It is low, so that their states differ for several reads. */
 const STEP_CHANCE = 0.2;
 
 type HeldSlot = Readonly<{ seq: number; effects: PbftEffects[number][] }>;
 
-/** Keeps the correct replicas in different states. The f in `middle` get commits late. The f in `lower` also get pre-prepares late. */
+/** Keeps correct replicas in different states: f of them (`middle`) get commits late, and f (`lower`) also get pre-prepares late. */
 function staggering(liar: PbftLiar) {
   const { faults } = liar.config;
   const correct = liar.others.filter((replica) => !liar.context.accomplices.includes(replica));
@@ -93,7 +93,7 @@ function staggering(liar: PbftLiar) {
       const isTwoBehind = [...lower.values()].some((steps) => steps.length > 1);
       return [...(isTwoBehind ? lower : middle).values()].flatMap((steps) => steps.shift()?.effects ?? []);
     },
-    /** Without this, the backups would wait too long and replace the primary. */
+    /** Sends all held messages. Otherwise, the backups would time out and replace the primary. */
     releaseAll: (): PbftEffects =>
       [...middle.values(), ...lower.values()].flatMap((steps) => steps.splice(0).flatMap(({ effects }) => effects)),
   };
@@ -101,7 +101,6 @@ function staggering(liar: PbftLiar) {
 
 const STATES_KEPT = 8;
 
-/** The service's states after the latest batches. */
 export class EarlierStates {
   readonly #model: Model;
   /** The current state comes last. */
@@ -117,7 +116,7 @@ export class EarlierStates {
     if (seq !== this.#seq + 1) return [];
     let state = this.#states.at(-1) ?? null;
     const reads = requests.filter(({ client, operations }) => {
-      // If a request writes, its results are different in a read-only store, because its writes fail there.
+      // To recognize a read, run the request twice, once on a read-only store. A write fails there, so its two results differ.
       const asRead = this.#model.run(state, { client, operations, seq }, true);
       const done = this.#model.run(state, { client, operations, seq });
       state = done.state;

@@ -52,7 +52,6 @@ export const VIEW_CHANGE: PbftLies = {
   "duplicate-signer": {
     summary: "sends view-changes whose certificates repeat its own vote until they look like a quorum",
     holds: "a certificate needs distinct signers, so the others refuse the view-change and continue without it",
-    /** Claims prepared proposals (P), or that the next checkpoint is stable (C). */
     create: (liar) =>
       claimingPrepared(liar, (truth, own, proposals) => {
         const quorum = new Array<number>(liar.quorums.quorum).fill(liar.config.self);
@@ -78,7 +77,7 @@ export const VIEW_CHANGE: PbftLies = {
     // The lie is strongest if the liar leads the enormous view. That can be any replica.
     occasion: { seat: null },
     create(liar) {
-      // No later view can follow without a new epoch (docs/adr/0024).
+      // If replicas entered the last view of an epoch, they could not change the view again without a new epoch (docs/adr/0024).
       const lastOfEpoch = (view: View) => (epochOf(view) + 1) * VIEWS_PER_EPOCH - 1;
       const huge = (view: View) => (liar.random.chance(0.5) ? lastOfEpoch(view) : liar.random.pick(ENORMOUS));
       const ask = askingFor(liar, (view) => Math.max(view, huge(view)));
@@ -193,7 +192,7 @@ function withoutPrepared(truth: ViewChange): ViewChange {
   return { ...truth, prepared: [] };
 }
 
-/** With each status, the liar broadcasts a view-change for the view that `other` chooses. */
+/** Whenever the liar broadcasts its status report, it also broadcasts a view-change for the view that `other` returns. */
 function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour {
   return (_input, honest) =>
     honest.flatMap((effect) => {
