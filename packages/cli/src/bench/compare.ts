@@ -40,6 +40,7 @@ function rangeText({ median, min, max }: Readonly<Record<"median" | "min" | "max
   return `${exact(median, decimals)} (${exact(min, decimals)} to ${exact(max, decimals)})`;
 }
 
+/** The command can be a `bft bench` of any version, so this relies on only one field of its output. */
 async function speedOf(command: string): Promise<number> {
   const child = spawn(`${command} --json`, { shell: true, stdio: ["ignore", "pipe", "pipe"] });
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);

@@ -30,7 +30,6 @@ export function checkFaults(faults: readonly TimedFault[], cluster: Cluster, dur
   }
 }
 
-/** If the fault was injected, `fault` names the affected replicas by id. */
 export interface FaultOutcome {
   readonly text: string;
   readonly atMs: number;
@@ -49,7 +48,7 @@ export function faultInjector(cluster: Cluster) {
   async function carryOut(fault: Fault): Promise<void> {
     if (fault.kind === "partition" || fault.kind === "link") linksAreFaulty = true;
     if ("replicas" in fault && fault.kind !== "byzantine" && fault.replicas.length > 1) {
-      // Handle each replica separately. If the fault fails at one replica, the others must still be recorded.
+      // Handle each replica separately. If the fault fails at one replica, `undo` must still know which others to repair.
       await Promise.all(fault.replicas.map((id) => carryOut({ ...fault, replicas: [id] })));
       return;
     }
@@ -102,7 +101,6 @@ export function faultInjector(cluster: Cluster) {
   };
 }
 
-/** A Byzantine fault counts as failed if none of its replicas told a lie. */
 export function failIfNoLies(done: readonly FaultOutcome[], before: ClusterModel, after: ClusterModel): readonly FaultOutcome[] {
   const hasNotLied = (id: number) => {
     const [first, last] = [before, after].map(({ replicas }) => replicas[id]?.status);

@@ -23,7 +23,6 @@ export interface LoadOptions {
   readonly now: () => number;
 }
 
-/** Closed loop: each submitter waits for an answer before its next request. */
 export async function closedLoop(options: LoadOptions): Promise<void> {
   const loop = async (submit: Submit) => {
     while (!options.ended()) await send(options, submit, options.now());
@@ -97,7 +96,7 @@ export async function withClients<Result>(
 export function submitTo(client: ClusterClient, timeoutMs: () => number, pauseMs = PAUSE_MS): Submit {
   return ({ operations, readOnly }) =>
     client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }).catch(async (error) => {
-      // The caller submits again at once, so errors would otherwise cause a busy loop.
+      // The caller submits its next request at once. Without this pause, a client that keeps failing would cause a busy loop.
       await setTimeout(pauseMs);
       throw error;
     });

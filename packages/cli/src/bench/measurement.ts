@@ -70,7 +70,7 @@ export function clusterFigures(before: Statuses, after: Statuses, operations: nu
     bytes: each("bytesOut"),
     signed: each("signed"),
     verified: each("verified"),
-    /** This is the average per replica. The other figures are totals. */
+    /** `cpuMs` is the average per replica. The figures above are totals of all replicas. */
     cpuMs: each("cpuMs") / replicas.length,
     clientCpuMs: clientCpuMs / operations,
   };

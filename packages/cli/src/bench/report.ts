@@ -82,7 +82,6 @@ function row(label: string, text: string, tone: "plain" | "strong" | "warn" = "p
   return [span(fit(label, LABEL), "dim"), span(text, tone)];
 }
 
-/** Rounds to three significant digits, but never rounds the digits before the decimal point. */
 function figure(value: number): string {
   return value >= 100 ? exact(value) : String(Number(value.toPrecision(3)));
 }

@@ -66,7 +66,6 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
   });
 }
 
-/** The returned function finds outages that last `OUTAGE_MS`. It ignores them while a repair, such as `restart 0`, is still planned. */
 export function outageDetector(repairIsPlanned: () => boolean) {
   let sinceMs: number | null = null;
   return (model: ClusterModel, nowMs: number) => {
@@ -142,13 +141,13 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   const windowFull = await looks;
 
   const figures = measurement.figures(endedAt);
-  // A change of the members resets the replicas' counters.
+  // If the members have changed, the replicas' counters began at 0 again, so they can't be compared with those in `before`.
   const counted = before.facts.clusterId === after.facts.clusterId ? statusesIn(before) : [];
   const costs = clusterFigures(counted, statusesIn(after), figures.operations, ownMs);
   const elapsedMs = Math.max(1, endedAt - from);
   const { protocol, replicas, faults, service, durability, reads, trace, auth, crypto } = cluster.config;
   return {
-    /** Programs that read the report expect ids in the faults, not words such as `primary`. */
+    /** Programs that read the JSON output expect replica ids in the faults, not words such as `primary`. */
     plan: { ...plan, faults: plan.faults.map((each, index) => ({ ...each, fault: done[index]?.fault ?? null })) },
     cluster: { protocol, replicas: replicas.length, faults, service, durability, reads, trace, auth, crypto },
     coreCount: cpus().length,

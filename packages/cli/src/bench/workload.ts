@@ -85,7 +85,6 @@ function zipf(count: number, random: () => number): () => number {
   };
 }
 
-/** An experiment uses this for both real and simulated clusters, so they get the same kinds of request. */
 export function workloadOf(name: string, { perRequest, payloadBytes, reads }: OperationsPlan, random: () => number) {
   const service = BENCH_SERVICES.find((each) => each === name) ?? examplesOf(name);
   const sizes = { operationsPerRequest: perRequest, valueBytes: payloadBytes, keys: 1_000 };

@@ -13,7 +13,7 @@ import { span } from "../terminal/line.js";
 
 const BATCH = 20;
 
-/** Returns the microseconds per call. The fastest batch counts, because other programs can only make a call slower. */
+/** Returns the microseconds per call. Takes the fastest series of calls, because other programs can only slow a call down. */
 function fastest(run: () => unknown): number {
   let best = Number.POSITIVE_INFINITY;
   for (const end = performance.now() + 300; performance.now() < end; ) {
@@ -53,7 +53,7 @@ export function costsFrom(crypto: ReturnType<typeof cryptography>, loads: readon
   }) as [Load, Load];
   const perMessage = Math.max(1, (few.restUs - many.restUs) / (few.messages - many.messages));
   const execute = Math.max(0, many.restUs - many.messages * perMessage);
-  // How `step`, `receive` and `send` share a message's cost is a guess. Their sum is measured.
+  // Only the total cost of a message is measured. Its split into `step`, `receive` and `send` is a guess.
   const costs = { ...crypto, step: perMessage / 4, receive: perMessage / 2, send: perMessage / 4, kb: KB_US, execute };
   return mapFields(costs, (us) => Number(us.toPrecision(3))) as Costs;
 }

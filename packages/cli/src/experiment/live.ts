@@ -20,13 +20,12 @@ import type { Store } from "./store.js";
 const REPLICAS_MAX = 31;
 /** Real processes are slow right after their start. */
 const WARM_UP_MS = 3_000;
-/** At the end of a run, open requests get this long to finish. */
 const GRACE_MS = 500;
 /** Clients must not give up during an outage, so this is longer than any outage in a run. */
 const ANSWER_TIMEOUT_MS = 60_000;
 const AROUND_MS = 5_500;
 
-/** Does the runs with real processes, one at a time, because they share this machine. */
+/** Measures with real processes. Only one cluster runs at a time, because two would compete for this machine. */
 export async function measureAllLive(store: Store, replicaCommand: readonly string[], output: Output, stopped: () => boolean) {
   const { experiment } = store;
   const { common, protocols } = experiment;
@@ -36,7 +35,7 @@ export async function measureAllLive(store: Store, replicaCommand: readonly stri
   const isPossible = ({ protocol, replicas }: Part) =>
     replicas <= REPLICAS_MAX && protocolNamed(protocol).replicasFor(faultsOf(protocol, replicas)) === replicas;
   const parts = partsOf(experiment).filter(isPossible);
-  // Go seed by seed, so that other programs on this machine disturb all protocols and sizes alike.
+  // Finish one seed for all protocols and sizes before the next, so that other programs on this machine disturb them all alike.
   parts.sort((a, b) => a.seed - b.seed);
   const sizes = new Set(protocols.flatMap((protocol) => sizesOf(experiment, protocol)));
   const impossible = [...sizes].filter((n) => !parts.some((part) => part.replicas === n));
@@ -112,7 +111,7 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
   return figuresOf(setting, observed, used, messages);
 }
 
-/** Asks again while a busy replica does not answer, because its figures would otherwise count as 0. */
+/** Asks again if a running replica is too busy to answer. Otherwise, that replica's counters would be taken as 0. */
 async function statusesOf(cluster: Cluster, attempts = 20): Promise<readonly (ReplicaStatus | null)[]> {
   const { replicas } = await lookAt(cluster);
   const silent = replicas.find(({ process, status }) => process === "running" && status === null);

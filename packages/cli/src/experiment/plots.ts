@@ -35,7 +35,6 @@ export function plotOf(name: PlotName, experiment: Experiment, rows: Rows, width
   const legend = {
     ...PLOT_STYLE.legend,
     ...(entries > 3 && { columns: Math.ceil(entries / 2) }),
-    // The legend for cluster sizes goes below the legend for protocols.
     layout: { top: { anchor: "start", direction: "vertical", margin: 2 } },
   };
   const source = hasLive ? "simulated and measured" : "simulated";
@@ -110,7 +109,7 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
   return stacked(views, x, width);
 }
 
-/** Lines hide each other if their values differ by at most this share. */
+/** If two lines differ by at most this share, one covers the other. The plot then gets a note that they are nearly equal. */
 const HIDDEN = 0.03;
 
 function hiddenLines(panels: readonly Panel[], series: readonly string[]): readonly string[] {
@@ -126,7 +125,6 @@ function hiddenLines(panels: readonly Panel[], series: readonly string[]): reado
   );
 }
 
-/** Marks the protocols that tolerate only crashes, if other protocols in the plot tolerate lies. */
 const ONLY_CRASHES = "*";
 
 function seriesOf(protocol: string, { protocols }: Pick<Experiment, "protocols">): string {
@@ -174,7 +172,7 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
   const compared = (plan: string) => (limit: Limit) => comparedWith(plan, limit, experiment, rows);
   const quiet = compared(experiment.faults[0].name);
   const when = experiment.faults.length === 1 ? "" : ", without faults";
-  // A cluster often reaches its highest throughput when it is overloaded, so don't draw these dots hollow.
+  // Hollow dots mark overloaded runs. The highest throughput often comes from such a run but is still valid, so set `keptUp`.
   if (measure === "throughput" || measure === "messages")
     return [panel(null, measure, ({ highest }) => ({ ...highest, keptUp: true }))];
   if (measure === "longest gap")
@@ -202,7 +200,7 @@ function dotsAt(x: Dot["x"], value: Estimate | null | undefined, point: Point | 
   return [{ x, y, low: Math.max(0, y - margin), high: y + margin, ...line, ...(!point.keptUp && { isOverloaded: true }) }];
 }
 
-/** Under overload, latency grows without limit. So the plot cuts it off at this multiple of the highest latency without overload. */
+/** Under overload, latency grows without limit. So the plot caps it at this factor times the highest latency without overload. */
 const ABOVE = 1.3;
 
 /** Returns one line of dots for each cluster: all loads that it keeps up with, and the lowest load that overloads it. */

@@ -24,7 +24,6 @@ export type Pool = ReturnType<typeof startPool>;
 
 type Size = Readonly<{ jobs: number | undefined; tasks: number }>;
 
-/** Starts `jobs` threads, but no more than there are `tasks`. Each thread does one run at a time. */
 export function startPool(experiment: Experiment, root: string, { jobs = availableParallelism(), tasks }: Size) {
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_MB, maxOldGenerationSizeMb: 8192 };
   const size = Math.min(jobs, tasks);

@@ -48,7 +48,7 @@ interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** In a search for saturation, the table shows the runs at half of the highest load. Otherwise, it shows all loads. */
+/** If the experiment searches for the highest load, the table shows the runs at half of that load. Otherwise, it shows all loads. */
 export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
   const cluster = (of: Pick<Point, "protocol" | "replicas">) => [titleOf(of.protocol), String(of.replicas), toleratedBy(of)];
   const timeText = (estimate: Estimate | null) => (estimate === null ? "no answers" : `${rounded(estimate)} ms`);
@@ -127,7 +127,7 @@ const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
   keeps_up: ({ figures: { latencyMs, keptUp, caused } }) => {
     if (latencyMs === null) return "no answers";
     if (keptUp) return "yes";
-    // If the run had a fault, growing latencies do not prove an overload.
+    // A fault can make latencies grow too, so a run with a fault cannot show whether the load was too high.
     return caused === undefined ? "no" : "unknown";
   },
   latency_mean_ms: ({ figures }) => figures.latencyMs?.mean.toFixed(2) ?? "",

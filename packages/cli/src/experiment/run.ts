@@ -53,7 +53,7 @@ export async function runExperiment(file: string, { out, jobs, shard, live }: Ru
 type Work = Pick<Run, "protocol" | "replicas"> & { readonly virtualMs: number };
 type Done = Work & { readonly tookMs: number };
 
-/** The time to simulate n replicas grows like n ** EXPONENT, because twice as many replicas send two to four times as much. */
+/** The time to simulate n replicas grows like n ** EXPONENT. Twice as many replicas send two to four times as many messages. */
 const EXPONENT = 1.5;
 
 /** Estimates how long `parts` will take, from the finished runs of each protocol. Returns NaN if a protocol has no such run. */
@@ -97,7 +97,7 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
   await pool.share(smallest, doNext);
   const { runs, ms } = estimate();
   if (ms >= LONG_MS) output.note(span(`about ${counted(runs, "run")}, which take about ${timeSpan(ms)}`, "dim"));
-  // The largest clusters come first, so that no thread is left with a long part at the end.
+  // Start with the largest clusters. Otherwise, one thread might still simulate a large cluster long after the others are done.
   await pool.share(bySize, async (part, runner) => {
     while (await doNext(part, runner));
   });

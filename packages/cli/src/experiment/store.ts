@@ -83,7 +83,7 @@ function modulesOf({ protocols, service, faults }: Experiment): Readonly<Record<
   return objectOf(distinct(names).sort(), (name) => sha256(Buffer.from(builtModule(name))));
 }
 
-/** To guess how many runs a search for saturation needs, assume that the cluster keeps up with this many requests per second. */
+/** The search for the highest load has no fixed number of runs. To estimate it, assume this limit in requests per second. */
 const TYPICAL_RATE = 2_000;
 
 export type Store = ReturnType<typeof storeIn>;
@@ -114,7 +114,7 @@ export function storeIn(folder: string, experiment: Experiment, sources: Sources
     });
   }
 
-  /** `rows` are the saved runs of a part, and `left` is a forecast of its remaining runs. */
+  /** `rows` are the saved runs of one protocol, size and seed. `left` are the runs that will probably follow. */
   function runsIn(part: Part) {
     const rows: Row[] = [];
     const left: Run[] = [];

@@ -19,7 +19,6 @@ const speedOf = ({ figures }: Row): number => figures.operationsPerSecond;
 function pointOf(rows: readonly Row[]) {
   const [first] = rows;
   if (first === undefined) return null;
-  /** Null if a run lacks the figure, for example because it had no answers. */
   const average = (of: (figures: Figures) => number | undefined) => {
     const values = rows.flatMap(({ figures }) => of(figures) ?? []);
     return values.length < rows.length ? null : estimateOf(values);
@@ -35,7 +34,7 @@ function pointOf(rows: readonly Row[]) {
     gap: average((figures) => figures.gapMs),
     /** The messages per answered operation. */
     messages: average(({ messages, timeline }) => (sumOf(timeline) > 0 && messages > 0 ? messages / sumOf(timeline) : undefined)),
-    // Clients that wait for their answers cannot overload a cluster. In a run with a fault, growing latencies do not prove an overload.
+    // Clients that wait for answers can't overload a cluster. A run with a fault counts as keeping up, as the fault raises latencies too.
     keptUp: "outstanding" in first.run.load || rows.every(({ figures }) => figures.keptUp || figures.caused !== undefined),
   };
 }
@@ -43,7 +42,7 @@ function pointOf(rows: readonly Row[]) {
 export function pointsOf(rows: readonly Row[]): readonly Point[] {
   const groups = groupBy(rows, ({ run: { seed: _, ...same } }) => JSON.stringify(same));
   const points = [...groups.values()].flatMap((group) => pointOf(group) ?? []);
-  // An overload shows only in runs without faults. So mark all runs with the same cluster and load as overloaded.
+  // Only runs without faults can reveal an overload. If they do, mark the runs with faults at the same cluster and load too.
   const burdenOf = ({ protocol, replicas, load }: Point) => JSON.stringify([protocol, replicas, load]);
   const tooMuch = new Set(points.filter(({ keptUp }) => !keptUp).map(burdenOf));
   return points.map((point) => ({ ...point, keptUp: !tooMuch.has(burdenOf(point)) }));
@@ -51,7 +50,7 @@ export function pointsOf(rows: readonly Row[]): readonly Point[] {
 
 export type Limit = ReturnType<typeof limitsOf>[number];
 
-/** A run at half the highest load can reach this share of the highest throughput, because the highest load is not fully answered. */
+/** `halfOf` accepts runs with up to this share of the highest throughput. It exceeds 0.5, as the highest load is not fully answered. */
 const HALF_MAX = 0.65;
 
 function halfOf(rows: readonly Row[]): Row | undefined {
@@ -81,7 +80,7 @@ type Cluster = Pick<Point, "protocol" | "replicas">;
 
 export const clusterKey = ({ protocol, replicas }: Cluster): string => `${protocol} ${replicas}`;
 
-/** Returns one run per seed with this plan of faults: at the lowest load in the file, or at half the load of saturation. */
+/** Returns one run per seed with these faults. Its load is the lowest that the experiment names, or half of the highest found. */
 export function comparedRows(faults: string, cluster: Cluster, experiment: Experiment, rows: readonly Row[]): readonly Row[] {
   const own = rows.filter(({ run }) => run.faults === faults && clusterKey(run) === clusterKey(cluster));
   const [lowest] = namedLoads(experiment);
@@ -94,7 +93,7 @@ export function comparedWith(faults: string, cluster: Cluster, experiment: Exper
 }
 
 export function warningsAbout({ load }: Pick<Experiment, "load">, rows: readonly Row[]): readonly string[] {
-  // A search for saturation also tries loads that are far too high, so its runs can lack answers.
+  // The search for the highest load also tries loads that are far too high. Such a run can get no answers, and needs no warning.
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
   const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {
     "RUNS had no answers": (figures) => figures.latencyMs === null && needsAnswers(figures),

@@ -75,7 +75,6 @@ function peaksIn(line: ReturnType<typeof timeline>, top: number, lastSecond: num
   });
 }
 
-/** Returns the throughput over time, averaged over runs that differ only in their seeds. */
 function timeline(series: string, experiment: Experiment, seeds: readonly Row[]) {
   const [first] = seeds;
   if (first === undefined) return [];

@@ -1,6 +1,6 @@
 import { clamp, type OperationResult } from "@bft/core";
 
-/** Other clients can set deadlines too, so ask the cluster for the earliest deadline again after this time. */
+/** A key's deadline is the time when it expires. Other clients can set deadlines too, so ask for the earliest one this often. */
 const ASK_EVERY_MS = 100;
 /** Timers run for at most about 25 days. */
 export const TIMER_MAX_MS = 2 ** 31 - 1;
@@ -8,7 +8,7 @@ export const TIMER_MAX_MS = 2 ** 31 - 1;
 interface Sweep {
   readonly now: number;
   readonly askedAt: number;
-  /** The earliest deadline that requests have set since `askedAt`. */
+  /** The earliest deadline that this gateway's requests have set since `askedAt`. The sweep's result does not include those. */
   earliest: number;
 }
 
@@ -17,7 +17,7 @@ interface Sweep {
  * @param now returns milliseconds since 1970, or null while the time is unknown; no key expires then
  */
 export function expiryOf(isKv: boolean, send: () => void, now: () => number | null) {
-  /** Replicas of an earlier release don't know `sweep`. They get `purge`, which removes at most 500 keys at a time. */
+  /** Replicas of an older version of bft don't know `sweep`. They get `purge`, which removes at most 500 keys at a time. */
   let word: "sweep" | "purge" = "sweep";
   /** No key expires before this time, as far as we know. It starts at 0, because the cluster might have keys already. */
   let next = isKv ? 0 : Number.POSITIVE_INFINITY;
@@ -30,7 +30,7 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
     clearTimeout(timer);
     if (next === Number.POSITIVE_INFINITY || unanswered.length > 0) return;
     const leftMs = () => next - (now() ?? 0);
-    // The timer can fire before the deadline. It then starts again.
+    // If the timer fires before the deadline, start it again.
     const look = () => (leftMs() > 0 ? startTimer() : send());
     timer = setTimeout(look, clamp(leftMs(), 0, TIMER_MAX_MS)).unref();
   }
@@ -61,7 +61,7 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
           const first = isUnknown ? sweep.now : Number(/\d+$/.exec(text)?.[0] ?? Number.POSITIVE_INFINITY);
           if (result?.ok === false) word = "purge";
           if (first > sweep.now) cleanAt = sweep.askedAt;
-          // The cluster answers in order, so stop waiting for the earlier sweeps too.
+          // The cluster answers in order. So forget this sweep, and also all sweeps that were sent before it.
           unanswered = unanswered.slice(unanswered.indexOf(sweep) + 1);
           const last = unanswered.at(-1)?.now ?? Number.NEGATIVE_INFINITY;
           next = Math.max(Math.min(sweep.earliest, first), last + 1);

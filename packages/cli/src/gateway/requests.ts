@@ -8,7 +8,7 @@ import { expiryOf } from "./expiry.js";
 
 /** While this many requests are unanswered, new operations wait, so that they can share the next request. */
 const SHARED_MAX = 2;
-/** Calls that cannot share a request can have this many unanswered requests. The cluster would accept 64 from one client. */
+/** A call that needs its own request waits while this many requests are unanswered. The cluster would accept 64 from one client. */
 const REQUESTS_MAX = 32;
 const WAITING_MAX = 10_000;
 const WAITING_BYTES_MAX = 64 << 20;
@@ -17,14 +17,13 @@ const GIVE_UP_MS = 600_000;
 const LOOK_EVERY_MS = 50;
 /** If the cluster's last answer is older than this, the cluster might be down. Writes then wait for a new answer. */
 const RECENT_MS = 50;
-/** A hang-up this long after the last data means that the program gave up. `nc -N` hangs up at once, but still waits for answers. */
+/** A program that hangs up this long after its last data has given up. One that hangs up at once, like `nc -N`, still wants answers. */
 export const GAVE_UP_MS = 100;
 const SWEEP_BYTES = 100;
 
 export class NotAnsweredError extends Error {
   override readonly name = "NotAnsweredError";
   readonly code: "no-quorum" | "replaced" | "busy" | "closed" | "operation-too-large" | "refused";
-  /** The message, without the part about `mayHaveExecuted`. */
   readonly what: string;
   /** True if the operations might have taken effect, or might still do so. If false, they never will. */
   readonly mayHaveExecuted: boolean;
@@ -46,7 +45,7 @@ export interface Call {
   readonly timeoutMs: number;
   /** Replaces `timeoutMs` if the operations change nothing. */
   readonly readTimeoutMs?: number;
-  /** The earliest deadline that the operations set for a key. */
+  /** The earliest time at which the operations make a key expire. */
   readonly deadline?: number | undefined;
   /** The connection that the operations came from. See `abandon`. */
   readonly from?: object;
@@ -91,7 +90,6 @@ export class Requests {
   #bytes = 0;
   #queue: Waiting[] = [];
   #onTheWay = 0;
-  /** The position of the latest answered request in the cluster's order. */
   seq = 0;
   #answeredAt = Number.NEGATIVE_INFINITY;
   /** When the number of unanswered requests last rose from 0 to 1. */
@@ -118,7 +116,6 @@ export class Requests {
     return oldest === undefined ? 0 : performance.now() - oldest.since;
   }
 
-  /** How long requests have been outstanding without any answer from the cluster. */
   get silentMs(): number {
     return this.#onTheWay === 0 ? 0 : performance.now() - Math.max(this.#answeredAt, this.#askedAt);
   }
@@ -176,11 +173,11 @@ export class Requests {
       if (next === undefined && !isDue) return;
       if (this.#onTheWay >= (next?.shares === false ? REQUESTS_MAX : SHARED_MAX)) return;
       const isAnswering = !this.#options.isKv || performance.now() < this.#answeredAt + RECENT_MS;
-      // Send nothing more until an outstanding request is answered, which shows that the cluster works.
+      // The cluster might be down. Send nothing more until it answers one of the outstanding requests.
       if (!isAnswering && this.#onTheWay > 0) return;
       const mustAsk = !isAnswering && next?.operations.some(canWrite);
       const sweeps = isDue || (next !== undefined && this.#expiry.isOld());
-      // A request with an idempotency key has no room for a sweep.
+      // If the next call needs its own request, for example because of an idempotency key, the sweep must go ahead separately.
       const isFull = next?.shares === false;
       if (mustAsk || (sweeps && isFull && !this.#expiry.wasClean(next.queuedAt))) {
         if (!this.#expiry.isAsking()) void this.#request([], true);
@@ -197,7 +194,7 @@ export class Requests {
     let [bytes, count] = [SWEEP_BYTES, 0];
     for (const each of this.#queue) {
       bytes += each.bytes;
-      // This call and the sweep add one operation each.
+      // The 2 leaves room for the operation of `each`, and for a sweep.
       const fits = count + 2 <= batchOperationsMax && (count === 0 || bytes <= batchBytesMax);
       if (!each.shares || !fits) break;
       if (!withWrites && each.operations.some(canWrite)) break;
@@ -226,7 +223,7 @@ export class Requests {
       const what = error instanceof NoQuorumError ? error.what : reasonOf(error);
       if (error instanceof ReplacedError) this.#report(error);
       else for (const unit of units) this.#fail(unit, "no-quorum", what);
-      // If the client can't send anything at the moment, the next attempt would fail at once.
+      // Pause before the next request. If the client can't send anything at the moment, retrying at once would be a busy loop.
       await sleep(LOOK_EVERY_MS, null, { ref: false });
     }
     this.#onTheWay -= 1;
@@ -304,7 +301,6 @@ export function canWrite(operation: string): boolean {
   return readMulti(operation)?.do.some(canWrite) ?? !READING.has(word);
 }
 
-/** Returns null if the operation writes no key, or several. */
 export function writtenKey(operation: string): string | null {
   const [word = "", key = ""] = operation.split(" ", 2);
   return WRITING.has(word) ? key : null;

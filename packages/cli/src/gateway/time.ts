@@ -7,7 +7,7 @@ const ASK_EVERY_MS = 1000;
 const ANSWER_MS = 500;
 /** At its start, the gateway waits this long for the times of replicas that don't answer. */
 const PATIENCE_MS = 2000;
-/** The clock ignores changes up to this size, because they come from network delays. */
+/** The clock is adjusted only if it is off by more than this. Smaller differences come from network delays. */
 const EXACT_MS = 20;
 
 /** Returns a clock with the time on which the replicas agree. The machine's own clock might be fast, and expire locks too early. */
@@ -18,9 +18,9 @@ export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "co
   async function ask(isPatient: boolean): Promise<void> {
     const { config } = client;
     const said = (await client.timesAhead(ANSWER_MS)).filter((each) => each !== null);
-    // Replicas of an earlier release report no time, so this machine's clock stands in for theirs.
+    // Replicas of an older version of bft report no time. Use this machine's clock for them.
     const times = said.map((each) => (each === "earlier-release" ? Date.now() - performance.now() : each));
-    // `agreedTime` needs 2f+1 times. A quorum of Raft or Multi-Paxos is smaller, and must be enough to start the clock.
+    // `agreedTime` needs 2f+1 times, but Raft and Multi-Paxos must work with fewer replicas. So after the initial wait, pass f = 0.
     const isEnough = !isPatient && aheadMs === null && times.length >= quorumOf(config);
     const agreed = agreedTime(times, isEnough ? 0 : config.faults);
     if (agreed !== null && Math.abs(agreed - (aheadMs ?? Number.POSITIVE_INFINITY)) > EXACT_MS) aheadMs = agreed;

@@ -45,7 +45,7 @@ const MARKS: Readonly<Record<Entry["verdict"], Span>> = {
 };
 
 export function entryLines({ at, step, kind, say, did, verdict, why }: Entry, columns: number): readonly Line[] {
-  // `outcomeLines` says the same as the final entry, unless that entry has failed.
+  // Omit the final entry unless it has failed, because `outcomeLines` prints the same facts.
   if (kind === "end" && verdict !== "failed") return [];
   const clock = `${(at / 1000).toFixed(2)} s`;
   const lead = span(`${fit(String(step ?? ""), NUMBER, "right")}${fit(clock, TIME, "right")}  `, "dim");
@@ -116,7 +116,6 @@ export function scenarioListJson(scenarios: readonly Scenario[]) {
   return { scenarios: all };
 }
 
-/** `found` has the first violation that each checker found. */
 export function figuresOf({ requests, cost, violations }: Outcome) {
   const latencies = requests.flatMap(({ answer }) => (answer === null ? [] : [answer.latencyMs]));
   return {
@@ -161,7 +160,6 @@ function differing({ seq, sides }: Divergence): readonly Span[] {
   return [`at number ${seq}`, ...rows].map((row) => span(row, "bad"));
 }
 
-/** `seed` is null for real processes. */
 export function compareLines(outcomes: readonly Outcome[], seed: number | null, columns: number): readonly Line[] {
   const where = seed === null ? "on real processes" : `in the simulator, seed ${seed}`;
   const how = `${counted(outcomes.length, "protocol")}, ${where}${outcomes[0]?.withoutLies ? ", without lies" : ""}`;
@@ -208,7 +206,6 @@ function tableLines(outcomes: readonly Outcome[], columns: number): readonly Lin
   ];
 }
 
-/** Leaves out a request if its client has no name and all protocols gave the same answer. */
 function answersIn(outcomes: readonly Outcome[]) {
   const steps = new Map(outcomes.flatMap(({ requests }) => requests.map((request) => [request.step, request] as const)));
   return [...steps].flatMap(([step, { client, operations }]) => {

@@ -52,7 +52,6 @@ function textOf(file: string, bytes: Buffer): string {
   }
 }
 
-/** Reports the first problems of a file. Returns a text such as `12 problems`. */
 export function reported(file: string, problems: readonly Problem[], report?: Report): string {
   for (const { line, column, message } of problems.slice(0, PROBLEMS_MAX))
     report?.(`${file}:${line}:${column}: ${printable(message)}`);

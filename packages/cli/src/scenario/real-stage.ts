@@ -23,7 +23,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
   let cluster = first;
   const { protocol } = first.config;
   const clients = new Map<string | null, Promise<ClusterClient>>();
-  /** The last status of each replica process, by pid. Processes that have ended stay here, because their counters still count. */
+  /** The last status of each replica process, by pid. Ended processes stay here, so that the totals include their messages and lies. */
   const processes = new Map<number, ReplicaStatus>();
   const answers: (Answer | null)[] = [];
   /** Partitions and faulty links since the latest `heal` step, oldest first. */
@@ -50,6 +50,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       const onAnswer = ({ results, seq, latencyMs }: Answer) => {
         answers[request] = { results, seq, latencyMs };
       };
+      // For the scenario runner, a request that fails is simply a request without an answer.
       client.submit(operations, { timeoutMs: ANSWER_TIMEOUT_MS }).then(onAnswer, () => undefined);
       return request;
     },
@@ -61,7 +62,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
         await look();
       }
       await makeFault(cluster, fault, true).catch((error: unknown) => {
-        // A replica refuses an unknown behaviour. Its message lists the valid behaviours, so pass it on to the author.
+        // A replica refuses an unknown lie, and lists the valid ones. The runner shows a RangeError to the scenario's author.
         if (error instanceof ClusterError && error.code === "refused") throw new RangeError(error.message);
         throw error;
       });

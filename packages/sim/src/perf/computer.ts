@@ -46,7 +46,7 @@ export class Cores {
   }
 }
 
-/** A job reports its processor time with `spend`, and returns a function with its effects. That function runs after this time. */
+/** A job calls `spend` with its processor time, and returns a function. After that time, the function carries out the job's effects. */
 type Job = () => () => void;
 
 export interface Hardware {
@@ -149,7 +149,7 @@ export const COST_PROFILES = {
   free: { sign: 0, verify: 0, hash: 0, hashKb: 0, step: 0, receive: 0, send: 0, kb: 0, execute: 0 },
 } as const;
 
-/** All replicas receive the same array object, so the simulator hashes it only once. Each replica still pays the cost. */
+/** All receivers of a message get the same array object, so its digest is cached. Each replica is still charged the time to hash it. */
 const digests = new WeakMap<Uint8Array, Digest>();
 
 export function meteredPorts(self: Principal, costs: Costs, computer: Computer, isTrusted: boolean): Ports {

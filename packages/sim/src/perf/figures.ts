@@ -15,7 +15,7 @@ export interface Figures {
   /** Null if no request was answered after the warm-up. */
   readonly latencyMs: Latency | null;
   readonly regions?: readonly (Latency | null)[];
-  /** The longest time without any answer after the warm-up. Runs of earlier releases lack it. */
+  /** The longest time without any answer after the warm-up. Results saved by older versions of bft lack this field. */
   readonly gapMs?: number;
   /** False if more and more requests had to wait. */
   readonly keptUp: boolean;
@@ -28,7 +28,7 @@ export interface Figures {
   readonly messages: number;
   /** How often replicas lied, if the run has liars. */
   readonly lies?: number;
-  /** The faults that happened, such as `kill 2 @3500ms`. `missed` counts the planned faults that never found a replica. */
+  /** The faults that happened, such as `kill 2 @3500ms`. `missed` counts planned faults that did not, because no replica matched. */
   readonly caused?: readonly string[];
   readonly missed?: number;
   /** True if the run ended before the cluster had recovered from a crash. */
@@ -47,9 +47,9 @@ export const SLICES = 100;
 /** The warm-up and plots use steps of several slices. Replicas answer in batches, so single slices vary too much. */
 export const SLICES_IN_STEP = 5;
 
-/** The load is too high if, with 95% confidence, latencies grow by more than this many milliseconds per millisecond. */
+/** The load is too high if latency grows by more than this many milliseconds per millisecond of the run, with 95% confidence. */
 const GROWTH_MAX = 0.05;
-/** This share of the requests must be answered. It is below 1, because the last requests of a run are always still open. */
+/** A cluster keeps up only if it answers this share of the requests. It is below 1, because the last requests are always still open. */
 const ANSWERED_MIN = 0.8;
 
 interface Observed {
@@ -87,7 +87,7 @@ export function figuresOf(setting: Setting, observed: Observed, replicas: readon
   const later = measured.filter(({ atMs }) => atMs >= endMs / 2);
   const growth = slopeAtLeast(later.map(({ atMs, dueMs }) => [dueMs, atMs - dueMs]));
   const wanted = "rate" in load ? load.rate * seconds : 0;
-  // Answers to requests from the warm-up could raise the throughput above the offered load. `share` scales it down.
+  // Late answers to requests from the warm-up could push the throughput above the offered load. `share` caps it at that load.
   const share = wanted > 0 ? Math.min(1, wanted / measured.length) : 1;
   const answered = sumOf(timeline);
   const most = (of: (replica: Used) => number) => Math.max(...replicas.map(of)) / endMs;
@@ -137,7 +137,10 @@ export class Observer {
   readonly #caused: string[] = [];
   readonly #setting: Setting;
   readonly #takeTurns: boolean;
-  /** For each dead replica, the leaders to wait for, in order. `itself` is the dead replica, and `another` is any running one. */
+  /**
+   * For each crashed or paused replica, who must still lead before the run can end, in order.
+   * With rotating leaders: a running replica (`another`), then the dead one (`itself`), then a running one again.
+   */
   readonly #awaited = new Map<number, ("itself" | "another")[]>();
   #newestMs = Number.NEGATIVE_INFINITY;
 

@@ -60,7 +60,6 @@ export function linksOf({ roundTripMs, jitter, loss, replicas, load, seed }: Set
     cut(from: readonly number[], to: readonly number[]): void {
       for (const link of between(from, to)) parted.add(link);
     },
-    /** If `impairment` is null, this repairs the links, even those that a partition has cut. */
     impair(from: readonly number[], to: readonly number[], impairment: LinkImpairment | null): void {
       for (const link of between(from, to)) {
         impaired.set(link, impairment);

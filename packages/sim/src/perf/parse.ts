@@ -41,7 +41,7 @@ export type PlotName = (typeof PLOTS)[number];
 const REPLICAS_MAX = 256;
 const CLIENTS = 256;
 
-/** Reads a number with a unit. `units` has the factor for each unit; its key "" allows a number without a unit. */
+/** Reads a number with a unit. `units` maps each unit to its factor. If `units` has the key "", the unit is optional. */
 function quantity(what: string, units: Readonly<Record<string, number>>, max: number) {
   return reads((value) => {
     if (Array.isArray(value)) return refuse("this field has one value for all runs; to compare several, write a file for each");
@@ -214,7 +214,6 @@ function problemOf(parsed: Parsed<TimedFault>): string | null {
   return "in an experiment, messages travel over TCP; links can have --delay, --jitter and --drop";
 }
 
-/** Returns a note for each protocol that lacks one of the plan's lies. Reports a problem if no protocol can run the plan. */
 function checkLies(file: YamlFile, plan: FaultPlan, protocols: readonly string[]): readonly string[] {
   const lacking = protocols.flatMap((protocol) => missingLies(protocol, plan).map((lie) => ({ protocol, lie })));
   const [first] = lacking;

@@ -73,7 +73,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     });
   }
 
-  /** Messages pile up while the replica is busy. It then passes them to the helpers together. */
+  /** Collects the messages that arrive while the replica is busy, so that `handOver` passes them to the helper cores together. */
   function checkLater(input: MessageInput): void {
     unchecked.push(input);
     if (unchecked.length === 1) computer.run(handOver);
@@ -124,7 +124,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
       case "send":
       case "broadcast": {
         const sent = behaviour === null ? effect.signed : asReceived(effect.signed, effect.signed.signer, protocol.codec);
-        // A string says that the liar's message is malformed or falsely signed. Every receiver would refuse it.
+        // `asReceived` returns a string if the liar's message is malformed or falsely signed. Every receiver would refuse it.
         if (typeof sent === "string") return;
         for (const id of effect.kind === "send" ? [effect.to] : others)
           world.send(computer, principal, { role: "replica", id }, sent, writeBegins + diskMs);

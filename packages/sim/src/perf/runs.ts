@@ -60,7 +60,6 @@ export function loadsOf(load: Experiment["load"]): readonly Load[] {
   return load.kind === "rates" ? load.rates.map((rate) => ({ clients: load.clients, rate })) : [];
 }
 
-/** Yields each run of a part. The caller passes that run's figures to `next`. */
 export function* runsOf(experiment: Experiment, part: Part): Generator<Run, void, Pick<Figures, "keptUp">> {
   const { load } = experiment;
   const faults = experiment.faults.filter((plan) => missingLies(part.protocol, plan).length === 0);
@@ -73,7 +72,7 @@ export function* runsOf(experiment: Experiment, part: Part): Generator<Run, void
     return { ...part, faults: name, load: { clients: load.clients, rate: RATES[Math.max(0, index)] as number } };
   };
   // These are indexes in `RATES`. The cluster kept up with `best`, but not with `high`.
-  // The search begins low and doubles the rate, because overloaded clusters repeat most messages and are slow to simulate.
+  // The search begins low and doubles the rate. It avoids high rates, because an overloaded cluster resends a lot and simulates slowly.
   let [best, high, next] = [-1, RATES.length, START];
   while (high - best > 1) {
     tried.push(next);

@@ -8,7 +8,7 @@ export interface Setting {
   readonly replicas: number;
   /** The round trips between all regions. Replicas and clients are assigned to the regions in turn. */
   readonly roundTripMs: readonly (readonly number[])[];
-  /** Delays vary by the share `jitter`, and the share `loss` of all packets is lost. */
+  /** Both are shares from 0 to 1. Each delay grows by a random share of up to `jitter`. `loss` is the share of lost packets. */
   readonly jitter: number;
   readonly loss: number;
   /** The bandwidth of each replica in each direction, or null for no limit. */
@@ -39,7 +39,6 @@ export function faultsOf(protocol: string, replicas: number): number {
   return faults;
 }
 
-/** With `faults`, each protocol gets the smallest cluster that tolerates each of these numbers of faults. */
 export type Sizes = { readonly replicas: readonly number[] } | { readonly faults: readonly number[] };
 
 export function sizesOf({ sizes }: { readonly sizes: Sizes }, protocol: string): readonly number[] {

@@ -17,7 +17,6 @@ interface Workload {
   next(): { readonly operations: readonly string[] };
 }
 
-/** A client's computer has no helpers, and unlimited bandwidth. */
 const NO_LIMITS = { helpers: 0, handOverUs: 0, msPerByte: 0 };
 const PREPARED_AT_ONCE = 100;
 /** A fault such as `kill primary` might find no replica. It is then tried again after this time. */

@@ -35,7 +35,6 @@ export interface Submission {
   readonly withinMs: number;
 }
 
-/** One line of the report: a step and its result. */
 export interface Entry {
   /** The stage's time at the end of the step. */
   readonly at: number;

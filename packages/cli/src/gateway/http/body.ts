@@ -2,7 +2,7 @@ import type { IncomingMessage } from "node:http";
 
 /** A request fails if no data arrives for this long. The whole body can take longer. */
 const SILENCE_MS = 10_000;
-/** Some programs read the answer only after they have sent everything. So a body that is too long is read up to this size. */
+/** Some programs read the answer only after sending everything. So read and discard an oversized body, up to this size. */
 const IGNORED_BYTES_MAX = 64 << 20;
 
 export class BodyError extends Error {

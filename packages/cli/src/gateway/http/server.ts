@@ -13,7 +13,7 @@ const CONNECTIONS_MAX = 256;
 const REQUESTS_PER_CONNECTION_MAX = 100;
 const LIMITS = {
   headersTimeout: 10_000,
-  // `bodyOf` ends requests whose body stops arriving.
+  // No limit for the whole request is needed, because `bodyOf` fails if the body stops arriving.
   requestTimeout: 0,
   connectionsCheckingInterval: 1000,
   keepAliveTimeout: 60_000,
@@ -25,7 +25,6 @@ const LIMITS = {
 const BODY_BYTES_MAX = 524_288;
 /** When the gateway shuts down, it still accepts requests for this long. Its answers then say `connection: close`. */
 const LAST_REQUESTS_MS = 250;
-/** The status "Request Timeout". */
 const SLOW = 408;
 
 interface HttpOptions {
@@ -138,7 +137,7 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
     throw new Refusal(409, "idempotency-key-refused", why);
   }
 
-  /** Drops unsent operations if the program disconnects while the cluster is stuck, because the program might send them again. */
+  /** A program that hangs up while the cluster is stuck might retry. So drop its unsent operations, or they could execute twice. */
   async function ask(socket: Socket, operations: readonly string[]): Promise<Answer> {
     const since = performance.now();
     const from = {};
@@ -176,7 +175,7 @@ function operationsIn(body: Buffer): readonly string[] {
   const { operations, ...others } = (json ?? {}) as { readonly operations?: unknown };
   const isRight = Array.isArray(operations) && operations.length > 0 && operations.every((each) => typeof each === "string");
   if (!isRight) throw refuse("the body has no list of operations");
-  // With such an operation, one user could store an answer under another user's idempotency key.
+  // If the body could set an idempotency key, one user could store an answer under another user's key.
   if (operations.some(isIdempotencyOperation))
     throw new Refusal(400, "bad-request", "an operation cannot set an idempotency key; use the header idempotency-key");
   const [unknown] = Object.keys(others);

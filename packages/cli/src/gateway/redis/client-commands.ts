@@ -57,7 +57,6 @@ function onOrOff([word]: Args): void {
   if (!["ON", "OFF"].includes(wordOf(word))) throw syntaxError();
 }
 
-/** Redis knows several types of client. All clients of the gateway have the type `normal`. */
 function isNormal(word: Word): boolean {
   const type = lowerOf(word);
   if (["normal", "master", "replica", "slave", "pubsub"].includes(type)) return type === "normal";

@@ -30,7 +30,7 @@ export class Connection implements Peer {
   readonly #onDone: () => void;
   readonly #parser = new CommandParser();
   readonly #waiting: Read[] = [];
-  /** How many commands can share a request. The number halves if they don't fit, and then grows again. */
+  /** How many commands can share a request. The number halves if a request turns out too large, and doubles after each one that fits. */
   #most = TOGETHER_MAX;
   #isWorking = false;
   /** True if no more commands will arrive. */
@@ -38,9 +38,8 @@ export class Connection implements Peer {
   /** True if the program stopped waiting while the cluster did not answer. Its remaining commands must not take effect later. */
   #isAbandoned = false;
   #isEnding = false;
-  /** When the latest commands were done. The program counts as silent only from then on, because reading can pause during work. */
+  /** When the latest commands were done. The socket can be paused until then, so `endIfSlow` ignores any silence before this time. */
   #workedAt = 0;
-  /** The size of the latest command, until it is done. */
   #commandBytes = 0;
 
   /** @param onDone called once the connection is closed and all its commands are done */
@@ -124,7 +123,7 @@ export class Connection implements Peer {
         const wanted = replies.filter((_, i) => taken[i]?.isSilent !== true);
         this.#write(wanted, first.protocol);
         if (taken.some(({ step }) => step.kind === "reply" && step.isLast)) return this.#close();
-        // The callback comes once all earlier data is sent, or the connection is closed.
+        // Wait until the program has taken its replies. An empty write calls back once all earlier data is sent, or the socket closes.
         if (socket.writableNeedDrain) await new Promise((resolve) => socket.write("", resolve));
       }
       if (this.#isComplete) this.#close();
@@ -156,7 +155,7 @@ export class Connection implements Peer {
       if (next === null) break;
       const { step, protocol } = next;
       if (step.kind === "operation") bytes += Buffer.byteLength(JSON.stringify(step.operation)) + 1;
-      // HELLO can change the protocol version, but replies that are written together need the same one.
+      // HELLO can change the version of the Redis protocol. All replies to `taken` are written in one version, so stop at a change.
       const fits = step.kind !== "pages" && bytes <= TOGETHER_BYTES_MAX && protocol === taken[0]?.protocol;
       if (taken.length > 0 && !fits) {
         this.#waiting.unshift(next);

@@ -15,7 +15,6 @@ const bulk = (value: string | null = null): Reply => (value === null ? null : va
 const integer = (value: string | null): Reply => (value === null ? 0 : BigInt(value));
 const oneIfChanged = (value: string | null): Reply => (value === null ? 0 : 1);
 
-/** A command that is one operation on a key. Each of the `readers` converts one argument after the key. */
 function onKey(word: string, reply: OperationStep["reply"], ...readers: readonly ((word: Word) => string | bigint)[]): Command {
   return command(2 + readers.length, ([key, ...args]) =>
     operating([word, keyOf(key), ...readers.map((read, i) => read(args[i]))].join(" "), reply),
@@ -170,7 +169,7 @@ function countKeys(): Step {
 /** SCAN cursors are numbers, but the cluster needs the last key of the previous page. So remember a key for each number. */
 function scan(): Command {
   const cursors = new Map<string, string>();
-  /** With a random start, a cursor from another gateway or an earlier run is almost certainly unknown. */
+  /** Start at a random number, so that a cursor from another gateway process is almost certainly refused as invalid. */
   let next = randomInt(1, 2 ** 47);
   const cursorOf = (key: string | null) => {
     if (key === null) return "0";

@@ -2,7 +2,7 @@
 const WORD_BYTES_MAX = 65_536;
 const COMMAND_BYTES_MAX = 131_072;
 const WORDS_KEPT_MAX = 32_768;
-/** A command that exceeds one of these limits ends the connection. Redis has the same limits. */
+/** A command that exceeds one of these limits ends the connection. */
 const SKIPPED_BYTES_MAX = 512 << 20;
 const COMMAND_WORDS_MAX = 1 << 20;
 const LINE_BYTES_MAX = 65_536;
@@ -140,7 +140,7 @@ function inlineWords(line: string): readonly Buffer[] {
   return words;
 }
 
-/** A web page could hide Redis commands in an HTTP request. */
+/** A web page can make a browser send an HTTP request to this port. The lines of its body must not run as Redis commands. */
 function isHttp(line: string): boolean {
   return / HTTP\/\d\.\d$/.test(line) || /^(?:post|host:)(?:\s|$)/i.test(line);
 }

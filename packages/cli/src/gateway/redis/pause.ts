@@ -1,6 +1,5 @@
 import { TIMER_MAX_MS } from "../expiry.js";
 
-/** CLIENT PAUSE makes all programs' commands wait, or only the commands that write. */
 export class Pause {
   #timer: NodeJS.Timeout | null = null;
   #onlyWrites = false;

@@ -43,7 +43,7 @@ const KNOWN: ReadonlyMap<string, Use> = new Map([
   ["e950836ed1e694540c503ef9972b8de518044d3b", releaseOrExplain],
 ]);
 
-/** Most other libraries send a script that compares the token, and then deletes or extends the key. This matches its spellings. */
+/** Most other libraries send a script that compares the token, then deletes the key or sets its expiry. This matches such scripts. */
 const COMPARED =
   /^if ?\(? ?redis\.call\( ?'get' ?, ?KEYS\[1\] ?\) ?== ?ARGV\[1\] ?\)? ?then return redis\.call\( ?'(del|expire|pexpire)' ?, ?KEYS\[1\] ?(, ?ARGV\[2\] ?)?\) ?;? ?(?:else return 0 ?;? ?end|end ?;? ?return 0) ?;?$/i;
 

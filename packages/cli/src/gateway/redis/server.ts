@@ -19,7 +19,6 @@ export interface RedisOptions extends Timeouts {
   readonly patienceMs?: number;
 }
 
-/** After this time without data, the operating system checks whether the program's machine still exists. */
 const KEEP_ALIVE_MS = 60_000;
 
 export function redisServer({ access, requests, connectionsMax = 512, patienceMs = 30_000, ...timeouts }: RedisOptions) {

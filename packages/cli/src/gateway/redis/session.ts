@@ -44,7 +44,7 @@ export interface Peer {
 }
 
 /**
- * Only database 0 exists. If a program selects another one below this number, the gateway refuses its data commands from then on.
+ * Only database 0 exists. After a SELECT of another database below this number, data commands fail until the program selects 0.
  * For larger numbers, only the SELECT itself fails, as in Redis.
  */
 const DATABASES_MAX = 1000;
@@ -145,7 +145,7 @@ export class Session {
     if (index !== 0n) throw new ReplyError("ERR DB index is out of range");
   }
 
-  /** After a failed SELECT, a program that ignores the error must not change other programs' data in database 0. */
+  /** A program might ignore that its SELECT failed. Without this check, it would then change other programs' data in database 0. */
   #checkDatabase(word: string): void {
     if (this.database !== 0 && (word === "watch" || commandIn(this.gateway.commands, word) !== undefined))
       throw new ReplyError(`ERR there is no database ${this.database}, only database 0; send SELECT 0 to use it`);
@@ -184,9 +184,10 @@ export class Session {
     if (this.#watched.size + keys.length > WATCHED_MAX)
       throw new ReplyError(`ERR ${WATCHED_MAX} keys are the most that can be watched`);
     return paging(async (ask) => {
-      // Register before reading. If the connection closes during the read, `forget` can then remove the session.
+      // Join `watching` before the read, so that `forget` finds and removes the session if the connection closes during the read.
       this.gateway.watching.add(this);
       const values = JSON.parse((await ask(multiText({ do: keys.map((key) => `get ${key}`) }))) ?? "[]") as (string | null)[];
+      // If a key was already watched, the value from the earlier WATCH wins.
       const watched = new Map([...keys.map((key, i) => [key, values[i] ?? null] as const), ...this.#watched]);
       const length = sum(watched.values(), (value) => value?.length ?? 0);
       if (length > QUEUED_BYTES_MAX)
@@ -200,7 +201,7 @@ export class Session {
     const transaction = this.transaction;
     if (transaction === null) throw new ReplyError("ERR EXEC without MULTI");
     if (this.#watched.size === 0) return this.#stepOf(transaction, {});
-    // Wait for the answers to all earlier commands, because one of them might have written a watched key.
+    // A `paging` step runs only after all earlier commands are answered. That matters, as one of them might write a watched key.
     return paging(async (ask) => {
       const expected = Object.fromEntries(this.#watched);
       const isTouched = this.#isTouched;
@@ -226,7 +227,7 @@ export class Session {
   }
 }
 
-/** The cluster compares only the values of watched keys, and so misses a write of the same value. The gateway notes such writes. */
+/** A write must abort a watcher's EXEC even if the value stays the same. The cluster only compares values, so note writes here. */
 export function noteWrites(sessions: ReadonlySet<Session>, operation: string, value: string | null): void {
   // An operation that returns null has written nothing.
   if (sessions.size === 0 || value === null) return;

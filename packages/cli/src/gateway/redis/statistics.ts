@@ -2,7 +2,6 @@ import { getOrCreate, mapFields } from "@bft/core";
 
 type Calls = Record<"calls" | "microseconds" | "rejected" | "failed", number>;
 
-/** What the gateway has done since its start, or since CONFIG RESETSTAT. */
 export class Statistics {
   readonly #commands = new Map<string, Calls>();
   readonly #errors = new Map<string, number>();

@@ -42,7 +42,7 @@ export function conditionSchemas(replicas: v.GenericSchema<unknown, Selector>, r
     on: v.optional(replicas),
   };
   const judged = { agreement: VERDICT, validity: VERDICT, linearizability: VERDICT, safety: VERDICT };
-  // `evidence` names replicas. Against each of them, some replica must have proof of a lie.
+  // `evidence: 2` expects that some replica has proof that replica 2 lied.
   const expectations = { ...judged, evidence: v.optional(replicas), ...state };
   return {
     conditions: someOf("a condition such as { executed: 3 }", "something to wait for", state),

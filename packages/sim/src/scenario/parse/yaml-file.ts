@@ -63,7 +63,6 @@ export class YamlFile {
     return (this.#document.getIn(path, true) as Node | undefined)?.toJS(this.#document);
   }
 
-  /** If there are problems, reports them and returns null. */
   read<S extends v.GenericSchema>(path: Path, schema: S, value = this.valueAt(path)): v.InferOutput<S> | null {
     const result = v.safeParse(schema, value);
     if (result.success) return result.output;
@@ -101,7 +100,6 @@ export class YamlFile {
     return map.items[0]?.value as Node;
   }
 
-  /** Returns where the value at `path` or its key begins. For a missing value, returns where the parent begins. */
   #offsetOf(path: Path, ofKey: boolean): number {
     const above = path.slice(0, -1);
     const parent = this.#document.getIn(above, true);
@@ -112,7 +110,7 @@ export class YamlFile {
 
   #add(offset: number, message: string): void {
     const { line, col } = this.#lines.linePos(offset);
-    // The steps are read once for each protocol. So one problem can be reported several times, with different numbers.
+    // Each step is read once per protocol. Its problem can then repeat with other numbers, such as the cluster size, so ignore digits.
     const key = `${line}:${col} ${message.replaceAll(/\d+/g, "")}`;
     if (!this.#problems.has(key)) this.#problems.set(key, { line: Math.max(1, line), column: Math.max(1, col), message });
   }
