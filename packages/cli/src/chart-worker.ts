@@ -11,7 +11,7 @@ async function answerTo({ dir, seq, newest, columns }: ChartRequest): Promise<Ch
     const cluster = { dir, config: await loadCluster(dir), replicaCommand: [] };
     const chart = await chartOf(cluster, { kind: "seq", seq }).catch((error: unknown) => {
       if (!newest) throw error;
-      // The traces lack the newest slot so far, so draw the last one that they have.
+      // The newest slot is not in the traces yet, so draw the last slot that they contain.
       return chartOf(cluster, { kind: "last", count: 1 });
     });
     return { ok: true, lines: chartLines(chart, columns) };

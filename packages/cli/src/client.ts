@@ -13,7 +13,6 @@ import {
   ClusterError as ReplicaError,
 } from "@bft/replica";
 
-/** If too many requests are open, a call tries again after this time. */
 const RETRY_MS = 50;
 
 /** Options for `connect`. */
@@ -107,7 +106,7 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
         if (leftMs <= 0) throw new ClusterError("window-full", `earlier calls had no answer within ${callMs / 1000} s`, false);
         const answer = client.submit(operations, { timeoutMs: leftMs, linger: false, readOnly });
         const outcome = await orAborted(end, answer, () => ended(!readOnly)).catch((error: unknown) => {
-          // The client limits its open requests, and those of aborted calls can still be open. So try again soon.
+          // Requests of aborted calls can still be open, so the client can be at its limit despite the semaphore. Try again soon.
           if (error instanceof ReplicaError && error.code === "window-full") return null;
           return rethrow(error, readOnly);
         });
@@ -219,7 +218,7 @@ function orAborted<T>(ended: AbortSignal, work: Promise<T>, why: () => Error): P
   });
 }
 
-/** JavaScript programs can pass anything. */
+/** Checks the type at run time, because callers in plain JavaScript can pass anything. */
 function checkedOperation(operation: unknown): string {
   if (typeof operation === "string") return operation;
   const advice = Array.isArray(operation) ? "; for several operations, use submitAll" : ', such as "set x 1"';

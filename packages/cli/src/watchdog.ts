@@ -11,10 +11,9 @@ const { shared, folder } = workerData as { readonly shared: SharedArrayBuffer; r
 const places = new BigInt64Array(shared);
 const nobody = new Int32Array(new SharedArrayBuffer(4));
 const LOOK_EVERY_MS = 25;
-/** After this many looks, the thread also checks the programs that bft is not waiting for. */
 const LOOKS_UNTIL_OTHERS = 20;
 const PAGE_BYTES = 4096;
-/** The most extra time that a program gets on a busy machine. */
+/** On a busy machine, a program's deadline is extended by at most this much. */
 const WAITED_MS_MAX = 20_000;
 
 /** The program whose answer bft is waiting for. `waitedMs` is the result of `waitedFor` at the start of this wait. */
@@ -41,7 +40,7 @@ function faultOf(process: number): (typeof REASONS)[number] {
   return (notes?.size ?? 0) > LIMITS.notesBytes ? "notes" : "";
 }
 
-/** Ends programs that need too much memory while they have nothing to answer. */
+/** Checks the memory of the programs that bft is not waiting for, and ends those that use too much. */
 function endHoarders(): void {
   const asked = Number(Atomics.load(places, PLACES.process));
   // Each program has a file that is named after its process id.
@@ -59,6 +58,7 @@ function numbersIn(place: string): readonly number[] {
       .filter((name) => /^\d+$/.test(name))
       .map(Number);
   } catch {
+    // The folder can disappear at any time.
     return [];
   }
 }

@@ -23,7 +23,7 @@ export function runningReplicas(cluster: Cluster): number[] {
   return idsOf(cluster.config.replicas).filter((id) => !isHere(cluster, id) || replicaProcess(cluster.dir, id) !== null);
 }
 
-/** Returns the replicas that were added or replaced between the two configurations. */
+/** Returns the replicas that are in `now` but not in `before`. A replaced replica counts, because it has a new key. */
 export function newMembers(before: ClusterConfig, now: ClusterConfig): number[] {
   return idsOf(now.replicas.filter(({ id, publicKey }) => before.replicas[id]?.publicKey !== publicKey));
 }
@@ -69,7 +69,7 @@ export function refuseIfEnded(dir: string): void {
   throw new CliError("ended", `the cluster in ${dir} has ended, and another one continues in ${now}; ${reading}`);
 }
 
-/** Returns the current cluster and its predecessors, latest first. A host lacks the clusters from before it joined. */
+/** Returns the current cluster and its predecessors, latest first. Skips predecessors whose folder is not on this machine. */
 export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> {
   const dir = folderNow(cluster.dir);
   const config = dir === cluster.dir ? cluster.config : await loadCluster(dir);

@@ -3,7 +3,7 @@ import { collect, hasEnded, type MissingPart, type Wanted } from "@bft/replica";
 import { printable, replicasNamed } from "../terminal/text.js";
 import { type Cluster, clustersIn } from "./cluster.js";
 
-/** If copying takes longer than this, the next command continues where this one stopped. */
+/** Copying stops after this time. The next command then copies the rest. */
 const COLLECT_MS_MAX = 120_000;
 const REPORT_EVERY_MS = 1_000;
 
@@ -23,7 +23,7 @@ export async function collectParts(
   cluster: Cluster,
   { onStep = () => undefined, timeoutMs = COLLECT_MS_MAX, ...request }: CollectRequest,
 ): Promise<readonly MissingPart[]> {
-  // The current replicas also have the records of the clusters that have ended.
+  // If `cluster` has ended, ask the replicas of the current cluster. They have kept the files of its predecessors.
   const { dir, config } = (hasEnded(cluster.dir) ? (await clustersIn(cluster))[0] : null) ?? cluster;
   const replicas = request.replicas?.filter((id) => id < config.replicas.length);
   let reportedAt = performance.now();

@@ -13,7 +13,7 @@ import type { Cluster } from "./cluster.js";
 
 /** Keeps the configuration up to date for a command that keeps running while the members change (docs/adr/0077). */
 export function followedCluster({ dir, config, replicaCommand }: Cluster) {
-  // The file might have changed already. The empty version makes the first `refresh` read it again.
+  // cluster.json might have changed since the caller read it. No version is empty, so the first `refresh` always reads the file.
   let version = "";
   let present = config;
   return {
@@ -22,7 +22,7 @@ export function followedCluster({ dir, config, replicaCommand }: Cluster) {
     get config(): ClusterConfig {
       return present;
     },
-    /** Returns the previous configuration if the members have changed. Returns null otherwise, even for an unrelated cluster. */
+    /** If the file now describes a successor of the cluster, switches to it and returns the old configuration. Otherwise returns null. */
     async refresh(): Promise<ClusterConfig | null> {
       const now = configVersion(dir);
       if (now === null || now === version) return null;
@@ -51,7 +51,7 @@ export async function followed(dir: string, config: ClusterConfig): Promise<Clus
   try {
     return await followed(dir, await client.nextCluster(config.clusterId, CHANGE_TIMEOUT_MS));
   } catch {
-    // Too few replicas confirm the change.
+    // Keep the old configuration, because too few replicas have confirmed the new one.
     return config;
   } finally {
     await client.close();

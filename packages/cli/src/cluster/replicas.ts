@@ -39,7 +39,7 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
         const replica = { id, pid, address: `${host}:${port}`, metrics: metricsUrl(config, id), recovers };
         started.push(replica);
         report?.onStarted(replica);
-        // Report failures only once a replica is up. If all replicas fail, a single error describes their common problem.
+        // Failures are held back until the first replica is up. If none comes up, the user gets one error instead of one per replica.
         if (started.length === 1) for (const { why } of failed) report?.onFailed(why);
       } catch (error) {
         if (signal?.aborted) return;

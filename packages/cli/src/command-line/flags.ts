@@ -65,7 +65,6 @@ export function wholeNumberFlag<D extends number | undefined = undefined>(
   return flag({ summary, ...other }) as NumberFlag<D>;
 }
 
-/** A whole number that the help shows as `<number>`. */
 export const numberFlag: typeof wholeNumberFlag = (summary, min, max, other) =>
   wholeNumberFlag(summary, min, max, { helpValue: "<number>", ...other });
 
@@ -120,7 +119,7 @@ export function serviceFlag(summary: string, other: Other = {}) {
   return textFlag(summary, "<name|./file.js>", other);
 }
 
-/** BFT_TOKEN is safer, because other users of the machine can see the command line. */
+/** The variable BFT_TOKEN is safer than the flag, because other users of the machine can see the command line. */
 export function tokenFlag(summary: string) {
   return Flags.string({ summary: `${summary}; it is safer to set BFT_TOKEN`, env: "BFT_TOKEN", helpValue: "<secret>" });
 }

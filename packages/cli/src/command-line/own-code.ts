@@ -80,7 +80,7 @@ function heard(program: Program): Program {
   return { ask, end: () => program.end() };
 }
 
-/** If `name` is a program, lets the simulator in this thread run it as a protocol. */
+/** If `name` is a program, registers it as a protocol for the simulator in this thread. */
 export function allowProgram(name: string | undefined): ProgramProtocol | null {
   if (name === undefined || !isProgram(name)) return null;
   if (process.platform === "win32") throw misuse("programs in other languages need Linux or macOS; on Windows, run bft in WSL");

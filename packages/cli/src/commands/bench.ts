@@ -124,7 +124,6 @@ export default folderCommand({
     try {
       noteUnauthenticated(output, cluster.config);
       const measured = await runBench({ cluster, plan, stopped, output });
-      // A temporary cluster is deleted, so none of its faults is left.
       const report = flags.fresh ? { ...measured, left: [] } : measured;
       output.answer(report, benchLines(report, outputWidth(80)));
       const save = (file: string, flag: string, content: string | Uint8Array) => {

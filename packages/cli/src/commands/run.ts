@@ -65,7 +65,7 @@ export default folderCommand({
       metrics: metrics === undefined ? undefined : metricsAt(metrics, token),
     };
     refuseSecond(dir, id);
-    // Install handlers now, because the first process of a container ignores signals for which it has no handler.
+    // In a container, this is process 1, which ignores signals that have no handler. So install the handlers before the slow start.
     const stopped = new Promise<NodeJS.Signals>((resolve) => {
       for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, resolve);
     });
@@ -113,8 +113,8 @@ function replicaOf(dir: string, config: ClusterConfig): number {
 }
 
 /**
- * A replica that leaves the cluster gives the last log in its record an empty name (core/src/disk/record.ts).
- * In earlier releases, it left a record without a key instead, and had no copied state.
+ * When a replica leaves the cluster, it sets the name of the last log in record.json to "" (core/src/disk/record.ts).
+ * Earlier releases of bft left a record.json without a key instead, and no copied state.
  */
 function hasLeft(paths: ClusterPaths, { earlier }: ClusterConfig): boolean {
   return replicasIn(paths.dir).some((id) => {

@@ -15,7 +15,7 @@ export default clusterCommand({
   async run({ flags, cluster, output }) {
     const { faults, protocol, replicas } = cluster.config;
     const next = flags.f ?? faults - 1;
-    // An interrupted `bft grow` leaves more replicas than this f needs.
+    // After an interrupted `bft grow`, the cluster can have more replicas than its f needs.
     const hasSpare = replicas.length > protocolNamed(protocol).replicasFor(faults);
     const spare = hasSpare ? `; to remove the replicas that it does not need: bft shrink --f ${faults}` : "";
     if (next < 1) throw misuse(`the cluster has f = 1, and cannot shrink further${spare}`);

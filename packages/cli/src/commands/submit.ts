@@ -56,7 +56,7 @@ export default folderCommand({
     const options = { timeoutMs: flags.timeout, readOnly: flags.read };
     const interrupt = () => {
       output.warn("stopped waiting; what was already sent might still be executed; see: bft explain");
-      // A shell ends a loop around this command only if the command dies by the signal.
+      // Die by the signal instead of exiting. Otherwise, Ctrl-C would not end a shell loop that runs this command.
       process.kill(process.pid, "SIGINT");
     };
     process.once("SIGINT", interrupt);

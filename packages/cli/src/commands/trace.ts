@@ -69,7 +69,7 @@ export default folderCommand({
       const setting = { root, widthMm: flags.width };
       const chart = await chartFrom(source, selection, cluster);
       await writeChart(chart, format, file, setting, output);
-      // Do not load the module, because anybody can write a module's path into a trace file.
+      // Only suggest the flag. A trace file can name any module, so loading that module unasked could run a stranger's code.
       if (isOwnModule(chart.protocol) && !isProtocol(chart.protocol))
         output.hint(`for the names that the protocol uses, add: --protocol ${shellWord(chart.protocol)}`);
     }

@@ -27,7 +27,6 @@ export function behaviourKey(state: DashboardState, mode: Choosing, press: Press
   const entry = entries[mode.chosen];
   const choose = (chosen: number) => next({ ...state, mode: { ...mode, chosen } });
   const closed = { ...state, mode: { kind: "watch" } } as const;
-  /** Selects the first lie that matches `filter`. If the filter is now empty, the selected lie stays selected. */
   const find = (filter: string) => {
     if (filter === mode.filter) return next(state);
     const again = filter === "" ? menuEntries(state, "").findIndex(({ name }) => name === entry?.name) : 0;

@@ -51,7 +51,7 @@ export const ChartPage = section<Height>((state, { rows }) => {
   );
 });
 
-/** If the chart is too long, leaves out the rows that only separate its phases. */
+/** If the chart is too long, leaves out its empty rows. */
 function fitting(lines: readonly Line[], rows: number): readonly Line[] {
   return lines.length <= rows ? lines : lines.filter((line) => /[^\s│]/.test(lineText(line)));
 }

@@ -61,7 +61,7 @@ export type ChartRequest = ChartCommand & { readonly dir: string };
 
 export type ChartAnswer = DrawnChart["result"];
 
-/** A chart needs far less memory. With this limit, a huge trace ends only the thread, and not the dashboard. */
+/** Far more than a chart normally needs. If a huge trace exceeds this limit, only the thread ends, and the dashboard continues. */
 const MEGABYTES_MAX = 1024;
 const IDLE_MS = 15_000;
 
@@ -72,7 +72,6 @@ export function chartDrawer({ dir, replicaCommand }: Cluster) {
   let thread: Worker | null = null;
   let idle: NodeJS.Timeout | undefined;
 
-  /** A running thread would keep the process alive. */
   async function close(): Promise<void> {
     clearTimeout(idle);
     const ending = thread;

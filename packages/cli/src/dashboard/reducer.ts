@@ -72,7 +72,7 @@ function navigated(state: DashboardState, press: Press): DashboardState {
   return press.end ? select(state, cluster.replicas.length - 1) : state;
 }
 
-/** Escape leads back from the replica page and the chart. From all other pages, it leads to the overview. */
+/** Escape opens `cameFrom`. On the replica page and the chart, that is the page from which the user came. Elsewhere, it is the overview. */
 function openPage(state: DashboardState, page: Page): DashboardState {
   if (page === state.page) return state;
   const isDetail = (each: Page) => each === "replica" || each === "chart";
@@ -144,7 +144,6 @@ function newsIn({ cluster, ...others }: DashboardState) {
   return { ...others, feed, executedTo, verdict, second, transfers, states, rate: throughput(replicas) };
 }
 
-/** The screen shows the state as of the latest `flush`. */
 export function dashboardStore(initial: DashboardState, run: (command: Command) => void) {
   let shown = initial;
   let redraw = () => {};
@@ -160,7 +159,7 @@ export function dashboardStore(initial: DashboardState, run: (command: Command) 
       shown = store.state;
       redraw();
     },
-    /** Draws only if `newsIn` has changed, and `pauseMs` have passed since the last frame. Drawing is the most expensive work here. */
+    /** Drawing is expensive. So this draws only if `newsIn` has changed, and at least `pauseMs` have passed since the last frame. */
     flushNews(pauseMs = 0): void {
       const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
       const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));

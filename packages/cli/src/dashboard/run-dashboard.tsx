@@ -18,7 +18,6 @@ import { Palette } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press, type Size } from "./state.js";
 import { TICK_MS, watchCluster } from "./watcher.js";
 
-/** If a frame takes longer than this, the dashboard draws only once per second. */
 const SLOW_FRAME_MS = 20;
 
 /** Splits `input` into keys, because fast typing arrives as a single string. */
@@ -40,13 +39,12 @@ function useJobControl() {
   const lend = async (stop: () => void) => {
     if (isLent.current) return;
     isLent.current = true;
-    // Let the previous redraw finish.
     await drawn.current;
-    // In the background, this call blocks until the shell gives the terminal back.
+    // If the process runs in the background, this call blocks until the user types `fg`.
     process.stdin.setRawMode(false);
     drawn.current = suspendTerminal(async () => {
       stop();
-      // Wait until the process has stopped and continued. On a busy machine, the timer can fire before Node.js handles the signals.
+      // Wait until the process has stopped and continued. If the timer fires first, `setImmediate` lets Node.js handle the signals.
       await setTimeout(50);
       await setImmediate();
       // What was typed meanwhile was not meant for the dashboard.
@@ -63,7 +61,7 @@ function useJobControl() {
   return { redraw, stop: () => void lend(() => process.kill(0, "SIGTSTP")) };
 }
 
-/** Ink draws a frame whenever it renders a component that reads keys. So only the child, `Shown`, reads the state. */
+/** This component reads keys, and Ink draws a frame whenever it renders such a component. So only its child reads the state. */
 export function Dashboard({ store }: { readonly store: DashboardStore }) {
   const { redraw, stop } = useJobControl();
   useInput((input, key) => {

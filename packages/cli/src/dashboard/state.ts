@@ -5,7 +5,6 @@ import type { ClusterModel } from "../cluster/model/model.js";
 import type { WatchAction } from "../cluster/model/observe.js";
 import type { Line } from "../terminal/line.js";
 
-/** In the order in which Tab opens them. */
 export const pages = ["overview", "slots", "replica", "links", "chart"] as const;
 
 export type Page = (typeof pages)[number];

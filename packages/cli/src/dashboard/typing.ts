@@ -12,7 +12,6 @@ export function startTyping(state: DashboardState): DashboardState {
   return { ...state, mode: { kind: "typing", text: "", cursor: 0, recalled: null } };
 }
 
-/** Ctrl shortcuts work as in a shell. */
 export function typingKey(state: DashboardState, mode: Typing, press: Press): Transition {
   const characters = charactersOf(mode.text);
   const before = characters.slice(0, mode.cursor);
@@ -53,7 +52,6 @@ export function typingLine({ text, cursor }: Typing, columns: number, service: s
   const characters = charactersOf(text).map(printable);
   const under = characters[cursor] ?? " ";
   const room = Math.max(1, columns - PROMPT.length - widthOf(under));
-  // If the text is too long, its beginning scrolls out of view.
   const before = characters.slice(Math.max(0, cursor - room), cursor);
   while (widthOf(before.join("")) > room) before.shift();
   const after = characters.slice(cursor + 1).join("");

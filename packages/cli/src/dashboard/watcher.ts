@@ -7,10 +7,10 @@ import type { WatchAction } from "../cluster/model/observe.js";
 import { lookAtProcess, unreached, whyUnreached } from "../status/status.js";
 import { roundTripsIn } from "./round-trips.js";
 
-/** The dashboard polls the replicas and draws news only this often (docs/adr/0030-terminal-ui.md). */
+/** The dashboard polls the replicas and redraws what has changed only this often (docs/adr/0030-terminal-ui.md). */
 export const TICK_MS = 500;
 const CONNECT_TIMEOUT_MS = 1000;
-/** A host that loses its power leaves its connections open. So this much silence counts as a lost connection. */
+/** A machine that loses its power never closes its connections. So the dashboard closes a connection that is silent for this long. */
 const SILENT_MS = 3000;
 
 export function watchCluster(cluster: FollowedCluster, report: (action: WatchAction) => void) {
@@ -45,7 +45,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
       if (seen.process === "running") running.add(id);
       else running.delete(id);
       onAction(seen);
-      // Close the connection, so that a late report cannot make the replica seem to run.
+      // Close the connection. A status that is still on its way would otherwise mark the replica as running again.
       if (seen.process === "down") admins.get(id)?.close();
       if (seen.process === "running" && !admins.has(id)) void connect(id);
     }
@@ -98,7 +98,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
   const timer = setInterval(() => {
     const sinceMs = Date.now() - tickedAtMs;
     tickedAtMs += sinceMs;
-    // Skip the first tick after this program was suspended, because the replicas' newest reports are still unread.
+    // A long gap means that this program was suspended and has unread statuses. Skip this tick, or the replicas would seem silent.
     if (sinceMs > 3 * TICK_MS) return;
     check(false);
     if (ticks++ % 2 === 0) void measure();

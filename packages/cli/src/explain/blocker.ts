@@ -9,7 +9,7 @@ import type { Judgement, Point, Situation } from "./situation.js";
 
 export function blockerOf(s: Situation): Judgement | null {
   const { voters, core, quorum, replicas, sections, protocol } = s;
-  // Replicas on other machines can have a quorum without answering this program.
+  // Replicas on other machines might form a quorum although they do not answer this program. In that case, report no blocker.
   const areHidden = replicas.some(({ process }) => process === "elsewhere");
   const facts = { protocol: protocol.name, quorum };
   if (areHidden && core.length === 0 && quorumOutlook({ replicas, facts }).certainty !== "impossible") return null;

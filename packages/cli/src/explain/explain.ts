@@ -80,7 +80,7 @@ export async function explainUnanswered(cluster: Cluster, request: RequestName):
   try {
     const seen = await Promise.race([lookAt(cluster), setTimeout(UNANSWERED_MS_MAX, null, { ref: false })]);
     if (seen === null) return null;
-    // The caller has submitted the request itself, so set `invokedAt` without reading the client's history.
+    // The caller has just submitted the request, so mark it as submitted. The value of `invokedAt` does not matter, unless it is null.
     const trace = { ...noTrace(""), gap: null, invokedAt: 0 };
     return explainSlot(situationOf(cluster, seen.replicas, trace), { kind: "request", ...request });
   } catch {
@@ -115,6 +115,7 @@ export function explainSlot(s: Situation, subject: Subject) {
     seq,
     ...requestsIn(s, seq),
     replicas: replicas.map((replica) => progressOf(s, replica, subject, seq)),
+    /** The likeliest cause comes first. */
     causes: distinct(verdict, truthy(isFinal ? causes : [...causes, ...faultsOf(s)])),
     refusals: isFinal ? [] : refusalsOf(s),
     next: isFinal || kind === "diverged" ? [] : upcoming(s, awaited),
@@ -145,7 +146,6 @@ function requestsIn({ heard, trace }: Situation, seq: number | null) {
   return { requests: contains, requestCount: Math.max(requests, contains.length) };
 }
 
-/** Omits points that repeat the verdict or an earlier point. */
 function distinct(verdict: Point, points: readonly Point[]): readonly Point[] {
   const plain = ({ text }: Point) => text.replace(/\b(primary|leader|replicas?) (?=\d)/g, "");
   const shown = [verdict, ...points].map(plain);

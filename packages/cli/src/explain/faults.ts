@@ -75,7 +75,7 @@ export function adviceFor({ replicas, heard, voters, core, quorum, dir, config }
 
 const WEIGHTS = { fault: 3, bound: 2, timing: 1, repeat: 0 } as const;
 
-/** Returns the refused messages about the explained request. If there are none, returns all that no correct peer would send. */
+/** Returns the refused messages about the explained request. If there are none, returns all refusals that show a faulty sender. */
 export function refusalsOf({ refusals, heard, protocol }: Situation): readonly Refusal[] {
   const totals = heard.flatMap(({ id, status }) =>
     Object.entries(status.againstPeers).flatMap(([from, reasons]) =>

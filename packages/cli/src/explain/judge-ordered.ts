@@ -81,7 +81,6 @@ function whyBehind(s: Situation, replica: Observation, has: readonly Reporter[],
   };
 }
 
-/** Returns the replicas that no longer answer, but executed the request according to their traces. */
 function hadExecuted({ trace, replicas }: Situation): readonly number[] {
   return idsOf(trace.executed).filter((id) => replicas[id]?.answers === false);
 }

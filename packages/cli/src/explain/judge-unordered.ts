@@ -119,7 +119,7 @@ export function judgeRequest(s: Situation, request: RequestName): Judgement {
   return { kind: "lost", text, section, causes: [blockerOf(s), problem, { text: keeps, section }] };
 }
 
-/** True if the refused message is the request, and the replica would refuse it again. */
+/** True if a replica refused the request itself, and would refuse it again if the client resent it. */
 function isLasting({ message, kind }: Refusal): boolean {
   return message === "request" && (kind === "bound" || kind === "fault");
 }

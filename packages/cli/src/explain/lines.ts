@@ -10,7 +10,6 @@ const SHOWN_MAX = 5;
 const REQUESTS_SHOWN = 4;
 const INDENT = 2;
 const IDS_LISTED_MAX = 5;
-/** If fewer columns than this are left in a replica's row, its details go on the next row. */
 const DETAIL_WIDTH_MIN = 24;
 
 export function explainLines(explanation: Explanation, width: number): readonly Line[] {
@@ -107,7 +106,7 @@ function idsText(ids: readonly number[]): string {
 }
 
 function refusalTexts(refusals: readonly Refusal[]): readonly { readonly text: string; readonly tone: Tone }[] {
-  // It is normal that replicas refuse a message that they already have.
+  // Hide duplicates, because it is normal that a replica refuses a message that it already has.
   const useful = refusals.filter(({ kind }) => kind !== "repeat");
   const groups = [...groupBy(useful, ({ from, message, reason }) => `${from} ${message} ${reason}`).values()];
   return groups.slice(0, SHOWN_MAX).map((group) => {

@@ -86,7 +86,7 @@ export function reasonText(protocol: ProtocolName, reason: string): string | nul
 
 export function wordsOfReason(protocol: ProtocolName, reason: string): ReasonWords {
   const tables: readonly ReasonTable<string>[] = [protocolNamed(protocol).explanations.reasons, NET_REASONS];
-  // Reasons come from files that anyone can edit. So ignore inherited fields, such as `constructor`.
+  // `reason` can be any text, for example from an edited trace. `hasOwn` keeps `constructor` from matching an inherited field.
   const table = tables.find((each) => Object.hasOwn(each, reason));
   return table?.[reason] ?? { kind: "bound", words: reason, section: null };
 }

@@ -24,7 +24,6 @@ export function noTrace(gap: string): TraceFacts {
 
 const READ_MS_MAX = 5_000;
 const EVENTS_PER_CHECK = 4_096;
-/** The search for a request first reads only the end of each trace. */
 const END_BYTES = 8 << 20;
 const NOT_TRACED =
   "this cluster records no traces, so this shows only what the replicas report now; to record traces: bft up --trace full";
@@ -39,7 +38,6 @@ export function readTrace(cluster: Cluster, subject: Subject, seq: number | null
     const recent = readWindow(cluster, subject, null, { kind: "end", bytes: END_BYTES });
     return recent.executed.length + recent.took.length > 0 ? recent : readWindow(cluster, subject, null, { kind: "all" });
   } catch (error) {
-    // Anyone can edit these files, so they can contain anything.
     return noTrace(`the traces cannot be read: ${reasonOf(error)}`);
   }
 }
@@ -56,7 +54,7 @@ function readWindow({ dir, config }: Cluster, subject: Subject, seq: number | nu
     isLate = count % EVENTS_PER_CHECK === 0 && performance.now() > deadline;
     if (isLate) break;
   }
-  // If any client has stopped writing its history, answers might be missing. Then ignore the histories of all clients.
+  // If a client has stopped writing its history, an answered request could look unanswered. In that case, ignore all histories.
   if (!trace.histories.ended) for (const event of trace.histories.events) search.observeClient(event);
   const facts = search.facts(isLate ? "the traces are so long that only their beginning was read" : gapIn(trace, count));
   // If tracing is off, any traces are from an earlier run, so they do not show the replicas' progress.
@@ -73,7 +71,7 @@ function gapIn(trace: ClusterTrace, events: number): string | null {
   return `${why}, so this might not show everything`;
 }
 
-/** The search keeps this many refused messages, because a later event can show that one is about the subject. */
+/** The search remembers this many refused messages, because it might learn only later that one of them is about the subject. */
 const DROPPED_KEPT = 50_000;
 
 export function searchFor(subject: Subject, seq: number | null) {
@@ -95,7 +93,6 @@ export function searchFor(subject: Subject, seq: number | null) {
   const lastExecuted = new Map<number, number>();
   const took = new Set<number>();
   const accused = new Set<number>();
-  /** The ids of the messages about the subject. */
   const ids = new Set<string>();
   let dropped: { readonly id: string; readonly refusal: Omit<TraceRefusal, "count"> }[] = [];
 
@@ -150,7 +147,7 @@ export function searchFor(subject: Subject, seq: number | null) {
       const refusals = dropped.flatMap(({ id, refusal }) => (ids.has(id) ? refusal : []));
       return {
         gap,
-        /** Null for a request that is not executed yet, because a liar could name any sequence number. */
+        /** For a request, this is null until a replica has executed it. Before that, a liar could claim any sequence number for it. */
         seq: subject.kind === "seq" || views.size > 0 ? found : null,
         requests,
         executed: [...views].map(([replica, view]) => ({ replica, view })),

@@ -24,7 +24,7 @@ export function behaviourLines(behaviours: readonly BehaviourInfo[], columns: nu
   });
 }
 
-/** A lying replica breaks the promises of Raft and Multi-Paxos. A lying client breaks no protocol. */
+/** Labels the property that a lie attacks. Raft and Multi-Paxos do not survive lying replicas, but all protocols survive lying clients. */
 function holdsWord(protocol: ProtocolName, { group }: BehaviourInfo): "must hold" | "breaks" {
   return protocolNamed(protocol).toleratesLies || group === "clients" ? "must hold" : "breaks";
 }

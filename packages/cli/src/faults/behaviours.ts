@@ -20,7 +20,6 @@ export function clientBehaviourNamed(name: string): BehaviourInfo {
   return find(name, CLIENT_BEHAVIOURS, "clients", behavioursOf(DEFAULT_PROTOCOL), `replicas; use: bft byzantine 0 ${name}`);
 }
 
-/** Finds `name` among the `known` lies of `who`. If it is one of the `others` instead, the error includes `hint`. */
 function find(name: string, known: Behaviours, who: string, others: Behaviours, hint: string): BehaviourInfo {
   const isNamed = (behaviour: BehaviourInfo) => behaviour.name === name;
   const found = known.find(isNamed);

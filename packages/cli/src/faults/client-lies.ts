@@ -36,7 +36,7 @@ export async function runLyingClient(cluster: Cluster, behaviour: string, count:
   for (let from = 0; from < count; from += REQUESTS_AT_ONCE) {
     const length = Math.min(REQUESTS_AT_ONCE, count - from);
     const all = Array.from({ length }, (_, index) => answered(client, operation(from + index)));
-    // The lie might send other requests instead of these. So also continue once the requests that were really sent are answered.
+    // The lie might replace these requests by others, so `all` might only time out. Continue as soon as the sent requests are answered.
     await Promise.race([Promise.all(all), monitor.allAnswered()]);
   }
   await setTimeout(LINGER_MS);

@@ -47,9 +47,8 @@ export function healLines({ told, notTold }: LinkChangeResult): readonly Line[] 
 
 const UNREACHABLE = { down: "down", paused: "paused", silent: "too busy to answer", unknown: "out of reach" } as const;
 
-/** Says what follows for each replica that was not told of a change. `isRepair` is true if the change removes faults. */
+/** Returns notes about the replicas that missed a change of link faults. `isRepair` is true if the change removes faults. */
 export function unreachedNotes({ notTold, done }: LinkChangeResult, flag: string, isRepair: boolean): readonly string[] {
-  // A replica that is down has no link faults to remove.
   const missed = notTold.filter(({ state }) => !isRepair || state !== "down");
   const byState = missed.toSorted((a, b) => a.state.localeCompare(b.state));
   const notes = [...groupBy(byState, ({ state }) => state)].map(([state, group]) => {

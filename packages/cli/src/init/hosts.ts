@@ -26,7 +26,7 @@ export function hostsOf(list: string, port: number): readonly ReplicaHost[] {
   return withFolders(addresses);
 }
 
-/** A folder has the name of its host. If that name is ambiguous, the port is added. */
+/** Names each replica's folder after its host. If that name is taken, for example by a second replica there, the port is added. */
 function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
   // Colons have a meaning for `scp` and Docker, and leading dashes look like flags.
   const nameOf = ({ host }: Address) => host.replaceAll(/[^\w.-]/g, "-").replace(/^-+/, "");

@@ -29,7 +29,7 @@ import { changeAlone } from "../up/lock.js";
 import { isDone, type NewHost, readyHosts } from "./hosts.js";
 import { caughtUp, type Notes, presentIn } from "./present.js";
 
-/** This is short, so that a liar cannot delay its own replacement by sending its records slowly. */
+/** The time limit for copying the files of leaving replicas. It is short, or a liar could delay its replacement by sending slowly. */
 const COLLECT_MS_MAX = 30_000;
 
 export async function changeMembers(cluster: Cluster, change: MemberChange, output: Output, hosts?: string): Promise<void> {
@@ -57,7 +57,7 @@ export async function revokeClient(cluster: Cluster, name: string): Promise<{ re
   if (client === undefined) throw misuse(`no program has the name "${name}"; list them with: bft client list${dirFlag(dir)}`);
   return changeAlone(cluster, async (present) => {
     const { config } = present;
-    // Replicas of earlier releases would let the client keep its rights. Their status lacks `refusesForGood`.
+    // Refuse if a replica runs a release of bft without `refusesForGood`. Such a replica would still serve the revoked client.
     const plan = await planChange(dir, config, { kind: "replace", replicas: [] }, await presentIn(present, "refusesForGood"));
     const next = await orderChange(dir, config, { ...plan, endedClients: [client] });
     if (isSpread(config)) adoptInHostFolders(dir, next);
@@ -81,6 +81,7 @@ export async function withOtherMembers(
   return changeAlone(cluster, async (present) => {
     if (isLocal) return inSteps(present, change, output, changeHere);
     const now = { ...present, config: await presentCluster(present.dir) };
+    // An earlier run of this command might have been interrupted after its change took effect.
     if (isDone(now, change, named)) {
       adoptInHostFolders(now.dir, now.config);
       return { ...now, tookMs: null };
@@ -122,7 +123,7 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
     isOrdering = true;
     next = await orderChange(dir, config, plan);
   } catch (error) {
-    // Keep the new replicas if the change might still take effect. If it never does, the next `bft up` removes them.
+    // If the change was submitted and not refused, it might still take effect. So keep the new replicas; `bft up` removes unused ones.
     const isRefused = error instanceof ClusterError && error.code === "refused";
     if (isOrdering && !isRefused) throw error;
     // Also keep the new replicas if the change of an earlier, interrupted command has taken effect.
@@ -131,7 +132,7 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
     forgetNewcomers(dir, plan);
     throw error;
   }
-  // Stop replaced replicas only now, because they help with the change. Each successor begins with the old replica's data.
+  // Replace the processes only now, because the old replicas help to order the change. Each new one begins with the old one's data.
   await Promise.all(added.filter((id) => !early.includes(id)).map(restart));
   return next;
 }
@@ -144,9 +145,9 @@ async function changeThere(cluster: Cluster, change: MemberChange, ready: readon
   const hosts = change.kind === "replace" ? ready : ready.filter(({ id }) => id >= first && id < count);
   const leaving = idsOf(config.replicas).filter((id) => id >= count || hosts.some((host) => host.id === id));
   const [present] = await Promise.all([
-    // Replicas of earlier releases would keep accepting the clients' old keys. Their status lacks `refusesForGood`.
+    // Refuse if a replica runs a release of bft without `refusesForGood`. Such a replica would still accept the clients' old keys.
     presentIn(cluster, "refusesForGood", leaving),
-    // Copy the records of the leaving replicas now, because nobody can ask for them after the change.
+    // Copy the files of the leaving replicas now, because nobody can ask for them after the change.
     collectParts(cluster, { wanted: ["trace", "recording", "evidence"], replicas: leaving, timeoutMs: COLLECT_MS_MAX }),
   ]);
   const waiting = ready.filter((host) => !hosts.includes(host)).map(({ key }) => key);

@@ -46,7 +46,7 @@ export async function readyHosts(
   const first = config.replicas.length;
   const last = change.kind === "replace" ? 0 : protocolNamed(config.protocol).replicasFor(change.faults);
   const ids = change.kind === "replace" ? change.replicas : range(Math.max(0, last - first), first);
-  // A large change takes several steps. If an earlier command was interrupted between two, some named hosts are already members.
+  // A large change takes several steps. If an earlier command was interrupted between two steps, some named hosts are already members.
   const isTaken = (host: ReplicaHost) => config.replicas.some((replica) => isAt(host, replica));
   const hosts = named.length > ids.length ? named.filter((host) => !isTaken(host)) : named;
   if (hosts.length !== ids.length) {
@@ -73,7 +73,6 @@ function isAt({ host, port }: ReplicaHost, replica: Address): boolean {
 
 type Folder = Pick<Cluster, "dir" | "config">;
 
-/** True if an earlier run of the command was interrupted after the change took effect. */
 export function isDone({ dir, config }: Folder, change: MemberChange, hosts: readonly ReplicaHost[]): boolean {
   if (change.kind === "resize") {
     const count = protocolNamed(config.protocol).replicasFor(change.faults);
@@ -83,7 +82,7 @@ export function isDone({ dir, config }: Folder, change: MemberChange, hosts: rea
   const [host] = hosts;
   const member = config.replicas[id];
   if (host === undefined || member === undefined || !isAt(host, member)) return false;
-  // The command's last step, `adoptInHostFolders`, renames the new key. If the key still has its first name, that step is missing.
+  // The command's last step renames the file of the new key. If the member's key is still in `next`, the command did not get that far.
   const paths = new ClusterPaths(folderFor({ dir, config }, change, host));
   const next = paths.nextReplicaKey(id);
   return keysIn(paths, id).some(({ path: file, publicKey }) => file === next && toHex(publicKey) === member.publicKey);
@@ -99,7 +98,7 @@ function folderFor({ dir, config }: Folder, change: MemberChange, host: ReplicaH
 }
 
 /**
- * Makes room for the folder of a new replica. An old folder is only renamed, because it can contain the only copy of a key.
+ * Makes room for the folder of a new replica. An old folder might hold the only copy of a key, so it is renamed and not deleted.
  * Returns the new replica's key if an interrupted command has already written the folder.
  */
 export function placeFor({ dir, config }: Folder, change: MemberChange, host: ReplicaHost, id: number) {

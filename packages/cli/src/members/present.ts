@@ -35,7 +35,7 @@ export async function presentIn(
     const { replicas } = await lookAt(cluster);
     refuseIfOld(replicas, ability, leaving);
     const up = idsOf(replicas.filter(({ status }) => status !== null));
-    // Replicas do not answer for a moment after a change of the members.
+    // If at most f replicas answer, look again. Replicas are silent for a moment after a change of the members.
     if (up.length > cluster.config.faults || looks === LOOKS_MAX) return { leader: currentPrimary(replicas)?.id ?? null, up };
     await setTimeout(LOOK_EVERY_MS);
   }

@@ -1,6 +1,5 @@
 import { ClusterClient } from "@bft/replica";
 
-/** The client connects when it is first needed. If that fails, the next request tries again. */
 export function clientOnDemand(dir: string) {
   let opened: Promise<ClusterClient> | null = null;
   return {

@@ -5,7 +5,7 @@ import { misuse } from "../command-line/errors.js";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
 
-/** Errors name only this many operations. The key-value store has more, but only the gateway needs those. */
+/** An error lists only the service's first operations. The remaining ones of the key-value store are meant for the gateway. */
 const NAMED_MAX = 5;
 
 export function submitToTry({ dir, config }: Cluster): string {
@@ -24,7 +24,7 @@ export function refuseMistyped({ dir, config }: Cluster, operations: readonly st
   const forms = formsIn(usage);
   for (const operation of operations) {
     const words = operation.split(" ");
-    // The last argument can be free text, so look for no-break spaces only before that argument and at its very end.
+    // The last argument can be free text, in which no-break spaces are allowed. So check only the words before it, and the last character.
     refuseOddSpace(operation, words.slice(0, forms.get(words[0] ?? "") ?? 1).join(""));
     refuseOddSpace(operation, operation.slice(-1));
   }
@@ -52,7 +52,7 @@ function refuseMalformed(operation: string, service: string, usage: string, form
   if (rest.length < needed) throw misuse(`"${operation}" is not complete; expected: ${form}`);
 }
 
-/** Returns `set x 1` for `put x 1`. The key-value store also has a `put` with more words, for the gateway. */
+/** Corrects `put x 1` to `set x 1`. The key-value store does have a `put`, but that one needs more arguments. */
 function asKnown(operation: string, forms: ReadonlyMap<string, number>): string {
   const [word = "", ...rest] = withoutOddQuotes(operation).split(" ");
   const needed = forms.get(word);

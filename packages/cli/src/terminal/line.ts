@@ -65,7 +65,7 @@ export function wantsColour(stream: { readonly isTTY?: boolean | undefined }, en
   return stream.isTTY === true && env["TERM"] !== "dumb";
 }
 
-/** `text` has no formatting, and `plain` has formatting but no colours. */
+/** The kind `text` has no formatting at all. The kind `plain` has formatting such as bold, but no colours. */
 export function painter(kind: "text" | "plain" | "colour", ascii = false) {
   return (line: Line): string => {
     const text = line.map((part) => (kind === "text" ? asIs : styles[part.tone][kind])(printable(part.text))).join("");

@@ -11,7 +11,7 @@ export function catchSignals() {
   const nextReason = () => new Promise<StopReason>((resolve) => resolvers.push(resolve));
   const [first, second] = [nextReason(), nextReason()];
   const onReason = (reason: StopReason) => {
-    // A closing terminal sends SIGHUP and closes the output. Both count as one request to stop.
+    // A closing terminal both sends SIGHUP and closes the output. That must count as one request to stop, not as two.
     if (reasons.length > 0 && (reason === "output-closed" || reasons.at(-1) === "output-closed")) return;
     resolvers[reasons.length]?.(reason);
     reasons.push(reason);

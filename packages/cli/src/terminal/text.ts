@@ -69,7 +69,6 @@ export function counted(count: number, thing: string, things = `${thing}s`): str
 
 type Replicas = readonly (number | { readonly id: number } | { readonly replica: number })[];
 
-/** If an object has both an `id` and a `replica`, its `id` counts. */
 export function idsOf(replicas: Replicas): number[] {
   return replicas.map((each) => {
     if (typeof each === "number") return each;
@@ -93,7 +92,6 @@ export function prefixed(prefix: string, text: string | number | null): string {
   return text === null ? "" : prefix + text;
 }
 
-/** A word that is longer than `columns` gets its own row. */
 export function wrapped(text: string, columns: number): string[] {
   const rows = runsOf(text.split(" "), (row, word) => widthOf(row.join(" ")) + 1 + widthOf(word) <= Math.max(1, columns));
   return rows.map((row) => row.join(" "));

@@ -19,7 +19,7 @@ export function lockCluster(dir: string): { release(): void } & Disposable {
   }
   const release = () => {
     lock.release();
-    // This removes the folder only if it is empty.
+    // `rmdirSync` fails unless the folder is empty, so this never deletes a cluster.
     orNull(() => rmdirSync(paths.dir));
   };
   return { release, [Symbol.dispose]: release };

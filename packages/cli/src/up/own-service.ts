@@ -29,7 +29,6 @@ export function runsService(dir: string, config: ClusterConfig, service: string)
   return isMadeFrom(dir, config.module, service);
 }
 
-/** Suggests an upgrade to `service`. Returns null unless both the old and the new service are the user's own. */
 export function whyOtherCode(dir: string, { module }: ClusterConfig, service: string): string | null {
   if (module === null || !isOwnModule(service)) return null;
   const [file, at] = [shellWord(service), dirFlag(dir)];
@@ -54,7 +53,7 @@ export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "
 }
 
 function isSame(name: string, copy: string): boolean {
-  // The build adds comments with paths that depend on the current folder.
+  // Compare without comments. The build adds comments with file paths, which differ from one working directory to another.
   const plain = (code: string) => code.replace(/^\s*\/\/.*$/gm, "");
   // Usually, the file has not been touched since the cluster made its copy. Then skip the slow build.
   const isOlder = () => statSync(name).mtimeMs < statSync(copy).mtimeMs;

@@ -103,7 +103,6 @@ async function leaveRunning(start: Start): Promise<boolean> {
   return voting >= quorum;
 }
 
-/** It is not an error if `bft down` stops the replicas before they are up. */
 async function startReplicas({ cluster, down }: Start, report: StartReport, signal: AbortSignal): Promise<StartOutcome> {
   return startAll(cluster, report, signal).catch((error: unknown) => {
     if (down.isAsked()) return { started: [], failed: [] };
@@ -129,7 +128,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
     await starting;
     await stop(cluster, signals, output, down.isAsked());
   } finally {
-    // Each replica holds a connection to the lifeline, and stops when that connection closes.
+    // The lifeline is a socket of this process. Each replica connects to it, and stops when the connection closes.
     await lifeline.close();
   }
 }
@@ -143,7 +142,7 @@ async function stayWith(cluster: Cluster, showsDashboard: boolean, until: Promis
   return printFeed(cluster, output, until);
 }
 
-/** Stops the replicas in an orderly way. If the user sends another signal meanwhile, it kills them. */
+/** If the user sends a second signal while the replicas are stopping, this kills them. */
 async function stop(cluster: Cluster, signals: Signals, output: Output, byDown: boolean): Promise<void> {
   const stopping = stopAll(cluster);
   const inOrder = await Promise.race([stopping.then(() => true), signals.second.then(() => false)]);
@@ -190,7 +189,7 @@ export async function prepareCluster(
   if (exists && !fresh) {
     const there = known ?? (await loadCluster(dir));
     refuseReads(there.protocol, request.reads);
-    // This folder might be a copy of a cluster that is running. Check the old ports for that cluster before changing them.
+    // This folder might be a copy of a running cluster. Look for that cluster on the old ports, before `changeCluster` replaces them.
     await refuseIfRunningElsewhere(dir, there);
     return { config: await changeCluster(dir, request), created: false };
   }
@@ -204,7 +203,7 @@ export async function prepareCluster(
   return { config, created: true };
 }
 
-/** Refuses a cluster on several machines even with --fresh, because the folder can have the only copy of a key. */
+/** Refuses a cluster on several machines. Even --fresh must not delete its folder, which might hold the only copy of a key. */
 function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   if (config === null ? !isOfOneMachine(dir) : !isSpread(config)) return;
   const isOperators = existsSync(new ClusterPaths(dir).operatorKey);
@@ -217,7 +216,7 @@ function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
 /** Refuses a folder with replicas' data but without cluster.json, because a new cluster would ignore that data. */
 function refuseIfNameless(dir: string): void {
   const { config, copyOf } = new ClusterPaths(dir);
-  // Deleting a cluster first removes the folder with the spare cluster.json. Without that folder, the data is a leftover.
+  // When bft deletes a cluster, it begins with the folder of the spare cluster.json. If that folder is gone, the data is only a leftover.
   if (!existsSync(dirname(copyOf(config)))) return;
   const ids = replicasIn(dir);
   if (!ids.some((id) => readdirSync(join(dir, `replica-${id}`)).some(isLogName))) return;

@@ -51,7 +51,7 @@ export function replayText(id: number, { replayed, records }: ReplayProgress): s
   return `replica ${id} is replaying its log: ${exact(replayed)} of ${exact(records)} records`;
 }
 
-/** Returns the command that helps most if `needed` more replicas must vote, or null if no command helps. */
+/** `needed` is the number of voters that are missing. Returns the command that helps most, or null if no command helps. */
 export function remedyFor(replicas: readonly Observation[], quorum: number, needed: number) {
   const down = replicas.filter(({ process }) => process === "down");
   if (down.length === replicas.length) return { purpose: "start the cluster with", command: "bft up" };
@@ -60,7 +60,7 @@ export function remedyFor(replicas: readonly Observation[], quorum: number, need
     return { purpose: `bring ${sound.length === 1 ? "one" : sound.length} back with`, command: `bft restart ${sound.join(",")}` };
   const paused = replicas.find(({ process }) => process === "paused");
   if (paused) return { purpose: "resume one with", command: `bft resume ${paused.id}` };
-  // A replica that has lost its disk can rejoin only while a quorum still has its disks.
+  // If fewer than a quorum still have their disks, the others can never rejoin. All that the user can do is to save the data.
   const withDisks = replicas.filter(({ status }) => !status?.machine.abstaining);
   const [furthest] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
   if (withDisks.length < quorum && furthest !== undefined)

@@ -8,11 +8,10 @@ import { faultWords } from "./links.js";
 import { type ExecutedRange, type Feed, type FeedEntry, LOST_DISK } from "./model.js";
 
 const ENTRIES_MAX = 200;
-/** If several replicas report the same event within this time, the feed shows one entry. */
 const MERGE_WITHIN_MS = 10_000;
 /** Batches executed within this time share an entry, because a busy cluster executes hundreds per second. */
 const RANGE_WITHIN_MS = 700;
-/** The feed keeps the first operation of this many batches. That covers the 32 slots that a replica reports at most. */
+/** The feed remembers the first operation of this many batches. A replica's status has at most 32 slots, so that is enough. */
 const FIRSTS_MAX = 48;
 
 export const emptyFeed: Feed = { entries: [], executedTo: 0, firsts: [] };
@@ -52,12 +51,12 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   const { key, text, tone } = describeEvent(replica, event, protocol);
   const isChanging = feed.entries.some((entry) => entry.key === MEMBERS && Math.abs(atMs - entry.atMs) <= CHANGES_WITHIN_MS);
   if (isChanging && isReconnection(key)) return feed;
-  // Merge only with the latest entry about the same link. Otherwise, two outages would look like one.
+  // If a link goes down, up and down again, the feed must show two outages. So merge only with the latest entry about that link.
   const same = feed.entries.findLast((entry) => topicOf(entry.key) === topicOf(key));
   if (same?.key !== key || atMs - same.atMs > MERGE_WITHIN_MS)
     return append(feed, { atMs, tone, key, replicas: [replica], text, executed: null });
   const replicas = ascending(new Set([...same.replicas, replica]));
-  // A replica that only joins a view change does not know why the change began. So keep the text of the earlier report.
+  // A text such as `2 replicas ask for …` does not say why the view change began. So it must not replace the entry's text.
   const joins = /: \d+ replicas ask for /.test(text);
   return replace(feed, same, { ...same, replicas, text: joins ? same.text : text });
 }
@@ -107,7 +106,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
       return entry("plain", `entered ${words.view} ${viewName(event.view)} with ${words.primary} ${event.primary}`);
     case "evidence": {
       const text = `proof that replica ${event.accused} lied: two conflicting ${event.message} messages${prefixed(" for ", event.seq)}`;
-      // A liar usually keeps lying. The key omits the sequence number, so that its further proofs share this entry.
+      // The key omits the sequence number, so that proofs of the same lie in other slots share this entry.
       return entry("lying", text, `evidence ${event.accused} ${event.message}`);
     }
     case "link": {
@@ -138,7 +137,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ev
 }
 
 function append(feed: Feed, entry: FeedEntry): Feed {
-  // Entries can arrive out of order, because a replica first reports its past events on a new connection.
+  // Entries can arrive out of order, because a replica sends its past events whenever this program connects to it.
   const place = feed.entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1;
   return { ...feed, entries: feed.entries.toSpliced(place, 0, entry).slice(-ENTRIES_MAX) };
 }

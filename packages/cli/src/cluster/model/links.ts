@@ -36,7 +36,7 @@ export function isIsolated(id: number, replicas: readonly Observation[]): boolea
   return replica !== undefined && replicas.every((other) => other === replica || areCut(replica, other));
 }
 
-/** The reason why a command in the folder of one host cannot ask the replicas on other hosts. */
+/** Shown for the other replicas if the command runs on a replica's machine, which lacks the operator's key. */
 export const ONLY_OPERATOR = "only the operator can ask it";
 
 export function connectedTo(id: number, replicas: readonly Observation[]): readonly Reporter[] {

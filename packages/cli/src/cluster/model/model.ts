@@ -22,7 +22,7 @@ export interface Observation extends ObservedProcess {
   readonly stateSinceMs: number | null;
   readonly status: ReplicaStatus | null;
   readonly heardAtMs: number | null;
-  /** A paused process does not answer, but keeps its last status. */
+  /** If this is false, `status` can still hold an old status, for example of a paused process. */
   readonly answers: boolean;
   /** True if the process is running but did not answer in time. */
   readonly busy: boolean;
@@ -75,7 +75,7 @@ export interface ClusterModel {
   readonly replicas: readonly Observation[];
   readonly feed: Feed;
   readonly nowMs: number;
-  /** Since when requests have waited without any progress. Null if none is waiting. */
+  /** The time since which requests have been waiting and nothing was executed. Null if no request is waiting. */
   readonly waitingSinceMs: number | null;
   readonly changingSinceMs: number | null;
   readonly past: Past;
@@ -123,7 +123,6 @@ export function absenceOf(replica: Observation) {
   return status.machine.abstaining === null ? null : "abstaining";
 }
 
-/** Like `absenceOf`, but a replica also counts as absent if it is not in the `connected` group. */
 export function absenceFrom(connected: readonly Observation[], replica: Observation) {
   return absenceOf(replica) ?? (connected.includes(replica) ? null : "cut off");
 }
@@ -168,7 +167,6 @@ export function currentView(replicas: readonly Observation[]): number | null {
   return commonestView(inView.map(({ status }) => status.machine.view));
 }
 
-/** If several views are equally common, returns the highest one. */
 export function commonestView(views: readonly number[]): number | null {
   const count = (view: number) => views.filter((each) => each === view).length;
   return views.toSorted((a, b) => count(b) - count(a) || b - a)[0] ?? null;

@@ -23,7 +23,7 @@ export type WatchAction<Kind = Observed["kind"]> = Readonly<Extract<Observed, { 
 
 const SILENT_AFTER_MS = 3000;
 const RATE_OVER_MS = 2000;
-/** After this program was suspended, old reports arrive all at once. So reports within this time count as one sample. */
+/** Statuses within this time count as one sample, because many arrive at once when this program resumes after Ctrl-Z. */
 const TOGETHER_MS = 100;
 /** The model keeps this many slots per replica. That is more than a status contains, so that users can look at older slots. */
 const REMEMBERED_MAX = 256;
@@ -135,7 +135,7 @@ function onProcess(model: ClusterModel, { kind: _, id, atMs, ...seen }: WatchAct
   if (process === "paused") return note("is paused", "warn");
   if (process === "starting") return note("is starting", "plain");
   if (before.process === "paused") return note("continues", "plain");
-  // If the earlier state is unknown, add no note, because the replica might have been up for a long time.
+  // If this program sees the replica for the first time, add no note. The replica might have been up for a long time.
   return before.process === "down" || before.process === "starting" ? note("is up", "plain") : next;
 }
 

@@ -15,14 +15,15 @@ const LOSSY = 0.3;
 
 /**
  * Says whether a quorum can vote. Nobody can know what a liar, a lossy link or an unreachable replica does next.
- * A quorum is `certain` if it needs none of those. A quorum is `impossible` if votes are missing even in the best case.
+ * A quorum is `certain` if it can do without all of these. It is `impossible` if votes are missing even in the best case.
  */
 export function quorumOutlook({ replicas, facts }: Cluster) {
   const { quorum } = facts;
   const connected = connectedGroup({ replicas, facts }, isSound);
   const possible = replicas.filter(mightVote);
   const unreached = possible.filter((replica) => isUnreached(replica, replicas));
-  // An unreached replica has no link to an honest replica that answers. But two unreached replicas might reach each other.
+  // By definition, an unreached replica has no connection to any honest replica that answers, so such a pair cannot exchange votes.
+  // Two unreached replicas do not count as apart, because they might still reach each other.
   const areApart = (a: Observation, b: Observation) =>
     (unreached.includes(a) && isHonest(b)) || (unreached.includes(b) && isHonest(a));
   const isLost = possible.some((from) => possible.some((to) => isSilent(from, to)));
@@ -72,7 +73,7 @@ function connectedGroup({ replicas, facts }: Cluster, works: (from: Reporter, to
 function largestGroup(voters: readonly Reporter[], broken: Broken): readonly Reporter[] {
   const counts = voters.map((voter) => broken.get(voter)?.filter((other) => voters.includes(other)).length ?? 0);
   const single = voters[counts.indexOf(1)];
-  // If a replica has exactly one broken link, it is always best to leave out the replica at the other end.
+  // If a replica has exactly one broken link, a largest group exists that includes this replica and omits the link's other end.
   if (single !== undefined) return largestGroup(reachedBy(single, voters, broken), broken);
   const most = Math.max(0, ...counts);
   const worst = voters[counts.indexOf(most)];

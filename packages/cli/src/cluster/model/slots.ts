@@ -90,7 +90,7 @@ export function stepsOf(protocol: string) {
   return [...wordsOf(protocol).phases, { name: "executed", shows: "executed" } as const];
 }
 
-/** Returns the replicas that have taken a step. `of` is the 3 in a count such as `2 of 3`. */
+/** Returns the replicas that have voted for the slot or executed it, depending on `step`. `of` is the 3 in `2 of 3`. */
 export function tallyOf(
   { slot, executedBy }: SlotView,
   step: "prepares" | "commits" | "executed",
@@ -100,7 +100,7 @@ export function tallyOf(
     return { ids: executedBy, of: replicas.length, areEnough: executedBy.length >= facts.quorum, areKnown: true };
   const ids = slot[step];
   const areEnough = step === "prepares" ? slot.prepared : slot.committed;
-  // Replicas that trust a leader learn that there were enough votes, but not always which replicas voted.
+  // In Raft and Multi-Paxos, a follower learns that there were enough votes, but not always who voted. `areKnown` is false then.
   return { ids, of: facts.quorum, areEnough, areKnown: step === "prepares" || !areEnough || ids.length >= facts.quorum };
 }
 
@@ -139,7 +139,7 @@ export function selectableRange(replicas: readonly Observation[], quorum: number
   const latest = replicas.map(latestOf).sort((a, b) => b - a);
   const highest = latest[0] ?? 0;
   if (highest === 0) return null;
-  // Replicas report at different times, so one can seem far ahead of the quorum. Show its lead in at most a quarter of the columns.
+  // Replicas report at different times, so one can seem far ahead. Slots that no quorum has reached get at most a quarter of the columns.
   const agreed = latest[quorum - 1] || highest;
   const last = Math.min(highest, agreed + Math.max(1, Math.floor(columns / 4)));
   return { first: Math.max(1, last - BACK_MAX), last };
@@ -189,11 +189,11 @@ function splitAt(
   const primary = primaryIn(usual.view, status, replicas.length);
   const convicted = convictionsOf(replicas);
   const isProven = (id: number | null) => id !== null && convicted.has(id);
-  // The slot can be old, so it does not matter whether the replica is lying now.
+  // Uses `hasLied` and not `isLying`, because the replica might have lied in this slot and become honest since.
   const liedHere = (id: number) => {
     if (id === primary) return true;
     const own = slotOf(id);
-    // A liar changes only what it sends. So another batch in its log shows that the primary has deceived it.
+    // A liar changes only its messages, and never its own log. So if its log has a different batch, it got that batch from the primary.
     const wasDeceived = own?.prePrepared && own.view === usual.view && own.digest !== usual.digest;
     if (wasDeceived || !(replicas[id]?.hasLied || isProven(id))) return false;
     return isProven(id) || !isProven(primary);

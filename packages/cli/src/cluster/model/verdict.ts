@@ -32,7 +32,7 @@ interface Judgement {
     | "diverged"; // honest replicas executed different batches
   /** Whether a request sent now gets an answer that can be trusted. Null if that cannot be known. */
   readonly serves: boolean | null;
-  /** The dashboard shows `headline` and `why` in one row, so together they must fit into 80 columns. */
+  /** The dashboard shows `headline` and `why` in one row, so keep them short. */
   readonly headline: string;
   readonly why: string | null;
 }
@@ -126,7 +126,7 @@ function doubt(model: ClusterModel, { connected, possible, unreached }: QuorumOu
     return unknown(`this folder shows only ${replicasNamed(own)}`, "the operator's folder shows the whole cluster");
   if (replicas.every(({ process }) => process === "elsewhere"))
     return unknown("no replica answers here", "they might still serve others");
-  // The cluster depends on unreachable replicas only if the reachable ones are fewer than a quorum.
+  // The verdict names the replicas whose votes are in doubt. It leaves out unreached replicas if the others could form a quorum.
   const reached = without(possible, ...unreached);
   const doubtful = (reached.length >= facts.quorum ? reached : possible).filter((replica) => !votes(replica));
   let needs = doubtful.length === 0 ? "faulty links" : replicasNamed(doubtful);
@@ -169,7 +169,7 @@ function waiting(model: ClusterModel, connected: readonly Reporter[]): Judgement
   }
   const queued = Math.max(...machines.map((machine) => machine.queued));
   const absence = absenceFrom(connected, primary);
-  // A primary on another machine can serve the others without answering this program.
+  // A primary on another machine might serve without answering this program. It is gone only if no honest replica reaches it either.
   const isGone = primary.process === "elsewhere" ? isUnreached(primary, replicas) : !primary.answers;
   if (isGone || absence === "cut off") {
     const headline = `WAITING: ${words.primary} ${primary.id} is ${absence}`;

@@ -10,7 +10,7 @@ const TIMERS: readonly string[] = ["view-change", "election", "silence"];
 
 type Cluster = Pick<ClusterModel, "replicas" | "facts">;
 
-/** Returns the view that `group` is changing to. Returns null if a quorum of the group is not changing its view. */
+/** Returns the highest view that a replica of `group` is changing to. Returns null if a quorum of them stays in its view. */
 export function awaitedView(group: readonly Reporter[], quorum: number): number | null {
   const wanted = group.flatMap(({ status }) => status.machine.viewChange?.view ?? []);
   return group.length - wanted.length >= quorum ? null : Math.max(...wanted);
@@ -43,7 +43,7 @@ function wantedViews({ replicas, facts }: Cluster): readonly WantedView[] {
   const reports = replicas.filter(isHonest).flatMap(reportedBy);
   return replicas.flatMap((replica) => {
     const own = isHonest(replica) ? replica.status.machine : undefined;
-    // Reports of other replicas can be out of date. So if the replica answers, its own status must confirm the view.
+    // What other replicas say about this one can be out of date. So if it answers, its own status must show that it wants `view`.
     const isCurrent = (view: number) => (own === undefined ? view > present : own.viewChange?.view === view);
     const reported = reports.filter((report) => report.replica === replica.id).map(({ view }) => view);
     const views = trustsLeader(facts.protocol) ? reported : reported.filter(isCurrent);

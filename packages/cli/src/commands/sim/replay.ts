@@ -42,7 +42,6 @@ export default command({
     const { out, trace, page } = flags;
     const events = trace === undefined ? null : new LineWriter(trace, "--trace");
     events?.write(mergedHeaderLine(plan));
-    // Events that go to a file need not be printed as well.
     const isSaved = out === undefined && (trace !== undefined || page !== undefined);
     const lines = isSaved ? null : new LineWriter(out ?? null, "--out");
     const format = output.json ? JSON.stringify : formatterFor(plan.protocol);

@@ -14,7 +14,7 @@ import { span } from "../../terminal/line.js";
 import type { Signals } from "../../terminal/signals.js";
 import { counted } from "../../terminal/text.js";
 
-/** Nobody would read a longer trace in a transcript. */
+/** A transcript leaves out the trace if it has more lines than this. */
 const TRACE_LINES_MAX = 400;
 
 export default command({
@@ -71,7 +71,6 @@ async function search(whole: Plan, violation: Violation, runsMax: number, signal
       const { candidate, best, runs } = step.value;
       if (signals.stopped()) return { plan: best, runs, minimal: false, interrupted: true };
       line.update(() => `run ${runs + 1} of ${runsMax} · ${sizeText(best)}`);
-      // A candidate whose simulation cannot run counts as having no violation.
       step = steps.next(orNull(() => simulate(candidate).violation));
       await setImmediate();
     }

@@ -12,7 +12,6 @@ import { firstShown, Heading, type Height, lights, Newest, Rows, section, voteTo
 import { progressLines } from "./progress.js";
 
 const SLOTS_MAX = 16;
-/** The least width of the `operation` column, which gets the rest of the row. */
 const OPERATION_MIN = 10;
 /** The `request` column is dropped if the `operation` column would be narrower than this. */
 const OPERATION = 18;
@@ -23,7 +22,7 @@ export const Overview = section<Height>(({ cluster }, { rows }) => {
   const below = spare > 11 ? 1 : 0;
   const progress = progressLines(cluster);
   const left = Math.max(0, spare - 1 - gap - progress.length - below);
-  // Compute the height of the slots here. Ink would give half a row each to the slots and the events, which hides the newest event.
+  // If Ink divided an odd number of rows between slots and events, each would get half a row, and the newest event would be hidden.
   const slots = Math.min(SLOTS_MAX + 1, spare > 5 ? Math.ceil(left / 2) : left);
   return (
     <>

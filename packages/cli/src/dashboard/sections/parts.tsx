@@ -14,7 +14,7 @@ export type Height = { readonly rows: number };
 
 export const Shown = createContext<DashboardState | null>(null);
 
-/** Makes a component that draws a part of the state. If the drawing is unchanged, it returns the old one, so React skips it. */
+/** Makes a component from `draw`. If `draw` returns the same as last time, the component returns the old elements, which React skips. */
 export function section<P extends object>(draw: (state: DashboardState, props: P) => ReactNode) {
   return (props: P): ReactNode => {
     const state = use(Shown);
@@ -95,7 +95,7 @@ export function voteTone(votes: readonly number[], areEnough: boolean): Tone {
   return areEnough ? "good" : votes.length > 0 ? "warn" : "dim";
 }
 
-/** If only `shown` rows of a list fit, returns the row to begin with, so that row `chosen` is in the middle. */
+/** Returns the first row to show of a scrolled list, so that row `chosen` is in the middle of the `shown` rows. */
 export function firstShown(total: number, shown: number, chosen: number): number {
   return clamp(chosen - Math.floor(shown / 2), 0, total - shown);
 }

@@ -6,7 +6,6 @@ import { type Line, span } from "../../terminal/line.js";
 import { counted, glyphs, replicasNamed, replicasThat, timeSpan } from "../../terminal/text.js";
 import { bar, fieldLine, lights } from "./parts.js";
 
-/** If a request waits longer than this, the dashboard warns of a possible view change. */
 const ANNOUNCE_AFTER_MS = 700;
 const ROWS_MAX = 4;
 

@@ -28,7 +28,6 @@ import { Fitting, fieldLine, firstShown, type Height, headOf, lights, Rows, sect
 const HEAD = 8;
 /** The title, the ruler, the marks and the legend take this many rows. */
 const AROUND = 4;
-/** With more spare rows than this, the page begins with a blank one. */
 const ROOMY = 24;
 const REQUESTS_SHOWN = 5;
 
@@ -95,7 +94,6 @@ function rulerLine({ first, last }: GridRange, columns: number): Line {
   let text = `${" ".repeat(HEAD)}${first}`;
   for (let seq = Math.ceil((first + 1) / 10) * 10; seq <= last; seq += 10) {
     const column = HEAD + (seq - first) * pitch(columns);
-    // Omit numbers that would touch the previous one or be cut off.
     if (column > text.length && column + String(seq).length <= columns) text = text.padEnd(column) + String(seq);
   }
   return [span(text, "dim")];
@@ -206,7 +204,7 @@ function replicaLine(replica: Observation, { seq, primary }: SlotView, { facts, 
   const label = `replica ${replica.id}`;
   const hasExecuted = lastExecutedBy(replica) >= seq;
   if (slot === undefined) return fieldLine(label, replica.answers && hasExecuted ? span("executed", "good") : span("–", "dim"));
-  // The model can remember `slot` from a report before its execution, so also use `hasExecuted`.
+  // `slot` can come from an old status, from before the replica executed it. `hasExecuted` is up to date.
   const { text, tone } = progressSpan({ ...slot, executed: slot.executed || hasExecuted }, facts.protocol);
   const votes = wordsOf(facts.protocol).phases.flatMap(({ name, shows }): Line => {
     if (shows === "prePrepared") return [];

@@ -7,7 +7,6 @@ import { type Deployment, type DeploymentFiles, HEALTH, IMAGE_FOLDER, imageFiles
 const BUILD = `
     build: ./${IMAGE_FOLDER}`;
 
-/** All containers run on one machine. Each service has the name of its host. */
 export function composeFiles({ hosts, clusterId = "" }: Deployment): DeploymentFiles {
   for (const { host } of hosts) {
     const isName = isIP(host) === 0 && host !== "localhost" && host !== OPERATOR_FOLDER;

@@ -10,7 +10,7 @@ export interface Deployment {
 
 export type DeploymentFiles = Readonly<Record<string, string>>;
 
-/** Docker reads a whole folder to build the image. So the image has its own folder, which contains no keys. */
+/** To build the image, Docker reads the whole folder around the Dockerfile. So the Dockerfile gets its own folder, without keys. */
 export const IMAGE_FOLDER = "image";
 
 export const STATE = "/var/lib/bft";

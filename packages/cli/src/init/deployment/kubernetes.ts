@@ -14,7 +14,7 @@ const PACKED_STATE = `${INITIAL_STATE}.gz.base64`;
 /** A secret holds at most 1 MiB, including the configuration and the keys. */
 const PACKED_BYTES_MAX = 900_000;
 
-/** Each replica gets its own StatefulSet, because the pods of one set share their secrets. A hacked pod would then have all keys. */
+/** Each replica gets its own StatefulSet. The pods of a shared set would share their secrets, so one hacked pod would have all keys. */
 export function kubernetesFiles({ dir, hosts, clusterId = "" }: Deployment): DeploymentFiles {
   for (const { host } of hosts) {
     const isFree = host !== OPERATOR_FOLDER && hosts.filter((other) => other.host === host).length === 1;
@@ -60,7 +60,7 @@ function secret(name: string, folder: string, initial: InitialState | null): str
   ];
   const entries = files.map((file) => {
     const text = readFileSync(path.join(folder, file), "utf8");
-    // A secret has no folders. A JSON string is valid YAML.
+    // Only the base name is used, because a secret cannot contain folders. `JSON.stringify` gives a valid YAML string.
     return `  ${path.basename(file)}: ${JSON.stringify(text)}\n`;
   });
   const state = initial?.packed ? `  ${PACKED_STATE}: ${initial.packed}\n` : "";
@@ -175,7 +175,6 @@ volumes:
   return lines.replaceAll(/^/gm, " ".repeat(indent));
 }
 
-/** Kubernetes must not move several replicas at the same time. */
 const BUDGET = `apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: { name: bft }
