@@ -31,7 +31,7 @@ const FOR_EVERYTHING = 0.7;
 export async function exploreAll(flags: Flags, output: Output): Promise<number> {
   const { protocol, f, replicas, liars, budget, out, views, timeouts = views } = flags;
   const given = { f: 1, ...(await pinsOf(pinTextsOf({ protocol, f }))) };
-  // With --replicas, f is the most that so many replicas tolerate, whatever --f says. So there can be more than f liars.
+  // With --replicas, f is the most that so many replicas tolerate. So there can be more than f liars.
   const pins = replicas === undefined ? given : { ...given, replicas, f: faultsOf(given.protocol ?? DEFAULT_PROTOCOL, replicas) };
   const signals = catchSignals();
   const line = new ProgressLine();
