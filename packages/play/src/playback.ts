@@ -34,7 +34,7 @@ export class Playback {
     this.shown = start;
   }
 
-  /** The run that the reader's orders are for. */
+  /** The run that the buttons act on. */
   get run(): Run {
     return this.runs[0] as Run;
   }

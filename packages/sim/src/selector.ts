@@ -81,7 +81,7 @@ export interface Moment {
   readonly statuses: Statuses;
   readonly primary: Primary | null;
   readonly liars: ReadonlySet<number>;
-  /** The liars that the set `correct` leaves out. By default, all `liars`. */
+  /** The replicas that are not `correct`; by default, the `liars`. A scenario that is played without its lies has none. */
   readonly incorrect?: ReadonlySet<number>;
   readonly roles?: ReadonlyMap<string, readonly number[]>;
 }

@@ -9,7 +9,7 @@ function* groupsOf(ids: readonly number[], size: number): Generator<readonly num
 }
 
 /**
- * Returns all groups of replicas whose machines could be lying, smallest first. A group and the `faulty` replicas are at most f together.
+ * Returns all groups of replicas whose machines could be lying, smallest first. At most f replicas can lie, including the `faulty` ones.
  * A lying machine can forge its trace. So a violation is certain only if it remains when any one group's traces are left out.
  */
 export function suspectsIn(replicas: number, faults: number, faulty: readonly number[]) {

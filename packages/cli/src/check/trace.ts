@@ -15,7 +15,7 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
   const checks = new Checks(factsOf(trace, config));
   const found: (Violation | null)[] = [];
   const history: TraceEvent[] = [];
-  /** Requests that only the replicas' traces show. Their times come from other machines' clocks, so they are put before all others. */
+  /** Requests that only the replicas' traces show. Their true times are unknown, so they count as the oldest requests. */
   const timeless: TraceEvent[] = [];
   const recorded = trace.hasOneClock ? null : new Set(trace.histories.events);
   const order = new ExecutedOrder();
@@ -29,7 +29,7 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
       found.push(checks.observe(event));
       if (event.kind === "executed" && isConfirmed(event, config, reports)) order.add(event);
       if (isShort && found.at(-1) !== null) break;
-      // Omit `client-behaves`, so that the history keeps a lying client's requests. Other clients can see their effects.
+      // The history includes the requests of lying clients, because other clients can see their effects.
       if (event.kind === "invoked" || event.kind === "fell-back" || event.kind === "answered")
         (recorded === null || recorded.has(event) ? history : timeless).push(event);
     }
@@ -92,7 +92,7 @@ export function checkTrace(
     trace.unknownRequests === 0
       ? null
       : `${counted(trace.unknownRequests, "executed request")} came from clients without a history, so it is not known whether they asked for this`;
-  // These requests need no history, because their signatures prove that the clients sent them.
+  // Programs with a client file keep no history. But their signatures prove that they sent their requests.
   const elsewhere =
     trace.requestsElsewhere === 0
       ? ""
@@ -214,7 +214,7 @@ export function ruleLines(
     if (first === undefined) return checked;
     const { what, replicas, seq } = first;
     const more = others.length === 0 ? "" : ` (and ${others.length} more)`;
-    // A replica that the user told to lie (`bft byzantine`) is no violation. But only its own trace shows that, and that trace is missing.
+    // A lie is no violation if the user asked for it with `bft byzantine`. Without the liar's own trace, we can't tell.
     const [, accused] = replicas;
     if (name === "equivocation" && accused !== undefined && silent.includes(accused)) {
       const why = `there is proof that replica ${accused} lied, but its records are missing, so it is not known whether it was told to`;

@@ -28,7 +28,7 @@ export function ungraded({ stage: onlyStage, test: onlyTest, world }: Choice, be
       const [stage, test] = [index + 1, place + 1];
       const isChosen = onlyStage === null ? points > 0 : onlyStage === stage;
       if (!isChosen || (onlyTest ?? test) !== test) return [];
-      // A single world gives no points.
+      // A test gives no points if the user runs only a part of it, with --world.
       const maximum = world === null ? points : 0;
       return [{ stage, test, title, points: 0, maximum, failed: { world: null, because } }];
     }),
@@ -58,7 +58,7 @@ export class Grader {
     addSimProtocol(this.#protocol);
   }
 
-  /** The chosen tests, without those with liars if the program tolerates only crashes. */
+  /** A program that tolerates only crashes gets no tests with liars. */
   ungraded(because: string): readonly TestResult[] {
     const { toleratesLies } = this.#protocol.core;
     return ungraded(this.#choice, because).filter((result) => toleratesLies || testOf(result).hasLiars !== true);

@@ -165,7 +165,7 @@ function running(pid: number, pipe: Pipe, folder: string, places: BigInt64Array,
       // If the first line is not JSON, let the caller report that. Otherwise, the error would depend on when a second line arrives.
       if (newline === part.length - 1 || !isJson(answer)) return answer;
       const more = part.toString("utf8", newline + 1);
-      fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print what is for you to stderr`);
+      fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print debug output to stderr`);
     }
   }
 

@@ -44,7 +44,7 @@ handlers = {"init": on_init, "request": on_request, "message": on_message, "time
 for text in sys.stdin:
     line = json.loads(text)
     handlers[line["type"]](line)
-    print(json.dumps(actions), flush=True)  # exactly one line for each line; print what is for you to sys.stderr
+    print(json.dumps(actions), flush=True)  # exactly one line for each line; print debug output to sys.stderr
     actions.clear()
 `,
   javascript: `#!/usr/bin/env node
@@ -67,7 +67,7 @@ const handlers = {
 readline.createInterface({ input: process.stdin }).on("line", (text) => {
   const line = JSON.parse(text);
   handlers[line.type](line);
-  console.log(JSON.stringify(actions)); // exactly one line for each line; print what is for you with console.error
+  console.log(JSON.stringify(actions)); // exactly one line for each line; print debug output with console.error
   actions = [];
 });
 `,
@@ -120,7 +120,7 @@ func main() {
 		if err != nil {
 			panic(err)
 		}
-		fmt.Println(string(answer)) // exactly one line for each line; print what is for you to os.Stderr
+		fmt.Println(string(answer)) // exactly one line for each line; print debug output to os.Stderr
 	}
 }
 `,

@@ -27,7 +27,7 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
     },
     advance: () => advance(r),
     join(term) {
-      // A leader ignores this replica's acknowledgements for the rest of its term (`Progress.counts`). So this replica forces a new term.
+      // This replica lost its disk, so the leader ignores its acknowledgements in this term (`Progress.counts`). Force a new term.
       r.stepDown(Math.max(term, r.term + 1) as Term);
       // This record must follow the term that `stepDown` saved. Otherwise, a crash in between could let this replica vote in old terms.
       r.save({ kind: "trusted-again" });

@@ -2,8 +2,8 @@ import type { ClientId, Principal, ReplicaId, SeqNum, View } from "../ids.js";
 import { clientPrincipal, INTEGER_MAX, replicaPrincipal } from "../ids.js";
 
 /**
- * An epoch ends when a replica that lost its disk joins again. Each epoch has its own views, so the replica's new votes cannot contradict the votes
- * that it has forgotten (docs/adr/0024).
+ * An epoch ends when a replica that lost its disk joins again, or when the members change. Each epoch has its own views. So new votes cannot
+ * contradict votes that a replica has forgotten (docs/adr/0024).
  */
 export interface Epoch {
   readonly number: number;
@@ -49,7 +49,7 @@ export function nextWithRemainder(from: number, wanted: number, n: number): numb
   return from + ((((wanted - from) % n) + n) % n);
 }
 
-/** Converts a view that is counted from the start of `epoch` to an absolute view with the same leader. */
+/** Returns the absolute number of the epoch's view `view`. In every epoch, replica 0 leads view 0. */
 export function viewIn(epoch: number, view: number, replicas: number): View {
   return (Math.ceil((epoch * VIEWS_PER_EPOCH) / replicas) * replicas + view) as View;
 }

@@ -52,7 +52,7 @@ export class ReplicatedState {
     this.tree.put(END, JSON.stringify([seq, order]));
   }
 
-  /** If the data came from an unrelated cluster, adds that cluster's batches, so that a service never sees a sequence number twice. */
+  /** A restored cluster counts from 1 again. Its service continues the old count instead, so it never sees a sequence number twice. */
   seqForService(seq: SeqNum): SeqNum {
     return (Number(this.tree.get(EARLIER) ?? 0) + seq) as SeqNum;
   }
@@ -141,10 +141,10 @@ function endIn(text: string | undefined): LastOrder | null {
   return Number.isSafeInteger(seq) && typeof order === "string" ? { seq: seq as SeqNum, order } : null;
 }
 
-/** To save memory, keys with the same hash share one entry of `#changes`. All replicas use the same hash, so replies still match. */
+/** To save memory, keys with the same hash share one entry of `#changes`. The hash is the same on all replicas. */
 const BUCKETS = 4096;
 
-/** The service's data. Records when entries last changed, so that fast reads can tell apart two writes of the same value. */
+/** The service's data. Records when entries last changed, because replies to a fast read must name the same write (pbft/request.ts). */
 class ServiceStore extends PrefixStore {
   readonly #changes = new Float64Array(BUCKETS);
   #latest = 0;

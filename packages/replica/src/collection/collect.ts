@@ -158,7 +158,7 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
 
   /**
    * Copies the newest segments first. If time runs out, old segments are missing, which readers of a trace expect anyway. Readers accept
-   * an incomplete segment only if it is the newest one. So all others have the suffix `PART` until they are complete.
+   * an incomplete segment only if it is the newest one. So an older segment has the suffix `PART` until its copy is complete.
    */
   async function copySegments(wanted: "events" | "trace" | "recording"): Promise<void> {
     const place = wanted === "events" ? "trace" : wanted;

@@ -125,7 +125,7 @@ function replay(folder: string, settings: KeptSettings, service: Service): Repla
   return state;
 }
 
-/** In its LMDB keys, the first release put this byte before each of the lowest control characters, including this byte itself. */
+/** The first release escaped the bytes 0 to 4 in the keys of its database, by putting this byte before them. */
 const ESCAPE = 4;
 
 function textOf(key: Buffer): string {

@@ -14,12 +14,12 @@ import { TraceReader, type TraceSummary } from "./trace-reader.js";
 type JudgedCluster = Pick<ClusterConfig, "clusterId" | "replicas" | "faults" | "start" | "earlier">;
 
 /**
- * The replicas' traces and the clients' histories. Read the events only once.
+ * The replicas' traces and the clients' histories. Reading the events updates counts, so a second pass would count twice.
  * The counts, `liars`, `beginning` and the summaries are incomplete until all events have been read.
  */
 export class ClusterTrace {
   readonly histories: ReadHistories;
-  /** Counts executed requests that the histories lack for no known reason. Only `events()` updates this count and the next one. */
+  /** Counts executed requests that the histories lack for no known reason. Only `events()` updates it, and `requestsElsewhere`. */
   unknownRequests = 0;
   /** Counts executed requests from programs that connect with a client file. Such programs keep no history. */
   requestsElsewhere = 0;
@@ -94,7 +94,7 @@ export class ClusterTrace {
       .sort((a, b) => (b.since ?? 0) - (a.since ?? 0));
   }
 
-  /** Returns the oldest state that includes batch `seq`, among those that correct replicas have kept. */
+  /** Looks through the states that correct replicas have kept. Returns the oldest one that includes batch `seq`. */
   stateAfter(seq: number): { readonly seq: number; readonly root: Snapshot } | null {
     const { start } = this.#cluster;
     const correct = this.#traces.filter((_, replica) => !this.liars.includes(replica));

@@ -16,7 +16,7 @@ export interface ClusterFacts {
   readonly replicas: number;
   readonly faults: number;
   readonly clients: number;
-  /** K in §4.3. */
+  /** K in §4.3 of the PBFT paper. */
   readonly checkpointInterval: number;
   readonly clientWindow: number;
   readonly batchOperationsMax: number;

@@ -45,7 +45,7 @@ export function requestsIn(plan: Plan): readonly Signed[] {
   return [...requests.values()];
 }
 
-/** Adds what happens to a correct replica to the script. Returns the new actions. */
+/** Appends the actions that make `cause` happen at a correct replica, and returns them. */
 export function extend(script: Action[], { liars }: Plan, replica: number, cause: Cause): readonly Action[] {
   const added = deedsFor(liars, replica, cause).map((deed, i) => ({ at: (script.length + i + 1) * STEP_MS, ...deed }));
   script.push(...added);

@@ -14,7 +14,7 @@ import { arrivalOf, type Cause, RESTART, signedBy } from "./processes.js";
 import { type Bound, Replicas, type State, type Step } from "./replicas.js";
 import { findSteps } from "./steps.js";
 
-/** `states` and `depth` count only the search with the latest number of views. */
+/** The search starts again for each number of views, and so do `states` and `depth`. */
 export interface Progress {
   /** Everything within this many views has been tried. */
   views: number;
@@ -33,7 +33,7 @@ export interface Cluster {
   readonly from: { readonly cluster: Cluster; readonly step: Step } | null;
 }
 
-/** To check liveness, the simulator continues a sample of the states: one each time the number of states has grown by this factor. */
+/** Whenever the number of states has grown by this factor, the simulator runs on from one state, to check liveness. */
 const SAMPLED_EVERY = 1.5;
 /** Checkers can raise false alarms, because the search ignores signers. It skips a finding that was false this many times. */
 const REFUTATIONS_MAX = 5;
@@ -114,8 +114,8 @@ function judgeOf(plan: Plan, replicas: Replicas, graph: Graph) {
 }
 
 /**
- * Yields the cluster's state after each possible step, breadth first. A state is not new if an earlier state allows all of its steps.
- * That holds if the replicas have the same roles in both, and none of the messages that the earlier state was `missing` has been sent.
+ * Yields the cluster's state after each possible step, breadth first. Two states count as one if each replica has the same `Role` (graph.ts) in both.
+ * The exception is a state in which further messages have been sent, if those messages make more steps possible (`missing`).
  */
 export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: number; isNew: boolean }> {
   const { unborn } = graph;

@@ -4,8 +4,8 @@ import { answered, type History, type HistoryOperation } from "./history.js";
 import type { Model, State } from "./model.js";
 
 /**
- * The search builds an order move by move. A move is the number of the request that comes next. Answered requests have the lowest numbers,
- * in order of invocation. Pending requests, which have no answer, follow. Identical ones form a kind, and share a number.
+ * Numbers the requests for the search, which calls these numbers moves. Answered requests come first, in order of invocation.
+ * Pending requests, which have no answer, follow. Identical pending requests form a kind, and share a number.
  */
 export function timelineOf(history: History, facts: ServiceFacts) {
   const alike = new Map(facts.alike(history).map((request, i) => [history[i], request]));
@@ -20,7 +20,7 @@ export function timelineOf(history: History, facts: ServiceFacts) {
   const pending = [...kinds.values()].map((requests) => requests.sort((a, b) => a.invoked - b.invoked));
   const originals = [...known, ...pending.map(([first]) => first)];
   return {
-    /** The request of each move, after `ServiceFacts.alike`. */
+    /** The request of each move, simplified so that requests with the same effect look the same. */
     requests: originals.map(asModelled),
     originals,
     invoked: known.map(({ invoked }) => invoked),
@@ -39,7 +39,7 @@ interface FactUse {
   readonly pending: number[];
 }
 
-/** All requests before the index `ordered` have been ordered. Some later ones might have been, too. */
+/** The search has placed the first `ordered` requests, and perhaps some later ones. */
 interface RequestList {
   readonly requests: number[];
   ordered: number;

@@ -51,7 +51,7 @@ export function readActions(answer: string, line: string, replicas: number): rea
     actions = JSON.parse(answer);
   } catch {
     // An answer that doesn't even begin like JSON probably comes from a debugging print.
-    const hint = /^\s*[[{]/.test(answer) ? "" : "; print what is for you to stderr";
+    const hint = /^\s*[[{]/.test(answer) ? "" : "; print debug output to stderr";
     throw wrong(`${shown(answer)}, which is not JSON${hint}`);
   }
   if (!Array.isArray(actions)) throw wrong(`${shown(answer)}; the answer must be a list of actions, such as []`);

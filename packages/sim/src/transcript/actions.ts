@@ -35,7 +35,7 @@ const SENTENCES: Readonly<Record<Exclude<Deed["kind"], "impair">, string>> = {
   shrink: "shrink --f {faults}",
 };
 
-/** `name` is the action's name for this field, if it differs from the word in braces. */
+/** `name` is the property that holds the value in an action. By default, it is the word in braces. */
 type Field = Readonly<{ pattern: RegExp; read(text: string): unknown; write(value: never): string; name?: string }>;
 
 function field<T>(pattern: RegExp, read: (text: string) => T, write: (value: T) => string = String): Field {

@@ -44,7 +44,7 @@ export interface Peer {
 }
 
 /**
- * Only database 0 exists. After a SELECT of another database below this number, data commands fail until the program selects 0.
+ * Only database 0 exists. After SELECT 1 to SELECT 999, data commands fail until the program selects 0 again.
  * For larger numbers, only the SELECT itself fails, as in Redis.
  */
 const DATABASES_MAX = 1000;
