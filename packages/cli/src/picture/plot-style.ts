@@ -52,7 +52,7 @@ export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
   legend: { labelFontSize: FONT, labelColor: INK, orient: "top", direction: "horizontal", symbolType: "stroke", offset: 5 },
 };
 
-/** Returns the channels that give each series its colour and dashes. `others` has more properties for both channels. */
+/** Returns the channels that give each series its colour and dashes. Both channels also get the properties in `others`. */
 export function seriesLooks(series: readonly string[], others: object = {}) {
   const channel = (look: "colour" | "dashes") => {
     const range = series.map((_, index) => LOOKS[index % LOOKS.length]?.[look]);

@@ -32,7 +32,7 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly codec: MessageCodec<M>;
   /** The messages that are never shown to a third replica. Like replies, they can carry MACs instead of signatures. */
   readonly macs?: readonly M["kind"][];
-  /** Returns 3f+1 or 2f+1. */
+  /** The fewest replicas that tolerate so many faults, such as 3f+1. */
   replicasFor(faults: number): number;
   /** Null if the view does not determine the leader. */
   leaderOf(view: number, replicas: number): number | null;

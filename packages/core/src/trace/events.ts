@@ -101,7 +101,7 @@ const REPLICA_EVENTS = {
       id: text,
       via: text,
       signer: text,
-      /** The kind of the statement. If that is `other`, the kind of the message. */
+      /** The kind of the message's `Statement` (statements.ts). If that is `other`, the message's own kind. */
       message: text,
       /** If the message proposes several values, `seq` belongs to the first. */
       view: orNull(natural),
@@ -207,7 +207,7 @@ export type ClientHappening = { readonly client: number } & PlainUnion<typeof CL
 export type Happening = ReplicaHappening | ClientHappening | PlainUnion<typeof WORLD_EVENTS>;
 
 /**
- * `at` is in milliseconds of virtual time, or of the machine's monotonic clock. Replicas and clients report their own events, so
+ * `at` is in milliseconds of virtual time, or of the computer's monotonic clock. Replicas and clients report their own events, so
  * a trace is only as trustworthy as they are.
  */
 export type TraceEvent = { readonly at: number } & Happening;

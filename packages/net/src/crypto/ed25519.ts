@@ -156,7 +156,7 @@ function loadBinary(require: NodeJS.Require): void {
   require.cache[loader] = found;
 }
 
-/** The fastest implementation, or null if it can't be loaded. libsodium already follows the cluster's verification rule. */
+/** The fastest implementation, or null if it can't be loaded. libsodium needs no further checks (scheme.ts has the rule). */
 export function sodiumScheme(): SignatureScheme | null {
   const sodium = loadSodium();
   if (sodium === null) return null;

@@ -23,7 +23,7 @@ export function timesOf({ rows, messages, bands }: Chart): Times {
     // Each phase lasts at least as long as one message, even if all its messages are lost.
     const previous = bands.find(({ to }) => to === row - 1);
     if (previous !== undefined) sentRows.push(previous.from);
-    times.push(Math.max(timeOf(row - 1) + ROW_MS, ...sentRows.map((sent) => timeOf(sent) + HOP_MS)));
+    times.push(Math.max(row === 0 ? 0 : timeOf(row - 1) + ROW_MS, ...sentRows.map((sent) => timeOf(sent) + HOP_MS)));
   }
   return timeOf;
 }

@@ -85,7 +85,7 @@ export class ReplicaDisk implements Disk {
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase> {
     const { dir, allEarlier } = this.#paths;
     const config = clustersUpTo(dir, this.cluster).find(({ clusterId }) => clusterId === log.cluster);
-    // Don't throw a DamageError. It would make each replica in this folder set its log aside, although the logs are intact.
+    // Don't throw a DamageError. It would make each replica of the cluster set its log aside, although the logs are intact.
     if (config === undefined)
       throw new ClusterError(
         "cluster-damaged",

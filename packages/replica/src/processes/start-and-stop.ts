@@ -132,7 +132,7 @@ export function killReplica(dir: string, id: number): Promise<boolean> {
   return signalAndWait(dir, id, "SIGKILL", KILL_TIMEOUT_MS);
 }
 
-/** Kills the replica if it doesn't shut down in time. If the others go on, a leader first lets one of them take over. */
+/** Asks the replica to shut down, and kills it after a timeout. A leader hands over, unless the other replicas stop, too. */
 export async function stopReplica(dir: string, id: number, others: "go-on" | "stop-too" = "go-on"): Promise<boolean> {
   const running = replicaHere(dir, id);
   if (running === null) return false;

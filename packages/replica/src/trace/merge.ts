@@ -18,7 +18,7 @@ export function* mergedByTime<Item extends { readonly at: number }>(streams: rea
 const AHEAD = 4096;
 const REMEMBERED = 1 << 16;
 
-/** Merges by time, but puts the sending of a message before its arrival. Looks for the sending only `ahead` events into each stream. */
+/** Merges by time, but puts a `sent` event before the message's arrival, if it is among the next `ahead` events of its stream. */
 export function* mergedCausally(streams: readonly Iterable<TraceEvent>[], ahead = AHEAD): Generator<TraceEvent> {
   const processes = streams.map((stream) => new Process(stream, ahead));
   const sent = new RecentNames();

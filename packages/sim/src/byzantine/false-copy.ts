@@ -6,7 +6,7 @@ const FALSIFIED = ["s/", "s/", "c/"];
 
 /**
  * When the members change, each new replica gets a copy of the state from one old replica.
- * A liar can write anything into that copy, and can claim that it is a state of the next cluster.
+ * A liar can write anything into that copy, and can give it a sequence number from after the change of the members.
  */
 export function falseCopy(truth: Snapshot, start: NonNullable<ReplicaConfig["start"]>, random: Random): SavedState["state"] {
   const tree = new MerkleStore(truth);

@@ -24,7 +24,7 @@ const CLUSTER: Pins = { scene: "none", clients: 4, checkpoint: 8, pipeline: 4, b
 const WORKLOAD: Pins = { service: "kv", bursts: 0, keys: 5, values: 0, gets: 0.25, "value-bytes": 0, steps: 0, healed: "few" };
 const LIMITS: Pins = { compact: true, "batch-bytes": 8_192, "answer-bytes": 1 << 20, digests: 200 };
 
-/** A long run whose only faults are f liars and perhaps a lying client. Timeouts must not grow during such a run. */
+/** A long run whose only faults are f liars and perhaps a lying client. It shows whether the replicas' timeouts keep growing. */
 function long(random: Random): Pins {
   const behaviour = random.pick(["silent", "habits", "ignore-client"]);
   const lies = { behaviour, "lying-clients": random.pick([0, 1]), "client-behaviour": "accomplice" };
@@ -40,7 +40,7 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
   const random = new Random(seed, "views");
   const { replicasFor, quorums, clientRules } = protocolNamed(pins.protocol ?? "hotstuff");
   const f = pins.f ?? 1;
-  // If clients ask only the leader, the leader is stable: it stays until something fails. Only requests then cause view changes.
+  // If clients ask only the leader, the leader is stable: it stays until something fails. It is replaced only if a request waits too long.
   const isStable = clientRules(quorums(replicasFor(f), f), "ordered").asks !== "all";
   // Clients often retry early, because a restarted replica or a stable leader's backup learns of requests only from retries.
   const early = isStable ? { share: 0.9, ms: 50 } : { share: 0.4, ms: 20 };
@@ -81,7 +81,7 @@ function preferences({ clients, replicas }: Plan, random: Random): readonly Acti
   return range(clients).flatMap((client) => at(0, cutClient(client, ...some())));
 }
 
-/** Divides the times of half of the requests by `haste`, to keep replicas busy. Moves a quarter to just before the faults end. */
+/** Submits half of the requests `haste` times as early, to keep replicas busy. Moves a quarter to just before the faults end. */
 function retimed({ actions, heal, settings }: Plan, haste: number): readonly Action[] {
   return actions.map((each, index) => {
     if (each.kind !== "submit" || index % 4 === 1) return each;

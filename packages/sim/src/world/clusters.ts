@@ -138,7 +138,7 @@ export function keyName(replica: number, newInCluster: number): string {
 }
 
 /**
- * Returns the next cluster if only the operator can tell the replica about that cluster. That is the case if no running correct
+ * Returns the next cluster if nobody but the operator can tell the replica about it. That is the case if no running correct
  * replica has moved on, and the replicas in the old cluster are no longer a quorum.
  */
 export function nextFromOperator({ id, cluster }: Member): Following | null {
@@ -155,7 +155,7 @@ export function signatureFor(cluster: number): string {
   return `operator-of-cluster-${cluster}`;
 }
 
-/** A simulated change of the code installs the same service again. To test failures, its migration needs this many entries in the store. */
+/** A simulated change of the code installs the same service again. Its migration fails on purpose if the store has fewer entries. */
 const ENTRIES_MIN = 3;
 
 /** Returns a service that also executes the operator's orders for the cluster with this number. */

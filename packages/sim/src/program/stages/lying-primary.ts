@@ -101,7 +101,7 @@ export const LYING_PRIMARY = [
     }),
     // Only replica 6 gets a proof in view 0. View 1 decides another request while replicas 5 and 6 are away.
     // Then replica 1 dies, and replica 6 claims that its proof is from a later view. View 2 fails, because replica 2 is cut off.
-    // Replica 5 must not learn the decision by asking: it is deaf at first, and its slow clock keeps it from asking again.
+    // This test needs replica 5 not to learn the decision by asking. So it is deaf at first, and its slow clock keeps it from asking again.
     rule("A proof is about the view in which the votes were cast.", (world) => {
       const { viewChanged } = world;
       const secondIsAway = [MEND, ...part([2], without(SEVEN, 2))];
@@ -113,7 +113,7 @@ export const LYING_PRIMARY = [
       world.at(viewChanged + 60, secondIsAway);
       world.at(viewChanged + 100, ask(0, "get a"));
     }),
-    // Only replicas 0 and 1 vote in the last round. Each vote arrives twice, so a wrong primary counts a quorum and executes.
+    // Only replicas 0 and 1 send commits. Each commit arrives twice, so a buggy primary counts a quorum and executes.
     // Then the primary is cut off, and replica 1 forgets everything. So the next view decides another request.
     rule("A replica counts once, also in the last round.", (world) => {
       const decided = unknownRequest(world);
@@ -128,7 +128,7 @@ export const LYING_PRIMARY = [
       const decided = secretDecision(world, 0, [1, 2], part([0], BACKUPS), lie(2, "antiquary"));
       world.has({ endsAt: decided + 6_000, core: [] });
     }),
-    // View 2 returns to the request of view 0. Only replica 1 and the liar 2 vote for it in the last round.
+    // View 2 returns to the request of view 0. Only replica 1 and the liar 2 send commits for it.
     // Replica 1 also has the vote of replica 3 from view 0. If it counts all three votes, it executes the request.
     // Then replica 1 is cut off, and the other replicas decide the request of view 1.
     rule("Votes of different views do not count together.", (world) => {
@@ -142,7 +142,7 @@ export const LYING_PRIMARY = [
     }),
     rule("A view begins only once.", (world) => twoBeginnings(world, 1)),
     // In view 1, only replica 2 executes a request, and is cut off. The liar 3 asks for a view far ahead, and then forgets everything.
-    // Replica 0 comes back. Its clock is slow, so it asks for view 1 only now. Replica 1 must not begin that view a second time.
+    // Replica 0 has a slow clock, so it asks for view 1 after that view has begun. Replica 1 must not begin that view a second time.
     rule("A primary does not begin its view again.", (world) => {
       world.has({ clockRates: [0.6, 1, 1, 1], retryMs: 100, core: [] });
       lonelyPrimary(world);
@@ -179,7 +179,7 @@ export const LYING_PRIMARY = [
       world.at(world.viewChanged, part([0, 2], [1, 3]), cutClient(1, 0), cutClient(1, 2));
       world.at(world.viewChanged + 10, ask(1, "set a 2"));
     }),
-    // The liar's second copy begins view 1 for replica 2, which then votes in that view.
+    // The liar runs as two copies. The second copy shows a new-view only to replica 2, which then votes in that view.
     // The first copy hears this vote early. It begins view 1 too, and presents the vote as replica 2's view-change.
     rule("A vote in a view does not count as asking for this view.", (world) => {
       const asked = world.patience + 15;
@@ -280,7 +280,7 @@ function onlyHeardBy(world: Script, replica: number) {
 }
 
 /**
- * Replica 1 runs twice, and leads the second view. Its first copy begins this view with what replica 2 knows, and replica 2 executes that.
+ * Replica 1 runs twice, and leads the second view. Its first copy begins this view with the request that replica 2 knows, which replica 2 then executes.
  * Then the second copy begins the same view with what replicas 0 and 3 know.
  */
 function twoBeginnings(world: Script, clockRate: number): void {
