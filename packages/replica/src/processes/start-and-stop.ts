@@ -99,7 +99,7 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
   }
 }
 
-async function watchStart(options: StartOptions, signal: AbortSignal): Promise<never> {
+export async function watchStart(options: StartOptions, signal: AbortSignal): Promise<never> {
   const { dir, id, onReplay, stalledAfterMs = STALLED_AFTER_MS } = options;
   let seen = "";
   let stalledMs = 0;

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { loadCluster } from "../../src/cluster/directory.js";
@@ -13,7 +13,7 @@ import {
   replicaProcess,
   whyStopped,
 } from "../../src/processes/process-file.js";
-import { startReplica } from "../../src/processes/start-and-stop.js";
+import { startReplica, watchStart } from "../../src/processes/start-and-stop.js";
 import { Folders } from "../support/folders.js";
 
 const moduleNamed = (name: string) => JSON.stringify(new URL(`../../src/${name}.js`, import.meta.url).href);
@@ -61,17 +61,22 @@ describe("startReplica", function () {
     expect(existsSync(paths.replica(6))).to.equal(false);
   });
 
-  it("keeps waiting while a long replay makes progress", async () => {
-    const progress: ReplayProgress[] = [];
-    const replay = `
-      for (const _ of own.reporting(new Array(8).fill(new Uint8Array(1)), 8)) wait(300);
-      own.serves();
-      await reportStart({ recovers: null });`;
-    const onReplay = (each: ReplayProgress) => progress.push(each);
-    const { recovers } = await start(replay, { stalledAfterMs: 1500, onReplay });
-    expect(recovers).to.equal(null);
-    expect(progress.length).to.be.greaterThan(0);
-    expect(progress[0]?.records).to.equal(8);
+  it("keeps waiting as long as a replay makes progress", async () => {
+    // This process plays the replica, and makes progress after each of the first four polls. Two polls without progress end the wait.
+    mkdirSync(paths.replica(2), { recursive: true });
+    new OwnProcessFile(paths.process(2));
+    const file = JSON.parse(readFileSync(paths.process(2), "utf8"));
+    const report = (replayed: number) =>
+      writeFileSync(paths.process(2), JSON.stringify({ ...file, phase: { kind: "starting", replayed, records: 8 } }));
+    const seen: number[] = [];
+    const onReplay = ({ replayed }: ReplayProgress) => {
+      seen.push(replayed);
+      if (replayed < 4) report(replayed + 1);
+    };
+    report(0);
+    const watched = watchStart({ dir, id: 2, command: [], stalledAfterMs: 500, onReplay }, new AbortController().signal);
+    expect(await watched.catch(String)).to.contain("it made no progress for 0.5 s");
+    expect(seen).to.deep.equal([0, 1, 2, 3, 4]);
   });
 
   it("kills a replica that makes no progress while starting", async () => {
