@@ -10,7 +10,7 @@ const REPAIR = "some links are faulty; repair them with: bft heal";
 
 /** Liveness holds if a quorum of honest, connected replicas is in the same view, and no request is stuck. */
 export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: number): CheckLine {
-  const { quorum, protocol } = now.facts;
+  const { quorum, faults, protocol } = now.facts;
   const words = wordsOf(protocol);
   const looked = (some: readonly Observation[], at: string) =>
     line("liveness", `${some.length} of ${now.replicas.length} replicas ${at}`);
@@ -26,8 +26,12 @@ export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: num
   const isStuck = () => late(`requests are waiting at ${replicasNamed(stuck)}, but nothing is executed`, stuck);
   if (core.length === 0) return stuck.length > 0 ? isStuck() : orUnknown(checked, REPAIR);
   const inView = inOneView(core);
-  const view = `${words.view} ${viewName(inView[0]?.status.machine.view ?? 0)}`;
-  if (inView.length < quorum) return late(`fewer than ${quorum} of ${replicasNamed(core)} are in the same ${words.view}`);
+  const current = inView[0]?.status.machine.view ?? 0;
+  const view = `${words.view} ${viewName(current)}`;
+  // Up to f replicas can't make the others leave their view (§4.5.2). They wait in a later view until a request times out.
+  const ahead = core.filter(({ status: { machine } }) => (machine.viewChange ?? machine).view > current).length;
+  if (inView.length + (trustsLeader(protocol) || ahead > faults ? 0 : ahead) < quorum)
+    return late(`fewer than ${quorum} of ${replicasNamed(core)} are in the same ${words.view}`);
   if (trustsLeader(protocol)) {
     const liar = now.replicas.find((replica) => isLying(replica) && replica.status.machine.isPrimary);
     if (liar !== undefined) return orUnknown(checked, `the leader, replica ${liar.id}, lies, so nothing is guaranteed`);

@@ -71,6 +71,23 @@ describe("bft check on running replicas", () => {
       });
   });
 
+  it("accepts a replica that asks for the next view alone, unless requests are stuck (§4.5.2)", () => {
+    const alone = (queued: number) => {
+      const of = (id: number) => (id === 2 ? { view: 1, viewChange: { view: 1, votes: [2] } } : { queued });
+      return seen([...allUp(1, (id, n) => status(id, n, { machine: of(id) })), isDown(3)]);
+    };
+    expect(livenessOf(idle, alone(0), 10_000)).to.deep.include({
+      verdict: "holds",
+      looked: "3 of 4 replicas take part, 2 in view 0, no request is stuck",
+    });
+    expect(livenessOf(alone(1), alone(1), 10_000)).to.deep.include({ verdict: "violated", replicas: [0, 1] });
+  });
+
+  it("reports a liveness violation if a replica stays behind in an earlier view", () => {
+    const behind = seen([...allUp(1, (id, n) => status(id, n, { machine: { view: id === 2 ? 0 : 1 } })), isDown(3)]);
+    expect(livenessOf(idle, behind, 10_000).verdict).to.equal("violated");
+  });
+
   it("reports a liveness violation if a Raft cluster has no leader", () => {
     const led = crashTolerantCluster("raft", { view: 4 });
     expect(livenessOf(led, led, 0).verdict).to.equal("holds");
