@@ -16,12 +16,14 @@ import { expect } from "chai";
 import { AdminClient } from "../src/admin/client.js";
 import { type AdminHandlers, readJsonLines, serveAdmin } from "../src/admin/protocol.js";
 import type { ClusterConfig } from "../src/cluster/config.js";
+import { writeConfig } from "../src/cluster/directory.js";
 import { createCluster } from "../src/cluster/new-cluster.js";
 import { ClusterPaths } from "../src/cluster/paths.js";
 import { collectFrom, type Wanted } from "../src/collection/collect.js";
 import { type OfferedFile, offering } from "../src/collection/offered-files.js";
 import { serveSocket } from "../src/ports.js";
 import { takeLock } from "../src/processes/lock.js";
+import { adoptNext } from "../src/succession/earlier-clusters.js";
 import { pack } from "../src/trace/packing.js";
 import { Folders } from "./support/folders.js";
 
@@ -155,6 +157,47 @@ describe("copying a replica's files from another machine", () => {
     lock?.release();
     expect(readdirSync(own.dir)).to.deep.equal(["replica-2"]);
     expect(filesIn(own.trace(REPLICA))).to.deep.equal({ "000000.jsonl": "a\n" });
+  });
+
+  describe("if the replica is replaced", () => {
+    const keptTrace = () => join(`${own.replica(REPLICA)}-${config.replicas[REPLICA]?.publicKey.slice(0, 8)}`, "trace");
+    const earlierTrace = () => new ClusterPaths(own.earlier(1)).trace(REPLICA);
+
+    function replace(): void {
+      const old: ClusterConfig = { ...config, encryption: "tls" };
+      mkdirSync(own.keys);
+      writeFileSync(own.operatorKey, "");
+      writeConfig(own, old);
+      const replicas = old.replicas.map((each) => (each.id === REPLICA ? { ...each, publicKey: "ab".repeat(32) } : each));
+      const next = { ...old, clusterId: "ab".repeat(16), earlier: [old.clusterId], replicas };
+      adoptNext(own.dir, { config: old, proof: new Uint8Array() }, next);
+    }
+
+    it("finishes a running copy, and only then moves the copies aside", async () => {
+      write("000000.jsonl", "a\n", 1_000);
+      const { piece, ...others } = offering(host, REPLICA) as Partial<AdminHandlers> as AdminHandlers;
+      const replaceFirst: AdminHandlers["piece"] = (...args) => {
+        replace();
+        return piece(...args);
+      };
+      serve = (socket) => serveAdmin(socket, { ...others, piece: replaceFirst });
+      await copy(["trace", "recording"]);
+      expect(existsSync(own.replica(REPLICA))).to.equal(false);
+      for (const folder of [keptTrace(), earlierTrace()]) expect(filesIn(folder)).to.deep.equal({ "000000.jsonl": "a\n" });
+    });
+
+    it("moves the copies aside before the next copy, if the holder of the lock has crashed", async () => {
+      write("000000.jsonl", "a\n", 1_000);
+      await copy(["trace"]);
+      const lock = takeLock(own.collecting(REPLICA));
+      replace();
+      lock?.release();
+      expect(existsSync(keptTrace())).to.equal(false);
+      write("000000.jsonl", "b\n", 2_000);
+      await copy(["trace"]);
+      expectSame();
+      for (const folder of [keptTrace(), earlierTrace()]) expect(filesIn(folder)).to.deep.equal({ "000000.jsonl": "a\n" });
+    });
   });
 
   describe("a lying replica", () => {

@@ -70,6 +70,8 @@ export class ClusterPaths extends Folder {
   readonly recording = (id: number): string => join(this.replica(id), "recording");
   /** The lock for copying a replica's files. It is outside the replica's folder, because `collectFrom` can rename that folder. */
   readonly collecting = (id: number): string => `${this.replica(id)}.collecting.json`;
+  /** Asks the holder of `collecting` to move the copies aside, because the replica has left. */
+  readonly moveAsked = (id: number): string => join(this.replica(id), "move-asked.json");
   /** The clock of the replica's machine (replica-clock.ts). */
   readonly clock = (id: number): string => join(this.replica(id), "clock.json");
   readonly textLog = (id: number): string => join(this.replica(id), "replica.log");

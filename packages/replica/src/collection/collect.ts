@@ -10,7 +10,7 @@ import { accessTo, ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, reasonOf } from "../errors.js";
 import { EvidenceFolder, PROOF_BYTES_MAX } from "../evidence/proofs.js";
 import { takeLock } from "../processes/lock.js";
-import { keepLostRecords } from "../succession/earlier-clusters.js";
+import { keepLostRecords, moveIfAsked } from "../succession/earlier-clusters.js";
 import { namesIn, sizeOfFile } from "../text.js";
 import { isPacked } from "../trace/packing.js";
 import { keepClock, type MeasuredClock, wallClockMs } from "../trace/replica-clock.js";
@@ -94,6 +94,8 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   const paths = new ClusterPaths(dir);
   // Without the lock, two commands would delete or move each other's files.
   using _lock = await lock();
+  moveIfAsked(paths, replica);
+  using _move = { [Symbol.dispose]: () => moveIfAsked(paths, replica) };
   const overwrites = wanted.some((each) => each === "events" || each === "trace" || each === "recording");
   if (overwrites && (await hasBegunAnew())) keepLostRecords(paths, config, replica);
   mkdirSync(paths.replica(replica), { recursive: true, mode: 0o700 });

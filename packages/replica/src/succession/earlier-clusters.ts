@@ -7,8 +7,9 @@ import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKe
 import { remedyOf, writeConfig } from "../cluster/directory.js";
 import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { ClusterError } from "../errors.js";
-import { jsonOf, linkAt, makeFolder, namesIn, readIfThere, readJson, syncFolder, textIfThere, unfinishedFor } from "../text.js";
+import { ClusterError, ignoring } from "../errors.js";
+import { takeLock } from "../processes/lock.js";
+import { jsonOf, linkAt, makeFolder, namesIn, natural, readIfThere, readJson, replaceFile, syncFolder, textIfThere, unfinishedFor } from "../text.js";
 import { nextCluster } from "./next-cluster.js";
 
 // On one machine, all replicas and commands share one folder. On several machines, each replica's machine (its host) has a folder with
@@ -174,30 +175,49 @@ export function proofOfEnd(dir: string): Uint8Array {
 /**
  * Moves the operator's copies of each leaving replica's trace and recording aside. Otherwise, the files of a new replica with the same id
  * would overwrite them. The call can be repeated after a crash.
- * Known race: this function doesn't take the lock `collecting`, so it can move a folder while `collectFrom` copies into it.
  */
 function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConfig): void {
   if (!isSpread(last) || !existsSync(paths.operatorKey)) return;
   for (const { id, publicKey } of last.replicas) {
-    const kept = `${paths.replica(id)}-${publicKey.slice(0, 8)}`;
-    if (next.replicas[id]?.publicKey === publicKey || existsSync(kept) || !existsSync(paths.replica(id))) continue;
-    moveRecords(paths, next, id, kept);
+    if (next.replicas[id]?.publicKey === publicKey) continue;
+    const move = { suffix: publicKey.slice(0, 8), clusters: next.earlier.length };
+    // Don't wait for the lock, because its holder can be this process, or can be copying from a slow liar.
+    using lock = takeLock(paths.collecting(id));
+    if (lock !== null) moveRecords(paths, id, move);
+    else ignoring(["ENOENT"], () => askToMove(paths, id, move));
   }
+}
+
+/** The copies go to the folder `replica-N-<suffix>`. The first `clusters` folders in `earlier` can have links to them. */
+const moveSchema = v.object({ suffix: v.string(), clusters: natural });
+type Move = v.InferOutput<typeof moveSchema>;
+
+function askToMove(paths: ClusterPaths, id: number, move: Move): void {
+  replaceFile(paths.moveAsked(id), JSON.stringify(move), true);
+  syncFolder(paths.replica(id));
+}
+
+/** The holder of `collecting` calls this before and after it copies. The first call covers a previous holder that has crashed. */
+export function moveIfAsked(paths: ClusterPaths, id: number): void {
+  const move = readJson(moveSchema, textIfThere(paths.moveAsked(id)) ?? "");
+  if (move !== null) moveRecords(paths, id, move);
 }
 
 /** Without this limit, a liar could fill our disk: it could claim to lose its disk again and again. */
 const LOST_DISKS_MAX = 4;
 
 /** Moves the operator's copies aside after a replica has lost its disk, because its new files would overwrite them. */
-export function keepLostRecords(paths: ClusterPaths, config: ClusterConfig, id: number): void {
-  const names = range(LOST_DISKS_MAX, 1).map((number) => `${paths.replica(id)}-lost-${number}`);
-  const free = names.find((name) => !existsSync(name));
-  if (free !== undefined) moveRecords(paths, config, id, free);
+export function keepLostRecords(paths: ClusterPaths, { earlier }: ClusterConfig, id: number): void {
+  const suffixes = range(LOST_DISKS_MAX, 1).map((number) => `lost-${number}`);
+  const suffix = suffixes.find((each) => !existsSync(`${paths.replica(id)}-${each}`));
+  if (suffix !== undefined) moveRecords(paths, id, { suffix, clusters: earlier.length });
 }
 
-function moveRecords(paths: ClusterPaths, { earlier }: ClusterConfig, id: number, to: string): void {
-  for (const index of earlier.keys()) {
-    const before = new ClusterPaths(paths.earlier(index + 1));
+function moveRecords(paths: ClusterPaths, id: number, { suffix, clusters }: Move): void {
+  const to = `${paths.replica(id)}-${suffix}`;
+  if (existsSync(to) || !existsSync(paths.replica(id))) return;
+  for (const number of range(clusters, 1)) {
+    const before = new ClusterPaths(paths.earlier(number));
     redirect(before.trace(id), paths.trace(id), to);
     redirect(before.recording(id), paths.recording(id), to);
   }
