@@ -25,7 +25,6 @@ import {
   type PeerAddress,
   type PrincipalKey,
   PublicKeys,
-  type PublicKeysOptions,
   readKeyFile,
   selectScheme,
 } from "@bft/net";
@@ -232,16 +231,11 @@ export function requireOperator(dir: string, { operator }: ClusterConfig): void 
 export function keyringOf(config: ClusterConfig, self: Member, { seed }: Pick<PrincipalKey, "seed">, source: string): Keyring {
   const options = publicOptions(config);
   const scheme = config.auth === "none" ? selectScheme("none") : options.scheme;
-  const listed = publicKeyOf(config, self);
-  if (listed !== null && toHex(scheme.publicKey(seed)) !== listed)
+  const listed = options.keys.find(({ principal }) => principal.role === self.role && principal.id === self.id);
+  if (listed !== undefined && toHex(scheme.publicKey(seed)) !== toHex(listed.publicKey))
     throw new KeyFileError(`key file ${source} does not contain the key that cluster.json lists; restore a copy of it`);
   const macs = config.auth === "macs" && { carriesMac: macRule(protocolNamed(config.protocol)) };
   return new Keyring({ ...options, ...macs, scheme, self, seed });
-}
-
-function publicKeyOf({ replicas, clients, operator }: ClusterConfig, { role, id }: Member): string | null {
-  if (role === "operator") return operator;
-  return (role === "replica" ? replicas : clients)[id]?.publicKey ?? null;
 }
 
 /** The returned object really verifies signatures, even with `auth: none`. The keyring of such a cluster doesn't (`keyringOf`). */
@@ -249,7 +243,7 @@ export function publicKeysOf(config: ClusterConfig): PublicKeys {
   return new PublicKeys(publicOptions(config));
 }
 
-function publicOptions({ clusterId, replicas, clients, operator, crypto }: ClusterConfig): PublicKeysOptions {
+function publicOptions({ clusterId, replicas, clients, operator, crypto }: ClusterConfig) {
   const keyOf = (principal: Member, hex: string) => ({ principal, publicKey: fromHex(hex) });
   const keys = [
     ...(operator === null ? [] : [keyOf(OPERATOR, operator)]),

@@ -22,7 +22,6 @@ export class ClusterPaths extends Folder {
   readonly config = join(this.dir, "cluster.json");
   readonly keys = join(this.dir, "keys");
   readonly service = join(this.dir, "service.js");
-  /** Exists after `bft service upgrade`. */
   readonly serviceInUse = join(this.dir, "service-in-use.json");
   readonly protocol = join(this.dir, "protocol.js");
   readonly initialState = join(this.dir, "initial-state");

@@ -1,4 +1,4 @@
-import { closeSync, mkdirSync, openSync, rmSync, statfsSync, statSync, write, writeSync } from "node:fs";
+import { appendFile, appendFileSync, closeSync, mkdirSync, openSync, rmSync, statfsSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { sum } from "@bft/core";
@@ -56,8 +56,6 @@ export function makesRoom(dataFolder: string, error: unknown): boolean {
   if (oldest !== undefined) rmSync(oldest.path, { force: true });
   return oldest !== undefined;
 }
-
-const writeInBackground = promisify(write);
 
 const FLUSH_MS = 100;
 const CHUNK_BYTES = 128 << 10;
@@ -236,11 +234,10 @@ export class RingWriter {
   async #append(file: number, bytes: Uint8Array): Promise<void> {
     if (this.#asyncWrites > 0 || bytes.length > BLOCKING_BYTES_MAX) {
       this.#asyncWrites = Math.max(0, this.#asyncWrites - 1);
-      for (let at = 0; at < bytes.length; ) at += (await writeInBackground(file, bytes, at)).bytesWritten;
-      return;
+      return promisify(appendFile)(file, bytes);
     }
     const began = performance.now();
-    for (let at = 0; at < bytes.length; ) at += writeSync(file, bytes, at);
+    appendFileSync(file, bytes);
     if (performance.now() - began > FAST_WRITE_MS) this.#asyncWrites = WRITES_AFTER_SLOW_WRITE;
   }
 

@@ -70,10 +70,8 @@ export async function writeState(path: string, { seq, root, head = [], signal }:
   return bytes;
 }
 
-type EncodedLeaf = Readonly<{ leaf: Leaf; encoded: Uint8Array }>;
-
-function* leafGroups(root: Snapshot): Generator<readonly EncodedLeaf[]> {
-  let group: EncodedLeaf[] = [];
+function* leafGroups(root: Snapshot) {
+  let group: { leaf: Leaf; encoded: Uint8Array }[] = [];
   let bytes = 0;
   for (const leaf of leavesOf(root)) {
     const encoded = encodeLeaf(leaf);
@@ -89,8 +87,11 @@ function* leafGroups(root: Snapshot): Generator<readonly EncodedLeaf[]> {
 
 /** Yields all entries of a state, sorted by key. */
 export function* entryGroups(root: Snapshot): Generator<readonly Entry[]> {
-  for (const group of leafGroups(root))
-    yield group.flatMap(({ leaf: { keys, values } }) => keys.map((key, i) => [key, values[i] as string] as const));
+  for (const group of leafGroups(root)) yield group.flatMap(({ leaf }) => entriesOf(leaf));
+}
+
+function entriesOf({ keys, values }: Pick<Leaf, "keys" | "values">): readonly Entry[] {
+  return keys.map((key, i) => [key, values[i] as string]);
 }
 
 /** The last record. `digests` joins the digests of all leaves, from left to right. Earlier releases did not write that field. */
@@ -143,8 +144,7 @@ export function readState(path: string, heads = 0, isTrusted = false) {
 export function entriesIn(encoded: Uint8Array): readonly Entry[] {
   const node = decodeNode(encoded);
   if (!node.ok || node.message.kind !== "leaf") throw new DamageError("the saved state cannot be read");
-  const { keys, values } = node.message;
-  return keys.map((key, i) => [key, values[i] as string]);
+  return entriesOf(node.message);
 }
 
 /** `flat` is a list such as `[key, value, key, value]`. Earlier releases wrote such lists instead of encoded leaves. */

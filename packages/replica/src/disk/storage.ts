@@ -33,14 +33,14 @@ export interface StorageOptions {
   readonly durability: Durability;
   readonly executedMs: () => number;
   readonly onError: (error: unknown) => void;
-  /** Returns the state to start from if none was saved. By default, that state is empty. */
-  readonly initial?: () => SavedState["state"];
+  /** Returns the state to start from if none was saved. */
+  readonly initial: () => SavedState["state"];
   /** The sequence number at which this cluster began. Earlier releases gave the first segment this number instead of 0. */
-  readonly start?: number;
+  readonly start: number;
   /** The size of the state that the replica saved before the members changed. It serves as `stateBytes` until the first save. */
   readonly earlierBytes?: number;
   /** True if the replica has forgotten its votes, and the log doesn't say so yet. */
-  readonly lost?: boolean;
+  readonly lost: boolean;
   /** Called once the log says that the votes are forgotten. */
   readonly onLossWritten?: () => void;
   readonly onSaved?: () => void;
@@ -62,7 +62,7 @@ export class Storage implements DurableLog {
 
   /** @throws DamageError, a system error, or the errors of `recover` */
   static open<Recovered>(options: StorageOptions, recover: (saved: SavedState, records: number) => Recovered) {
-    const { folder, durability, initial = () => null, start = 0, lost = false } = options;
+    const { folder, durability, initial, start, lost } = options;
     finishSaving(folder);
     const state = readOwnState(join(folder, STATE));
     const first = existsSync(segmentPath(folder, 0)) ? 0 : start;
@@ -85,7 +85,7 @@ export class Storage implements DurableLog {
     this.#options = options;
     this.stateBytes = stateBytes;
     this.#log = log;
-    this.#mustWriteLoss = options.lost ?? false;
+    this.#mustWriteLoss = options.lost;
   }
 
   append(entries: readonly LogEntry[]): Work {

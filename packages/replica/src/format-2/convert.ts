@@ -2,23 +2,21 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync
 import { join } from "node:path";
 import { continuedAfter, DamageError, type Service } from "@bft/core";
 import * as v from "valibot";
-import { type ClusterConfig, type KeptSettings, keptSettingsSchema } from "../cluster/config.js";
+import { type KeptSettings, keptSettingsSchema } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { firstServiceOf } from "../cluster/service.js";
 import { readWholeLog } from "../disk/durable-log.js";
 import { segmentPath, segmentsIn } from "../disk/segmented-log.js";
-import { ClusterError, orNull, reasonOf } from "../errors.js";
+import { ClusterError, orNull } from "../errors.js";
 import { givenPorts } from "../ports.js";
 import { lockHolder } from "../processes/lock.js";
 import { type Backup, restoreBackup } from "../succession/backup.js";
-import { jsonOf, readAs, syncFolder, textIfThere } from "../text.js";
+import { readJson, syncFolder, textIfThere } from "../text.js";
 import { readTables } from "./lmdb.js";
 import { ReplayedState } from "./log.js";
 
-const FORMAT = 2;
-
-const configSchema = v.object({
-  version: v.literal(FORMAT),
+const configSchema = v.looseObject({
+  version: v.literal(2),
   protocol: v.string(),
   replicas: v.array(v.object({ id: v.number(), port: v.number() })),
   metrics: v.nullish(v.object({ basePort: v.number() })),
@@ -33,10 +31,9 @@ export async function convertFormat2(dir: string): Promise<string | null> {
   const paths = new ClusterPaths(dir);
   const { converted } = paths;
   if (!existsSync(paths.dir)) return null;
-  const json = jsonOf(textIfThere(paths.config) ?? "");
+  const old = readJson(configSchema, textIfThere(paths.config) ?? "");
   // After a crash, the new cluster might already be complete.
   if (!existsSync(new ClusterPaths(converted).config)) {
-    const old = readAs(configSchema, json);
     if (old === null) return null;
     const { replicas, metrics } = old;
     const running = replicas.find(({ id }) => lockHolder(paths.process(id)) !== null);
@@ -46,7 +43,7 @@ export async function convertFormat2(dir: string): Promise<string | null> {
         `replica ${running.id} still runs with an earlier release of bft; stop it with that release first`,
       );
     rmSync(converted, { recursive: true, force: true });
-    await restoreBackup(readFormat2(dir, json), {
+    await restoreBackup(readFormat2(dir, old), {
       dir: converted,
       basePort: await portIfFree(replicas[0]?.port, replicas.length),
       metrics: metrics ? ((await portIfFree(metrics.basePort, replicas.length)) ?? "auto") : undefined,
@@ -54,9 +51,10 @@ export async function convertFormat2(dir: string): Promise<string | null> {
   }
   // `moveAll` moves `cluster.json` last, so all old files have been moved if that file is gone.
   const isMoved = !existsSync(paths.config);
+  const keptFolder = (number: number) => join(paths.dir, number > 1 ? `format-2-${number}` : "format-2");
   let number = 1;
-  while (existsSync(new ClusterPaths(keptFolder(dir, number)).config)) number += 1;
-  const kept = keptFolder(dir, isMoved ? number - 1 : number);
+  while (existsSync(join(keptFolder(number), "cluster.json"))) number += 1;
+  const kept = keptFolder(isMoved ? number - 1 : number);
   if (!isMoved) {
     mkdirSync(kept, { recursive: true, mode: 0o700 });
     moveAll(paths.dir, kept, (name) => !/^(format-2|converted|start\.json)/.test(name));
@@ -64,10 +62,6 @@ export async function convertFormat2(dir: string): Promise<string | null> {
   moveAll(converted, paths.dir, () => true);
   rmdirSync(converted);
   return kept;
-}
-
-function keptFolder(dir: string, number: number): string {
-  return join(new ClusterPaths(dir).dir, number > 1 ? `format-2-${number}` : "format-2");
 }
 
 async function portIfFree(basePort: number | undefined, count: number): Promise<number | null> {
@@ -85,29 +79,30 @@ function moveAll(from: string, to: string, isIncluded: (name: string) => boolean
 }
 
 /** Uses the replica that executed the most. More than f replicas executed each answered operation, so f replicas can be lost. */
-function readFormat2(dir: string, json: unknown): Backup {
-  const { replicas, clients, ...rest } = json as ClusterConfig;
-  const settings = v.safeParse(keptSettingsSchema, { ...rest, clients: clients.length });
+function readFormat2(dir: string, old: v.InferOutput<typeof configSchema>): Backup {
+  const paths = new ClusterPaths(dir);
   const what = `the cluster in ${dir} comes from an earlier release of bft and cannot be converted`;
   const refuse = (why: string) => new ClusterError("cluster-damaged", `${what}: ${why}`);
-  if (!settings.success) throw refuse(`cluster.json is not valid (${settings.issues[0].message})`);
-  const service = firstServiceOf(dir, settings.output);
+  const parsed = v.safeParse(keptSettingsSchema, { ...old, clients: old.clients.length });
+  if (!parsed.success) throw refuse(`cluster.json is not valid (${parsed.issues[0].message})`);
+  const settings = parsed.output;
+  const service = firstServiceOf(dir, settings);
   let last: ReplayedState | null = null;
   const damage: string[] = [];
-  for (const { id } of replicas) {
+  for (const { id } of old.replicas) {
     try {
-      const state = replay(new ClusterPaths(dir).replica(id), settings.output, service);
+      const state = replay(paths.replica(id), settings, service);
       if (state === null) damage.push(`replica ${id} has no data`);
       else if (state.seq >= (last?.seq ?? 0)) last = state;
     } catch (error) {
       if (!(error instanceof DamageError)) throw error;
-      damage.push(`replica ${id}: ${reasonOf(error)}`);
+      damage.push(`replica ${id}: ${error.message}`);
     }
   }
-  if (last === null || damage.length > settings.output.faults) throw refuse(damage.join("; "));
+  if (last === null || damage.length > settings.faults) throw refuse(damage.join("; "));
   return {
-    settings: settings.output,
-    serviceCode: settings.output.module === null ? null : readFileSync(new ClusterPaths(dir).service, "utf8"),
+    settings,
+    serviceCode: settings.module === null ? null : readFileSync(paths.service, "utf8"),
     protocolCode: null,
     state: continuedAfter(last.seq, last.snapshot()),
   };

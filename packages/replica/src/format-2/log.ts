@@ -18,49 +18,34 @@ const commands = v.array(v.strictTuple([integer, integer, texts, integer]));
 /** `oldest` is the oldest request for which the client still waited. */
 type Command = readonly [client: number, timestamp: number, operations: readonly string[], oldest: number];
 
-/** A replica executed a batch, or installed the state of another replica. */
-type Change = Readonly<{ seq: number } & ({ commands: readonly Command[] } | { state: readonly Entry[] })>;
+/** Can get a batch twice, because each segment repeats some earlier records. */
+type Execute = (seq: number, batch: readonly Command[]) => void;
 
 /** Reads one record. `installed` is the sequence number of the latest state that the replica has fetched from others. */
-type Read = (code: unknown, fields: readonly unknown[], installed: number) => Iterable<Change>;
+type Read = (code: unknown, fields: readonly unknown[], installed: number) => void;
 
 /** `leaves` is the code of the records that contain parts of a fetched state. A record with the code `leaves + 1` completes that state. */
-const LOGS: ReadonlyMap<string, { readonly leaves: number; readonly reader: () => Read }> = new Map([
-  ["pbft", { leaves: 7, reader: () => readPbft }],
+const LOGS = new Map([
+  ["pbft", { leaves: 7, reader: pbftReader }],
   ["multipaxos", { leaves: 5, reader: paxosReader }],
   ["raft", { leaves: 4, reader: raftReader }],
 ]);
 
-/** Can yield a change twice, because each segment repeats some earlier records. */
-function* changesIn(protocol: string, records: Iterable<Uint8Array>): Generator<Change> {
-  const log = LOGS.get(protocol);
-  if (log === undefined) throw new DamageError(`the protocol ${protocol} did not exist in its release`);
-  const read = log.reader();
-  let fetched = { seq: 0, state: [] as Entry[] };
-  let installed = 0;
-  for (const record of records) {
-    const [code, ...fields] = as(v.array(v.unknown()), decoded(record));
-    if (code === log.leaves) {
-      const [seq, leaves] = as(v.looseTuple([integer, v.array(bytes)]), fields);
-      if (seq !== fetched.seq) fetched = { seq, state: [] };
-      for (const entry of leaves.flatMap(entriesIn)) fetched.state.push(entry);
-    } else if (code === log.leaves + 1) {
-      installed = Math.max(installed, fetched.seq);
-      yield fetched;
-    } else yield* read(code, fields, installed);
-  }
+function pbftReader(execute: Execute): Read {
+  return (code, fields) => {
+    if (code !== 3) return;
+    const [seq, , value] = as(v.looseTuple([integer, integer, bytes]), fields);
+    const batch = decoded(v.array(claim), value).map(([, payload]): Command => {
+      const [, client, timestamp, operations, , oldest] = decoded(request, payload);
+      return [client, timestamp, operations, oldest];
+    });
+    execute(seq, batch);
+  };
 }
 
-function* readPbft(code: unknown, fields: readonly unknown[]): Generator<Change> {
-  if (code !== 3) return;
-  const [seq, , batch] = as(v.looseTuple([integer, integer, bytes]), fields);
-  const requests = as(v.array(claim), decoded(batch)).map(([, payload]) => as(request, decoded(payload)));
-  yield { seq, commands: requests.map(([, client, timestamp, operations, , oldest]) => [client, timestamp, operations, oldest]) };
-}
-
-function paxosReader(): Read {
+function paxosReader(execute: Execute): Read {
   const accepted = new Map<number, { readonly ballot: number; readonly value: Uint8Array }>();
-  return function* (code, fields) {
+  return (code, fields) => {
     if (code === 2) {
       const [seq, ballot, value] = as(v.looseTuple([integer, integer, bytes]), fields);
       if (ballot >= (accepted.get(seq)?.ballot ?? 0)) accepted.set(seq, { ballot, value });
@@ -68,18 +53,18 @@ function paxosReader(): Read {
       const [seq] = as(v.looseTuple([integer]), fields);
       // A segment can repeat this record without the value, which only an earlier segment contains.
       const value = accepted.get(seq)?.value;
-      if (value !== undefined) yield { seq, commands: as(commands, decoded(value)) };
+      if (value !== undefined) execute(seq, decoded(commands, value));
     } else if (code === 4) {
       const [seq, , value] = as(v.looseTuple([integer, integer, bytes]), fields);
-      yield { seq, commands: as(commands, decoded(value)) };
+      execute(seq, decoded(commands, value));
     }
   };
 }
 
-function raftReader(): Read {
+function raftReader(execute: Execute): Read {
   const log: { readonly index: number; readonly term: number; readonly value: Uint8Array; readonly writtenIn: number }[] = [];
   let executed = 0;
-  return function* (code, fields, installed) {
+  return (code, fields, installed) => {
     if (code === 2) {
       const [index, term, value, writtenIn] = as(v.looseTuple([integer, integer, bytes, integer]), fields);
       const at = log.findIndex((entry) => entry.index >= index);
@@ -92,7 +77,7 @@ function raftReader(): Read {
       const [committed] = as(v.looseTuple([integer]), fields);
       while (log[0] !== undefined && log[0].index <= committed) {
         const { index, value } = log[0];
-        yield { seq: index, commands: as(commands, decoded(value)) };
+        execute(index, decoded(commands, value));
         executed = index;
         log.shift();
       }
@@ -100,10 +85,10 @@ function raftReader(): Read {
   };
 }
 
-function decoded(encoded: Uint8Array): unknown {
+function decoded<Schema extends v.GenericSchema>(schema: Schema, encoded: Uint8Array) {
   const result = decodeWire(encoded, { depthMax: 6, itemsMax: 1_000_000 });
   if (!result.ok) throw new DamageError(`a record cannot be read: ${result.error.detail}`);
-  return result.message;
+  return as(schema, result.message);
 }
 
 function as<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> {
@@ -120,7 +105,7 @@ type ClientRow = { floor: number; replied: number[] };
 
 /** Repeats what a replica of the first release executed. */
 export class ReplayedState {
-  seq: number;
+  seq = 0;
   readonly #service: Service;
   readonly #settings: KeptSettings;
   readonly #store = new MerkleStore();
@@ -130,18 +115,26 @@ export class ReplayedState {
   constructor(service: Service, settings: KeptSettings, seq: number, state: readonly Entry[]) {
     this.#service = service;
     this.#settings = settings;
-    this.seq = seq;
-    this.#load(state);
+    this.#load(seq, state);
   }
 
   replay(records: Iterable<Uint8Array>): void {
-    for (const change of changesIn(this.#settings.protocol, records)) {
-      const { seq } = change;
-      if (seq <= this.seq) continue;
-      if ("state" in change) this.#load(change.state);
-      else if (seq !== this.seq + 1) throw new DamageError(`the log has a gap: sequence number ${seq} follows ${this.seq}`);
-      else for (const command of change.commands) this.#execute(command, seq);
-      this.seq = seq;
+    const { protocol } = this.#settings;
+    const log = LOGS.get(protocol);
+    if (log === undefined) throw new DamageError(`the protocol ${protocol} did not exist in its release`);
+    const read = log.reader((seq, batch) => this.#executeBatch(seq, batch));
+    let fetched = { seq: 0, state: [] as Entry[] };
+    let installed = 0;
+    for (const record of records) {
+      const [code, ...fields] = decoded(v.array(v.unknown()), record);
+      if (code === log.leaves) {
+        const [seq, leaves] = as(v.looseTuple([integer, v.array(bytes)]), fields);
+        if (seq !== fetched.seq) fetched = { seq, state: [] };
+        for (const entry of leaves.flatMap(entriesIn)) fetched.state.push(entry);
+      } else if (code === log.leaves + 1) {
+        installed = Math.max(installed, fetched.seq);
+        if (fetched.seq > this.seq) this.#load(fetched.seq, fetched.state);
+      } else read(code, fields, installed);
     }
   }
 
@@ -153,7 +146,8 @@ export class ReplayedState {
     return tree.snapshot();
   }
 
-  #load(entries: readonly Entry[]): void {
+  #load(seq: number, entries: readonly Entry[]): void {
+    this.seq = seq;
     this.#store.restore(treeOf(entries.filter(([key]) => key.startsWith("s/"))));
     this.#clients = new Map();
     for (const [key, value] of entries) {
@@ -167,6 +161,13 @@ export class ReplayedState {
 
   #row(client: number): ClientRow {
     return getOrCreate(this.#clients, client, () => ({ floor: 0, replied: [] }));
+  }
+
+  #executeBatch(seq: number, batch: readonly Command[]): void {
+    if (seq <= this.seq) return;
+    if (seq !== this.seq + 1) throw new DamageError(`the log has a gap: sequence number ${seq} follows ${this.seq}`);
+    for (const command of batch) this.#execute(command, seq);
+    this.seq = seq;
   }
 
   #execute([client, timestamp, operations, oldest]: Command, seq: number): void {

@@ -26,7 +26,7 @@ export class FirstStart {
     };
   }
 
-  async isNew({ cluster, keyring }: ReplicaParts, others: readonly PeerAddress[]): Promise<boolean> {
+  async isNew({ id, cluster, keyring }: ReplicaParts, peers: readonly PeerAddress[]): Promise<boolean> {
     const dialling = { keyring, encryption: cluster.encryption, ...resultsDependOn(cluster), timeoutMs: ANSWER_TIMEOUT_MS };
     const answers = new Map<number, number>();
     let { isNew } = verdictOn([], quorumsOf(cluster));
@@ -45,6 +45,7 @@ export class FirstStart {
       }
       return isNew;
     };
+    const others = peers.filter((peer) => peer.id !== id);
     return isNew ?? Promise.race(others.map(ask));
   }
 }

@@ -1,22 +1,15 @@
 import { constants, PerformanceObserver } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import { getOrCreate, type Service } from "@bft/core";
+import type { Service } from "@bft/core";
 import type { ReplicaStatus } from "../admin/status.js";
 
 export function timedService(service: Service, onExecuted: (ms: number) => void): Service {
   const { builder } = service;
-  const versions = new WeakMap<Service, Service>();
   return {
     name: service.name,
     usage: service.usage,
     migrate: (store, steps) => service.migrate?.(store, steps),
-    builder: builder && {
-      ...builder,
-      serviceOf: (version, code) => {
-        const built = builder.serviceOf(version, code);
-        return getOrCreate(versions, built, () => timedService(built, onExecuted));
-      },
-    },
+    builder: builder && { ...builder, serviceOf: (version, code) => timedService(builder.serviceOf(version, code), onExecuted) },
     execute: (store, operation, context) => {
       const began = performance.now();
       try {
@@ -30,25 +23,23 @@ export function timedService(service: Service, onExecuted: (ms: number) => void)
 
 const ALMOST_FULL = 0.75;
 
+type Memory = ReplicaStatus["memory"];
+
 /** Warns before the heap is full. Measures only after full garbage collections, so that garbage doesn't count. */
-export class HeapWatch {
-  readonly #heapLimitBytes: number;
-  isAlmostFull = false;
+export function watchHeap(onAlmostFull: (used: Memory) => void, heapLimitBytes = getHeapStatistics().heap_size_limit) {
+  let heapAlmostFull = false;
+  const observer = new PerformanceObserver((list) => {
+    const kinds = list.getEntries().map(({ detail }) => (detail as { readonly kind: number }).kind);
+    if (!kinds.includes(constants.NODE_PERFORMANCE_GC_MAJOR)) return;
+    const wasAlmostFull = heapAlmostFull;
+    heapAlmostFull = getHeapStatistics().used_heap_size > ALMOST_FULL * heapLimitBytes;
+    if (heapAlmostFull && !wasAlmostFull) onAlmostFull(memory());
+  });
+  observer.observe({ entryTypes: ["gc"] });
+  return memory;
 
-  constructor(onAlmostFull: () => void, limitBytes = getHeapStatistics().heap_size_limit) {
-    this.#heapLimitBytes = limitBytes;
-    const observer = new PerformanceObserver((list) => {
-      const kinds = list.getEntries().map(({ detail }) => (detail as { readonly kind: number }).kind);
-      if (!kinds.includes(constants.NODE_PERFORMANCE_GC_MAJOR)) return;
-      const wasAlmostFull = this.isAlmostFull;
-      this.isAlmostFull = getHeapStatistics().used_heap_size > ALMOST_FULL * limitBytes;
-      if (this.isAlmostFull && !wasAlmostFull) onAlmostFull();
-    });
-    observer.observe({ entryTypes: ["gc"] });
-  }
-
-  get memory(): ReplicaStatus["memory"] {
-    const used = { residentBytes: process.memoryUsage.rss(), heapUsedBytes: getHeapStatistics().used_heap_size };
-    return { ...used, heapLimitBytes: this.#heapLimitBytes, heapAlmostFull: this.isAlmostFull };
+  function memory(): Memory {
+    const heapUsedBytes = getHeapStatistics().used_heap_size;
+    return { residentBytes: process.memoryUsage.rss(), heapUsedBytes, heapLimitBytes, heapAlmostFull };
   }
 }

@@ -1,13 +1,12 @@
 import type { Beginning, Identity, MessageBase, NamedLog, Ports, ReplicaConfig, ReplicaId, Service, Snapshot } from "@bft/core";
 import type { Behaviour, Keyring, PeerAddress } from "@bft/net";
 import type { Logger } from "pino";
-import type { ReplicaEvent } from "../admin/status.js";
+import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import type { ClusterPaths } from "../cluster/paths.js";
 import type { ReplicaDisk } from "../disk/replica-disk.js";
 import type { MetricsPlace } from "../metrics/server.js";
 import type { OwnProcessFile } from "../processes/process-file.js";
-import type { HeapWatch } from "./load.js";
 
 export interface BehaviourContext {
   readonly protocol: string;
@@ -45,7 +44,7 @@ export interface ProcessParts extends ReplicaProcessOptions {
   readonly identity: Identity;
   readonly own: OwnProcessFile;
   readonly text: Logger;
-  readonly heap: HeapWatch;
+  readonly memory: () => ReplicaStatus["memory"];
 }
 
 export interface ReplicaParts extends ProcessParts {

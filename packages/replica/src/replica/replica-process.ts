@@ -1,4 +1,3 @@
-import { rmSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import type { Effect, Heritage, Machine, MessageBase, NamedLog, ReplicaId, SavedState } from "@bft/core";
@@ -21,7 +20,7 @@ import { answersOf, beginningAfter } from "../succession/earlier-clusters.js";
 import { type AuditTrail, auditTrail } from "./audit-trail.js";
 import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
 import { FirstStart } from "./first-start.js";
-import { HeldState } from "./held-state.js";
+import { heldState } from "./held-state.js";
 import { faultText, LinkControl, withDistance } from "./link-control.js";
 import { timedService } from "./load.js";
 import type { ReplicaParts, Succeeded } from "./options.js";
@@ -57,7 +56,7 @@ export class ReplicaProcess {
   #admin: SocketServer | null = null;
   #metrics: MetricsServer | null = null;
   readonly #events = new EventFeed();
-  readonly #held: HeldState;
+  readonly #held: ReturnType<typeof heldState>;
   #executed = new ExecutedFeed();
   #lie: Asked<"behave"> | null = null;
   readonly #behave: (lie: Asked<"behave">) => void;
@@ -91,7 +90,7 @@ export class ReplicaProcess {
     if (damage !== null) this.#report({ kind: "damaged", why: damage });
     this.#storage = opened?.storage ?? null;
     this.#machine = machine;
-    this.#held = new HeldState(machine);
+    this.#held = heldState(machine, paths.heldState(id));
     this.#auditTrail = auditTrail(parts, machine, saved);
     const { lastExecuted, abstaining } = machine.inspect();
     text.info({ lastExecuted }, "recovered");
@@ -140,7 +139,6 @@ export class ReplicaProcess {
       this.#lie = name === null ? null : { behaviour: name, accomplices: others, code: null };
       this.#report({ kind: "behaviour", behaviour: name });
     };
-    const forgetState = () => rmSync(paths.heldState(id), { force: true });
     this.#handlers = {
       status: () => ({ status: this.#status(), events: this.#events.since(0) }),
       watch: ({ intervalMs }, { socket, send }) => {
@@ -161,13 +159,7 @@ export class ReplicaProcess {
       },
       behave: this.#behave,
       link: ({ change }) => this.#linkControl.apply(change),
-      state: async ({ seq, save }, { socket }) => {
-        if (save) await this.#held.save(seq, paths.heldState(id));
-        // A caller that has disconnected can no longer ask us to delete the file.
-        if (save && socket.destroyed) forgetState();
-        return { digest: this.#held.digest(seq) };
-      },
-      "forget-state": forgetState,
+      ...this.#held.handlers,
       ...offering(paths, id),
       succeed: (asked) => {
         const proof = Buffer.from(asked.proof, "base64");
@@ -231,8 +223,7 @@ export class ReplicaProcess {
 
   /** Call this instead of `start` if the replica has no log. */
   isNew(): Promise<boolean> {
-    const others = this.peers().filter(({ id }) => id !== this.#parts.id);
-    return this.#firstStart.isNew(this.#parts, others);
+    return this.#firstStart.isNew(this.#parts, this.peers());
   }
 
   start(): void {
@@ -316,7 +307,7 @@ export class ReplicaProcess {
 
   #onEffect(effect: Effect<MessageBase>): void {
     // Unsigned messages prove nothing.
-    if (effect.kind === "evidence" && this.#parts.cluster.auth === "none") return;
+    if (effect.kind === "evidence" && this.cluster.auth === "none") return;
     this.#metrics?.note(effect);
     this.#held.note(effect);
     this.#auditTrail.note(effect);
@@ -340,7 +331,7 @@ export class ReplicaProcess {
   }
 
   #status(): ReplicaStatus {
-    const { id, cluster, keyring, log, heap } = this.#parts;
+    const { id, cluster, keyring, log, memory } = this.#parts;
     const { links: _links, writes: _, ...stats } = this.#host.stats();
     const { user, system } = process.cpuUsage();
     return {
@@ -353,7 +344,7 @@ export class ReplicaProcess {
       canChangeMembers: true,
       refusesForGood: true,
       uptimeMs: Math.round(process.uptime() * 1000),
-      memory: heap.memory,
+      memory: memory(),
       cpuMs: (user + system) / 1000,
       diskMs: this.#storage?.waitedMs ?? 0,
       signatures: cluster.auth === "none" ? { made: 0, checked: 0 } : { ...keyring.signatures },

@@ -21,9 +21,9 @@ import { OwnProcessFile } from "../processes/process-file.js";
 import { holdLifeline, reportStart } from "../processes/start-and-stop.js";
 import { withResolvers } from "../promises.js";
 import { adoptNext, clusterAfter } from "../succession/earlier-clusters.js";
-import { Newcomer } from "../succession/newcomer.js";
+import { type Newcomer, openNewcomer } from "../succession/newcomer.js";
 import { nextCluster } from "../succession/next-cluster.js";
-import { HeapWatch } from "./load.js";
+import { watchHeap } from "./load.js";
 import type { ProcessParts, ReplicaProcessOptions, Succeeded } from "./options.js";
 import { ReplicaProcess, whyDown } from "./replica-process.js";
 
@@ -87,8 +87,8 @@ export async function openReplica(
     own = new OwnProcessFile(paths.process(id));
     const disk = new ReplicaDisk(paths, id, cluster);
     const identity = new Identity(disk, isSpread(cluster));
-    const heap: HeapWatch = new HeapWatch(() => text.warn(heap.memory, "the heap is almost full (see bft status)"));
-    const running = new RunningReplica({ ...options, paths, disk, identity, own, text, heap }, onListening);
+    const memory = watchHeap((used) => text.warn(used, "the heap is almost full (see bft status)"));
+    const running = new RunningReplica({ ...options, paths, disk, identity, own, text, memory }, onListening);
     await running.enter(cluster, null);
     return running;
   } catch (error) {
@@ -122,7 +122,7 @@ class RunningReplica {
   }
 
   get isWaiting(): boolean {
-    return this.#replica instanceof Newcomer;
+    return this.#replica !== null && !(this.#replica instanceof ReplicaProcess);
   }
 
   /** Stops this replica while the others go on. */
@@ -149,7 +149,7 @@ class RunningReplica {
         continue;
       }
       if (decision.role !== "member") return this.#stayOut(decision, cluster);
-      if (await this.#runAs(decision.record.logs.at(-1), cluster, before)) return;
+      if (await this.#runAs(decision.record.logs.at(-1) as NamedLog, cluster, before)) return;
       // The log was unreadable, so the next iteration creates a new one.
       damagedLogs += 1;
       if (damagedLogs === LOGS_MAX) throw new ClusterError("start-failed", `it cannot read a new log: ${identity.whyLost}`);
@@ -163,9 +163,8 @@ class RunningReplica {
     return isNew;
   }
 
-  async #runAs(log: NamedLog | undefined, cluster: ClusterConfig, before: ReplicaProcess | null): Promise<boolean> {
+  async #runAs(log: NamedLog, cluster: ClusterConfig, before: ReplicaProcess | null): Promise<boolean> {
     const { identity, text } = this.#parts;
-    if (log === undefined) throw new TypeError("the replica's record names no log");
     try {
       const replica = await this.#listen(cluster, log, before);
       this.#follow(cluster, replica);
@@ -192,8 +191,12 @@ class RunningReplica {
   async #stayOut(decision: Exclude<Decision, { role: "member" | "asks" }>, cluster: ClusterConfig): Promise<void> {
     const { id, paths, own, disk, identity } = this.#parts;
     switch (decision.role) {
-      case "outdated":
-        return this.enter(clusterAfter(paths.dir, cluster), null);
+      case "outdated": {
+        const next = clusterAfter(paths.dir, cluster);
+        if (next !== null) return this.enter(next, null);
+        const why = `${paths.config} is older than the data of the replicas; restore a newer copy of it`;
+        throw new ClusterError("cluster-damaged", why);
+      }
       case "leaves":
         return this.#leave(cluster, cluster);
       case "needs-key":
@@ -202,7 +205,7 @@ class RunningReplica {
       case "waits": {
         // Read the copied state now, while the cluster doesn't need this replica yet.
         disk.copiedState();
-        const newcomer = await Newcomer.open(paths, id, (now) => {
+        const newcomer = await openNewcomer(paths, id, (now) => {
           const here = clusterHere(now, id);
           // If the cluster that has just answered doesn't list this replica's key, the replica has never voted.
           if (here.key === null || !disk.keys().includes(here.key)) identity.enter(here, true);

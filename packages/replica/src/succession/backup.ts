@@ -1,4 +1,4 @@
-import { copyFileSync, existsSync, rmSync } from "node:fs";
+import { copyFileSync, rmSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import {
@@ -48,9 +48,8 @@ const SAVE_TIMEOUT_MS = 600_000;
 const NEXT_SOURCE_MS = 10_000;
 
 /** The backup contains every operation that was answered before the call. */
-export async function takeBackup(dir: string): Promise<Backup> {
-  const config = await loadCluster(dir);
-  return saveState(dir, config, (saved) => backupIn(dir, config, saved));
+export function takeBackup(dir: string): Promise<Backup> {
+  return saveState(dir, backupIn);
 }
 
 /** Trusts replica `id` alone. Use this if too many replicas are lost for good. The backup can lack answered operations. */
@@ -61,12 +60,12 @@ export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
   const { digest } = await admin.ask("state", { seq, save: false });
   if (seq < (config.start?.seq ?? 0))
     throw new ClusterError("no-answer", `replica ${id} is new, and does not have the data yet; save those of another one`);
-  const backup = digest && (await useStateOf(dir, config, { id, seq, digest }, (saved) => backupIn(dir, config, saved)));
+  const backup = digest && (await useStateOf(id, { dir, config, seq, digest }, backupIn));
   if (backup) return backup;
   throw new ClusterError("no-answer", `replica ${id} is busy, or runs an earlier release of bft; restart it, and try again`);
 }
 
-function backupIn(dir: string, config: ClusterConfig, { file, seq, digest }: SavedByReplica): Backup | null {
+function backupIn(file: string, { dir, config, seq, digest }: WantedState): Backup | null {
   const state = readState(file);
   if (state === null || rootDigest(state.root, sha256) !== digest) return null;
   const paths = new ClusterPaths(dir);
@@ -83,16 +82,18 @@ function backupIn(dir: string, config: ClusterConfig, { file, seq, digest }: Sav
 
 /** Copies the state of a running cluster to the file `to`. The copy comes from one replica, which might lie, so check it before use. */
 export async function copyState(dir: string, to: string): Promise<void> {
-  await saveState(dir, await loadCluster(dir), ({ file }) => {
+  await saveState(dir, (file) => {
     copyFileSync(file, to);
     return true;
   });
 }
 
-type SavedByReplica = Readonly<{ file: string; seq: number; digest: string }>;
+type WantedState = Readonly<{ dir: string; config: ClusterConfig; seq: number; digest: string }>;
+type UseState<T> = (file: string, wanted: WantedState) => T | null;
 
 /** Makes a replica save a state that includes all answered operations. If `use` returns null, tries another replica. */
-async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: SavedByReplica) => T | null): Promise<T> {
+async function saveState<T>(dir: string, use: UseState<T>): Promise<T> {
+  const config = await loadCluster(dir);
   await using client = await ClusterClient.open(dir);
   const failures: unknown[] = [];
   let seq = 0;
@@ -101,7 +102,7 @@ async function saveState<T>(dir: string, config: ClusterConfig, use: (saved: Sav
     if (attempt % 2 === 0) seq = (await client.submit([NO_OPERATION])).seq;
     else await setTimeout(FOLLOW_MS);
     const { digest, holders } = await agreedState(dir, config, seq);
-    const used = await useFirst(holders, failures, (id, signal) => useStateOf(dir, config, { id, seq, digest }, use, signal));
+    const used = await useFirst(holders, failures, (id, signal) => useStateOf(id, { dir, config, seq, digest }, use, signal));
     if (used !== null) return used;
   }
   const busy = `the replicas were too busy to agree on a state; try again later, or first run: bft down${dirFlag(dir)}`;
@@ -159,13 +160,8 @@ async function useFirst<T>(
   }
 }
 
-async function useStateOf<T>(
-  dir: string,
-  config: ClusterConfig,
-  { id, seq, digest }: { readonly id: number } & Omit<SavedByReplica, "file">,
-  use: (saved: SavedByReplica) => T | null,
-  signal?: AbortSignal,
-): Promise<T | null> {
+async function useStateOf<T>(id: number, wanted: WantedState, use: UseState<T>, signal?: AbortSignal): Promise<T | null> {
+  const { dir, config, seq } = wanted;
   const file = new ClusterPaths(dir).heldState(id);
   try {
     using admin = await AdminClient.connect(dir, id, COPY_ANSWER_MS);
@@ -176,7 +172,7 @@ async function useStateOf<T>(
       const options = { dir, config, replica: id, deadline: performance.now() + SAVE_TIMEOUT_MS, onBytes: () => undefined };
       await collectFrom(admin, options, ["backup"]).finally(() => admin.ask("forget-state", {}));
     }
-    return use({ file, seq, digest });
+    return use(file, wanted);
   } finally {
     rmSync(file, { force: true });
   }
@@ -193,9 +189,10 @@ export async function writeBackup(path: string, { settings, serviceCode, protoco
 /** The file is untrusted. */
 export function readBackup(path: string): Backup {
   const bad = (why: string) => new ClusterError("bad-backup", `${path} ${why}`);
-  if (!existsSync(path)) throw bad("does not exist");
   try {
-    const { head, root } = readState(path, 3) ?? { head: [], root: null };
+    const file = readState(path, 3);
+    if (file === null) throw bad("does not exist");
+    const { head, root } = file;
     const [settings, serviceCode, protocolCode] = head.map(String);
     const read = readJson(headSchema, settings ?? "");
     if (read === null) throw bad("is not a backup, or comes from a later version of bft");

@@ -9,7 +9,19 @@ import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/ke
 import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, ignoring } from "../errors.js";
 import { takeLock } from "../processes/lock.js";
-import { jsonOf, linkAt, makeFolder, namesIn, natural, readIfThere, readJson, replaceFile, syncFolder, textIfThere, unfinishedFor } from "../text.js";
+import {
+  jsonOf,
+  linkAt,
+  makeFolder,
+  namesIn,
+  natural,
+  readIfThere,
+  readJson,
+  replaceFile,
+  syncFolder,
+  textIfThere,
+  unfinishedFor,
+} from "../text.js";
 import { nextCluster } from "./next-cluster.js";
 
 // On one machine, all replicas and commands share one folder. On several machines, each replica's machine (its host) has a folder with
@@ -45,26 +57,19 @@ export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: 
   renameKeys(paths, next);
 }
 
-/** Call this if somebody has restored an old `cluster.json`. Writes and returns the cluster that followed `config`. */
-export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig {
+/** Writes and returns the cluster that followed `config`. Returns null if the folder has no proof that `config` has ended. */
+export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig | null {
   const paths = new ClusterPaths(dir);
-  const next = writeNext(paths, config);
-  if (next !== null) return next;
-  throw new ClusterError("cluster-damaged", `${paths.config} is older than the data of the replicas; restore a newer copy of it`);
-}
-
-/** Writes and returns the newest cluster that the proofs in `earlier/` lead to. That is `config` itself if it has not ended. */
-export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig {
-  const next = writeNext(new ClusterPaths(dir), config);
-  return next === null ? config : latestCluster(dir, next);
-}
-
-/** Returns null if the folder has no proof that `config` has ended. */
-function writeNext(paths: ClusterPaths, config: ClusterConfig): ClusterConfig | null {
   const beginning = beginningAfter(config, proofOfEnd(paths.earlier(config.earlier.length + 1)));
   const next = beginning && nextCluster(config, beginning);
   if (next !== null) writeConfig(paths, next);
   return next;
+}
+
+/** Writes and returns the newest cluster that the proofs in `earlier/` lead to. That is `config` itself if it has not ended. */
+export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig {
+  const next = clusterAfter(dir, config);
+  return next === null ? config : latestCluster(dir, next);
 }
 
 /** Returns how the cluster after `config` begins, or null if `proof` is not valid. */
@@ -104,19 +109,14 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   makeFolder(before.dir);
   // A host has only the files of its own replica. Omit the other links, because `scp -r` fails on broken links.
   const isHost = isSpread(config) && !existsSync(paths.operatorKey);
-  const link = (to: string, from: string) => {
-    if (isHost && !existsSync(to)) return;
-    mkdirSync(dirname(from), { recursive: true, mode: 0o700 });
+  const code = [paths.service, paths.protocol, paths.initialState].filter((file) => existsSync(file));
+  const records = config.replicas.flatMap(({ id }) => [paths.trace(id), paths.recording(id)]);
+  for (const target of [paths.history, paths.evidence, ...code, ...records]) {
+    if (isHost && !existsSync(target)) continue;
+    const link = join(before.dir, relative(paths.dir, target));
+    mkdirSync(dirname(link), { recursive: true, mode: 0o700 });
     // Relative links stay valid when `unfinished` is renamed.
-    symlinkSync(relative(dirname(from), to), from);
-  };
-  link(paths.history, before.history);
-  link(paths.evidence, before.evidence);
-  for (const file of [paths.service, paths.protocol, paths.initialState])
-    if (existsSync(file)) link(file, join(before.dir, relative(paths.dir, file)));
-  for (const { id } of config.replicas) {
-    link(paths.trace(id), before.trace(id));
-    link(paths.recording(id), before.recording(id));
+    symlinkSync(relative(dirname(link), target), link);
   }
   writeFileSync(before.proofOfEnd, proof, { mode: 0o600, flush: true });
   writeConfig(before, config);

@@ -12,56 +12,48 @@ import { addressText } from "../ports.js";
 const WAIT_MS = 24 * 3_600_000;
 const CALL_EVERY_MS = 5_000;
 
+export type Newcomer = Awaited<ReturnType<typeof openNewcomer>>;
+
 /**
  * A new replica starts with a copy of the state, and acts only as a client. It submits no-ops to tell the operator that it is
  * ready. Only then does the operator make it a member, so the cluster never depends on a replica that is not ready.
+ * `onAnswer` gets the cluster that has answered the first no-op.
  */
-export class Newcomer {
+export async function openNewcomer(paths: ClusterPaths, id: number, onAnswer: (cluster: ClusterConfig) => void) {
+  const file = paths.newcomersClient(id);
+  const client = existsSync(file) ? await ClusterClient.openFile(file) : await ClusterClient.open(paths.dir);
+  await client.submit([NO_OPERATION]).then(
+    () => onAnswer(client.config),
+    // If the replica has just become a member, its client is revoked and the no-op fails. Ignore the error in that case.
+    (error) => {
+      if (replicaKeyIn(paths, client.config, id) === undefined) throw whyNotReady(error, id, client);
+    },
+  );
+  // Repeat the no-op, because the operator might start to listen later.
+  const calling = setInterval(() => client.submit([NO_OPERATION]).catch(() => undefined), CALL_EVERY_MS);
+  let isClosed = false;
+  return { joined: join(), close };
+
   /** Resolves with the cluster that has this replica as a member, or with null after `close`. */
-  readonly joined: Promise<ClusterConfig | null>;
-  readonly #client: ClusterClient;
-  #isClosed = false;
-  /** Repeats the no-op, because the operator might start to listen later. */
-  readonly #calling = setInterval(() => this.#client.submit([NO_OPERATION]).catch(() => undefined), CALL_EVERY_MS);
-
-  /** `onAnswer` gets the cluster that has answered the first no-op. */
-  static async open(paths: ClusterPaths, id: number, onAnswer: (cluster: ClusterConfig) => void): Promise<Newcomer> {
-    const file = paths.newcomersClient(id);
-    const client = existsSync(file) ? await ClusterClient.openFile(file) : await ClusterClient.open(paths.dir);
-    await client.submit([NO_OPERATION]).then(
-      () => onAnswer(client.config),
-      // If the replica has just become a member, its client is revoked and the no-op fails. Ignore the error in that case.
-      (error) => {
-        if (replicaKeyIn(paths, client.config, id) === undefined) throw whyNotReady(error, id, client);
-      },
-    );
-    return new Newcomer(paths, id, client);
-  }
-
-  private constructor(paths: ClusterPaths, id: number, client: ClusterClient) {
-    this.#client = client;
-    this.joined = this.#join(paths, id);
-  }
-
-  async #join(paths: ClusterPaths, id: number): Promise<ClusterConfig | null> {
-    let cluster = this.#client.config;
+  async function join(): Promise<ClusterConfig | null> {
+    let cluster = client.config;
     // A cluster can grow in several steps, so the next change might not include this replica yet.
     while (replicaKeyIn(paths, cluster, id) === undefined) {
-      cluster = await this.#client.nextCluster(cluster.clusterId, WAIT_MS);
-      if (this.#isClosed) return null;
+      cluster = await client.nextCluster(cluster.clusterId, WAIT_MS);
+      if (isClosed) return null;
     }
-    await this.close();
+    await close();
     writeConfig(paths, cluster);
     renameKeys(paths, cluster);
     // The change has revoked the replica's client.
-    rmSync(paths.newcomersClient(id), { force: true });
+    rmSync(file, { force: true });
     return cluster;
   }
 
-  close(): Promise<void> {
-    this.#isClosed = true;
-    clearInterval(this.#calling);
-    return this.#client.close();
+  function close(): Promise<void> {
+    isClosed = true;
+    clearInterval(calling);
+    return client.close();
   }
 }
 

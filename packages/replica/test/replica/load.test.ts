@@ -1,20 +1,20 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect } from "chai";
-import { HeapWatch } from "../../src/replica/load.js";
+import { watchHeap } from "../../src/replica/load.js";
 
-describe("HeapWatch", () => {
+describe("watchHeap", () => {
   it("warns if a full garbage collection leaves the heap almost full", async () => {
     const used = getHeapStatistics().used_heap_size;
-    const large = new HeapWatch(() => expect.fail("this heap has enough room"), 100 * used);
-    let small: HeapWatch | undefined;
+    const large = watchHeap(() => expect.fail("this heap has enough room"), 100 * used);
+    let small: typeof large | undefined;
     const warned = new Promise<void>((resolve) => {
-      small = new HeapWatch(resolve, used / 100);
+      small = watchHeap(() => resolve(), used / 100);
     });
-    expect(small?.isAlmostFull).to.equal(false);
+    expect(small?.().heapAlmostFull).to.equal(false);
     setFlagsFromString("--expose-gc");
     runInNewContext("gc")();
     await warned;
-    expect([small?.isAlmostFull, large.isAlmostFull]).to.deep.equal([true, false]);
+    expect([small?.().heapAlmostFull, large().heapAlmostFull]).to.deep.equal([true, false]);
   });
 });

@@ -40,5 +40,5 @@ export function openStorage(folder: string, durability: Durability, executedMs =
   const onError = (error: unknown) => {
     throw error;
   };
-  return Storage.open({ folder, durability, executedMs, onError }, (saved) => saved);
+  return Storage.open({ folder, durability, executedMs, onError, initial: () => null, start: 0, lost: false }, (saved) => saved);
 }
