@@ -1,15 +1,12 @@
-import { fileURLToPath } from "node:url";
 import { parentPort, workerData } from "node:worker_threads";
 import { drawPlan, simulate, whyDifferent } from "@bft/sim";
-import { watchProgramsWith } from "./command-line/own-code.js";
-import type { SeedOutcome, WorkerSeed } from "./sim/hunt.js";
+import type { SeedOutcome, SeedTask } from "./sim/hunt.js";
 import { type PinTexts, pinsOf } from "./sim/subject.js";
 
 /** A worker thread of `bft sim run`. */
-watchProgramsWith(fileURLToPath(new URL("watchdog.js", import.meta.url)));
 const pins = await pinsOf(workerData as PinTexts);
 
-parentPort?.on("message", ({ seed, like, isRepeated }: WorkerSeed) => {
+parentPort?.on("message", ({ seed, like, isRepeated }: SeedTask) => {
   const report = simulate(drawPlan(seed, like === null ? pins : { ...pins, like }));
   const different = report.violation === null && !isRepeated ? null : whyDifferent(report.plan);
   parentPort?.postMessage({ seed, like, different, ...report } satisfies SeedOutcome);

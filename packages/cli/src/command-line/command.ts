@@ -93,13 +93,15 @@ const dir = Flags.string({
 type InFolder = { readonly flags: { readonly dir: string }; readonly open: () => Promise<Cluster> };
 
 export function folderCommand<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, InFolder>) {
-  async function open(dir: string, replicaCommand: readonly string[]): Promise<Cluster> {
-    if (!definition.readsRecords) refuseIfEnded(dir);
-    const config = await loadCluster(dir);
-    return { dir, config: hasEnded(dir) ? config : await followed(dir, config), replicaCommand };
+  function run(context: Context & InFolder) {
+    const { dir } = context.flags;
+    async function open(): Promise<Cluster> {
+      if (!definition.readsRecords) refuseIfEnded(dir);
+      const config = await loadCluster(dir);
+      return { dir, config: hasEnded(dir) ? config : await followed(dir, config), replicaCommand: context.replicaCommand };
+    }
+    return definition.run({ ...context, open } as never);
   }
-  const run = (context: Context & InFolder) =>
-    definition.run({ ...context, open: () => open(context.flags.dir, context.replicaCommand) } as never);
   return command({ ...definition, flags: { dir, ...definition.flags }, run: run as never });
 }
 

@@ -19,17 +19,15 @@ type CommandLine = Readonly<Record<"argv" | "commands", readonly string[]>>;
 /** oclif does not export the error classes of its parser, so errors are recognized by their fields. */
 export function explainError(error: unknown, line: CommandLine): ErrorReport {
   if (!(error instanceof Error)) return { code: "unexpected", message: String(error), exitCode: 1 };
-  const { name, message, code, exitCode, oclif } = error as OclifError;
-  if (name === "CliError") return { code: String(code), message: plainMessage(message), exitCode: Number(exitCode) };
-  if (name === "ClusterError") return { code: String(code), message, exitCode: 1 };
+  const { name, message, code, exitCode, oclif } = error as OclifError & ErrorReport;
+  if (name === "CliError") return { code, message: plainMessage(message), exitCode };
+  if (name === "ClusterError") return { code, message, exitCode: 1 };
   // oclif uses exit code 2 for usage errors and 1 for its own failures.
   if ("oclif" in error && oclif?.exit !== 1) return { code: "misuse", message: ofOclif(error as OclifError, line), exitCode: 2 };
   return { code: "unexpected", message: `unexpected error: ${message}; to see where it happened, set DEBUG=1`, exitCode: 1 };
 }
 
 interface OclifError extends Error {
-  readonly code?: unknown;
-  readonly exitCode?: unknown;
   readonly oclif?: { readonly exit?: unknown };
   readonly flags?: unknown;
   readonly args?: unknown;

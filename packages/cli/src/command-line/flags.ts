@@ -5,25 +5,35 @@ import { parseDuration } from "@bft/sim/faults";
 import { Args, Flags, type Interfaces } from "@oclif/core";
 import { misuse } from "./errors.js";
 
-type Other = Pick<Partial<Interfaces.OptionFlag<string>>, "helpValue" | "exclusive" | "dependsOn" | "aliases">;
+type Setting = "helpValue" | "helpGroup" | "hidden" | "exclusive" | "dependsOn" | "aliases";
+type Other<Default = undefined> = Partial<Pick<Interfaces.OptionFlag<string>, Setting>> & { readonly default?: Default };
 
-export function textFlag(summary: string, helpValue: string, other: Other = {}) {
-  return Flags.string({ summary, helpValue, ...other });
+/** A flag with a default always has a value. */
+type Flag<Value, Default> = Default extends undefined ? Interfaces.OptionFlag<Value | undefined> : Interfaces.OptionFlag<Value>;
+
+export function textFlag<D extends string | undefined = undefined>(summary: string, helpValue: string, other: Other<D> = {}) {
+  return Flags.string({ summary, helpValue, ...other }) as Flag<string, D>;
 }
 
-export function fileFlag(summary: string, other: Other = {}) {
+export function fileFlag<D extends string | undefined = undefined>(summary: string, other?: Other<D>) {
   return textFlag(summary, "<file>", other);
 }
 
-export function switchFlag(summary: string, other: Pick<Interfaces.BooleanFlag<boolean>, "char" | "exclusive"> = {}) {
+export function listFlag(summary: string, helpValue: string, other: Other = {}) {
+  return Flags.string({ summary, helpValue, multiple: true, ...other });
+}
+
+export function switchFlag(summary: string, other: Partial<Interfaces.BooleanFlag<boolean>> = {}) {
   return Flags.boolean({ summary, ...other });
 }
 
-export function requiredArg(description: string) {
-  return Args.string({ required: true, description });
+export function choiceFlag<const T extends string, D extends T | undefined = undefined>(
+  options: readonly T[],
+  summary: string,
+  other: Other<D> = {},
+) {
+  return Flags.string({ options, summary, ...other }) as Flag<T, D>;
 }
-
-type NumberFlag<D> = D extends undefined ? Interfaces.OptionFlag<number | undefined> : Interfaces.OptionFlag<number>;
 
 function millisecondsOf(text: string, name: string): number {
   const parsed = parseDuration(text);
@@ -32,101 +42,104 @@ function millisecondsOf(text: string, name: string): number {
 }
 
 /** Reads a time span such as `10s`, in milliseconds. */
-export function durationFlag<D extends string | undefined = undefined>(
-  summary: string,
-  preset?: D,
-  other: Other = {},
-): NumberFlag<D> {
-  const flag = Flags.custom<number>({
-    summary,
-    helpValue: "<time>",
-    parse: async (text, _, { name }) => millisecondsOf(text, name),
-  });
+export function durationFlag<D extends string | undefined = undefined>(summary: string, preset?: D, other: Other = {}) {
+  const flag = Flags.custom<number>({ parse: async (text, _, { name }) => millisecondsOf(text, name) });
   const defaults = preset === undefined ? {} : { default: millisecondsOf(preset, summary), defaultHelp: async () => preset };
-  return flag({ ...defaults, ...other }) as NumberFlag<D>;
+  return flag({ summary, helpValue: "<time>", ...defaults, ...other }) as Flag<number, D>;
 }
 
-function isWholeNumber(text: string, min: number, max: number): boolean {
-  return /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max;
+/** Defines a kind of flag. `read` returns null if the text is not what is `expected`. */
+function flagKind<Value>(helpValue: string, expected: string, read: (text: string) => Value | null) {
+  const flag = Flags.custom<unknown>({
+    async parse(text, _, { name }) {
+      const value = read(text);
+      if (value === null) throw misuse(`--${name} must be ${expected}, not "${text}"`);
+      return value;
+    },
+  });
+  return <D extends Value | undefined = undefined>(summary: string, other: Other<D> = {}) =>
+    flag({ summary, helpValue, ...other }) as Flag<Value, D>;
 }
 
-export function wholeNumberFlag<D extends number | undefined = undefined>(
+function wholeNumber(text: string, min: number, max: number): number | null {
+  return /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max ? Number(text) : null;
+}
+
+export const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
+
+export function numberFlag<D extends number | undefined = undefined>(
   summary: string,
   min: number,
   max: number,
-  other: Other & { default?: D } = {},
-): NumberFlag<D> {
-  const flag = Flags.custom<number>({
-    async parse(text, _context, { name }) {
-      if (isWholeNumber(text, min, max)) return Number(text);
-      throw misuse(`--${name} must be a whole number from ${min} to ${max}, not "${text}"`);
-    },
-  });
-  return flag({ summary, ...other }) as NumberFlag<D>;
+  other?: Other<D>,
+) {
+  const flag = flagKind("<number>", `a whole number from ${min} to ${max}`, (text) => wholeNumber(text, min, max));
+  return flag(summary, other);
 }
 
-export const numberFlag: typeof wholeNumberFlag = (summary, min, max, other) =>
-  wholeNumberFlag(summary, min, max, { helpValue: "<number>", ...other });
+export const viewFlag = flagKind(
+  "<view>",
+  "a view such as 3 or 1:3",
+  (text) => viewNamed(text) ?? (/^\d{1,15}$/.test(text) ? Number(text) : null),
+);
+
+export const portsFlag = flagKind("<port|auto|off>", "auto, off or a port from 1024 to 65535", (text) =>
+  text === "auto" || text === "off" ? text : wholeNumber(text, 1024, 65_535),
+);
+
+export const shareFlag = flagKind("<0..1>", "a number from 0 to 1, such as 0.1", (text) =>
+  /^(\d+|\d*\.\d+)$/.test(text) && Number(text) <= 1 ? Number(text) : null,
+);
+
+export function portFlag(summary: string, other: Other = {}) {
+  return numberFlag(`${summary}; 0 picks any free port`, 0, 65_535, { helpValue: "<port>", ...other });
+}
 
 export function pictureWidthFlag(preset: number) {
-  return wholeNumberFlag("width of the picture in millimetres; a column of a paper has about 84", 40, 1_000, { default: preset });
+  return numberFlag("width of the picture in millimetres; a column of a paper has about 84", 40, 1_000, { default: preset });
 }
 
-export function choiceFlag<const T extends readonly string[]>(options: T, summary: string, other: Other = {}) {
-  return Flags.option({ options, summary, ...other })();
+export function requiredArg(description: string) {
+  return Args.string({ required: true, description });
 }
 
-export const viewFlag = Flags.custom<number>({
-  helpValue: "<view>",
-  async parse(text, _context, { name }) {
-    const view = viewNamed(text) ?? (/^\d{1,15}$/.test(text) ? Number(text) : null);
-    if (view === null) throw misuse(`--${name} must be a view such as 3 or 1:3, not "${text}"`);
-    return view;
-  },
-});
+export function optionalArg(description: string) {
+  return Args.string({ description });
+}
 
-export const portsFlag = Flags.custom<number | "auto" | "off">({
-  helpValue: "<port|auto|off>",
-  async parse(text, _context, { name }) {
-    if (text === "auto" || text === "off") return text;
-    if (isWholeNumber(text, 1024, 65_535)) return Number(text);
-    throw misuse(`--${name} must be auto, off or a port from 1024 to 65535, not "${text}"`);
-  },
-});
-
-export const shareFlag = Flags.custom<number>({
-  helpValue: "<0..1>",
-  async parse(text, _context, { name }) {
-    if (/^(\d+|\d*\.\d+)$/.test(text) && Number(text) <= 1) return Number(text);
-    throw misuse(`--${name} must be a number from 0 to 1, such as 0.1, not "${text}"`);
-  },
-});
+export function listArg(description: string) {
+  return Args.string({ required: true, multiple: true, description });
+}
 
 export const replicaArg = requiredArg("id of a replica, such as 0");
 
-export const replicasArg = Args.string({
-  required: true,
-  multiple: true,
-  description: "id of a replica, such as 0, or several, such as 0,1",
-});
+export const replicasArg = listArg("id of a replica, such as 0, or several, such as 0,1");
 
 export function faultsFlag(preset: string) {
   const summary = `number of faulty replicas to tolerate (default: ${preset})`;
-  return wholeNumberFlag(summary, 1, FAULTS_MAX, { helpValue: `<1-${FAULTS_MAX}>` });
+  return numberFlag(summary, 1, FAULTS_MAX, { helpValue: `<1-${FAULTS_MAX}>` });
 }
 
-export function serviceFlag(summary: string, other: Other = {}) {
-  return textFlag(summary, "<name|./file.js>", other);
+export function serviceFlag(preset: string) {
+  return textFlag(`service to replicate: kv, bank, counter or your own module (default: ${preset})`, "<name|./file.js>");
 }
+
+const AUTH = "how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (docs/evidence.md)";
+
+export const safeAuthFlag = choiceFlag(["signatures", "macs"], AUTH);
+
+export const authFlag = choiceFlag(
+  ["signatures", "macs", "none"],
+  `${AUTH}; with none, ANYONE CAN IMPERSONATE ANYONE, so use it only for measurements`,
+);
 
 /** The variable BFT_TOKEN is safer than the flag, because other users of the machine can see the command line. */
 export function tokenFlag(summary: string) {
   return Flags.string({ summary: `${summary}; it is safer to set BFT_TOKEN`, env: "BFT_TOKEN", helpValue: "<secret>" });
 }
 
-export function protocolFlag(summary: string, other: Other = {}) {
+export function protocolFlag(summary: string) {
   return Flags.string({
-    ...other,
     summary,
     helpValue: "<name|./file.js>",
     parse: async (name) => {
@@ -155,5 +168,5 @@ export const settingFlags = {
     ["native", "noble"],
     "how to compute signatures (default: native); noble is pure JavaScript, and about 20 times slower",
   ),
-  clients: wholeNumberFlag("number of clients that can connect at once (default: 32)", 32, CLIENTS_MAX),
+  clients: numberFlag("number of clients that can connect at once (default: 32)", 32, CLIENTS_MAX),
 };

@@ -14,9 +14,10 @@ export class Output {
     this.json = json;
   }
 
-  lines(lines: readonly Line[]): void {
-    if (!this.json && lines.length > 0)
-      process.stdout.write(`${lines.map((line) => this.#onStdout(line).trimEnd()).join("\n")}\n`);
+  lines(lines: readonly (Line | string)[]): void {
+    if (this.json || lines.length === 0) return;
+    const texts = lines.map((line) => this.#onStdout([line].flat()).trimEnd());
+    process.stdout.write(`${texts.join("\n")}\n`);
   }
 
   /** Prints one value per line. It escapes control characters only if the output is a terminal. */
@@ -29,14 +30,13 @@ export class Output {
     if (this.json) writeRows(`${JSON.stringify(value)}\n`);
   }
 
-  answer(value: unknown, lines: string | readonly Line[]): void {
+  answer(value: unknown, lines: string | readonly (Line | string)[]): void {
     this.object(value);
-    this.lines(typeof lines === "string" ? [[span(lines)]] : lines);
+    this.lines([lines].flat());
   }
 
   note(...parts: readonly (Span | string)[]): void {
-    const line = parts.map((part) => (typeof part === "string" ? span(part) : part));
-    process.stderr.write(`${this.#onStderr(line)}\n`);
+    process.stderr.write(`${this.#onStderr(parts)}\n`);
   }
 
   warn(...texts: readonly (string | null)[]): void {
@@ -54,7 +54,8 @@ export class Output {
 
 function painterFor(stream: NodeJS.WriteStream) {
   const paint = painter(wantsColour(stream, process.env) ? "colour" : "text", wantsAscii(process.env));
-  return (line: Line) => paint(line.map(({ text, tone }) => span(asTyped(text), tone)));
+  const typed = (part: Span | string) => (typeof part === "string" ? span(asTyped(part)) : span(asTyped(part.text), part.tone));
+  return (parts: readonly (Span | string)[]) => paint(parts.map(typed));
 }
 
 export function outputWidth(otherwise: number): number {
@@ -76,6 +77,10 @@ export function writingTo<T>(where: string, flag: string, act: () => T): T {
   } catch (error) {
     throw new CliError("not-written", `${where} cannot be written: ${reasonOf(error)}; choose another place with ${flag}`);
   }
+}
+
+export function saveFile(file: string, flag: string, content: string | Uint8Array): void {
+  writingTo(file, flag, () => writeFileSync(file, content));
 }
 
 /** Lines are written in pieces of this size, because a million separate writes are slow. */

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import path from "node:path";
+import { fileURLToPath } from "node:url";
 import { isMainThread } from "node:worker_threads";
-import { isOwnModule, warningAbout } from "@bft/core";
+import { getOrCreate, isOwnModule, warningAbout } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, type OwnProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
 import { buildUserService, builtModule, defaultExportOf, openUserService, placeInSource } from "@bft/replica";
 import { addService } from "@bft/sim";
@@ -14,8 +14,7 @@ import { asMisuse, misuse } from "./errors.js";
 const modules = new Map<string, unknown>();
 
 function read(name: string): unknown {
-  if (!modules.has(name)) modules.set(name, defaultExportOf(builtModule(name), name));
-  return modules.get(name);
+  return getOrCreate(modules, name, () => defaultExportOf(builtModule(name), name));
 }
 
 export function allowOwnModules(): void {
@@ -44,19 +43,9 @@ export function isProgram(name: string): boolean {
   return existsSync(name) ? !/\.[cm]?[jt]s$/.test(name) : /\S\s+\S/.test(name);
 }
 
-let watchdogFile = "";
+/** The watchdog ends users' programs at their limits. It is one folder above this code, which the bundle has in `chunks`. */
+const WATCHDOG = fileURLToPath(new URL("../watchdog.js", import.meta.url));
 let programs: Programs | null = null;
-
-/** Names the file of the watchdog, which ends users' programs at their limits. Each thread that runs programs must call this. */
-export function watchProgramsWith(file: string): void {
-  watchdogFile = file;
-}
-
-/** Lets the simulator in the main thread run the user's modules and programs. */
-export function allowOwnCode(root: string): void {
-  allowOwnModules();
-  watchProgramsWith(path.join(root, "bundle", "watchdog.js"));
-}
 
 type Listener = (replica: number, text: string) => void;
 let listener: Listener | null = null;
@@ -85,7 +74,7 @@ export function allowProgram(name: string | undefined): ProgramProtocol | null {
   if (name === undefined || !isProgram(name)) return null;
   if (process.platform === "win32") throw misuse("programs in other languages need Linux or macOS; on Windows, run bft in WSL");
   const command = existsSync(name) ? commandFor(name) : directCommand(name);
-  programs ??= new Programs(watchdogFile);
+  programs ??= new Programs(WATCHDOG);
   const running = programs;
   const unusable = running.whyUnusable(command);
   if (unusable !== null) throw misuse(`the program "${name}" ${unusable}`);
@@ -99,12 +88,11 @@ function locating(own: OwnProtocol, name: string): OwnProtocol {
   if (typeof own?.start !== "function") return own;
   const places = new Map<string, string>();
 
-  function placeOf(error: Error): string {
+  function addPlace(error: Error): void {
     const [at, line, column] = (error.stack ?? "").split(`${name}:`)[1]?.match(/^(\d+):(\d+)/) ?? [];
-    if (at === undefined) return "";
-    const place = places.get(at) ?? placeInSource(name, Number(line), Number(column)) ?? "";
-    places.set(at, place);
-    return place;
+    if (at === undefined) return;
+    const place = getOrCreate(places, at, () => placeInSource(name, Number(line), Number(column)) ?? "");
+    if (place !== "" && !error.message.endsWith(`(${place})`)) error.message += ` (${place})`;
   }
 
   function located<F extends (...args: never[]) => unknown>(run: F): F {
@@ -112,8 +100,7 @@ function locating(own: OwnProtocol, name: string): OwnProtocol {
       try {
         return run.apply(this, args);
       } catch (error) {
-        const place = error instanceof Error ? placeOf(error) : "";
-        if (error instanceof Error && place !== "" && !error.message.endsWith(`(${place})`)) error.message += ` (${place})`;
+        if (error instanceof Error) addPlace(error);
         throw error;
       }
     } as F;

@@ -7,7 +7,7 @@ import { clusterCommand } from "../command-line/command.js";
 import { CliError } from "../command-line/errors.js";
 import { requiredArg, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
-import { toolsIn } from "../init/deployment/write.js";
+import { toolsIn } from "../init/deployment.js";
 import { compact } from "../terminal/text.js";
 import { lockCluster } from "../up/lock.js";
 

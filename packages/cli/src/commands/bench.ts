@@ -1,7 +1,5 @@
-import { writeFileSync } from "node:fs";
 import { isOwnModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import { Flags } from "@oclif/core";
 import { compareCommands } from "../bench/compare.js";
 import { parsePlannedFault } from "../bench/faults.js";
 import { benchPlot, plotFormatOf } from "../bench/plot.js";
@@ -13,22 +11,28 @@ import { noteUnauthenticated, refuseIdleCrypto } from "../cluster/unauthenticate
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import {
+  authFlag,
   choiceFlag,
   durationFlag,
+  faultsFlag,
+  fileFlag,
+  listFlag,
+  numberFlag,
   pictureWidthFlag,
-  protocolFlag,
   serviceFlag,
+  settingFlags,
   shareFlag,
-  wholeNumberFlag,
+  switchFlag,
 } from "../command-line/flags.js";
-import { outputWidth, writingTo } from "../command-line/output.js";
+import { outputWidth, saveFile } from "../command-line/output.js";
 import { loadOwnProtocol } from "../command-line/own-code.js";
 import { COLUMN_MM } from "../picture/size.js";
 import { plotFile } from "../picture/vega.js";
-import { span } from "../terminal/line.js";
 import { serviceToReplicate } from "../up/own-service.js";
 
-const withFresh = { dependsOn: ["fresh"] };
+function withFresh<Flag extends { summary?: string }>(flag: Flag): Flag {
+  return { ...flag, summary: `with --fresh: ${flag.summary}`, dependsOn: ["fresh"] };
+}
 
 export default folderCommand({
   summary: "measure how fast the cluster is, and what limits it",
@@ -49,48 +53,37 @@ export default folderCommand({
     'bft bench --compare "bft bench --fresh" "bft bench --fresh --trace off" # what do traces cost?',
   ],
   flags: {
-    clients: wholeNumberFlag("number of clients", 1, 1000, { default: 16 }),
-    rate: wholeNumberFlag("total requests per second from all clients (open loop)", 1, 100_000),
+    clients: numberFlag("number of clients", 1, 1000, { default: 16 }),
+    rate: numberFlag("total requests per second from all clients (open loop)", 1, 100_000),
     duration: durationFlag("length of the measurement", "10s"),
     "warm-up": durationFlag("time under load before the measurement begins", "2s"),
-    "ops-per-request": wholeNumberFlag("number of operations in each request", 1, 10_000, { default: 1 }),
-    reads: shareFlag({ summary: "share of operations that only read" }),
-    "fast-reads": Flags.boolean({ summary: "do not order reads; only for clusters started with bft up --reads fast" }),
-    "value-size": wholeNumberFlag("size of each written value in bytes", 1, 60_000, { default: 100 }),
-    keys: wholeNumberFlag("number of different keys", 1, 1_000_000, { default: 1_000 }),
-    distribution: Flags.option({
-      options: KEY_DISTRIBUTIONS,
-      summary: "use all keys equally often, or some much more often (zipf)",
-      default: "uniform" as const,
-    })(),
-    fault: Flags.string({ summary: 'fault to inject, and when, such as "kill primary @5s"; can be repeated', multiple: true }),
-    csv: Flags.string({ summary: "save throughput and latency over time to this file", helpValue: "<file>" }),
-    plot: Flags.string({
-      summary: "save a plot to this file: .svg, .png, or .json for its Vega-Lite specification",
-      helpValue: "<file>",
+    "ops-per-request": numberFlag("number of operations in each request", 1, 10_000, { default: 1 }),
+    reads: shareFlag("share of operations that only read"),
+    "fast-reads": switchFlag("do not order reads; only for clusters started with bft up --reads fast"),
+    "value-size": numberFlag("size of each written value in bytes", 1, 60_000, { default: 100 }),
+    keys: numberFlag("number of different keys", 1, 1_000_000, { default: 1_000 }),
+    distribution: choiceFlag(KEY_DISTRIBUTIONS, "use all keys equally often, or some much more often (zipf)", {
+      default: "uniform",
     }),
+    fault: listFlag('fault to inject, and when, such as "kill primary @5s"; can be repeated', "<fault>"),
+    csv: fileFlag("save throughput and latency over time to this file"),
+    plot: fileFlag("save a plot to this file: .svg, .png, or .json for its Vega-Lite specification"),
     // Scripts for earlier releases use this flag. Unlike `--plot`, it accepts any file name.
-    svg: Flags.string({ summary: "save a plot as SVG", helpValue: "<file>", hidden: true, exclusive: ["plot"] }),
+    svg: fileFlag("save a plot as SVG", { hidden: true, exclusive: ["plot"] }),
     width: pictureWidthFlag(COLUMN_MM),
-    compare: Flags.string({
-      summary:
-        "measure two bft bench commands in turn, and print the ratio of their throughput; they can be of different versions",
-      helpValue: '"<command>" "<command>"',
-      multiple: true,
-    }),
-    rounds: wholeNumberFlag("with --compare: how often to measure both", 1, 1000, { default: 5 }),
-    fresh: Flags.boolean({ summary: "use a temporary cluster, which is deleted afterwards" }),
-    f: wholeNumberFlag("with --fresh: number of faulty replicas to tolerate", 1, 10, withFresh),
-    protocol: protocolFlag("with --fresh: how the replicas agree", withFresh),
-    service: serviceFlag("with --fresh: service to replicate", withFresh),
-    durability: choiceFlag(["fsync", "buffered"], "with --fresh: whether to wait for the disk", withFresh),
-    trace: choiceFlag(["full", "off"], "with --fresh: whether to record all events", withFresh),
-    auth: choiceFlag(
-      ["signatures", "macs", "none"],
-      "with --fresh: how to authenticate messages; with none, ANYONE CAN IMPERSONATE ANYONE",
-      withFresh,
+    compare: listFlag(
+      "measure two bft bench commands in turn, and print the ratio of their throughput; they can be of different versions",
+      '"<command>" "<command>"',
     ),
-    crypto: choiceFlag(["native", "noble"], "with --fresh: compute signatures natively or in JavaScript (noble)", withFresh),
+    rounds: numberFlag("with --compare: how often to measure both", 1, 1000, { default: 5 }),
+    fresh: switchFlag("use a temporary cluster, which is deleted afterwards"),
+    f: withFresh(faultsFlag("1")),
+    protocol: withFresh(settingFlags.protocol),
+    service: withFresh(serviceFlag("kv")),
+    durability: withFresh(settingFlags.durability),
+    trace: withFresh(settingFlags.trace),
+    auth: withFresh(authFlag),
+    crypto: withFresh(settingFlags.crypto),
   },
   async run({ flags, open, output, root, replicaCommand, signals }) {
     if (flags.compare !== undefined) return compareCommands(flags.compare, flags.rounds, output);
@@ -127,8 +120,8 @@ export default folderCommand({
       const report = flags.fresh ? { ...measured, left: [] } : measured;
       output.answer(report, benchLines(report, outputWidth(80)));
       const save = (file: string, flag: string, content: string | Uint8Array) => {
-        writingTo(file, flag, () => writeFileSync(file, content));
-        output.note(span(`saved ${file}`, "dim"));
+        saveFile(file, flag, content);
+        output.hint(`saved ${file}`);
       };
       if (flags.csv !== undefined) save(flags.csv, "--csv", benchCsv(report));
       const { plot = flags.svg, width } = flags;

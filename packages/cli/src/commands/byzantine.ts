@@ -1,15 +1,14 @@
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { clusterExists, dirFlag } from "@bft/replica";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
-import { Args } from "@oclif/core";
 import { idsIn, refuseIfStopped } from "../cluster/cluster.js";
 import { currentPrimary, isLying } from "../cluster/model/model.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { switchFlag, textFlag, wholeNumberFlag } from "../command-line/flags.js";
+import { numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
-import { allowOwnCode, allowProgram } from "../command-line/own-code.js";
+import { allowOwnModules, allowProgram } from "../command-line/own-code.js";
 import { behaviourLines, clientLiesLines, grouped, honestLines, lieLines, tooManyLiars } from "../faults/behaviour-lines.js";
 import { behaviourNamed, clientBehaviourNamed } from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
@@ -36,23 +35,22 @@ export default folderCommand({
     'bft byzantine --list --protocol "python3 replica.py" # list what a copy of your program can do to the others',
   ],
   args: {
-    replica: Args.string({ description: "a replica id (0), several ids (0,1), or the word client" }),
-    behaviour: Args.string({
-      description:
-        "name of a lie, or a file that defines your own, such as ./attack.js (default: equivocate, or same-timestamp for a client)",
-    }),
+    replica: optionalArg("a replica id (0), several ids (0,1), or the word client"),
+    behaviour: optionalArg(
+      "name of a lie, or a file that defines your own, such as ./attack.js (default: equivocate, or same-timestamp for a client)",
+    ),
   },
   flags: {
     off: switchFlag("make the replicas honest again"),
     list: switchFlag("list all lies, with their effects"),
     protocol: textFlag("with --list: show the lies for this protocol (default: the cluster's)", "<name|./file.js|command>"),
-    requests: wholeNumberFlag("number of requests that a lying client sends", 1, 10_000, { default: 20 }),
+    requests: numberFlag("number of requests that a lying client sends", 1, 10_000, { default: 20 }),
   },
-  async run({ args, flags, open, output, root }) {
+  async run({ args, flags, open, output }) {
     if (flags.list) {
       const cluster = flags.protocol === undefined && clusterExists(flags.dir) ? await open() : null;
       const protocol = flags.protocol ?? cluster?.config.protocol ?? DEFAULT_PROTOCOL;
-      allowOwnCode(root);
+      allowOwnModules();
       const program = allowProgram(protocol);
       const lies = explaining("--protocol", () => behavioursOf(protocol));
       // Programs run only in the simulator, where all their clients are honest.

@@ -1,5 +1,5 @@
-import { Flags } from "@oclif/core";
 import { command } from "../command-line/command.js";
+import { textFlag } from "../command-line/flags.js";
 import { isProgram } from "../command-line/own-code.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../scenario/command.js";
 import { compareJson, compareLines, entryLines, introLines, scenarioExitCode, stageLines } from "../scenario/lines.js";
@@ -21,10 +21,10 @@ export default command({
   args: { scenario: scenarioArg },
   flags: {
     ...playFlags,
-    protocol: Flags.string({
-      summary: "also run this protocol; if it is a program in another language, all protocols run in the simulator",
-      helpValue: "<name|./file.js|command>",
-    }),
+    protocol: textFlag(
+      "also run this protocol; if it is a program in another language, all protocols run in the simulator",
+      "<name|./file.js|command>",
+    ),
   },
   givesVerdict: true,
   async run({ args, flags, ...context }) {

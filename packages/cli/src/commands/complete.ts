@@ -1,11 +1,12 @@
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { loadCluster } from "@bft/replica";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
-import { Args, type Command } from "@oclif/core";
+import type { Command } from "@oclif/core";
 import { command } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
+import { optionalArg } from "../command-line/flags.js";
 import { writeRows } from "../command-line/output.js";
-import { allowOwnCode } from "../command-line/own-code.js";
+import { allowOwnModules } from "../command-line/own-code.js";
 import { scenarioFolder } from "../scenario/command.js";
 import { shippedScenarios } from "../scenario/load.js";
 
@@ -35,7 +36,7 @@ export default command({
     'eval "$(bft complete zsh)" # add this line to ~/.zshrc, after compinit',
     "bft complete fish > ~/.config/fish/completions/bft.fish # run this once",
   ],
-  args: { shell: Args.string({ description: "bash, zsh or fish" }) },
+  args: { shell: optionalArg("bash, zsh or fish") },
   strict: false,
   async run({ root, oclif }) {
     const [shell = "", ...words] = oclif.argv;
@@ -50,7 +51,7 @@ export default command({
 });
 
 async function argumentValues(root: string): Promise<Values> {
-  allowOwnCode(root);
+  allowOwnModules();
   const cluster = await loadCluster(process.env["BFT_DIR"] ?? ".bft").catch(() => null);
   const behaviours = [...behavioursOf(cluster?.protocol ?? DEFAULT_PROTOCOL), ...CLIENT_BEHAVIOURS];
   const scenarios = await shippedScenarios(scenarioFolder(root));
@@ -65,7 +66,7 @@ async function argumentValues(root: string): Promise<Values> {
   };
 }
 
-export type Grammar = Pick<Command.Loadable, "id" | "summary" | "hidden" | "args" | "flags">;
+export type Grammar = Pick<Command.Loadable, "id" | "summary" | "args" | "flags">;
 
 type Completion = Readonly<Record<"word" | "about", string>>;
 
@@ -74,8 +75,7 @@ type Values = Readonly<Record<string, readonly string[]>>;
 /** Completes the last word. `values` has the possible values of each argument. */
 export function completions(words: readonly string[], commands: readonly Grammar[], values: Values): readonly Completion[] {
   const begun = words.at(-1) ?? "";
-  const visible = commands.filter(({ hidden }) => hidden !== true);
-  return possible(words.slice(0, -1), begun.startsWith("-"), visible, values).filter(({ word }) => word.startsWith(begun));
+  return possible(words.slice(0, -1), begun.startsWith("-"), commands, values).filter(({ word }) => word.startsWith(begun));
 }
 
 function possible(before: readonly string[], isFlag: boolean, commands: readonly Grammar[], values: Values) {

@@ -1,11 +1,9 @@
-import { writeFileSync } from "node:fs";
-import { Flags } from "@oclif/core";
 import { parseReplicaId } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { durationFlag, fileFlag, wholeNumberFlag } from "../command-line/flags.js";
-import { writingTo } from "../command-line/output.js";
+import { choiceFlag, durationFlag, fileFlag, NUMBER_MAX, numberFlag } from "../command-line/flags.js";
+import { saveFile } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { pages } from "../dashboard/state.js";
 
@@ -13,7 +11,7 @@ export default folderCommand({
   summary: "watch and control a running cluster",
   description: [
     "The dashboard has five pages: overview, slot grid, replica, links and message chart. Tab changes the page, and ? explains it. When you leave, the cluster keeps running.",
-    "Without a terminal, the command prints events line by line. With --svg, it watches the cluster for a moment and saves one frame as a picture.",
+    "Without a terminal, the command prints events line by line.",
     'With --json, it prints one object per line: {event: "feed", atMs, replicas, text} or {event: "verdict", ...}. With --svg: {svg, page}.',
   ],
   examples: [
@@ -23,12 +21,12 @@ export default folderCommand({
     "bft dashboard --svg chart.svg --page chart --slot 12 --columns 100 # save the message chart of slot 12 as a picture",
   ],
   flags: {
-    page: Flags.option({ options: pages, summary: "page to show first", default: "overview" as const })(),
-    replica: wholeNumberFlag("replica to select first (default: 0)", 0, 99, { helpValue: "<id>" }),
-    slot: wholeNumberFlag("slot to select first (default: the newest)", 1, Number.MAX_SAFE_INTEGER, { helpValue: "<seq>" }),
-    svg: fileFlag("save one frame to this file as an SVG picture, and exit"),
-    columns: wholeNumberFlag("width of the picture (default: 120)", 20, 400, { helpValue: "<20-400>" }),
-    rows: wholeNumberFlag("height of the picture (default: 36)", 5, 200, { helpValue: "<5-200>" }),
+    page: choiceFlag(pages, "page to show first", { default: "overview" }),
+    replica: numberFlag("replica to select first (default: 0)", 0, 99, { helpValue: "<id>" }),
+    slot: numberFlag("slot to select first (default: the newest)", 1, NUMBER_MAX, { helpValue: "<seq>" }),
+    svg: fileFlag("watch for a moment, save one frame to this file as an SVG picture, and exit"),
+    columns: numberFlag("width of the picture (default: 120)", 20, 400, { helpValue: "<20-400>" }),
+    rows: numberFlag("height of the picture (default: 36)", 5, 200, { helpValue: "<5-200>" }),
     watch: durationFlag("how long to watch before saving the picture (default: 3s)"),
   },
   async run({ flags, open, output, signals }) {
@@ -42,7 +40,7 @@ export default folderCommand({
       const { pictureOf } = await import("../dashboard/run-dashboard.js");
       const { svg: file, page, columns = 120, rows = 36, watch: watchMs = 3000 } = flags;
       const picture = await pictureOf(cluster, { columns, rows }, watchMs, until, view);
-      writingTo(file, "--svg", () => writeFileSync(file, picture));
+      saveFile(file, "--svg", picture);
       return output.answer({ svg: file, page }, `${file}: ${page} page, ${columns}x${rows}`);
     }
     if (flags.json || !hasScreen()) {

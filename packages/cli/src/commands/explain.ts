@@ -1,5 +1,5 @@
-import { Args } from "@oclif/core";
 import { clusterCommand } from "../command-line/command.js";
+import { optionalArg } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
 import { explainIn } from "../explain/explain.js";
 import { explainLines } from "../explain/lines.js";
@@ -16,16 +16,15 @@ export default clusterCommand({
   ],
   examples: [
     "bft explain # explain the request that has waited longest",
-    "bft explain 12 # explain sequence number 12",
-    "bft explain 0:523411 # explain the request 0:523411",
+    "bft explain 12 # a sequence number",
+    "bft explain 0:523411 # a request",
     "bft explain view-old # explain why replicas refuse messages, as counted by bft status",
     "bft explain 12 --json",
   ],
   args: {
-    subject: Args.string({
-      description:
-        "a sequence number, such as 12, the id of a request from bft submit, such as 0:523411, or a reason from bft status (default: the request that has waited longest or, if none is waiting, the last sequence number)",
-    }),
+    subject: optionalArg(
+      "a sequence number, such as 12, the id of a request from bft submit, such as 0:523411, or a reason from bft status (default: the request that has waited longest or, if none is waiting, the last sequence number)",
+    ),
   },
   readsRecords: true,
   async run({ args, cluster, output }) {

@@ -1,12 +1,11 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { addressText, ClusterClient, FolderClient, isLoopback, serviceInUse } from "@bft/replica";
-import { Flags } from "@oclif/core";
 import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { requireToken } from "../command-line/address.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { durationFlag, tokenFlag, wholeNumberFlag } from "../command-line/flags.js";
+import { durationFlag, fileFlag, portFlag, textFlag, tokenFlag } from "../command-line/flags.js";
 import { Access } from "../gateway/access.js";
 import { openapi } from "../gateway/http/openapi.js";
 import { httpServer } from "../gateway/http/server.js";
@@ -36,11 +35,11 @@ export default folderCommand({
     "BFT_TOKEN=<secret> bft gateway --redis 6380 --host 0.0.0.0 # accept connections from other machines too; Redis clients send the token as their password",
   ],
   flags: {
-    http: wholeNumberFlag("serve JSON on this port; 0 picks any free port", 0, 65_535, { helpValue: "<port>" }),
-    redis: wholeNumberFlag("serve the Redis protocol on this port; 0 picks any free port", 0, 65_535, { helpValue: "<port>" }),
-    host: Flags.string({ summary: "address to listen on", default: "127.0.0.1", helpValue: "<address>" }),
+    http: portFlag("serve JSON on this port"),
+    redis: portFlag("serve the Redis protocol on this port"),
+    host: textFlag("address to listen on", "<address>", { default: "127.0.0.1" }),
     token: tokenFlag("token that programs must send"),
-    client: Flags.string({ summary: "a file from bft client add, if the replicas run on other machines", helpValue: "<file>" }),
+    client: fileFlag("a file from bft client add, if the replicas run on other machines"),
     timeout: durationFlag(
       "how long an operation waits for its answer before the program gets an error; by default 10s, but 2.5s for writes of Redis clients, because many repeat them after 3s",
     ),

@@ -1,8 +1,7 @@
 import { STAGES } from "@bft/sim/program";
-import { Args } from "@oclif/core";
 import { bundled, command } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { choiceFlag, durationFlag, fileFlag, numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
+import { choiceFlag, durationFlag, fileFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { commandFor, directCommand } from "../grade/command.js";
 import { type Grade, reportToClassroom, writeReports } from "../grade/reports.js";
 import { runGrade, type Subject } from "../grade/run.js";
@@ -31,7 +30,7 @@ export default command({
   ],
   strict: false,
   givesVerdict: true,
-  args: { program: Args.string({ description: "file with your program, or several files" }) },
+  args: { program: optionalArg("file with your program, or several files") },
   flags: {
     run: textFlag("shell command that runs your program", "<command>"),
     stage: numberFlag("grade only this stage", 1, STAGES.length),

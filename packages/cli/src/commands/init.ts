@@ -1,15 +1,23 @@
+import path from "node:path";
+import { titleOf } from "@bft/core/protocols";
+import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup, shellWord } from "@bft/replica";
 import { Flags } from "@oclif/core";
 import { command } from "../command-line/command.js";
 import {
-  choiceFlag,
   faultsFlag,
   fileFlag,
+  numberFlag,
+  safeAuthFlag,
   serviceFlag,
   settingFlags,
   switchFlag,
-  wholeNumberFlag,
+  textFlag,
 } from "../command-line/flags.js";
-import { runInit } from "../init/init.js";
+import { MAIN_FILES, TOOLS, writeDeployment } from "../init/deployment.js";
+import { hostsOf, startCommands } from "../init/hosts.js";
+import { span } from "../terminal/line.js";
+import { counted } from "../terminal/text.js";
+import { serviceToReplicate } from "../up/own-service.js";
 
 export default command({
   summary: "create a cluster whose replicas run on several machines",
@@ -34,21 +42,63 @@ export default command({
     systemd: switchFlag("also write a unit for systemd into each host's folder"),
     compose: switchFlag("also write a file for Docker Compose, which starts all replicas on one machine"),
     kubernetes: switchFlag("also write manifests for Kubernetes"),
-    dir: Flags.string({ summary: "new folder for all the others", default: "cluster", helpValue: "<folder>" }),
-    port: wholeNumberFlag("port of the hosts that you list without one", 1, 65_535, { default: 7000 }),
+    dir: textFlag("new folder for all the others", "<folder>", { default: "cluster" }),
+    port: numberFlag("port of the hosts that you list without one", 1, 65_535, { default: 7000 }),
     f: faultsFlag("as many as the hosts allow"),
     ...settingFlags,
-    auth: choiceFlag(
-      ["signatures", "macs"],
-      "how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (docs/evidence.md)",
-    ),
+    auth: safeAuthFlag,
     backup: fileFlag("begin with the data, the service and the settings of this file from bft backup", {
       exclusive: [...Object.keys(settingFlags), "auth"],
     }),
-    service: serviceFlag("service to replicate: kv, bank, counter or your own module (default: kv, or the one in the backup)"),
+    service: serviceFlag("kv, or the one in the backup"),
   },
   async run({ flags, output }) {
-    const tools = (["systemd", "compose", "kubernetes"] as const).filter((tool) => flags[tool]);
-    await runInit({ ...flags, faults: flags.f, tools }, output);
+    const tools = TOOLS.filter((tool) => flags[tool]);
+    const { dir } = flags;
+    const hosts = hostsOf(flags.hosts, flags.port);
+    const operator = path.join(dir, OPERATOR_FOLDER);
+    const kept = flags.backup === undefined ? null : continuing(readBackup(flags.backup), operator);
+    const service = kept === null || flags.service !== undefined ? await serviceToReplicate(flags.service ?? "kv") : kept.service;
+    // Never keep `--auth none` from a backup, because any machine could then speak for all others.
+    const auth = kept?.auth === "none" ? "signatures" : kept?.auth;
+    // If the data comes from a backup, the hosts probably still have the folders of the old cluster. So use other names.
+    const suffixOf = (clusterId: string) => (kept === null ? "" : `-${clusterId.slice(0, 6)}`);
+    const config = await createHostFolders({
+      ...flags,
+      ...(kept && { ...kept, auth }),
+      faults: flags.f,
+      hosts,
+      service,
+      finish: (unfinished, { clusterId }) => {
+        const deployment = { dir: unfinished, hosts, clusterId, suffix: suffixOf(clusterId) };
+        for (const tool of tools) writeDeployment(tool, deployment);
+      },
+    });
+    const { clusterId, protocol, faults, service: name } = config;
+    const replicas = hosts.map((host, id) => ({ id, address: addressText(host), folder: path.join(dir, host.folder) }));
+    output.object({ clusterId, protocol, service: name, faults, replicas, operator });
+    const settings = `${titleOf(protocol)}, f = ${faults}, service ${name}`;
+    const files = tools.map((tool) => path.join(dir, MAIN_FILES[tool]));
+    const width = Math.max(...[operator, ...files, ...replicas.map(({ folder }) => folder)].map(({ length }) => length));
+    const row = (folder: string, text: string) => [span(`  ${folder.padEnd(width)}`, "strong"), span(`  ${text}`)];
+    output.lines([
+      `created a cluster of ${counted(hosts.length, "replica")} (${settings}):`,
+      ...replicas.map(({ id, address, folder }) => row(folder, `replica ${id}, which the others reach at ${address}`)),
+      row(operator, "the keys of the operator and of all clients"),
+      ...files.map((file) => row(file, "the first lines say how to use it")),
+    ]);
+    if (kept !== null) output.lines(["if the old cluster still runs, first stop it; its folders stay as they are"]);
+    // For Docker Compose and Kubernetes, the generated files explain the next steps.
+    if (flags.compose || flags.kubernetes) return;
+    const host = hosts[0]?.host ?? "";
+    const toType = (text: string) => [span("  "), span(text, "strong")];
+    output.lines([
+      isLoopback(host)
+        ? "start each replica in a terminal of its own, such as:"
+        : "on each host, install bft, copy the host's folder there, and start its replica, such as:",
+      ...startCommands(host, replicas[0]?.folder ?? "", `bft${suffixOf(clusterId)}`).map(toType),
+      "then, on this machine:",
+      toType(`bft status --dir ${shellWord(operator)}`),
+    ]);
   },
 });

@@ -26,9 +26,9 @@ export default folderCommand({
   flags: {
     delay: durationFlag("how long to delay every message"),
     jitter: durationFlag("maximum random delay in addition to --delay"),
-    drop: shareFlag({ summary: "share of messages that are lost" }),
-    duplicate: shareFlag({ summary: "share of messages that are sent twice" }),
-    reorder: shareFlag({ summary: "share of messages that arrive after later ones" }),
+    drop: shareFlag("share of messages that are lost"),
+    duplicate: shareFlag("share of messages that are sent twice"),
+    reorder: shareFlag("share of messages that arrive after later ones"),
     "one-way": switchFlag("affect only messages from the first replica to the second"),
     off: switchFlag("remove all faults from this link"),
   },

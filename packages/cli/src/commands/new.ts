@@ -4,10 +4,8 @@ import { Args } from "@oclif/core";
 import { bundled, command } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
 import { choiceFlag, requiredArg } from "../command-line/flags.js";
-import { TEMPLATES } from "../new/templates.js";
+import { type Kind, TEMPLATES } from "../new/templates.js";
 import { span } from "../terminal/line.js";
-
-const KINDS = Object.keys(TEMPLATES);
 
 /** True if the nearest package.json says `"type": "commonjs"`, as after `npm init`. */
 function isCommonJs(folder: string): boolean {
@@ -32,7 +30,7 @@ export default command({
     "bft new experiment geo",
   ],
   args: {
-    kind: Args.string({ required: true, options: KINDS, description: "what to write" }),
+    kind: Args.string({ required: true, options: Object.keys(TEMPLATES), description: "what to write" }),
     name: requiredArg("its name: letters, digits and hyphens"),
   },
   flags: {
@@ -46,26 +44,27 @@ export default command({
   },
   async run({ args, flags, output, root }) {
     const { name } = args;
-    const kind = args.kind as keyof typeof TEMPLATES;
+    const kind = args.kind as Kind;
     if (!/^[a-z][a-z0-9-]{0,39}$/i.test(name))
       throw misuse(`"${name.slice(0, 40)}" can't be a name; use letters, digits and hyphens, such as: bft new ${kind} mine`);
     for (const flag of ["tolerates", "like"] as const)
       if (flags[flag] !== undefined && kind !== "protocol") throw misuse(`--${flag} is only for protocols`);
     const like = flags.like ?? (flags.tolerates === "lies" ? "pbft" : "paxos");
     // The bundled protocols use only the public interface, so only their import path changes.
-    const source = readFileSync(bundled(root, `protocols/${like}.js`), "utf8");
-    const examples = TEMPLATES[kind].files(name, source.replace("../own/interface.js", "bft-cli/protocol"));
+    const source = readFileSync(bundled(root, `protocols/${like}.js`), "utf8").replace("../own/interface.js", "bft-cli/protocol");
     // In a CommonJS project, Node.js runs ES modules only if their names end with .mjs.
-    const named = (text: string) =>
-      isCommonJs(process.cwd())
-        ? text.replaceAll(`${name}.js`, `${name}.mjs`).replaceAll(`${name}.test.js`, `${name}.test.mjs`)
-        : text;
-    const texts = Object.fromEntries(Object.entries(examples).map(([file, text]) => [named(file), named(text)]));
+    const js = isCommonJs(process.cwd()) ? "mjs" : "js";
+    const file = `${name}.${kind === "experiment" || kind === "scenario" ? "yaml" : js}`;
+    const { text, test, next } = TEMPLATES[kind]({ name, file, source });
+    const texts = { [file]: text };
+    if (test !== undefined) {
+      texts[`${name}.test.${js}`] = `import assert from "node:assert/strict";\nimport test from "node:test";\n${test}`;
+      next.push(`node --test ${name}.test.${js}`);
+    }
     const files = Object.keys(texts);
     const taken = files.find((file) => existsSync(file));
     if (taken !== undefined) throw new CliError("file-exists", `${taken} exists; choose another name, or delete it first`);
     for (const [file, text] of Object.entries(texts)) writeFileSync(file, text, { flag: "wx" });
-    const next = TEMPLATES[kind].next(name).map(named);
     output.answer({ files, next }, [
       [span("wrote "), span(files.join(" and "), "strong")],
       ...next.map((command, index) => [span(index === 0 ? "try   " : "      ", "dim"), span(command)]),

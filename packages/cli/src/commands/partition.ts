@@ -1,7 +1,6 @@
 import { dirFlag } from "@bft/replica";
-import { Args } from "@oclif/core";
 import { clusterCommand } from "../command-line/command.js";
-import { switchFlag } from "../command-line/flags.js";
+import { listArg, switchFlag } from "../command-line/flags.js";
 import { partition, planPartition } from "../faults/link-faults.js";
 import { concluded, partitionLines } from "../faults/link-lines.js";
 
@@ -17,13 +16,7 @@ export default clusterCommand({
     "bft partition 0 # cut off replica 0; if it was the leader, the others choose a new one",
     "bft partition 0 1,2,3 --one-way # replica 0 hears the others, but they do not hear it",
   ],
-  args: {
-    group: Args.string({
-      required: true,
-      multiple: true,
-      description: "ids of replicas that can still reach each other, such as 0,1",
-    }),
-  },
+  args: { group: listArg("ids of replicas that can still reach each other, such as 0,1") },
   flags: { "one-way": switchFlag("drop only messages from the first group to the second") },
   async run({ args, flags, cluster, output }) {
     const plan = planPartition([args.group].flat(), flags["one-way"], cluster.config);

@@ -1,7 +1,6 @@
-import { Flags } from "@oclif/core";
 import { folderCommand } from "../command-line/command.js";
-import { numberFlag, switchFlag, textFlag, wholeNumberFlag } from "../command-line/flags.js";
-import { allowOwnCode } from "../command-line/own-code.js";
+import { fileFlag, numberFlag, portFlag, switchFlag, textFlag } from "../command-line/flags.js";
+import { allowOwnModules } from "../command-line/own-code.js";
 import { pageFileIn } from "../play/page.js";
 import { play, playLive } from "../play/play.js";
 
@@ -11,7 +10,6 @@ export default folderCommand({
   summary: "break a cluster in the browser, and see why it survives or fails",
   description: [
     "The command writes one HTML file and opens it. The page runs a simulated cluster in slow motion, with the same code as a real one. Eight short chapters show what replicas do when one of them crashes or lies. The file works offline.",
-    "With --live, the page follows the running cluster instead, and whatever you do on the page happens to the real cluster.",
     "With --json: {output}, or {url} with --live.",
   ],
   examples: [
@@ -23,7 +21,7 @@ export default folderCommand({
     "bft play --live # watch and disrupt the running cluster",
   ],
   flags: {
-    output: Flags.string({ summary: "the file to write", default: "bft-play.html", helpValue: "<file>", exclusive: ["live"] }),
+    output: fileFlag("the file to write", { default: "bft-play.html", exclusive: ["live"] }),
     protocol: textFlag(
       "protocol to begin with: a built-in one, your own module, or a program in another language",
       "<name|./file.js|command>",
@@ -31,17 +29,14 @@ export default folderCommand({
     ),
     behaviour: textFlag("add your own lie to the choices on the page", "<./file.js>", { exclusive: ["live"] }),
     chapter: numberFlag("the chapter to begin with", 1, CHAPTERS, { exclusive: ["live"] }),
-    live: switchFlag("follow the running cluster instead of a simulated one"),
-    port: wholeNumberFlag("the local port to serve the page on; 0 picks a free one", 0, 65_535, {
-      helpValue: "<port>",
-      dependsOn: ["live"],
-    }),
-    open: Flags.boolean({ summary: "open the page in the browser", default: true, allowNo: true }),
+    live: switchFlag("follow the running cluster instead; whatever you do on the page then happens to the real cluster"),
+    port: portFlag("serve the page on this local port", { dependsOn: ["live"] }),
+    open: switchFlag("open the page in the browser", { default: true, allowNo: true }),
   },
   async run({ flags, open, output, root }) {
     const options = { pageFile: pageFileIn(root), isOpened: flags.open, output };
     if (flags.live) return playLive(await open(), flags.port ?? 0, options);
-    allowOwnCode(root);
+    allowOwnModules();
     await play(flags.output, flags.chapter ?? null, flags, options);
   },
 });

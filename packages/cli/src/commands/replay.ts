@@ -2,12 +2,11 @@ import { beforeOf, beforeText, parseReplicaId } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { clusterCommand } from "../command-line/command.js";
-import { numberFlag, replicaArg, switchFlag } from "../command-line/flags.js";
+import { NUMBER_MAX, numberFlag, replicaArg, switchFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
 import { inputLines, LISTED_MAX, listInputs, listLines, replayTo } from "../replay/input.js";
 import { replayAll, replayExitCode, replayJson, replayLines } from "../replay/replay.js";
 
-const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
 const LISTED = 20;
 
 export default clusterCommand({

@@ -18,7 +18,7 @@ export default folderCommand({
   ],
   args: { file: requiredArg("a file from bft backup") },
   flags: {
-    service: serviceFlag("service that continues with the data (default: the one in the backup)"),
+    service: serviceFlag("the one in the backup"),
     ...startFlags,
   },
   async run({ args, flags, ...context }) {

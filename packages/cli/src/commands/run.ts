@@ -15,15 +15,13 @@ import {
   shellWord,
 } from "@bft/replica";
 import { type LocalSettings, openReplica, textLog } from "@bft/replica/process";
-import { Flags } from "@oclif/core";
 import { parseReplicaId } from "../cluster/cluster.js";
 import { addressOf, requireToken } from "../command-line/address.js";
 import { folderCommand } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import { tokenFlag } from "../command-line/flags.js";
+import { listFlag, textFlag, tokenFlag } from "../command-line/flags.js";
 import { liesIn } from "../run/lies.js";
 import { narrator } from "../run/narrator.js";
-import { span } from "../terminal/line.js";
 
 export default folderCommand({
   summary: "run one replica of a cluster on several machines",
@@ -39,19 +37,15 @@ export default folderCommand({
     "BFT_TOKEN=<secret> bft run --metrics 0.0.0.0:9464 # serve /metrics and /health to programs that send the token",
   ],
   flags: {
-    listen: Flags.string({
-      summary: "address to listen on (default: all addresses, with the port from bft init)",
-      helpValue: "<address[:port]>",
-    }),
-    peer: Flags.string({
-      summary: "address of another replica, if the one from bft init is wrong on this machine; can be repeated",
-      multiple: true,
-      helpValue: "<id>=<address[:port]>",
-    }),
-    metrics: Flags.string({
-      summary: "serve metrics for Prometheus, and /health; only for this machine unless you add an address",
-      helpValue: "<[address:]port>",
-    }),
+    listen: textFlag("address to listen on (default: all addresses, with the port from bft init)", "<address[:port]>"),
+    peer: listFlag(
+      "address of another replica, if the one from bft init is wrong on this machine; can be repeated",
+      "<id>=<address[:port]>",
+    ),
+    metrics: textFlag(
+      "serve metrics for Prometheus, and /health; only for this machine unless you add an address",
+      "<[address:]port>",
+    ),
     token: tokenFlag("token that programs must send to read the metrics"),
   },
   async run({ flags: { dir, ...flags }, output }) {
@@ -64,7 +58,11 @@ export default folderCommand({
       peers: new Map(peer.map((text) => peerOf(text, config, id))),
       metrics: metrics === undefined ? undefined : metricsAt(metrics, token),
     };
-    refuseSecond(dir, id);
+    const running = replicaProcess(dir, id);
+    if (running !== null) {
+      const where = running.elsewhere ? "in another container" : `as process ${running.pid}`;
+      throw new CliError("already-running", `replica ${id} is already running from ${dir}, ${where}`);
+    }
     // In a container, this is process 1, which ignores signals that have no handler. So install the handlers before the slow start.
     const stopped = new Promise<NodeJS.Signals>((resolve) => {
       for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, resolve);
@@ -81,11 +79,11 @@ export default folderCommand({
     // A signal came during the start. Ending at once is safe, because the next start recovers as after a crash.
     if (typeof replica === "string") return;
     if (replica.isWaiting)
-      output.note(span(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`));
+      output.note(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`);
     void stopped.then((signal) => replica.stop(signal));
     const failure = await replica.ended;
     end();
-    if (replica.hasLeft) output.note(span(`replica ${id} is no member of the cluster any more, which does not need ${dir} now`));
+    if (replica.hasLeft) output.note(`replica ${id} is no member of the cluster any more, which does not need ${dir} now`);
     if (failure !== null) throw new CliError("stopped", `replica ${id} has stopped: ${failure}`);
   },
 });
@@ -138,13 +136,6 @@ function refuseIfOtherInside(dir: string): void {
   const why = `${dir} has an older replica, and the folder of another one was copied into it`;
   const next = `to start the new one: bft run${dirFlag(inside)}; to continue with the older one, first move ${shellWord(inside)} elsewhere`;
   throw new CliError("other-replica-inside", `${why}; ${next}`, 2);
-}
-
-function refuseSecond(dir: string, id: number): void {
-  const running = replicaProcess(dir, id);
-  if (running === null) return;
-  const where = running.elsewhere ? "in another container" : `as process ${running.pid}`;
-  throw new CliError("already-running", `replica ${id} is already running from ${dir}, ${where}`);
 }
 
 function peerOf(text: string, config: ClusterConfig, self: number) {

@@ -1,10 +1,9 @@
 import { NoQuorumError } from "@bft/replica";
-import { Args } from "@oclif/core";
 import type { Cluster } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { durationFlag, switchFlag } from "../command-line/flags.js";
+import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { explainUnanswered } from "../explain/explain.js";
 import { shortLines } from "../explain/lines.js";
@@ -26,9 +25,7 @@ export default folderCommand({
     'bft submit "set x 1" "set y 2"',
     "bft submit - < operations.txt",
   ],
-  args: {
-    operation: Args.string({ required: true, multiple: true, description: 'an operation, such as "set x 1"' }),
-  },
+  args: { operation: listArg('an operation, such as "set x 1"') },
   flags: {
     timeout: durationFlag("how long to wait for an answer", "10s"),
     read: switchFlag(
@@ -67,9 +64,10 @@ export default folderCommand({
       first = false;
     });
     process.off("SIGINT", interrupt);
-    if (failure !== null && fromInput) output.warn(submittedText(counts));
-    if (failure !== null) await explainFailure(failure, cluster, output);
-    return accepted && failure === null ? 0 : 1;
+    if (failure === null) return accepted ? 0 : 1;
+    if (fromInput) output.warn(submittedText(counts));
+    await explainFailure(failure, cluster, output);
+    return 1;
   },
 });
 

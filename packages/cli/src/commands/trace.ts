@@ -7,12 +7,19 @@ import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from 
 import { beforeOf, beforeText, clusterAt } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
 import { folderCommand } from "../command-line/command.js";
-import { choiceFlag, fileFlag, numberFlag, pictureWidthFlag, switchFlag, textFlag, viewFlag } from "../command-line/flags.js";
+import {
+  choiceFlag,
+  fileFlag,
+  NUMBER_MAX,
+  numberFlag,
+  pictureWidthFlag,
+  switchFlag,
+  textFlag,
+  viewFlag,
+} from "../command-line/flags.js";
 import { loadOwnProtocol } from "../command-line/own-code.js";
 import { unknownExtension } from "../picture/extension.js";
 import { PAGE_MM } from "../picture/size.js";
-
-const NUMBER_MAX = Number.MAX_SAFE_INTEGER;
 
 export default folderCommand({
   summary: "show who sent what to whom, as a message sequence chart",
@@ -25,17 +32,17 @@ export default folderCommand({
   ],
   examples: [
     "bft trace # the last sequence number",
-    "bft trace --seq 12 # sequence number 12",
+    "bft trace --seq 12",
     "bft trace --view 1 --output view-1.html # the view change that begins view 1, as an interactive page",
     "bft trace --last 6 --output chart.svg # the last 6 sequence numbers, as a picture for a page",
     "bft trace --events --output run.jsonl # save the whole trace",
     "bft trace --file run.jsonl --seq 3 # draw from a saved trace, even on another machine",
   ],
   flags: {
-    seq: numberFlag("draw this sequence number", 1, NUMBER_MAX, { exclusive: ["view", "last"] }),
-    view: viewFlag({ summary: "draw the view change that begins this view", exclusive: ["seq", "last"] }),
+    seq: numberFlag("draw this sequence number", 1, NUMBER_MAX),
+    view: viewFlag("draw the view change that begins this view", { exclusive: ["seq"] }),
     last: numberFlag("how many of the latest sequence numbers to draw", 1, SLOTS_MAX, { exclusive: ["seq", "view"] }),
-    format: choiceFlag(CHART_FORMATS, "format of the chart (default: text, or the extension of --output)", {
+    format: choiceFlag(CHART_FORMATS, "format of the chart", {
       exclusive: ["json", "events"],
     }),
     output: fileFlag("write to this file; - means standard output"),
@@ -66,15 +73,14 @@ export default folderCommand({
       const { seq, view, last: count = 1 } = flags;
       const one: Selection = view === undefined ? { kind: "last", count } : { kind: "view", view };
       const selection: Selection = seq === undefined ? one : { kind: "seq", seq };
-      const setting = { root, widthMm: flags.width };
       const chart = await chartFrom(source, selection, cluster);
-      await writeChart(chart, format, file, setting, output);
+      await writeChart(chart, format, file, { root, widthMm: flags.width }, output);
       // Only suggest the flag. A trace file can name any module, so loading that module unasked could run a stranger's code.
       if (isOwnModule(chart.protocol) && !isProtocol(chart.protocol))
         output.hint(`for the names that the protocol uses, add: --protocol ${shellWord(chart.protocol)}`);
     }
     output.warn(...missing, ...source.damage());
-    const before = cluster === null || flags.seq !== undefined ? null : await beforeOf(cluster);
-    if (before !== null && flags.events) output.hint(beforeText(before, "trace --events"));
+    const before = cluster !== null && flags.events ? await beforeOf(cluster) : null;
+    if (before !== null) output.hint(beforeText(before, "trace --events"));
   },
 });

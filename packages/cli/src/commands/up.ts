@@ -1,6 +1,6 @@
 import { refuseIdleCrypto } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
-import { choiceFlag, faultsFlag, portsFlag, serviceFlag, settingFlags, switchFlag, textFlag } from "../command-line/flags.js";
+import { authFlag, faultsFlag, portsFlag, serviceFlag, settingFlags, switchFlag, textFlag } from "../command-line/flags.js";
 import { regionsOf, runCluster, startFlags } from "../up/up.js";
 
 export default folderCommand({
@@ -24,17 +24,12 @@ export default folderCommand({
   flags: {
     f: faultsFlag("1"),
     ...settingFlags,
-    service: serviceFlag("service to replicate: kv, bank, counter or your own module (default: kv)"),
-    auth: choiceFlag(
-      ["signatures", "macs", "none"],
-      "how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (docs/evidence.md); with none, ANYONE CAN IMPERSONATE ANYONE, so use it only for measurements",
-    ),
+    service: serviceFlag("kv"),
+    auth: authFlag,
     regions: textFlag("delay messages as if the replicas were spread over these regions of AWS; off undoes that", "<a,b,…|off>"),
     fresh: switchFlag("delete the existing cluster and its data, and create a new one"),
     ...startFlags,
-    metrics: portsFlag({
-      summary: "replica i serves metrics for Prometheus on port <port> + i; auto uses free ports (default: off)",
-    }),
+    metrics: portsFlag("replica i serves metrics for Prometheus on port <port> + i; auto uses free ports (default: off)"),
   },
   async run({ flags, ...context }) {
     refuseIdleCrypto(flags.auth, flags.crypto);

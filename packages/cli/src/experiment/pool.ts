@@ -3,7 +3,7 @@ import { Worker } from "node:worker_threads";
 import { type Experiment, type Figures, type OperationsPlan, type Part, type Run, type Setting, settingOf } from "@bft/sim/perf";
 import { bundled } from "../command-line/command.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
-import { wholeNumberFlag } from "../command-line/flags.js";
+import { numberFlag } from "../command-line/flags.js";
 import { answerOf } from "../command-line/worker.js";
 
 export interface Task {
@@ -18,7 +18,7 @@ export type Runner = (run: Run) => Promise<Measured>;
 /** With this much room for new objects, collecting garbage takes a third less time than with V8's default. */
 const YOUNG_MB = 128;
 
-export const jobsFlag = wholeNumberFlag("number of runs at a time (default: one per core)", 1, 256, { helpValue: "<number>" });
+export const jobsFlag = numberFlag("number of runs at a time (default: one per core)", 1, 256);
 
 export type Pool = ReturnType<typeof startPool>;
 

@@ -2,7 +2,7 @@ import { isIPv6 } from "node:net";
 import { addressText, isLoopback, OPERATOR_FOLDER, type ReplicaHost, shellWord } from "@bft/replica";
 import { type Address, addressOf } from "../command-line/address.js";
 import { misuse } from "../command-line/errors.js";
-import { IMAGE_FOLDER } from "./deployment/deployment.js";
+import { IMAGE_FOLDER } from "./containers.js";
 
 /** A program can listen on these addresses, but they do not name a machine. */
 const ANY = ["0.0.0.0", "::"];
@@ -31,9 +31,9 @@ function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
   // Colons have a meaning for `scp` and Docker, and leading dashes look like flags.
   const nameOf = ({ host }: Address) => host.replaceAll(/[^\w.-]/g, "-").replace(/^-+/, "");
   const names = addresses.map(nameOf);
-  const folders = addresses.map((address, index) => {
+  const folders = addresses.map((address) => {
     const name = nameOf(address);
-    const isTaken = [OPERATOR_FOLDER, IMAGE_FOLDER].includes(name) || names.some((other, at) => at !== index && other === name);
+    const isTaken = [OPERATOR_FOLDER, IMAGE_FOLDER].includes(name) || names.indexOf(name) !== names.lastIndexOf(name);
     return { ...address, folder: isTaken ? `${name}-${address.port}` : name };
   });
   const twice = folders.find(({ folder }, index) => folders.findIndex((other) => other.folder === folder) !== index);
@@ -41,7 +41,8 @@ function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
   return folders;
 }
 
-/** The folder `to` must not exist on the host yet, or `scp` creates a subfolder in it. */
-export function copyCommand({ host, folder }: Pick<ReplicaHost, "host" | "folder">, to = "bft"): string {
-  return `scp -r ${shellWord(folder)} ${isIPv6(host) ? `[${host}]` : host}:${to}`;
+/** The commands that start a host's replica. The folder `to` must not exist on the host yet, or `scp` creates a subfolder in it. */
+export function startCommands(host: string, folder: string, to = "bft"): readonly string[] {
+  if (isLoopback(host)) return [`bft run --dir ${shellWord(folder)}`];
+  return [`scp -r ${shellWord(folder)} ${isIPv6(host) ? `[${host}]` : host}:${to}`, `ssh -t ${host} bft run --dir ${to}`];
 }

@@ -1,4 +1,3 @@
-import { protocolNamed } from "@bft/core/protocols";
 import {
   addressText,
   adoptInHostFolders,
@@ -26,7 +25,7 @@ import type { Output } from "../command-line/output.js";
 import { hostsOf } from "../init/hosts.js";
 import { counted, idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
 import { changeAlone } from "../up/lock.js";
-import { isDone, type NewHost, readyHosts } from "./hosts.js";
+import { isDone, type NewHost, readyHosts, sizeAfter } from "./hosts.js";
 import { caughtUp, type Notes, presentIn } from "./present.js";
 
 /** The time limit for copying the files of leaving replicas. It is short, or a liar could delay its replacement by sending slowly. */
@@ -78,29 +77,23 @@ export async function withOtherMembers(
   if (isLocal && hosts !== undefined)
     throw misuse("this cluster runs on one machine, so its new replicas do, too; omit the hosts");
   const named = hosts === undefined ? [] : hostsOf(hosts, config.replicas[0]?.port ?? 0);
-  return changeAlone(cluster, async (present) => {
-    if (isLocal) return inSteps(present, change, output, changeHere);
-    const now = { ...present, config: await presentCluster(present.dir) };
+  return changeAlone(cluster, async (locked) => {
+    const before = isLocal ? locked : { ...locked, config: await presentCluster(locked.dir) };
     // An earlier run of this command might have been interrupted after its change took effect.
-    if (isDone(now, change, named)) {
-      adoptInHostFolders(now.dir, now.config);
-      return { ...now, tookMs: null };
+    if (!isLocal && isDone(before, change, named)) {
+      adoptInHostFolders(before.dir, before.config);
+      return { ...before, tookMs: null };
     }
-    const ready = await readyHosts(now, change, named, output);
-    return inSteps(now, change, output, (each, step) => changeThere(each, step, ready));
+    const ready = isLocal ? null : await readyHosts(before, change, named, output);
+    const beganMs = performance.now();
+    let present = before;
+    for (const step of stepsTo(before.config, change)) {
+      if (present !== before) await caughtUp(present, before.config, output);
+      const next = ready === null ? await changeHere(present, step) : await changeThere(present, step, ready);
+      present = { ...before, config: next };
+    }
+    return { ...present, tookMs: performance.now() - beganMs };
   });
-}
-
-type MakeStep = (present: Cluster, step: MemberChange) => Promise<ClusterConfig>;
-
-async function inSteps(cluster: Cluster, change: MemberChange, output: Notes, make: MakeStep) {
-  const beganMs = performance.now();
-  let present = cluster;
-  for (const step of stepsTo(cluster.config, change)) {
-    if (present !== cluster) await caughtUp(present, cluster.config, output);
-    present = { ...cluster, config: await make(present, step) };
-  }
-  return { ...present, tookMs: performance.now() - beganMs };
 }
 
 /** Starts the new replicas on this machine. Replicas with new ids start before the change, and stop again if it fails. */
@@ -141,7 +134,7 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
 async function changeThere(cluster: Cluster, change: MemberChange, ready: readonly NewHost[]): Promise<ClusterConfig> {
   const { dir, config } = cluster;
   const first = config.replicas.length;
-  const count = change.kind === "resize" ? (change.count ?? protocolNamed(config.protocol).replicasFor(change.faults)) : first;
+  const count = sizeAfter(config, change);
   const hosts = change.kind === "replace" ? ready : ready.filter(({ id }) => id >= first && id < count);
   const leaving = idsOf(config.replicas).filter((id) => id >= count || hosts.some((host) => host.id === id));
   const [present] = await Promise.all([

@@ -1,4 +1,4 @@
-import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync } from "node:fs";
 import path from "node:path";
 import { range, toHex } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
@@ -16,14 +16,12 @@ import {
   type ReplicaHost,
   replicaKeyFiles,
   replicaProcess,
-  shellWord,
 } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
 import type { Address } from "../command-line/address.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import { unit, unitName } from "../init/deployment/systemd.js";
-import { toolsIn } from "../init/deployment/write.js";
-import { copyCommand } from "../init/hosts.js";
+import { toolsIn, writeUnit } from "../init/deployment.js";
+import { startCommands } from "../init/hosts.js";
 import { span } from "../terminal/line.js";
 import type { Notes } from "./present.js";
 
@@ -44,8 +42,7 @@ export async function readyHosts(
 ): Promise<readonly NewHost[]> {
   const { dir, config } = cluster;
   const first = config.replicas.length;
-  const last = change.kind === "replace" ? 0 : protocolNamed(config.protocol).replicasFor(change.faults);
-  const ids = change.kind === "replace" ? change.replicas : range(Math.max(0, last - first), first);
+  const ids = change.kind === "replace" ? change.replicas : range(Math.max(0, sizeAfter(config, change) - first), first);
   // A large change takes several steps. If an earlier command was interrupted between two steps, some named hosts are already members.
   const isTaken = (host: ReplicaHost) => config.replicas.some((replica) => isAt(host, replica));
   const hosts = named.length > ids.length ? named.filter((host) => !isTaken(host)) : named;
@@ -58,13 +55,17 @@ export async function readyHosts(
   for (const [i, host] of hosts.entries()) {
     const id = ids[i] ?? 0;
     const { folder, key, renamed } = placeFor(cluster, change, host, id);
-    if (renamed !== null) for (const text of aboutRenamed(host.host, folder, renamed)) output.note(text);
+    if (renamed !== null) noteRenamed(host.host, folder, renamed, output);
     ready.push({ ...host, folder, id, key: key ?? (await createNewcomerFolder(dir, config, folder, id)) });
     const file = addUnit(config, { ...host, folder, id });
     if (file !== null) output.note(`${file} is for systemd; its first lines say how to use it`);
   }
   if (ready.length > 0) await waitFor(dir, ready, output);
   return ready;
+}
+
+export function sizeAfter({ protocol, replicas }: ClusterConfig, change: MemberChange): number {
+  return change.kind === "resize" ? (change.count ?? protocolNamed(protocol).replicasFor(change.faults)) : replicas.length;
 }
 
 function isAt({ host, port }: ReplicaHost, replica: Address): boolean {
@@ -74,10 +75,7 @@ function isAt({ host, port }: ReplicaHost, replica: Address): boolean {
 type Folder = Pick<Cluster, "dir" | "config">;
 
 export function isDone({ dir, config }: Folder, change: MemberChange, hosts: readonly ReplicaHost[]): boolean {
-  if (change.kind === "resize") {
-    const count = protocolNamed(config.protocol).replicasFor(change.faults);
-    return config.faults === change.faults && config.replicas.length === count;
-  }
+  if (change.kind === "resize") return config.faults === change.faults && config.replicas.length === sizeAfter(config, change);
   const [id = 0] = change.replicas;
   const [host] = hosts;
   const member = config.replicas[id];
@@ -121,34 +119,26 @@ export function placeFor({ dir, config }: Folder, change: MemberChange, host: Re
 }
 
 /** Writes a unit for systemd if the other hosts have one. Returns its path. */
-export function addUnit({ replicas }: ClusterConfig, { host, port, folder, id }: Omit<NewHost, "key">): string | null {
-  if (!toolsIn(path.dirname(folder)).includes("systemd")) return null;
-  const name = unitName(replicas, id, host, port);
-  const file = path.join(folder, `${name}.service`);
-  writeFileSync(file, unit(id, name), { mode: 0o600 });
-  return file;
+export function addUnit({ replicas }: ClusterConfig, host: Omit<NewHost, "key">): string | null {
+  return toolsIn(path.dirname(host.folder)).includes("systemd") ? writeUnit(replicas, host.id, host) : null;
 }
 
 function isUnfinished(folder: string): boolean {
   return existsSync(new ClusterPaths(folder).keys) && replicaKeyFiles(folder).length === 0;
 }
 
-function aboutRenamed(host: string, folder: string, renamed: string): readonly string[] {
-  const there = `if ${host} still has the folder bft of that replica, stop the replica and rename its folder, too:`;
-  return [
-    `${folder} belonged to an earlier replica, and is now ${renamed}`,
-    ...(isLoopback(host) ? [] : [there, `  ssh ${host} mv bft bft${renamed.slice(folder.length)}`]),
-  ];
+function noteRenamed(host: string, folder: string, renamed: string, output: Notes): void {
+  output.note(`${folder} belonged to an earlier replica, and is now ${renamed}`);
+  if (isLoopback(host)) return;
+  output.note(`if ${host} still has the folder bft of that replica, stop the replica and rename its folder, too:`);
+  output.note(`  ssh ${host} mv bft bft${renamed.slice(folder.length)}`);
 }
 
 async function waitFor(dir: string, hosts: readonly NewHost[], output: Notes): Promise<void> {
   output.note(
     "install bft on each new host; then copy its folder there, and start its replica, with these commands in terminals of their own:",
   );
-  for (const { host, folder } of hosts) {
-    const there = `${copyCommand({ host, folder })} && ssh -t ${host} bft run --dir bft`;
-    output.note(span(`  ${isLoopback(host) ? `bft run --dir ${shellWord(folder)}` : there}`, "strong"));
-  }
+  for (const { host, folder } of hosts) output.note(span(`  ${startCommands(host, folder).join(" && ")}`, "strong"));
   const keys = hosts.map(({ key }) => key);
   await newcomersReady(dir, keys, (ready) => {
     for (const host of hosts)

@@ -1,15 +1,20 @@
-export interface Template {
-  /** Returns the content of each new file, by file name. `text` is the source code that a new protocol is copied from. */
-  readonly files: (name: string, text: string) => Readonly<Record<string, string>>;
+interface Example {
+  readonly text: string;
+  /** Code comes with a test, which can use `assert` and `test`. */
+  readonly test?: string;
   /** Commands to try out the example. */
-  readonly next: (name: string) => readonly string[];
+  readonly next: string[];
 }
 
-export const TEMPLATES: Readonly<Record<"experiment" | "lie" | "protocol" | "scenario" | "service", Template>> = {
-  experiment: {
-    next: (name) => [`bft experiment run ${name}.yaml`],
-    files: (name) => ({
-      [`${name}.yaml`]: `name: ${name}
+export type Kind = "experiment" | "lie" | "protocol" | "scenario" | "service";
+
+/** `source` is the code that a new protocol is copied from. */
+type Template = (wanted: Readonly<Record<"name" | "file" | "source", string>>) => Example;
+
+export const TEMPLATES: Readonly<Record<Kind, Template>> = {
+  experiment: ({ name, file }) => ({
+    next: [`bft experiment run ${file}`],
+    text: `name: ${name}
 about: How protocols scale over five continents, and what happens when the leader crashes.
 protocols: [pbft, hotstuff]
 replicas: [4, 16, 32]
@@ -20,21 +25,15 @@ faults: { none: [], crash: [kill primary @8s] }
 seeds: 1
 plots: [latency over throughput, throughput over replicas, throughput over time]
 `,
-    }),
-  },
-  lie: {
-    next: (name) => [
-      `bft byzantine 1 ./${name}.js`,
-      `bft sim run --liars 1 --behaviour ./${name}.js --seeds 100`,
-      `node --test ${name}.test.js`,
-    ],
-    files: (name) => ({
-      [`${name}.js`]: `/**
+  }),
+  lie: ({ file }) => ({
+    next: [`bft byzantine 1 ./${file}`, `bft sim run --liars 1 --behaviour ./${file} --seeds 100`],
+    text: `/**
  * Gives clients a wrong answer, and sends nothing to the last replica.
  *
  * This is called with every message that the lying replica wants to send, once for each receiver.
  * Return another message to send that one instead, null to send nothing, or undefined to tell the truth.
- * To see the messages, add console.log(to, message) and run: bft sim replay --seed 1 --liars 1 --behaviour ./${name}.js
+ * To see the messages, add console.log(to, message) and run: bft sim replay --seed 1 --liars 1 --behaviour ./${file}
  *
  * @type {import("bft-cli/lie").Lie}
  */
@@ -43,9 +42,7 @@ export default function lie(message, to, liar) {
   if (to === liar.replicas - 1) return null;
 }
 `,
-      [`${name}.test.js`]: `import assert from "node:assert/strict";
-import test from "node:test";
-import lie from "./${name}.js";
+    test: `import lie from "./${file}";
 
 const liar = { id: 1, replicas: 4, faults: 1, accomplices: [1], random: Math.random };
 
@@ -54,19 +51,11 @@ test("the last replica hears nothing, and the others hear the truth", () => {
   assert.equal(lie({ kind: "prepare" }, 2, liar), undefined);
 });
 `,
-    }),
-  },
-  protocol: {
-    next: (name) => [
-      `bft sim run --protocol ./${name}.js --seeds 100`,
-      `bft up --protocol ./${name}.js`,
-      `node --test ${name}.test.js`,
-    ],
-    files: (name, text) => ({
-      [`${name}.js`]: text,
-      [`${name}.test.js`]: `import assert from "node:assert/strict";
-import test from "node:test";
-import protocol from "./${name}.js";
+  }),
+  protocol: ({ file, source }) => ({
+    next: [`bft sim run --protocol ./${file} --seeds 100`, `bft up --protocol ./${file}`],
+    text: source,
+    test: `import protocol from "./${file}";
 
 test("only one of four replicas proposes the waiting requests", () => {
   const batch = { digest: "a" };
@@ -96,12 +85,10 @@ test("only one of four replicas proposes the waiting requests", () => {
   assert.equal(proposers.length, 1);
 });
 `,
-    }),
-  },
-  scenario: {
-    next: (name) => [`bft compare ${name}.yaml --sim`, `bft scenario run ${name}.yaml`],
-    files: (name) => ({
-      [`${name}.yaml`]: `name: ${name}
+  }),
+  scenario: ({ name, file }) => ({
+    next: [`bft compare ${file} --sim`, `bft scenario run ${file}`],
+    text: `name: ${name}
 about: The leader crashes, and the others go on without it.
 steps:
   - submit: set x 1
@@ -111,17 +98,10 @@ steps:
   - restart: one down
   - expect: { agreement: held, linearizability: held }
 `,
-    }),
-  },
-  service: {
-    next: (name) => [
-      `bft up --service ./${name}.js`,
-      'bft submit "vote ann"',
-      `bft sim run --service ./${name}.js --seeds 100`,
-      `node --test ${name}.test.js`,
-    ],
-    files: (name) => ({
-      [`${name}.js`]: `/**
+  }),
+  service: ({ file }) => ({
+    next: [`bft up --service ./${file}`, 'bft submit "vote ann"', `bft sim run --service ./${file} --seeds 100`],
+    text: `/**
  * Counts votes. Every replica runs this for every operation, in the same order.
  * Keep everything in the store: variables are lost after each operation.
  *
@@ -139,9 +119,7 @@ export default function execute(store, operation) {
 /** Operations for bft sim and bft bench. */
 export const examples = ["vote ann", "vote bob", "result ann"];
 `,
-      [`${name}.test.js`]: `import assert from "node:assert/strict";
-import test from "node:test";
-import execute from "./${name}.js";
+    test: `import execute from "./${file}";
 
 test("two votes are counted", () => {
   const values = new Map();
@@ -151,6 +129,5 @@ test("two votes are counted", () => {
   assert.equal(execute(store, "result ann"), 2);
 });
 `,
-    }),
-  },
+  }),
 };

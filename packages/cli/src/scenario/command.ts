@@ -5,9 +5,9 @@ import { Args, Flags } from "@oclif/core";
 import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import type { Context } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { wholeNumberFlag } from "../command-line/flags.js";
+import { numberFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
-import { allowOwnCode, allowProgram, allowService } from "../command-line/own-code.js";
+import { allowOwnModules, allowProgram, allowService } from "../command-line/own-code.js";
 import { SEED_MAX } from "../sim/flags.js";
 import { span } from "../terminal/line.js";
 import { serviceToReplicate } from "../up/own-service.js";
@@ -25,7 +25,7 @@ type PlayFlags = Readonly<{ sim: boolean; honest: boolean; seed: number; keep?: 
 export async function requestFor(nameOrFile: string, flags: PlayFlags, context: Context, guest?: string) {
   const { sim, seed, honest, keep = false } = flags;
   const { root, replicaCommand, output, signals } = context;
-  allowOwnCode(root);
+  allowOwnModules();
   allowProgram(guest);
   const scenario = await loadScenario(nameOrFile, scenarioFolder(root), (problem) => output.note(span(problem, "bad")), guest);
   const { faults, service } = scenario;
@@ -105,6 +105,6 @@ export const scenarioArg = Args.string({
 
 export const playFlags = {
   sim: Flags.boolean({ summary: "run in the simulator, without starting processes" }),
-  seed: wholeNumberFlag("random seed for the simulation", 0, SEED_MAX, { default: 1, helpValue: "<seed>" }),
+  seed: numberFlag("random seed for the simulation", 0, SEED_MAX, { default: 1, helpValue: "<seed>" }),
   honest: Flags.boolean({ default: false, summary: "omit the lies; every protocol should then reach agreement" }),
 };

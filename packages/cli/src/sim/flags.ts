@@ -1,9 +1,8 @@
-import { Flags } from "@oclif/core";
-import { wholeNumberFlag } from "../command-line/flags.js";
+import { listFlag, numberFlag, optionalArg, textFlag } from "../command-line/flags.js";
 
-function pinFlag(summary: string, helpValue: string) {
-  return Flags.string({ summary, helpValue, helpGroup: "SIMULATION" });
-}
+const GROUP = { helpGroup: "SIMULATION" };
+
+const pinFlag = (summary: string, helpValue: string) => textFlag(summary, helpValue, GROUP);
 
 export const pinFlags = {
   f: pinFlag("number of faulty replicas that the cluster tolerates", "<0-5>"),
@@ -17,22 +16,21 @@ export const pinFlags = {
     'how the liars lie: a name from bft byzantine --list, a file that defines your own lie, or "any"',
     "<name|./file.js>",
   ),
-  set: Flags.string({
-    summary: "set any option, such as drop=0.3; can be repeated; to see all options: bft sim run --list",
-    helpValue: "<option=value>",
-    multiple: true,
-    helpGroup: "SIMULATION",
-  }),
+  set: listFlag(
+    "set any option, such as drop=0.3; can be repeated; to see all options: bft sim run --list",
+    "<option=value>",
+    GROUP,
+  ),
 };
 
-export const outFlag = Flags.string({
-  summary: "folder for the results; its 'latest' link points to the newest ones",
-  helpValue: "<folder>",
+export const outFlag = textFlag("folder for the results; its 'latest' link points to the newest ones", "<folder>", {
   default: ".bft-sim",
 });
 
+export const transcriptArg = optionalArg("file with a transcript, instead of --seed");
+
 export const SEED_MAX = 4_294_967_295;
 
-export const seedFlag = wholeNumberFlag("seed to run; repeat the simulation flags of the search that found it", 0, SEED_MAX, {
+export const seedFlag = numberFlag("seed to run; repeat the simulation flags of the search that found it", 0, SEED_MAX, {
   helpValue: "<seed>",
 });

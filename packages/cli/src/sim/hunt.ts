@@ -1,36 +1,31 @@
 import { EventEmitter, once } from "node:events";
 import { Worker } from "node:worker_threads";
-import type { SimulationReport, Steering, Violation } from "@bft/sim";
+import type { SimulationReport, Steering } from "@bft/sim";
 import { CliError, misuse, reasonOf } from "../command-line/errors.js";
 import { answerOf } from "../command-line/worker.js";
-import { type PinTexts, pinFlagsText, withLike } from "./subject.js";
+import { flagsToRepeat, type PinTexts } from "./subject.js";
 
-export interface SeedOutcome extends SimulationReport {
+export interface SeedTask {
   readonly seed: number;
   /** The earlier seed from which this one copies most options, or null. */
   readonly like: number | null;
-  /** What a user's program did differently when the seed ran again. */
+  /** A seed that fails runs twice, to find out whether a user's program is deterministic. This forces the second run. */
+  readonly isRepeated: boolean;
+}
+
+export interface SeedOutcome extends SimulationReport, Omit<SeedTask, "isRepeated"> {
+  /** What a user's program did differently when the seed ran again. The first seed runs twice even if it passes. */
   readonly different: string | null;
 }
 
-export interface SeedViolation extends Pick<SeedOutcome, "seed" | "like" | "plan" | "different"> {
-  readonly violation: Violation;
-}
-
-/** A seed that fails runs twice, to find out whether a user's program is deterministic. `isRepeated` forces the second run. */
-export type SeedRunner = (seed: number, like: number | null, isRepeated?: boolean) => Promise<SeedOutcome>;
+export type SeedRunner = (task: SeedTask) => Promise<SeedOutcome>;
 
 /** `undecided` is the number of seeds whose client history was too long to check. */
 const NOTHING = { simulatedMs: 0, delivered: 0, answered: 0, crashes: 0, transfers: 0, lies: 0, clientLies: 0, undecided: 0 };
 
-export type HuntTotals = Readonly<typeof NOTHING>;
-
 export interface HuntProgress {
   readonly done: number;
-  readonly totals: HuntTotals;
-  readonly violations: readonly SeedViolation[];
-  /** The first seed runs twice even if it passes. This is what a user's program did differently the second time. */
-  readonly different: string | null;
+  readonly totals: Readonly<typeof NOTHING>;
 }
 
 export interface HuntOptions {
@@ -41,29 +36,25 @@ export interface HuntOptions {
   readonly runners: readonly SeedRunner[];
   /** If this resolves, running seeds are abandoned. */
   readonly stop: Promise<unknown>;
-  readonly onProgress: (progress: HuntProgress) => void;
+  readonly onSeed: (outcome: SeedOutcome, progress: HuntProgress) => void;
 }
 
 /** Counts the results in seed order, so the number of runners does not change the outcome. @throws the first error of a runner */
-export async function hunt({ from, seeds, keepGoing, steering, runners, stop, onProgress }: HuntOptions): Promise<HuntProgress> {
+export async function hunt({ from, seeds, keepGoing, steering, runners, stop, onSeed }: HuntOptions): Promise<HuntProgress> {
   const waiting = new Map<number, SeedOutcome | Error>();
   const signals = new EventEmitter().setMaxListeners(0);
   let next = from;
   let counted = from;
   let end = from + seeds;
   let stopped = false;
-  const totals = { ...NOTHING };
-  const violations: SeedViolation[] = [];
-  const progress = { done: 0, totals, violations, different: null as string | null };
-  const count = ({ seed, like, different, plan, situations, stats, undecided, violation }: SeedOutcome) => {
-    waiting.delete(seed);
-    steering.learn(seed, situations);
-    const counts = { ...stats, undecided: undecided ? 1 : 0 };
-    for (const name of Object.keys(totals) as (keyof HuntTotals)[]) totals[name] += counts[name];
-    if (violation !== null) violations.push({ seed, like, plan, violation, different });
-    else progress.different ??= different;
+  const progress = { done: 0, totals: { ...NOTHING } };
+  const count = (outcome: SeedOutcome) => {
+    waiting.delete(outcome.seed);
+    steering.learn(outcome.seed, outcome.situations);
+    const counts = { ...outcome.stats, undecided: outcome.undecided ? 1 : 0 };
+    for (const name of Object.keys(NOTHING) as (keyof typeof NOTHING)[]) progress.totals[name] += counts[name];
     progress.done += 1;
-    onProgress(progress);
+    onSeed(outcome, progress);
   };
   const work = async (runner: SeedRunner) => {
     while (!stopped && next < end) {
@@ -72,7 +63,9 @@ export async function hunt({ from, seeds, keepGoing, steering, runners, stop, on
         continue;
       }
       const seed = next++;
-      const result = await runner(seed, steering.choose(seed), seed === from).catch((error: Error) => error);
+      const result = await runner({ seed, like: steering.choose(seed), isRepeated: seed === from }).catch(
+        (error: Error) => error,
+      );
       if (stopped) return;
       waiting.set(seed, result);
       if (result instanceof Error || (result.violation !== null && !keepGoing)) end = Math.min(end, seed + 1);
@@ -93,8 +86,6 @@ export async function hunt({ from, seeds, keepGoing, steering, runners, stop, on
   return progress;
 }
 
-export type WorkerSeed = Pick<SeedOutcome, "seed" | "like"> & { readonly isRepeated: boolean };
-
 /** A thread runs one seed at a time, and ends at the first error. */
 export function startWorkers(file: string, jobs: number, pins: PinTexts) {
   const workers = Array.from({ length: jobs }, () => new Worker(file, { workerData: pins }));
@@ -105,14 +96,11 @@ export function startWorkers(file: string, jobs: number, pins: PinTexts) {
 }
 
 function runnerOf(worker: Worker, pins: PinTexts): SeedRunner {
-  return async (seed, like, isRepeated = false) => {
-    try {
-      return await answerOf<SeedOutcome>(worker, { seed, like, isRepeated } satisfies WorkerSeed);
-    } catch (error) {
+  return (task) =>
+    answerOf<SeedOutcome>(worker, task).catch((error: unknown) => {
+      const { seed, like } = task;
       if (error instanceof RangeError) throw misuse(`seed ${seed}: ${error.message}`);
-      const replay = `bft sim replay --seed ${seed}${pinFlagsText(withLike(pins, like))}`;
       const what = `seed ${seed} caused an error in the simulator: ${reasonOf(error)}`;
-      throw new CliError("simulator-failed", `${what}; to reproduce it: ${replay}`);
-    }
-  };
+      throw new CliError("simulator-failed", `${what}; to reproduce it: bft sim replay ${flagsToRepeat(seed, like, pins)}`);
+    });
 }

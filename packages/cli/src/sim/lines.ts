@@ -3,7 +3,7 @@ import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { ANY, type OptionInfo, type Pins, type Plan, reasonIn, type SimulationStats, type Violation } from "@bft/sim";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { compact, counted, fit, printable, shorten, timeSpan } from "../terminal/text.js";
-import type { HuntTotals, SeedViolation } from "./hunt.js";
+import type { HuntProgress } from "./hunt.js";
 
 const EVERY_MS = 200;
 
@@ -24,10 +24,8 @@ export class ProgressLine {
   }
 }
 
-export interface HuntCounts {
-  readonly done: number;
+export interface HuntCounts extends HuntProgress {
   readonly seeds: number;
-  readonly totals: Pick<HuntTotals, "simulatedMs" | "delivered" | "lies" | "undecided">;
   readonly violations: number;
   readonly elapsedMs: number;
 }
@@ -49,7 +47,6 @@ function amounts({ done, elapsedMs, totals: { simulatedMs, delivered, lies } }: 
 export interface HuntEnd extends HuntCounts {
   readonly from: number;
   readonly interrupted: boolean;
-  readonly keepGoing: boolean;
   readonly folder: string;
   readonly coverage: ReturnType<typeof coverageOf>;
   readonly missing: string | null;
@@ -66,45 +63,42 @@ export function coverageOf(situations: ReadonlySet<string>, protocol: string) {
 const NEVER_SHOWN = 5;
 
 export function huntLines(end: HuntEnd): readonly Line[] {
-  const { from, done, seeds, violations, elapsedMs, interrupted, keepGoing, folder, totals, missing } = end;
+  const { from, done, seeds, violations, elapsedMs, interrupted, folder, totals, missing } = end;
   const passed = missing === null ? span("no violation", interrupted ? "warn" : "good") : span("unknown", "warn");
   const verdict = violations > 0 ? span(counted(violations, "violation"), "bad") : passed;
   const some = done === 1 ? `seed ${from}` : `seeds ${from} to ${from + done - 1}`;
   const range = done === 0 ? "no seed" : some;
   const next = `--from ${from + done}`;
   const rest = interrupted ? `; interrupted; to continue: ${next}` : `; to continue: --keep-going or ${next}`;
-  const left = done < seeds && (interrupted || (!keepGoing && violations > 0)) ? rest : "";
+  const left = done < seeds ? rest : "";
   const { situations, reasons, never } = end.coverage;
   const refused = `replicas refused messages in ${compact(situations)} situations`;
   const unseen = never.length === 0 || never.length > NEVER_SHOWN ? "" : `, never for: ${never.join(", ")}`;
   const undecided = `${counted(totals.undecided, "seed")} with a client history that was too long to check; all other checks were done`;
-  return [
+  return truthy([
     [verdict, span(missing === null ? ` in ${range}${left}` : `: in ${range}, ${missing}${left}`)],
     [span(`${[timeSpan(elapsedMs), ...amounts(end)].join(", ")}; results: ${folder}`, "dim")],
     // Users' programs don't say why they ignore a message.
-    ...(reasons === 0 ? [] : [[span(`${refused}, for ${reasons - never.length} of ${reasons} reasons${unseen}`, "dim")]]),
-    ...(totals.undecided === 0 ? [] : [[span(undecided, "warn")]]),
-  ];
+    reasons > 0 && [span(`${refused}, for ${reasons - never.length} of ${reasons} reasons${unseen}`, "dim")],
+    totals.undecided > 0 && [span(undecided, "warn")],
+  ]);
 }
 
-type FoundViolation = Pick<SeedViolation, "seed" | "violation"> &
-  Partial<Pick<SeedViolation, "different">> &
-  Readonly<Record<"transcript" | "replay" | "shrink", string>>;
+export interface FoundViolation extends Readonly<Record<"transcript" | "replay" | "shrink", string>> {
+  readonly seed: number;
+  readonly violation: Violation;
+  readonly different?: string;
+}
 
-export function violationLines(found: FoundViolation): readonly Line[] {
-  const { seed, violation, different = null, transcript, replay, shrink } = found;
-  return [
+export function violationLines({ seed, violation, different, transcript, replay, shrink }: FoundViolation): readonly Line[] {
+  return truthy([
     [span(`seed ${seed}: `, "strong"), ...verdictLine(violation)],
     ...panicLines(violation),
-    ...(different === null ? [] : [[span(`  ${printable(different)}`, "warn")]]),
+    different && [span(`  ${different}`, "warn")],
     [span("  replay   ", "dim"), span(replay)],
     [span("  shrink   ", "dim"), span(shrink)],
     [span("  plan     ", "dim"), span(transcript)],
-  ];
-}
-
-export function differenceLine(seed: number, different: string): Line {
-  return [span(`seed ${seed}: `, "strong"), span(printable(different), "warn")];
+  ]);
 }
 
 /** Returns a warning if a requested event, such as a lie, never happened. The runs then prove nothing. */
@@ -138,7 +132,7 @@ export function verdictLine(violation: Violation | null, undecided = false, miss
 /** If a user's program crashed, its last output follows the first line of the violation's text. */
 export function panicLines(violation: Violation | null): readonly Line[] {
   const [, ...lines] = violation?.what.split("\n") ?? [];
-  return lines.map((line) => [span(`  ${printable(line)}`)]);
+  return lines.map((line) => [span(`  ${line}`)]);
 }
 
 export function planLine(plan: Plan): Line {

@@ -1,12 +1,12 @@
-import { mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, renameSync, symlinkSync } from "node:fs";
 import path from "node:path";
-import { writingTo } from "../command-line/output.js";
+import { saveFile, writingTo } from "../command-line/output.js";
 
 /** A new folder for the results of one run. The link `latest` points to the newest folder. */
 export class ResultsFolder {
   readonly path: string;
 
-  constructor(out: string, now: Date) {
+  constructor(out: string, now = new Date()) {
     this.path = writingTo(out, "--out", () => {
       mkdirSync(out, { recursive: true });
       const folder = newFolder(out, stamp(now));
@@ -21,7 +21,7 @@ export class ResultsFolder {
   /** @throws CliError if the file cannot be written */
   write(name: string, text: string): string {
     const file = path.join(this.path, name);
-    writingTo(file, "--out", () => writeFileSync(file, text));
+    saveFile(file, "--out", text);
     return file;
   }
 }

@@ -1,4 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
+import { mapFields } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { decodeText, shellWord } from "@bft/replica";
 import { ANY, drawPlan, type OptionInfo, type Pins, PLAN_OPTIONS, type Plan, parseTranscript } from "@bft/sim";
@@ -6,6 +7,7 @@ import { asMisuse, CliError, didYouMean, misuse, whyUnreadable } from "../comman
 import { allowOwnModules, allowProgram, allowService, isProgram } from "../command-line/own-code.js";
 import { behaviourNamed } from "../faults/behaviours.js";
 
+const NAMES: readonly string[] = PLAN_OPTIONS.map(({ name }) => name);
 const SHORT = ["f", "protocol", "service", "liars", "behaviour"] as const;
 
 export type PinFlags = { readonly [Name in (typeof SHORT)[number]]?: string | undefined } & {
@@ -13,7 +15,7 @@ export type PinFlags = { readonly [Name in (typeof SHORT)[number]]?: string | un
 };
 
 /** The pinned options with their values as text, for worker threads and suggested commands. */
-export type PinTexts = readonly (readonly [name: string, text: string])[];
+export type PinTexts = Readonly<Record<string, string>>;
 
 /** In the order of `PLAN_OPTIONS`. @throws CliError if an option does not exist or is given twice */
 export function pinTextsOf(flags: PinFlags): PinTexts {
@@ -25,41 +27,35 @@ export function pinTextsOf(flags: PinFlags): PinTexts {
     if (texts.has(name)) throw misuse(`${name} is set twice; omit one of them`);
     texts.set(optionNamed(name).name, value);
   }
-  const position = (name: string) => PLAN_OPTIONS.findIndex((option) => option.name === name);
-  return [...texts].sort(([a], [b]) => position(a) - position(b));
+  return Object.fromEntries([...texts].sort(([a], [b]) => NAMES.indexOf(a) - NAMES.indexOf(b)));
 }
 
 /** Also loads a user's own service, and starts a protocol that is a program. @throws CliError if a value is invalid */
 export async function pinsOf(texts: PinTexts): Promise<Pins> {
   allowOwnModules();
-  const { service, protocol = DEFAULT_PROTOCOL } = Object.fromEntries(texts);
+  const { service, protocol = DEFAULT_PROTOCOL } = texts;
   await allowService(service);
   allowProgram(protocol);
-  return Object.fromEntries(texts.map(([name, text]) => [name, pinnedValue(optionNamed(name), text, protocol)]));
+  return mapFields(texts, (text, name) => pinnedValue(name, text, protocol));
 }
 
-function pinnedValue(option: OptionInfo, text: string, protocol: string): string | number | boolean {
-  const known = ALL_PROTOCOL_NAMES.find((name) => name === protocol);
-  if (option.name === "behaviour" && text !== ANY && known !== undefined) behaviourNamed(known, text);
-  return asMisuse(() => option.parse(text));
+function pinnedValue(name: string, text: string, protocol: string): string | number | boolean {
+  if (name === "behaviour" && text !== ANY && ALL_PROTOCOL_NAMES.includes(protocol)) behaviourNamed(protocol, text);
+  return asMisuse(() => optionNamed(name).parse(text));
 }
 
 function optionNamed(name: string): OptionInfo {
   const option = PLAN_OPTIONS.find((each) => each.name === name);
   if (option !== undefined) return option;
-  const names = PLAN_OPTIONS.map((each) => each.name);
-  throw misuse(`there is no option "${name}"${didYouMean(name, names)}; to see all options: bft sim run --list`);
+  throw misuse(`there is no option "${name}"${didYouMean(name, NAMES)}; to see all options: bft sim run --list`);
 }
 
-export function withLike(texts: PinTexts, like: number | null): PinTexts {
-  return like === null ? texts : [...texts, ["like", String(like)]];
-}
-
-export function pinFlagsText(texts: PinTexts): string {
-  const flags = texts.map(([name, text]) =>
-    SHORT.some((short) => short === name) ? ` --${name} ${shellWord(text)}` : ` --set ${shellWord(`${name}=${text}`)}`,
+/** Returns the flags with which `bft sim replay` and `bft sim shrink` repeat a seed of a search. */
+export function flagsToRepeat(seed: number, like: number | null, texts: PinTexts): string {
+  const flags = Object.entries(like === null ? texts : { ...texts, like: String(like) }).map(([name, text]) =>
+    SHORT.some((short) => short === name) ? `--${name} ${shellWord(text)}` : `--set ${shellWord(`${name}=${text}`)}`,
   );
-  return flags.join("");
+  return [`--seed ${seed}`, ...flags].join(" ");
 }
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
@@ -74,7 +70,8 @@ export async function subjectOf(file: string | undefined, { seed, ...flags }: Pi
     const pins = await pinsOf(texts);
     return { plan: planOf(seed, pins), name: `seed ${seed}`, transcript: null, pins };
   }
-  if (seed !== undefined || texts.some(([name]) => name !== "protocol")) throw misuse(COMPLETE);
+  if (seed !== undefined || Object.keys(texts).some((name) => name !== "protocol")) throw misuse(COMPLETE);
+  allowOwnModules();
   const parsed = parseTranscript(textOf(file));
   if (!parsed.ok) throw new CliError("bad-transcript", `${file}, ${parsed.error}`, 2);
   const { transcript } = parsed;

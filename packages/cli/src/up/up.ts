@@ -34,7 +34,7 @@ import { killAll, type StartOutcome, type StartReport, startAll, startReport, st
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import type { Context } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import { switchFlag, wholeNumberFlag } from "../command-line/flags.js";
+import { numberFlag, switchFlag } from "../command-line/flags.js";
 import { fromHere, type Output } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { submitToTry } from "../submit/mistyped.js";
@@ -54,7 +54,7 @@ interface Start {
 
 export const startFlags = {
   detach: switchFlag("return when the replicas are up, and keep them running", { char: "d" }),
-  port: wholeNumberFlag("replica i listens on port <base> + i (default: free ports)", 1024, 65_535, { helpValue: "<base>" }),
+  port: numberFlag("replica i listens on port <base> + i (default: free ports)", 1024, 65_535, { helpValue: "<base>" }),
   dashboard: Flags.boolean({ summary: "show the dashboard when running in a terminal", default: true, allowNo: true }),
 };
 

@@ -17,7 +17,6 @@ const COMMANDS = [
   { id: "evidence", summary: "who lied", args: {}, flags: {} },
   { id: "evidence:verify", summary: "check a proof", args: { file: {} }, flags: {} },
   { id: "sim:run", summary: "hunt", args: {}, flags: {} },
-  { id: "secret", hidden: true, args: {}, flags: {} },
 ] as unknown as readonly Grammar[];
 const VALUES = { replica: ["0", "1"], behaviour: ["equivocate", "silent"] };
 

@@ -9,7 +9,7 @@ import { createHostFolders } from "@bft/replica";
 import { expect } from "chai";
 import { parse, parseAllDocuments } from "yaml";
 import Init from "../../src/commands/init.js";
-import { writeDeployment } from "../../src/init/deployment/write.js";
+import { writeDeployment } from "../../src/init/deployment.js";
 import { hostsOf } from "../../src/init/hosts.js";
 import { refusal } from "../support/refusal.js";
 

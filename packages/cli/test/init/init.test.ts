@@ -1,20 +1,23 @@
+import { execFile } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { sameEntries, treeOf } from "@bft/core";
 import { createHostFolders, loadCluster, writeBackup } from "@bft/replica";
 import { expect } from "chai";
+import { inProject } from "../../../../test/support/project.js";
 import { DEFAULT_LIMITS, DEFAULT_TIMEOUTS } from "../../../replica/src/cluster/config.js";
 import { initialState } from "../../../replica/src/cluster/service.js";
 import Init from "../../src/commands/init.js";
-import { copyCommand, hostsOf } from "../../src/init/hosts.js";
-import { runInit } from "../../src/init/init.js";
-import type { Line } from "../../src/terminal/line.js";
+import { hostsOf, startCommands } from "../../src/init/hosts.js";
 import { refusal } from "../support/refusal.js";
+
+const bin = inProject("packages", "cli", "bin", "bft.js");
 
 describe("bft init", () => {
   it("says how to copy a folder to a host, whatever its address", () => {
-    const commands = hostsOf("node1,[fd00::1]", 7000).map((host) => copyCommand(host));
+    const commands = hostsOf("node1,[fd00::1]", 7000).map(({ host, folder }) => startCommands(host, folder)[0]);
     expect(commands).to.deep.equal(["scp -r node1 node1:bft", "scp -r fd00--1 [fd00::1]:bft"]);
   });
 
@@ -96,10 +99,17 @@ describe("bft init", () => {
     expect((await refusal(Init, "--hosts", "a,b,c", "--dir", dir, "--backup", file, "--protocol", "pbft")).message).to.include(
       "--backup",
     );
-    const request = { dir, hosts: "a,b,c,d,e", port: 7000, backup: file, tools: [] };
-    const said: string[] = [];
-    const lines = (all: readonly Line[]) => void said.push(...all.map((line) => line.map(({ text }) => text).join("")));
-    await runInit(request, { object: () => undefined, lines });
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      bin,
+      "init",
+      "--hosts",
+      "a,b,c,d,e",
+      "--dir",
+      dir,
+      "--backup",
+      file,
+    ]);
+    const said = stdout.split("\n");
     const { clusterId } = await loadCluster(join(dir, "operator"));
     const place = `bft-${clusterId.slice(0, 6)}`;
     expect(said, "the hosts can still have the folder bft of the old cluster").to.include.members([

@@ -6,7 +6,7 @@ import { writeKeyFile } from "@bft/net";
 import { type ClusterConfig, ClusterPaths, createHostFolders, type MemberChange } from "@bft/replica";
 import { expect } from "chai";
 import { newKey, renameKeys } from "../../../replica/src/cluster/keys.js";
-import { writeDeployment } from "../../src/init/deployment/write.js";
+import { writeDeployment } from "../../src/init/deployment.js";
 import { hostsOf } from "../../src/init/hosts.js";
 import { addUnit, isDone, placeFor } from "../../src/members/hosts.js";
 

@@ -39,7 +39,7 @@ class Stage {
   /** For each seed, the earlier seed that it should imitate. */
   readonly likes = new Map<number, number | null>();
   readonly repeated: number[] = [];
-  readonly runner: SeedRunner = (seed, like, isRepeated = false) => {
+  readonly runner: SeedRunner = ({ seed, like, isRepeated }) => {
     this.begun.push(seed);
     if (isRepeated) this.repeated.push(seed);
     this.likes.set(seed, like);
@@ -60,11 +60,16 @@ class Stage {
 
 const never = new Promise<never>(() => {});
 
-/** Starts a hunt with two runners on this stage. */
-function huntOn({ runner }: Stage, options: Partial<Parameters<typeof hunt>[0]>): Promise<HuntProgress> {
+type Hunted = HuntProgress & { readonly outcomes: readonly SeedOutcome[]; readonly violations: readonly SeedOutcome[] };
+
+/** Starts a hunt on this stage, by default with two runners, and collects the outcomes that it reports. */
+async function huntOn({ runner }: Stage, options: Partial<Parameters<typeof hunt>[0]>): Promise<Hunted> {
   const steering = new Steering(1, true);
   const runners = [runner, runner];
-  return hunt({ from: 1, seeds: 20, keepGoing: false, steering, runners, stop: never, onProgress: () => {}, ...options });
+  const outcomes: SeedOutcome[] = [];
+  const onSeed = (each: SeedOutcome) => outcomes.push(each);
+  const progress = await hunt({ from: 1, seeds: 20, keepGoing: false, steering, runners, stop: never, onSeed, ...options });
+  return { ...progress, outcomes, violations: outcomes.filter(({ violation }) => violation !== null) };
 }
 
 interface Asked {
@@ -75,11 +80,10 @@ interface Asked {
 }
 
 /** Runs a whole hunt. Of the seeds that run at the same time, the highest one ends first. */
-async function hunted({ failing = [], keepGoing = false, jobs = 1, seeds = 20 }: Asked): Promise<HuntProgress> {
+async function hunted({ failing = [], keepGoing = false, jobs = 1, seeds = 20 }: Asked): Promise<Hunted> {
   const stage = new Stage();
   const runners = Array.from({ length: jobs }, () => stage.runner);
-  const steering = new Steering(1, true);
-  const done = hunt({ from: 1, seeds, keepGoing, steering, runners, stop: never, onProgress: () => {} });
+  const done = huntOn(stage, { seeds, keepGoing, runners });
   while (stage.running.size > 0) {
     const seed = Math.max(...stage.running.keys());
     await stage.end(seed, outcome(seed, failing, stage.likes.get(seed)));
@@ -142,13 +146,13 @@ describe("a hunt over seeds", () => {
     await stage.end(2, outcome(2, []));
     await stage.end(1, { ...outcome(1, []), different: "another timeout" });
     expect(stage.repeated).to.deep.equal([1]);
-    expect((await all).different).to.equal("another timeout");
+    expect((await all).outcomes.map(({ different }) => different)).to.deep.equal(["another timeout", null]);
   });
 
   it("reports progress in seed order", async () => {
     const progress: number[] = [];
     const stage = new Stage();
-    const all = huntOn(stage, { seeds: 3, onProgress: ({ done }) => progress.push(done) });
+    const all = huntOn(stage, { seeds: 3, onSeed: (_, { done }) => progress.push(done) });
     await stage.end(2, outcome(2, []));
     expect(progress).to.deep.equal([]);
     await stage.end(1, outcome(1, []));

@@ -14,14 +14,22 @@ import {
 } from "../../src/sim/lines.js";
 import { lineText } from "../../src/terminal/line.js";
 
-const totals = { simulatedMs: 7_200_000, delivered: 1_234_567, lies: 42, undecided: 0 };
+const totals = {
+  simulatedMs: 7_200_000,
+  delivered: 1_234_567,
+  answered: 9,
+  crashes: 0,
+  transfers: 0,
+  lies: 42,
+  clientLies: 0,
+  undecided: 0,
+};
 const counts = { done: 412, seeds: 1000, totals, violations: 0, elapsedMs: 60_000 };
 const end: HuntEnd = {
   ...counts,
   done: 1000,
   from: 1,
   interrupted: false,
-  keepGoing: false,
   folder: ".bft-sim/x",
   coverage: { situations: 2100, reasons: 43, never: ["node-malformed", "not-a-checkpoint"] },
   missing: null,
@@ -46,7 +54,7 @@ describe("the simulator's output", () => {
     ["there is no violation", {}, "no violation in seeds 1 to 1000"],
     ["it ran only one seed", { seeds: 1, done: 1, from: 7 }, "no violation in seed 7"],
     ["there is a violation", { done: 17, violations: 1 }, "1 violation in seeds 1 to 17; to continue: --keep-going or --from 18"],
-    ["it continued after violations", { violations: 3, keepGoing: true }, "3 violations in seeds 1 to 1000"],
+    ["it continued after violations", { violations: 3 }, "3 violations in seeds 1 to 1000"],
     [
       "a requested event never happened",
       { done: 1000, missing: "no replica lied; add a liar with: --liars 1" },

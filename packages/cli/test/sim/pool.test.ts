@@ -25,8 +25,10 @@ describe("a pool of worker threads", () => {
 
   /** Runs each seed in a separate thread, and returns the outcomes and errors. */
   async function run(...seeds: readonly number[]): Promise<readonly unknown[]> {
-    const pool = startWorkers(path.join(dir, "worker.mjs"), seeds.length, [["f", "2"]]);
-    const all = seeds.map((seed, index) => pool.runners[index]?.(seed, 9).catch((error: Error) => error));
+    const pool = startWorkers(path.join(dir, "worker.mjs"), seeds.length, { f: "2" });
+    const all = seeds.map((seed, index) =>
+      pool.runners[index]?.({ seed, like: 9, isRepeated: false }).catch((error: Error) => error),
+    );
     try {
       return await Promise.all(all);
     } finally {
@@ -35,7 +37,7 @@ describe("a pool of worker threads", () => {
   }
 
   it("passes the pinned options to every thread", async () => {
-    expect(await run(1, 1)).to.deep.equal(Array(2).fill({ seed: 1, like: 9, pins: [["f", "2"]] }));
+    expect(await run(1, 1)).to.deep.equal(Array(2).fill({ seed: 1, like: 9, pins: { f: "2" } }));
   });
 
   it("treats incompatible options as a usage error", async () => {

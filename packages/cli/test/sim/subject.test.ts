@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { shellWord } from "@bft/replica";
 import { drawPlan, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { type PinFlags, pinFlagsText, pinsOf, pinTextsOf, subjectOf } from "../../src/sim/subject.js";
+import { flagsToRepeat, type PinFlags, pinsOf, pinTextsOf, subjectOf } from "../../src/sim/subject.js";
 
 const refusal = (call: () => Promise<unknown>) => call().catch(({ message }: Error) => message);
 
@@ -15,10 +15,10 @@ describe("pinned options", () => {
   });
 
   it("turns options back into flags in a fixed order", () => {
-    const text = " --f 1 --liars 2 --set drop=0.3";
-    expect(pinFlagsText(pinTextsOf({ set: ["drop=0.3", "liars=2"], f: "1" }))).to.equal(text);
-    expect(pinFlagsText(pinTextsOf({ liars: "2", f: "1", set: ["drop=0.3"] }))).to.equal(text);
-    expect(pinFlagsText([])).to.equal("");
+    const text = "--seed 7 --f 1 --liars 2 --set drop=0.3";
+    expect(flagsToRepeat(7, null, pinTextsOf({ set: ["drop=0.3", "liars=2"], f: "1" }))).to.equal(text);
+    expect(flagsToRepeat(7, null, pinTextsOf({ liars: "2", f: "1", set: ["drop=0.3"] }))).to.equal(text);
+    expect(flagsToRepeat(7, null, {})).to.equal("--seed 7");
   });
 
   const wrong: readonly (readonly [title: string, flags: PinFlags, says: RegExp])[] = [

@@ -18,9 +18,8 @@ export default clusterCommand({
     refuseUnsigned(cluster.config, cluster.dir);
     output.warn(...(await collectFiles(cluster, { wanted: ["recording", "evidence"], onStep: output.progress })));
     const report = gatherEvidence(cluster);
-    output.object(report);
     const proofs = report.proofs.map((proof) => ({ ...proof, file: fromHere(proof.file) }));
-    output.lines(evidenceLines({ ...report, proofs }, cluster.config.protocol, outputWidth(120)));
+    output.answer(report, evidenceLines({ ...report, proofs }, cluster.config.protocol, outputWidth(120)));
     const before = await beforeOf(cluster);
     if (before !== null) output.hint(beforeText(before, "evidence"));
   },

@@ -1,5 +1,5 @@
-import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
+import { fileFlag } from "../../command-line/flags.js";
 import { calibrate } from "../../experiment/calibrate.js";
 
 export default command({
@@ -11,8 +11,6 @@ export default command({
     "Exit codes: 0 for success; 1 if the cluster could not be measured; 130 if you interrupted the command.",
   ],
   examples: ["bft experiment calibrate # then write in your experiment: costs: ./costs.json"],
-  flags: {
-    output: Flags.string({ summary: "where to save the costs", helpValue: "<file>", default: "./costs.json" }),
-  },
+  flags: { output: fileFlag("where to save the costs", { default: "./costs.json" }) },
   run: (context) => calibrate(context.flags.output, context),
 });

@@ -1,5 +1,5 @@
-import { Args } from "@oclif/core";
 import { command } from "../../command-line/command.js";
+import { requiredArg } from "../../command-line/flags.js";
 import { mergeExperiment } from "../../experiment/run.js";
 
 export default command({
@@ -12,6 +12,6 @@ export default command({
   ],
   examples: ["bft experiment merge geo", "bft experiment merge geo from-host-2/geo from-host-3/geo"],
   strict: false,
-  args: { folder: Args.string({ required: true, description: "one or more folders with results" }) },
+  args: { folder: requiredArg("one or more folders with results") },
   run: (context) => mergeExperiment(context.argv, context),
 });

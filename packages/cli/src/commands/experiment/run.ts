@@ -1,5 +1,5 @@
-import { Args, Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
+import { requiredArg, switchFlag, textFlag } from "../../command-line/flags.js";
 import { jobsFlag } from "../../experiment/pool.js";
 import { runExperiment } from "../../experiment/run.js";
 import { shardFlag } from "../../experiment/shard.js";
@@ -19,13 +19,12 @@ export default command({
     "bft experiment run geo.yaml --live # add measured points to the plots; close other programs first",
     "bft experiment run geo.yaml --shard 3/40 # do one of forty equal shares, for example on one of forty machines",
   ],
-  args: { file: Args.string({ required: true, description: "the experiment, such as geo.yaml" }) },
+  args: { file: requiredArg("the experiment, such as geo.yaml") },
   flags: {
-    out: Flags.string({ summary: "folder for the results (default: the name of the experiment)", helpValue: "<folder>" }),
+    out: textFlag("folder for the results (default: the name of the experiment)", "<folder>"),
     jobs: jobsFlag,
     shard: shardFlag(),
-    live: Flags.boolean({
-      summary: "also measure the clusters of up to 31 replicas with real processes on this machine",
+    live: switchFlag("also measure the clusters of up to 31 replicas with real processes on this machine", {
       exclusive: ["shard"],
     }),
   },

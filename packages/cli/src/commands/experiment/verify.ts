@@ -1,6 +1,5 @@
-import { Args } from "@oclif/core";
 import { command } from "../../command-line/command.js";
-import { wholeNumberFlag } from "../../command-line/flags.js";
+import { numberFlag, requiredArg } from "../../command-line/flags.js";
 import { jobsFlag } from "../../experiment/pool.js";
 import { verifyExperiment } from "../../experiment/run.js";
 
@@ -12,9 +11,9 @@ export default command({
     "Exit codes: 0 if all rows are the same; 1 if one differs; 2 if nothing could be compared.",
   ],
   examples: ["bft experiment verify geo", "bft experiment verify geo --runs 50"],
-  args: { folder: Args.string({ required: true, description: "folder with the results" }) },
+  args: { folder: requiredArg("folder with the results") },
   flags: {
-    runs: wholeNumberFlag("how many runs to repeat", 1, 100_000, { default: 5 }),
+    runs: numberFlag("how many runs to repeat", 1, 100_000, { default: 5 }),
     jobs: jobsFlag,
   },
   givesVerdict: true,

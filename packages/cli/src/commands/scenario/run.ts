@@ -1,11 +1,9 @@
 import path from "node:path";
-import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
-import { protocolFlag } from "../../command-line/flags.js";
+import { fileFlag, protocolFlag, switchFlag } from "../../command-line/flags.js";
 import { pageFileIn, writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "../../scenario/lines.js";
-import { span } from "../../terminal/line.js";
 
 export default command({
   summary: "run a scenario, and explain what happens",
@@ -24,8 +22,8 @@ export default command({
   flags: {
     protocol: protocolFlag("run only on this protocol"),
     ...playFlags,
-    page: Flags.string({ summary: "write a page that shows each run", helpValue: "<file>" }),
-    keep: Flags.boolean({ summary: "keep the folders of the temporary clusters", exclusive: ["sim"] }),
+    page: fileFlag("write a page that shows each run"),
+    keep: switchFlag("keep the folders of the temporary clusters", { exclusive: ["sim"] }),
   },
   givesVerdict: true,
   async run({ args, flags, ...context }) {
@@ -49,7 +47,7 @@ export default command({
           const facts = { protocol: stage.protocol, replicas: stage.system.replicas, faults: stage.system.faults };
           const shown = violations.find(({ seq }) => seq !== null) ?? null;
           writeRunPage(file, pageFileIn(root), facts, shown, (observe) => events.forEach(observe));
-          output.note(span(`written to ${file}; open it in a browser`, "dim"));
+          output.hint(`written to ${file}; open it in a browser`);
         }
         output.lines(outcomeLines(outcome, columns));
       },

@@ -1,14 +1,12 @@
-import { writeFileSync } from "node:fs";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, simulate, tracedRun, whyDifferent } from "@bft/sim";
-import { Args } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { fileFlag } from "../../command-line/flags.js";
-import { LineWriter, writingTo } from "../../command-line/output.js";
-import { allowOwnCode, isProgram, listenToPrograms } from "../../command-line/own-code.js";
+import { LineWriter, saveFile } from "../../command-line/output.js";
+import { isProgram, listenToPrograms } from "../../command-line/own-code.js";
 import { programRunPage } from "../../grade/chart.js";
 import { pageFileIn, writeRunPage } from "../../play/page.js";
-import { pinFlags, seedFlag } from "../../sim/flags.js";
+import { pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
 import { span } from "../../terminal/line.js";
@@ -27,7 +25,7 @@ export default command({
     "bft sim replay --seed 7 --out trace.txt # write the events to a file, and print only the verdict",
     "bft sim replay --seed 7 --trace run.jsonl # save the events for charts, such as: bft trace --file run.jsonl --view 1",
   ],
-  args: { transcript: Args.string({ description: "file with a transcript, instead of --seed" }) },
+  args: { transcript: transcriptArg },
   flags: {
     seed: seedFlag,
     out: fileFlag("write the events to this file"),
@@ -36,9 +34,7 @@ export default command({
     ...pinFlags,
   },
   async run({ args, flags, output, root }) {
-    allowOwnCode(root);
-    const subject = await subjectOf(args.transcript, flags);
-    const { plan, transcript, pins } = subject;
+    const { name, plan, transcript, pins } = await subjectOf(args.transcript, flags);
     const { out, trace, page } = flags;
     const events = trace === undefined ? null : new LineWriter(trace, "--trace");
     events?.write(mergedHeaderLine(plan));
@@ -48,7 +44,7 @@ export default command({
     let now = 0;
     if (!output.json)
       listenToPrograms((replica, text) => lines?.write(`${String(now).padStart(9)} ms  replica ${replica}   writes: ${text}`));
-    const run = explaining(subject.name, () =>
+    const run = explaining(name, () =>
       tracedRun(plan, simulate, (event) => {
         now = Math.round(event.at);
         const line = format(event);
@@ -61,8 +57,7 @@ export default command({
     events?.flush();
     const { violation, undecided, stats } = run.report;
     if (page !== undefined) {
-      if (isProgram(plan.protocol))
-        writingTo(page, "--page", () => writeFileSync(page, programRunPage(pageFileIn(root), plan, violation)));
+      if (isProgram(plan.protocol)) saveFile(page, "--page", programRunPage(pageFileIn(root), plan, violation));
       else writeRunPage(page, pageFileIn(root), plan, violation, (observe) => void simulate(plan, observe));
       output.hint(`written to ${page}; open it in a browser`);
     }

@@ -1,16 +1,15 @@
 import { availableParallelism } from "node:os";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
-import { PLAN_OPTIONS, Steering, writeTranscript } from "@bft/sim";
+import { PLAN_OPTIONS, Steering, type Violation, writeTranscript } from "@bft/sim";
 import { bundled, command } from "../../command-line/command.js";
-import { numberFlag, switchFlag, wholeNumberFlag } from "../../command-line/flags.js";
+import { numberFlag, switchFlag } from "../../command-line/flags.js";
 import { outputWidth } from "../../command-line/output.js";
-import { allowOwnCode } from "../../command-line/own-code.js";
 import { rangeOf, shardFlag } from "../../experiment/shard.js";
 import { outFlag, pinFlags } from "../../sim/flags.js";
-import { hunt, type SeedViolation, startWorkers } from "../../sim/hunt.js";
+import { hunt, type SeedOutcome, startWorkers } from "../../sim/hunt.js";
 import {
   coverageOf,
-  differenceLine,
+  type FoundViolation,
   huntLines,
   neverHappened,
   optionLines,
@@ -20,7 +19,8 @@ import {
   violationLines,
 } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
-import { type PinTexts, pinFlagsText, pinsOf, pinTextsOf, planOf, withLike } from "../../sim/subject.js";
+import { flagsToRepeat, type PinTexts, pinsOf, pinTextsOf, planOf } from "../../sim/subject.js";
+import { span } from "../../terminal/line.js";
 
 export default command({
   summary: "search for broken promises (violations) in simulated clusters",
@@ -41,7 +41,7 @@ export default command({
   ],
   flags: {
     seeds: numberFlag("number of seeds", 1, 1_000_000_000, { default: 1000 }),
-    from: wholeNumberFlag("first seed", 0, 3_000_000_000, { default: 1, helpValue: "<seed>" }),
+    from: numberFlag("first seed", 0, 3_000_000_000, { default: 1, helpValue: "<seed>" }),
     jobs: numberFlag("number of seeds to run in parallel (default: one per core)", 1, 256),
     shard: shardFlag(),
     "keep-going": switchFlag("continue after a violation"),
@@ -50,11 +50,10 @@ export default command({
     ...pinFlags,
   },
   async run({ flags, output, root, signals }) {
-    allowOwnCode(root);
     const options = PLAN_OPTIONS.map(({ name, summary }) => ({ name, summary }));
     if (flags.list) return output.answer({ options }, optionLines(PLAN_OPTIONS, outputWidth(100)));
     const { from, seeds } = rangeOf(flags, flags.shard ?? null);
-    const { jobs = availableParallelism(), "keep-going": keepGoing, out } = flags;
+    const { jobs = availableParallelism(), "keep-going": keepGoing } = flags;
     const texts = pinTextsOf(flags);
     const pins = await pinsOf(texts);
     // This throws if the flags allow no plan.
@@ -62,30 +61,32 @@ export default command({
     const { mode = "random", like, protocol = DEFAULT_PROTOCOL } = pins;
     const { first: stop, stopped } = signals();
     const line = new ProgressLine();
-    const folder = new ResultsFolder(out, new Date());
+    const folder = new ResultsFolder(flags.out);
     const beganMs = performance.now();
     const elapsedMs = () => Math.round(performance.now() - beganMs);
     const steering = new Steering(from, mode === "random" && like === undefined);
     const pool = startWorkers(bundled(root, "sim-worker.js"), Math.min(jobs, seeds), texts);
-    const found: ReturnType<typeof saved>[] = [];
-    // The search can take hours, so save and print each violation at once.
-    const show = (violation: SeedViolation) => {
-      const each = saved(violation, texts, folder);
-      found.push(each);
-      line.clear();
-      output.lines([...violationLines(each), planLine(each.plan), []]);
-    };
-    const { done, totals, different } = await hunt({
+    const found: FoundViolation[] = [];
+    let different = null as string | null;
+    const { done, totals } = await hunt({
       from,
       seeds,
       keepGoing,
       steering,
       runners: pool.runners,
       stop,
-      onProgress(now) {
-        for (const violation of now.violations.slice(found.length)) show(violation);
-        if (now.different !== null && now.done === 1) output.lines([differenceLine(from, now.different), []]);
-        line.update(() => progressText({ ...now, seeds, violations: found.length, elapsedMs: elapsedMs() }));
+      onSeed(outcome, progress) {
+        if (outcome.violation !== null) {
+          // The search can take hours, so save and print each violation at once.
+          const each = saved(outcome, outcome.violation, texts, folder);
+          found.push(each);
+          line.clear();
+          output.lines([...violationLines(each), planLine(outcome.plan), []]);
+        } else if (outcome.different !== null) {
+          different = outcome.different;
+          output.lines([[span(`seed ${outcome.seed}: `, "strong"), span(different, "warn")], []]);
+        }
+        line.update(() => progressText({ ...progress, seeds, violations: found.length, elapsedMs: elapsedMs() }));
       },
     }).finally(async () => {
       line.clear();
@@ -95,21 +96,20 @@ export default command({
     const missing = found.length > 0 ? null : neverHappened(pins, totals);
     const coverage = coverageOf(steering.situations, protocol);
     const ended = { from, seeds, done, interrupted, totals, coverage, missing, elapsedMs: elapsedMs(), folder: folder.path };
-    const violations = found.map(({ plan: _, ...rest }) => rest);
-    const summary = { ...ended, pins: Object.fromEntries(texts), ...(different && { different }), violations };
+    const summary = { ...ended, pins: texts, ...(different && { different }), violations: found };
     folder.write("summary.json", `${JSON.stringify(summary, null, 2)}\n`);
-    output.answer(summary, huntLines({ ...ended, keepGoing, violations: found.length }));
+    output.answer(summary, huntLines({ ...ended, violations: found.length }));
     if (found.length > 0) return 1;
     if (interrupted) return 130;
     return missing === null ? 0 : 2;
   },
 });
 
-function saved({ seed, like, plan, violation, different }: SeedViolation, texts: PinTexts, folder: ResultsFolder) {
+function saved({ seed, like, plan, different }: SeedOutcome, violation: Violation, texts: PinTexts, folder: ResultsFolder) {
   const purpose = `seed ${seed}: ${violation.what}`;
   const text = writeTranscript({ purpose, plan, violated: violation.checker, trace: null });
   const transcript = folder.write(`seed-${seed}.txt`, text);
-  const typed = `--seed ${seed}${pinFlagsText(withLike(texts, like))}`;
+  const typed = flagsToRepeat(seed, like, texts);
   const commands = { replay: `bft sim replay ${typed}`, shrink: `bft sim shrink ${typed}` };
-  return { seed, like, violation, ...(different && { different }), plan, transcript, ...commands };
+  return { seed, like, violation, ...(different && { different }), transcript, ...commands };
 }

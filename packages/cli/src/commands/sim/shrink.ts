@@ -1,16 +1,14 @@
 import { setImmediate } from "node:timers/promises";
 import { orNull, shellWord } from "@bft/replica";
 import { type Plan, shrinkSteps, simulate, tracedRun, type Violation, writeTranscript } from "@bft/sim";
-import { Args } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { CliError } from "../../command-line/errors.js";
 import { numberFlag } from "../../command-line/flags.js";
-import { allowOwnCode, isProgram } from "../../command-line/own-code.js";
-import { outFlag, pinFlags, seedFlag } from "../../sim/flags.js";
+import { isProgram } from "../../command-line/own-code.js";
+import { outFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { ProgressLine, sizeText, verdictLine } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
-import { span } from "../../terminal/line.js";
 import type { Signals } from "../../terminal/signals.js";
 import { counted } from "../../terminal/text.js";
 
@@ -29,31 +27,28 @@ export default command({
     "bft sim shrink .bft-sim/latest/seed-7.txt # shrink a transcript of bft sim run",
     "bft sim shrink --seed 7 --runs 10000 # try more simulations",
   ],
-  args: { transcript: Args.string({ description: "file with a transcript, instead of --seed" }) },
+  args: { transcript: transcriptArg },
   flags: {
     seed: seedFlag,
     runs: numberFlag("maximum number of simulations", 1, 1_000_000, { default: 2000 }),
     out: outFlag,
     ...pinFlags,
   },
-  async run({ args, flags, output, root, signals }) {
-    allowOwnCode(root);
+  async run({ args, flags, output, signals }) {
     const { name, plan: whole } = await subjectOf(args.transcript, flags);
     const { violation } = explaining(name, () => simulate(whole));
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
     // Catch signals before printing anything. If the user presses Ctrl-C after the first line, a transcript must still be saved.
     const caught = signals();
-    output.note(span(`${name}: `), ...verdictLine(violation));
+    output.note(`${name}: `, ...verdictLine(violation));
     const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, caught).finally(caught.dispose);
     const { trace, report } = tracedRun(plan, simulate);
     const { checker: violated, what } = report.violation ?? violation;
     const purpose = `${what} (shrunk from ${name})`;
     const text = writeTranscript({ purpose, plan, violated, trace: trace.length <= TRACE_LINES_MAX ? trace : null });
-    const file = new ResultsFolder(flags.out, new Date()).write(`shrunk-${whole.seed}.txt`, text);
-    output.object({ name, violated, runs, minimal, interrupted, plan, file });
-    const lines = text.trimEnd().split("\n");
-    output.lines(lines.map((line) => [span(line)]));
+    const file = new ResultsFolder(flags.out).write(`shrunk-${whole.seed}.txt`, text);
+    output.answer({ name, violated, runs, minimal, interrupted, plan, file }, text.trimEnd().split("\n"));
     const program = isProgram(plan.protocol) ? ` --protocol ${shellWord(plan.protocol)}` : "";
     const ended = interrupted ? "interrupted" : minimal ? "it cannot get smaller" : `stopped by --runs ${flags.runs}`;
     output.note(`from ${sizeText(whole)} to ${sizeText(plan)} in ${counted(runs, "run")}: ${ended}`);

@@ -1,9 +1,83 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { isIP } from "node:net";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { OPERATOR_FOLDER, type ReplicaHost } from "@bft/replica";
-import { misuse } from "../../command-line/errors.js";
-import { type Deployment, type DeploymentFiles, HEALTH, IMAGE_FOLDER, imageFiles, RUN, STATE } from "./deployment.js";
+import { misuse } from "../command-line/errors.js";
+
+/** To build the image, Docker reads the whole folder around the Dockerfile. So the Dockerfile gets its own folder, without keys. */
+export const IMAGE_FOLDER = "image";
+
+const STATE = "/var/lib/bft";
+
+/** This port is open only inside the container. */
+const HEALTH_PORT = 9464;
+const RUN = ["bft", "run", "--dir", STATE, "--metrics", `${HEALTH_PORT}`];
+
+/** The health check uses Node.js, because the image has no curl. */
+const HEALTH = [
+  "node",
+  "-e",
+  `fetch("http://127.0.0.1:${HEALTH_PORT}/health").then(({ ok }) => process.exit(ok ? 0 : 1), () => process.exit(1))`,
+];
+
+export const DOCKERFILE = `# The image for all replicas. First put bft next to this file. In a clone of its repository, run:
+#   npm pack --pack-destination <this folder>
+FROM node:22-slim
+COPY bft-cli-*.tgz /tmp/
+RUN npm install --global /tmp/bft-cli-*.tgz && rm /tmp/bft-cli-*.tgz
+`;
+
+/** Each host becomes a container of the same name. Returns the first name that is invalid or taken. */
+function unusableName(hosts: readonly ReplicaHost[], isValid: (name: string) => boolean): string | undefined {
+  const names = [...hosts.map(({ host }) => host), OPERATOR_FOLDER];
+  return hosts.find(({ host }) => !isValid(host) || names.indexOf(host) !== names.lastIndexOf(host))?.host;
+}
+
+/** Only one service builds the image, because parallel builds of the same image fail. */
+const BUILD = `
+    build: ./${IMAGE_FOLDER}`;
+
+export function composeFile(hosts: readonly ReplicaHost[], clusterId: string): string {
+  const name = unusableName(hosts, (host) => isIP(host) === 0 && host !== "localhost");
+  if (name !== undefined)
+    throw misuse(`--compose: containers find each other by name, so give each replica a name of its own instead of ${name}`);
+  const services = hosts.map(
+    ({ host, folder }, id) => `
+  ${host}:
+    <<: *replica${id === 0 ? BUILD : ""}
+    volumes: ["./${folder}:${STATE}"]
+`,
+  );
+  return `# Starts all replicas on this machine: docker compose up --build --detach
+# First put bft into the folder ${IMAGE_FOLDER}, as ${IMAGE_FOLDER}/Dockerfile says.
+# The operator's commands run in a container, too: docker compose run --rm ${OPERATOR_FOLDER} bft status
+# For a new image, run docker compose build, and then for one replica after the other: docker compose up --detach ${hosts[0]?.host}
+x-bft: &bft
+  image: bft
+  # The image comes from here, and never from Docker Hub.
+  pull_policy: never
+  # The owner of these folders.
+  user: "${process.getuid?.() ?? 0}:${process.getgid?.() ?? 0}"
+
+x-replica: &replica
+  <<: *bft
+  command: ${JSON.stringify(RUN)}
+  restart: unless-stopped
+  # Docker keeps running containers unless something here has changed. So it replaces those of an older cluster that was in this place.
+  labels: { cluster: "${clusterId}" }
+  healthcheck:
+    test: ${JSON.stringify(["CMD", ...HEALTH])}
+    interval: 10s
+
+services:${services.join("")}
+  ${OPERATOR_FOLDER}:
+    <<: *bft
+    profiles: [${OPERATOR_FOLDER}]
+    environment: { BFT_DIR: ${STATE} }
+    volumes: ["./${OPERATOR_FOLDER}:${STATE}"]
+`;
+}
 
 /** What Kubernetes accepts as the name of a service (RFC 1035). */
 const NAME = /^[a-z]([a-z0-9-]{0,61}[a-z0-9])?$/;
@@ -15,24 +89,22 @@ const PACKED_STATE = `${INITIAL_STATE}.gz.base64`;
 const PACKED_BYTES_MAX = 900_000;
 
 /** Each replica gets its own StatefulSet. The pods of a shared set would share their secrets, so one hacked pod would have all keys. */
-export function kubernetesFiles({ dir, hosts, clusterId = "" }: Deployment): DeploymentFiles {
-  for (const { host } of hosts) {
-    const isFree = host !== OPERATOR_FOLDER && hosts.filter((other) => other.host === host).length === 1;
-    if (isFree && NAME.test(host)) continue;
-    throw misuse(`--kubernetes: each host becomes a service, which cannot have the name ${host}; use names such as bft-0`);
-  }
+export function kubernetesFile(dir: string, hosts: readonly ReplicaHost[], clusterId: string): string {
+  const name = unusableName(hosts, (host) => NAME.test(host));
+  if (name !== undefined)
+    throw misuse(`--kubernetes: each host becomes a service, which cannot have the name ${name}; use names such as bft-0`);
   // The volume of an older cluster with the same names can still exist, so each cluster has a subfolder.
   const volume = `{ name: state, mountPath: ${STATE}, subPath: "cluster-${clusterId}" }`;
   const places = [
     ...hosts.map(({ host, folder }) => ({ folder, pod: `${host}-0` })),
     { folder: OPERATOR_FOLDER, pod: OPERATOR_FOLDER },
   ];
-  const states = places.map(({ folder }) => stateIn(path.join(dir, folder)));
-  const operators = states.at(-1) ?? null;
+  const operators = stateIn(path.join(dir, OPERATOR_FOLDER));
   const parts = [
     ...hosts.flatMap((host, id) => {
-      const initial = states[id] ?? null;
-      return [secret(host.host, path.join(dir, host.folder), initial), service(host), replica(host, id, volume, initial)];
+      const folder = path.join(dir, host.folder);
+      const initial = stateIn(folder);
+      return [secret(host.host, folder, initial), service(host), replica(host, id, volume, initial)];
     }),
     secret(OPERATOR_FOLDER, path.join(dir, OPERATOR_FOLDER), operators),
     operator(volume, operators),
@@ -50,7 +122,7 @@ export function kubernetesFiles({ dir, hosts, clusterId = "" }: Deployment): Dep
 # To use a new image, apply this file again. A replica only changes once you delete its pod, so do that for one after the other:
 #   kubectl delete pod ${first?.pod}; until kubectl wait --for=condition=Ready pod/${first?.pod}; do sleep 1; done
 ${operators?.packed === null ? `# The data is too large for this file, so the pods wait until you have copied it there:\n${copies.join("")}` : ""}`;
-  return { ...imageFiles, "kubernetes.yaml": `${head}${parts.join("---\n")}` };
+  return head + parts.join("---\n");
 }
 
 function secret(name: string, folder: string, initial: InitialState | null): string {
