@@ -1,8 +1,7 @@
 import { ascending, listed } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type ByKind, byKind } from "../collections.js";
-import { allGroups, type Fault, faultText } from "../faults.js";
-import type { Selector } from "../selector.js";
+import { allGroups, faultText } from "../faults.js";
 import { type Expectations, PROPERTIES } from "./parse/conditions.js";
 import type { Scenario } from "./parse/scenario.js";
 import type { Observation, Verdict } from "./play/observations.js";
@@ -24,17 +23,17 @@ export async function runScenario(scenario: Scenario, stage: Stage, withoutLies:
     throw new RangeError(`the scenario ${name} does not support ${protocol}; it supports: ${names}`);
   }
   const entries: Entry[] = [];
-  const report = (entry: Omit<Entry, "at">) => {
-    const timed = { at: stage.now, ...entry };
-    entries.push(timed);
-    onEntry(timed);
+  const report: Report = ({ number, kind, say }, found) => {
+    const entry = { at: stage.now, step: number, kind, say, ...found };
+    entries.push(entry);
+    onEntry(entry);
   };
   const now = new Situation(stage, withoutLies);
   const isFinished = await carryOut(steps, now, report);
   const judgement = await stage.judge();
   const liars = withoutLies ? [] : ascending(now.liars);
   const properties = steps.flatMap((step) => (step.kind === "expect" ? PROPERTIES.map((each) => step.expectations[each]) : []));
-  if (isFinished) report(conclusion(liars, judgement, stage, !withoutLies && properties.includes("broken")));
+  if (isFinished) report(END, conclusion(liars, judgement, stage, !withoutLies && properties.includes("broken")));
   return {
     scenario: name,
     protocol,
@@ -66,34 +65,35 @@ function verdictOf(isFinished: boolean, entries: readonly Entry[], liars: readon
 export type Outcome = Awaited<ReturnType<typeof runScenario>>;
 
 const START = { number: null, kind: "start", say: null } as const;
+const END = { ...START, kind: "end" } as const;
 
-async function carryOut(steps: readonly Step[], now: Situation, report: (entry: Omit<Entry, "at">) => void): Promise<boolean> {
+type Report = (step: Step | typeof START | typeof END, found: Result) => void;
+
+async function carryOut(steps: readonly Step[], now: Situation, report: Report): Promise<boolean> {
   for (const step of [START, ...steps]) {
-    const about = { step: step.number, kind: step.kind, say: step.say };
     try {
       if (now.stage.now >= now.deadline)
         throw new RangeError("the scenario takes too long, so the remaining steps are not carried out");
-      report({ ...about, ...(await byKind(STEPS, step, now)) });
+      report(step, await byKind(STEPS, step, now));
     } catch (error) {
       // Steps and stages throw a RangeError to tell the author of the scenario why a step is impossible.
       if (!(error instanceof RangeError)) throw error;
-      report({ ...about, did: "the step could not be carried out", verdict: "failed", why: error.message });
+      report(step, result("failed", "the step could not be carried out", error.message));
       return false;
     }
   }
   return true;
 }
 
-function conclusion(liars: readonly number[], judgement: Judgement, stage: Stage, canBreak: boolean): Omit<Entry, "at"> {
-  const { protocol, system } = stage;
+function conclusion(liars: readonly number[], judgement: Judgement, { protocol, system }: Stage, canBreak: boolean): Result {
   const { is, what } = propertyOf("safety", judgement);
   const broken = new Set(judgement.violations.map(({ checker }) => checker));
   const passed = is === "broken" ? `violated ${listed([...broken])}` : "passed all checks";
   const judged = liars.length === 0 ? "all replicas are correct" : `not counting ${replicasText(liars)}, which lied`;
-  const about = { step: null, kind: "end", say: null, did: `${titleOf(protocol)} ${passed} (${judged})` } as const;
-  if (is !== "broken" || canBreak) return { ...about, verdict: "held", why: null };
+  const did = `${titleOf(protocol)} ${passed} (${judged})`;
+  if (is !== "broken" || canBreak) return result("held", did);
   const bound = liars.length > system.faults ? `; ${replicasText(liars)} lied, but f = ${system.faults}` : "";
-  return { ...about, verdict: "failed", why: `no step expects a violation${bound}. ${what ?? ""}`.trim() };
+  return result("failed", did, `no step expects a violation${bound}. ${what ?? ""}`.trim());
 }
 
 /** If a lie was left out, a condition might never be met. `wait until` then waits at most this long. */
@@ -249,12 +249,12 @@ const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
   },
 };
 
-async function resize({ kind, faults }: { readonly kind: "grow" | "shrink"; readonly faults: number }, now: Situation) {
+async function resize({ kind, faults }: Extract<Step, { faults: number }>, now: Situation) {
   await now.change({ kind, faults });
   return result("done", `the cluster ${kind}s to ${now.stage.system.replicas} replicas (f = ${faults})`);
 }
 
-type ProcessFault = Extract<Fault<Selector>, { kind: "kill" | "restart" | "pause" | "resume" }>;
+type ProcessFault = Extract<Step, { kind: "kill" | "restart" | "pause" | "resume" }>;
 
 async function changeProcesses(fault: ProcessFault, now: Situation, needsUp: boolean, wrongly: string, isDone: string) {
   const statuses = await now.stage.look();

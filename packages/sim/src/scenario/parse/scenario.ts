@@ -6,7 +6,7 @@ import { accept, FAULT_WORDS, type Parsed, parseDuration, parseFaultWith, refuse
 import { CLIENTS_MAX } from "../../plan/plan.js";
 import { selectorsFor } from "../../selector.js";
 import type { Action, Step, Submission } from "../scenario.js";
-import { type Conditions, conditionSchemas } from "./conditions.js";
+import { conditionSchemas } from "./conditions.js";
 import { expected, notOneOf, quoted } from "./mistakes.js";
 import { fields, identifier, isIdentifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "./schemas.js";
 import { type Path, YamlFile } from "./yaml-file.js";
@@ -81,7 +81,7 @@ const VERB = reads((value) => {
 const NAMES = "names for replicas, such as { old: primary, late: one backup }";
 const OPERATIONS = listOf(text("an operation, such as set x 1", 1000), "operations", 100);
 
-const WITHIN = { within: v.optional(timeSpan) };
+const WITHIN = { within: v.optional(timeSpan, `${DEFAULT_WITHIN_MS}ms`) };
 
 const SUBMIT_OPTIONS = {
   by: v.optional(identifier("the name of a client")),
@@ -97,12 +97,8 @@ const SUBMIT_OPTIONS = {
     }),
     "any",
   ),
-  ...WITHIN,
+  within: v.optional(timeSpan),
 };
-
-function waitUntil(conditions: Conditions, withinMs = DEFAULT_WITHIN_MS): Action {
-  return { kind: "wait-until", conditions, withinMs };
-}
 
 /** Returns a function that reads one step. Read the steps in order, because a step can use names that earlier steps defined. */
 function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, faults: number) {
@@ -164,7 +160,8 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
     const value = file.valueAt(path);
     // A step can be a plain string, such as `- heal` or `- kill 0`.
     const [, word = "", rest] = /^(\S*)\s*(.*)/s.exec(typeof value === "string" ? value : "") ?? [];
-    const step = inPresentWords(typeof value === "string" ? { [word]: rest } : value);
+    const written = typeof value === "string" ? { [word]: rest } : value;
+    const step = isObject(written) ? Object.fromEntries(Object.entries(written).map(inPresentWords)) : written;
     const verb = file.read(path, VERB, step);
     if (verb === null) return null;
 
@@ -197,7 +194,7 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
       case "wait":
         return read(timeSpan, (ms) => ({ kind: "wait", ms }));
       case "wait until":
-        return read(conditions, (wanted, { within }) => waitUntil(wanted, within), WITHIN);
+        return read(conditions, (wanted, { within }) => ({ kind: "wait-until", conditions: wanted, withinMs: within }), WITHIN);
       case "expect":
         return read(expectations, (wanted) => ({ kind: "expect", expectations: wanted }));
       default:
@@ -208,13 +205,9 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
 
 /**
  * Translates the syntax of the first release: `lie: { replica: 2, behaviour: silent }`, `honest: 2`, `partition: [[0, 1], [2]]`,
- * `kill: [0, 1]` and `heal: all`. Leaves all other steps as they are.
+ * `kill: [0, 1]` and `heal: all`. Leaves all other fields as they are.
  */
-function inPresentWords(step: unknown): unknown {
-  return isObject(step) ? Object.fromEntries(Object.entries(step).map(translated)) : step;
-}
-
-function translated([word, value]: readonly [string, unknown]): readonly [string, unknown] {
+function inPresentWords([word, value]: readonly [string, unknown]): readonly [string, unknown] {
   if (word === "lie" && isObject(value)) {
     const { replica, replicas = replica, behaviour } = value;
     return ["byzantine", `${replicasText(replicas) ?? ""} ${behaviour ?? ""}`];

@@ -1,4 +1,4 @@
-import { distinct, listed, type MachineStatus, type SlotStatus, type TraceEvent, truthy } from "@bft/core";
+import { groupBy, listed, type MachineStatus, type SlotStatus, type TraceEvent, truthy } from "@bft/core";
 import type { Selector } from "../../selector.js";
 import { type Conditions, PHASES, type Phase, type Property } from "../parse/conditions.js";
 import type { Answer, Divergence, Judgement } from "../scenario.js";
@@ -55,13 +55,11 @@ async function observePhase(wanted: Phase, isWaiting: boolean, on: Selector, sit
   const up = (await situation.select(on)).filter((id) => statuses[id]);
   if (up.length === 0) return ALL_DOWN;
   const hasSlot = newest > situation.slotBefore;
-  const phases = up.map((id) => phaseOf(hasSlot ? statuses[id]?.slots.find(({ seq }) => seq === newest) : undefined));
-  const at = (phase: Phase) => replicasText(up.filter((_, index) => phases[index] === phase));
-  const saw = distinct(phases)
-    .map((phase) => `${phase} at ${at(phase)}`)
-    .join(", ");
+  const phases = groupBy(up, (id) => phaseOf(hasSlot ? statuses[id]?.slots.find(({ seq }) => seq === newest) : undefined));
+  const saw = Array.from(phases, ([phase, ids]) => `${phase} at ${replicasText(ids)}`).join(", ");
+  const allowed = isWaiting ? PHASES.slice(PHASES.indexOf(wanted)) : [wanted];
   return {
-    holds: phases.every((each) => each === wanted || (isWaiting && PHASES.indexOf(each) > PHASES.indexOf(wanted))),
+    holds: [...phases.keys()].every((phase) => allowed.includes(phase)),
     saw: hasSlot ? `slot ${newest}: ${saw}` : "no replica has a slot for the request yet",
   };
 }
