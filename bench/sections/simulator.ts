@@ -1,5 +1,5 @@
 import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
-import { measure, parseExperiment, partsOf, runsOf, settingOf } from "@bft/sim/perf";
+import { loadsOf, measure, parseExperiment, partsOf, settingOf } from "@bft/sim/perf";
 import { required, row, type Section } from "../report.js";
 
 const SEEDS = 300;
@@ -76,8 +76,10 @@ function largeCluster(): number {
   const parsed = parseExperiment(LARGE, () => ({ ok: false, error: "the experiment needs no files" }));
   if (!parsed.ok) throw new Error(parsed.problems[0]?.message);
   const { experiment } = parsed;
-  const [run] = partsOf(experiment).map((part) => runsOf(experiment, part).next().value);
-  if (run === undefined) throw new Error("the experiment has no runs");
+  const [part] = partsOf(experiment);
+  const [load] = loadsOf(experiment.load);
+  if (part === undefined || load === undefined) throw new Error("the experiment has no runs");
+  const run = { ...part, faults: experiment.faults[0].name, load };
   const cpuSeconds = stopwatch();
   const value = "v".repeat(100);
   const { messages } = measure(settingOf(experiment, run), (random) => ({

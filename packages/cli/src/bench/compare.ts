@@ -28,8 +28,7 @@ export async function compareCommands(commands: readonly string[], rounds: numbe
     return { median: median(values) ?? Number.NaN, min: Math.min(...values), max: Math.max(...values) };
   };
   const [one, other, ratio] = [spreadOf("first"), spreadOf("second"), spreadOf("ratio")];
-  output.object({ commands, rounds: measured, first: one, second: other, ratio });
-  output.lines([
+  output.answer({ commands, rounds: measured, first: one, second: other, ratio }, [
     [span("op/s   "), span(rangeText(one, 0)), span(`  ${first}`, "dim")],
     [span("op/s   "), span(rangeText(other, 0)), span(`  ${second}`, "dim")],
     [span("ratio  "), span(rangeText(ratio, 2), "strong"), span(`  (second to first, in ${counted(rounds, "round")})`, "dim")],

@@ -2,8 +2,8 @@ import { counted } from "../terminal/text.js";
 
 /** Shares are numbers from 0 to 1. */
 export interface LimitFacts {
-  /** The outage that ended the measurement. `afterMs` counts from the start of the measurement. */
-  readonly outage: { readonly afterMs: number; readonly headline: string } | null;
+  /** The outage that ended the measurement. `sinceMs` counts from the start of the measurement. */
+  readonly outage: { readonly sinceMs: number; readonly headline: string } | null;
   /** Planned and answered requests per second; null in a closed loop. */
   readonly offered: { readonly wanted: number; readonly got: number } | null;
   readonly clients: number;
@@ -27,8 +27,8 @@ export function limitOf(facts: LimitFacts) {
   const { outage, offered, clients, cores, coreCount, clientCores, disk, window, operations } = facts;
   const found = <L extends string>(limit: L, sentence: string) => ({ limit, sentence });
   if (outage !== null) {
-    const { afterMs, headline } = outage;
-    const when = afterMs <= 0 ? "before anything was measured" : `after ${(afterMs / 1000).toFixed(1)} s`;
+    const { sinceMs, headline } = outage;
+    const when = sinceMs <= 0 ? "before anything was measured" : `after ${(sinceMs / 1000).toFixed(1)} s`;
     return found("outage", `The cluster stopped serving ${when} (${headline}). See: bft status.`);
   }
   if (operations === 0) return found("nothing-answered", "No request was answered. See: bft status.");

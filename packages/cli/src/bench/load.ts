@@ -6,10 +6,10 @@ export type Submit = (request: BenchRequest) => Promise<Pick<SubmitOutcome, "res
 
 /** Times are milliseconds from `LoadOptions.now`. */
 export interface Answered {
-  readonly request: BenchRequest;
+  readonly operations: number;
   /** When the request was due, which can be long before it was sent. */
-  readonly intendedAt: number;
-  readonly at: number;
+  readonly dueMs: number;
+  readonly atMs: number;
   /** How many operations the service refused, or null if there was no answer in time. */
   readonly refused: number | null;
 }
@@ -63,13 +63,13 @@ export async function openLoop(options: LoadOptions, ratePerSecond: number, slee
   return due - sent;
 }
 
-async function send({ next, onAnswered, now }: LoadOptions, submit: Submit, intendedAt: number): Promise<void> {
+async function send({ next, onAnswered, now }: LoadOptions, submit: Submit, dueMs: number): Promise<void> {
   const request = next();
   const refused = await submit(request).then(
     ({ results }) => results.filter(({ ok }) => !ok).length,
     () => null,
   );
-  onAnswered({ request, intendedAt, at: now(), refused });
+  onAnswered({ operations: request.operations.length, dueMs, atMs: now(), refused });
 }
 
 const PREPARED_AT_ONCE = 100;
@@ -93,11 +93,11 @@ export async function withClients<Result>(
   }
 }
 
-export function submitTo(client: ClusterClient, timeoutMs: () => number, pauseMs = PAUSE_MS): Submit {
+export function submitTo(client: ClusterClient, timeoutMs: () => number): Submit {
   return ({ operations, readOnly }) =>
     client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }).catch(async (error) => {
       // The caller submits its next request at once. Without this pause, a client that keeps failing would cause a busy loop.
-      await setTimeout(pauseMs);
+      await setTimeout(PAUSE_MS);
       throw error;
     });
 }

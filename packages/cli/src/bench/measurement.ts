@@ -6,32 +6,31 @@ import type { Answered } from "./load.js";
 const SLICES = 60;
 const SLICE_MS_MIN = 100;
 
-export function measureBetween(from: number, to: number) {
-  const sliceMs = Math.max(SLICE_MS_MIN, (to - from) / SLICES);
-  const slicesUntil = (end: number) => Math.max(1, Math.ceil((end - from) / sliceMs - 1e-9));
-  const slices = Array.from({ length: slicesUntil(to) }, () => ({ operations: 0, latencies: [] as number[] }));
+/** Times count from the end of the warm-up. */
+export function measureFor(durationMs: number) {
+  const sliceMs = Math.max(SLICE_MS_MIN, durationMs / SLICES);
+  const slicesUntil = (endMs: number) => Math.max(1, Math.ceil(endMs / sliceMs - 1e-9));
+  const slices = Array.from({ length: slicesUntil(durationMs) }, () => ({ operations: 0, latencies: [] as number[] }));
   const total = { operations: 0, requests: 0, refused: 0, unanswered: 0 };
   return {
     total,
-    add({ request, intendedAt, at, refused }: Answered): void {
-      if (at < from || at >= to) return;
+    add({ operations, dueMs, atMs, refused }: Answered): void {
+      if (atMs < 0 || atMs >= durationMs) return;
       if (refused === null) {
         total.unanswered += 1;
         return;
       }
-      const count = request.operations.length;
       total.requests += 1;
-      total.operations += count;
+      total.operations += operations;
       total.refused += refused;
-      const slice = slices[Math.floor((at - from) / sliceMs)];
+      const slice = slices[Math.floor(atMs / sliceMs)];
       if (slice === undefined) return;
-      slice.operations += count;
-      slice.latencies.push(Math.max(0, at - intendedAt));
+      slice.operations += operations;
+      slice.latencies.push(Math.max(0, atMs - dueMs));
     },
-    figures(until = to) {
-      const end = Math.max(from + 1, Math.min(until, to));
-      const seconds = (end - from) / 1000;
-      const measured = slices.slice(0, slicesUntil(end));
+    figures(endMs: number) {
+      const seconds = endMs / 1000;
+      const measured = slices.slice(0, slicesUntil(endMs));
       return {
         seconds,
         ...total,

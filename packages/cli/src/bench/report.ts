@@ -1,8 +1,8 @@
 import { clamp, range, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { authWarning } from "../cluster/unauthenticated.js";
-import { type Line, span } from "../terminal/line.js";
-import { blocks, compact, counted, exact, fit, printable, replicasNamed, shorten, timeSpan, wrapped } from "../terminal/text.js";
+import { type Line, paragraph, span } from "../terminal/line.js";
+import { blocks, compact, counted, exact, fit, replicasNamed, shorten, timeSpan } from "../terminal/text.js";
 import type { BenchReport } from "./run.js";
 
 const LABEL = 18;
@@ -21,7 +21,7 @@ export function benchLines(report: BenchReport, columns: number): Line[] {
   const undone = `the ${left.length === 0 ? "" : "other "}injected faults were undone`;
   return truthy<Line>([
     ...authWarning(report.cluster, columns),
-    ...wrapped(whatWasRun(report), columns).map((text): Line => [span(text, "dim")]),
+    ...paragraph(whatWasRun(report), columns, "dim"),
     [],
     ...plotLines(clients.timeline, faults, columns),
     [],
@@ -30,12 +30,12 @@ export function benchLines(report: BenchReport, columns: number): Line[] {
     ...costs(report),
     refused > 0 && warning("refused", `${counted(refused, "operation")}, by the service`),
     unanswered > 0 && warning("unanswered", counted(unanswered, "request")),
-    ...faults.map(({ text, failed }) => failed !== null && warning("failed fault", `${text}: ${printable(failed)}`)),
+    ...faults.map(({ text, failed }) => failed !== null && warning("failed fault", `${text}: ${failed}`)),
     neverSent > 0 && warning("never sent", `${counted(neverSent, "request")}, because all clients were busy`),
     ...left.map(({ what, undo }) => warning("still in effect", `${what}; undo it with: ${undo}`)),
     interrupted && faults.some(({ failed }) => failed === null) && warning("interrupted", undone),
     [],
-    ...wrapped(limit.sentence, columns).map((text): Line => [span(text, BAD.has(limit.limit) ? "bad" : "good")]),
+    ...paragraph(limit.sentence, columns, BAD.has(limit.limit) ? "bad" : "good"),
   ]);
 }
 
@@ -69,8 +69,7 @@ function costs({ perOperation, replicas, operationsPerBatch }: BenchReport): Lin
   if (perOperation === null) return batches;
   const { messages, bytes, signed, verified, cpuMs, clientCpuMs } = perOperation;
   const signatures = `${figure(signed)} signatures made, ${figure(verified)} checked`;
-  const named = replicasNamed(replicas.map(({ replica }) => replica));
-  const inReplicas = `${figure(cpuMs * 1000)} µs per operation and replica   (${named})`;
+  const inReplicas = `${figure(cpuMs * 1000)} µs per operation and replica   (${replicasNamed(replicas)})`;
   return [
     row("per operation", `${figure(messages)} messages, ${compact(bytes)} bytes, ${signatures}`),
     row("processor", `${inReplicas}, ${figure(clientCpuMs * 1000)} µs in the clients`),

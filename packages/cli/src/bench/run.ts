@@ -9,12 +9,11 @@ import { verdictOf } from "../cluster/model/verdict.js";
 import { CliError, misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { lookAt } from "../status/status.js";
-import { span } from "../terminal/line.js";
 import { exact, timeSpan } from "../terminal/text.js";
-import { checkFaults, type FaultInjector, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.js";
+import { checkFaults, type FaultInjector, failIfNoLies, faultInjector } from "./faults.js";
 import { limitOf } from "./limit.js";
 import { closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "./load.js";
-import { clusterFigures, measureBetween } from "./measurement.js";
+import { clusterFigures, measureFor } from "./measurement.js";
 import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.js";
 
 const ANSWER_TIMEOUT_MS = 10_000;
@@ -88,51 +87,42 @@ function serviceOf({ dir, config }: Cluster): BenchService | readonly string[] {
 async function measure(bench: Bench, clients: readonly ClusterClient[], { next }: Workload, injector: FaultInjector) {
   const { cluster, plan, stopped, output } = bench;
   const { ratePerSecond, warmUpMs, durationMs } = plan;
-  const now = () => performance.now();
-  const from = now() + warmUpMs;
-  const to = from + durationMs;
-  const measurement = measureBetween(from, to);
+  const beganAt = performance.now() + warmUpMs;
+  const now = () => performance.now() - beganAt;
+  const measurement = measureFor(durationMs);
   const pendingFaults = new Set(plan.faults);
   const outageIn = outageDetector(() => [...pendingFaults].some(({ fault: { kind } }) => kind !== "kill" && kind !== "pause"));
   let outage = null as ReturnType<typeof outageIn>;
   const isOver = () => stopped() || outage !== null;
-  const ended = () => now() >= to || isOver();
-  const timeoutMs = () => clamp(to - now() + END_GRACE_MS, 1, ANSWER_TIMEOUT_MS);
+  const ended = () => now() >= durationMs || isOver();
+  const timeoutMs = () => clamp(durationMs - now() + END_GRACE_MS, 1, ANSWER_TIMEOUT_MS);
   const submitters = clients.map((client) => submitTo(client, timeoutMs));
   const load: LoadOptions = { submitters, next, onAnswered: measurement.add, ended, now };
   const loading = ratePerSecond === null ? closedLoop(load).then(() => 0) : openLoop(load, ratePerSecond, sleep);
-  const until = async (at: number, onSample = () => {}) => {
-    while (now() < at && !isOver()) {
-      onSample();
-      await sleep(Math.min(SAMPLE_MS, Math.max(1, at - now())));
-    }
+  const until = async (at: number) => {
+    while (now() < at && !isOver()) await sleep(clamp(at - now(), 1, SAMPLE_MS));
   };
   const looks = sampleCluster(cluster, ended, (model) => {
     outage = outageIn(model, now());
   });
 
   output.progress(`warming up for ${timeSpan(warmUpMs)}`);
-  await until(from);
+  await until(0);
   const before = await lookAt(cluster);
   const timesBefore = processorTimes();
   const injections = plan.faults.map(async (fault) => {
-    await until(from + fault.atMs);
-    const elapsedMs = () => now() - from;
-    const done: FaultOutcome = isOver()
-      ? { text: fault.text, atMs: elapsedMs(), failed: "the benchmark ended first" }
-      : await injector.inject(fault, elapsedMs, ended);
+    await until(fault.atMs);
+    if (isOver()) return { text: fault.text, atMs: now(), failed: "the benchmark ended first" };
+    const done = await injector.inject(fault, now, ended);
     pendingFaults.delete(fault);
     return done;
   });
-  let shownSecond = -1;
-  await until(to, () => {
-    const second = Math.floor((now() - from) / 1000);
-    const text = `measuring: ${timeSpan(now() - from)} of ${timeSpan(durationMs)}`;
-    if (second > shownSecond && process.stderr.isTTY)
-      output.note(span(`${text}, ${exact(measurement.total.operations)} operations`, "dim"));
-    shownSecond = second;
-  });
-  const endedAt = Math.min(outage?.sinceMs ?? now(), to);
+  while (!ended()) {
+    const text = `measuring: ${timeSpan(now())} of ${timeSpan(durationMs)}`;
+    if (process.stderr.isTTY) output.hint(`${text}, ${exact(measurement.total.operations)} operations`);
+    await until(Math.min(durationMs, now() + 1000));
+  }
+  const elapsedMs = clamp(outage?.sinceMs ?? now(), 1, durationMs);
   const { all, idle, ownMs } = processorTimes(timesBefore);
   await cluster.refresh();
   const after = await lookAt(cluster);
@@ -140,11 +130,10 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   const done = failIfNoLies(await Promise.all(injections), before, after);
   const windowFull = await looks;
 
-  const figures = measurement.figures(endedAt);
+  const figures = measurement.figures(elapsedMs);
   // If the members have changed, the replicas' counters began at 0 again, so they can't be compared with those in `before`.
   const counted = before.facts.clusterId === after.facts.clusterId ? statusesIn(before) : [];
   const costs = clusterFigures(counted, statusesIn(after), figures.operations, ownMs);
-  const elapsedMs = Math.max(1, endedAt - from);
   const { protocol, replicas, faults, service, durability, reads, trace, auth, crypto } = cluster.config;
   return {
     /** Programs that read the JSON output expect replica ids in the faults, not words such as `primary`. */
@@ -156,7 +145,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
     ...costs,
     faults: done,
     limit: limitOf({
-      outage: outage && { ...outage, afterMs: outage.sinceMs - from },
+      outage,
       offered: ratePerSecond === null ? null : { wanted: ratePerSecond, got: figures.requests / figures.seconds },
       clients: plan.clients,
       cores: all === 0 ? 0 : 1 - idle / all,

@@ -92,8 +92,7 @@ export async function calibrate(file: string, { replicaCommand, output, signals 
     const costs = costsFrom(crypto, loads);
     const machine = `${cpus()[0]?.model ?? "unknown"}, Node ${process.version}`;
     writingTo(file, "--output", () => writeFileSync(file, `${JSON.stringify({ machine, costs }, null, 2)}\n`));
-    output.object({ file, machine, costs });
-    output.lines([
+    output.answer({ file, machine, costs }, [
       ...Object.entries(costs).map(([name, us]) => [span(name.padEnd(10), "dim"), span(`${us} µs`)]),
       [span(`saved ${file}; use it in an experiment with: costs: ${file}`, "dim")],
     ]);

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { listed, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterClient, type CreateClusterOptions, DEFAULT_LIMITS, type ReplicaStatus } from "@bft/replica";
-import type { Experiment, Figures, Load, Part, Run, Setting } from "@bft/sim/perf";
+import type { Experiment, Figures, Load, Run, Setting } from "@bft/sim/perf";
 import { faultsOf, figuresOf, Observer, partsOf, plannedFaults, settingOf, sizesOf, timeoutsFor } from "@bft/sim/perf";
 import { type Answered, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
 import { workloadOf } from "../bench/workload.js";
@@ -12,7 +12,6 @@ import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { makeFault, whenPossible } from "../faults/faults.js";
 import { lookAt } from "../status/status.js";
-import { span } from "../terminal/line.js";
 import { counted, timeSpan } from "../terminal/text.js";
 import { serviceToReplicate } from "../up/own-service.js";
 import type { Store } from "./store.js";
@@ -29,21 +28,21 @@ const AROUND_MS = 5_500;
 export async function measureAllLive(store: Store, replicaCommand: readonly string[], output: Output, stopped: () => boolean) {
   const { experiment } = store;
   const { common, protocols } = experiment;
-  const note = (text: string) => output.note(span(text, "dim"));
   const ignored = truthy([common.megabitsPerSecond !== null && "the bandwidth", common.loss !== 0 && "the loss"]);
-  note(`real processes ignore ${listed([...ignored, "the jitter and the cores"])} of the experiment`);
-  const isPossible = ({ protocol, replicas }: Part) =>
-    replicas <= REPLICAS_MAX && protocolNamed(protocol).replicasFor(faultsOf(protocol, replicas)) === replicas;
-  const parts = partsOf(experiment).filter(isPossible);
+  output.hint(`real processes ignore ${listed([...ignored, "the jitter and the cores"])} of the experiment`);
+  const skipped = protocols.flatMap((protocol) => {
+    const sizes = sizesOf(experiment, protocol).filter((n) => !isPossible(protocol, n));
+    return sizes.length === 0 ? [] : `${protocol} with ${listed(sizes)} replicas`;
+  });
+  const why = `bft up has exactly as many as a protocol needs, up to ${REPLICAS_MAX}`;
+  if (skipped.length > 0) output.hint(`not measured with real processes: ${skipped.join(", ")}; ${why}`);
+  const parts = partsOf(experiment).filter(({ protocol, replicas }) => isPossible(protocol, replicas));
   // Finish one seed for all protocols and sizes before the next, so that other programs on this machine disturb them all alike.
   parts.sort((a, b) => a.seed - b.seed);
-  const sizes = new Set(protocols.flatMap((protocol) => sizesOf(experiment, protocol)));
-  const impossible = [...sizes].filter((n) => !parts.some((part) => part.replicas === n));
-  const why = `bft up has exactly as many as a protocol needs, up to ${REPLICAS_MAX}`;
-  if (impossible.length > 0) note(`not measured with real processes: ${impossible.join(", ")} replicas; ${why}`);
   const left = parts.flatMap((part) => store.runsLeft(part));
   const durationMs = sum(left, (run) => AROUND_MS + settingOf(experiment, run).durationMs);
-  if (left.length > 0) note(`about ${counted(left.length, "run")} with real processes, which take about ${timeSpan(durationMs)}`);
+  if (left.length > 0)
+    output.hint(`about ${counted(left.length, "run")} with real processes, which take about ${timeSpan(durationMs)}`);
   for (const [index, part] of parts.entries())
     while (!stopped()) {
       const [run] = store.runsLeft(part);
@@ -56,11 +55,14 @@ export async function measureAllLive(store: Store, replicaCommand: readonly stri
     }
 }
 
+function isPossible(protocol: string, replicas: number): boolean {
+  return replicas <= REPLICAS_MAX && protocolNamed(protocol).replicasFor(faultsOf(protocol, replicas)) === replicas;
+}
+
 async function measureLive(experiment: Experiment, run: Run, replicaCommand: readonly string[]): Promise<Figures> {
   const setting = settingOf(experiment, run);
-  const options = await optionsFor(experiment, setting);
   const { preparation, next } = workloadOf(setting.service, experiment.operations, Math.random);
-  const { cluster, close } = await startTemporaryCluster(options, replicaCommand);
+  const { cluster, close } = await startTemporaryCluster(await optionsFor(experiment, setting), replicaCommand);
   const measure = (clients: readonly ClusterClient[]) => measureWith(clients, cluster, setting, next);
   return withClients(cluster.dir, run.load.clients, preparation, measure).finally(() => close(false));
 }
@@ -73,8 +75,8 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
   let isOver = false;
   const loading = clients.map((client) => {
     const region = client.id % setting.roundTripMs.length;
-    const onAnswered = ({ request, intendedAt: dueMs, at: atMs, refused }: Answered) => {
-      if (refused !== null && !isOver) observer.noteAnswer({ dueMs, atMs, operations: request.operations.length, region });
+    const onAnswered = (answer: Answered) => {
+      if (answer.refused !== null && !isOver) observer.noteAnswer({ ...answer, region });
     };
     return submitRequests(client, setting.load, { next, onAnswered, ended: () => isOver, now: elapsedMs });
   });
@@ -94,21 +96,17 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
     }
   };
   const watch = async () => {
-    const looks = observer.untilFelt();
-    let look = looks.next();
-    while (look.done !== true) {
-      await until(look.value);
-      const statuses = observer.needsStatuses ? await machines() : [];
-      look = looks.next({ nowMs: elapsedMs(), statuses });
+    for (const atMs of observer.untilFelt(elapsedMs)) {
+      await until(atMs);
+      if (observer.needsStatuses) observer.look(await machines(), elapsedMs());
     }
-    return look.value;
   };
-  const [observed] = await Promise.all([watch(), causeFaults()]);
+  await Promise.all([watch(), causeFaults()]);
   isOver = true;
   const used = (await statusesOf(cluster)).map((status, id) => usedSince(before[id] ?? null, status));
   await Promise.race([Promise.all(loading), sleep(GRACE_MS)]);
   const messages = sum(used, (each) => each.messages);
-  return figuresOf(setting, observed, used, messages);
+  return figuresOf(observer, used, messages);
 }
 
 /** Asks again if a running replica is too busy to answer. Otherwise, that replica's counters would be taken as 0. */
@@ -145,7 +143,7 @@ function usedSince(before: ReplicaStatus | null, after: ReplicaStatus | null) {
 }
 
 async function submitRequests(client: ClusterClient, load: Load, given: Omit<LoadOptions, "submitters">): Promise<unknown> {
-  const submit = submitTo(client, () => ANSWER_TIMEOUT_MS, GRACE_MS);
+  const submit = submitTo(client, () => ANSWER_TIMEOUT_MS);
   const length = "rate" in load ? client.window : load.outstanding;
   const options = { ...given, submitters: Array.from({ length }, () => submit) };
   if ("outstanding" in load) return closedLoop(options);

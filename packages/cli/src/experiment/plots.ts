@@ -5,7 +5,7 @@ import type { TopLevelSpec } from "vega-lite";
 import { axisFor, NUMBER, PLOT_STYLE, panelWidth, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { counted } from "../terminal/text.js";
 import type { Estimate, Limit, Point, Row } from "./summary.js";
-import { byAmount, clusterKey, comparedWith, largestOf, limitsOf, notesAbout, pointsOf } from "./summary.js";
+import { byAmount, clusterKey, comparedRows, largestOf, limitsOf, notesAbout, pointOf, pointsOf } from "./summary.js";
 import { overTime } from "./time-plot.js";
 
 type Rows = Readonly<Record<"simulated" | "live", readonly Row[]>>;
@@ -57,10 +57,11 @@ const Y_TITLES: Readonly<Record<string, string>> = {
 function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows, width: number): object {
   const [measure = "", along = ""] = name.split(" over ");
   const measured = panelsOf(measure, along, experiment, live);
-  const panels = panelsOf(measure, along, experiment, simulated).map(({ title, dots }, index) => {
+  const together = panelsOf(measure, along, experiment, simulated).map(({ title, dots }, index) => {
     const real = (measured[index]?.dots ?? []).map((dot) => ({ ...dot, series: `${dot.series}, real` }));
     return { title, dots: [...dots, ...real] };
   });
+  const panels = along === "throughput" ? together.flatMap((panel) => untangled(panel, experiment)) : together;
   const all = panels.flatMap(({ dots }) => dots);
   const named = new Set(all.map((dot) => dot.series));
   const series = experiment.protocols
@@ -127,7 +128,7 @@ function hiddenLines(panels: readonly Panel[], series: readonly string[]): reado
 
 const ONLY_CRASHES = "*";
 
-function seriesOf(protocol: string, { protocols }: Pick<Experiment, "protocols">): string {
+function seriesOf(protocol: string, { protocols }: Experiment): string {
   const toleratesLies = (name: string) => protocolNamed(name).toleratesLies;
   return titleOf(protocol) + (protocols.some(toleratesLies) && !toleratesLies(protocol) ? ONLY_CRASHES : "");
 }
@@ -152,15 +153,16 @@ const SHAPES = ["circle", "square", "triangle-up", "cross", "diamond", "triangle
 
 const LINES_MAX = 8;
 
+function untangled(panel: Panel, { protocols }: Experiment): readonly Panel[] {
+  const sizes = [...groupBy(panel.dots, ({ size }) => size)];
+  const isTangled = sizes.length * protocols.length > LINES_MAX && protocols.length > 1;
+  return isTangled ? sizes.map(([title, dots]) => ({ title, dots })) : [panel];
+}
+
 type Field = "throughput" | "latency" | "p99" | "gap" | "messages";
 
 function panelsOf(measure: string, along: string, experiment: Experiment, rows: readonly Row[]): readonly Panel[] {
-  if (along === "throughput") {
-    const dots = curve(experiment, rows);
-    const sizes = [...groupBy(dots, ({ size }) => size)];
-    const isTangled = sizes.length * experiment.protocols.length > LINES_MAX && experiment.protocols.length > 1;
-    return isTangled ? sizes.map(([title, own]) => ({ title, dots: own })) : [{ title: null, dots }];
-  }
+  if (along === "throughput") return [{ title: null, dots: curve(experiment, rows) }];
   const limits = limitsOf(experiment, rows);
   const panel = (title: string | null, field: Field, pointFor: (limit: Limit) => Point | null) => ({
     title,
@@ -169,7 +171,7 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
       return dotsAt(along === "f" ? faultsOf(limit.protocol, limit.replicas) : limit.replicas, point?.[field], point, experiment);
     }),
   });
-  const compared = (plan: string) => (limit: Limit) => comparedWith(plan, limit, experiment, rows);
+  const compared = (plan: string) => (limit: Limit) => pointOf(comparedRows(plan, limit, experiment, rows));
   const quiet = compared(experiment.faults[0].name);
   const when = experiment.faults.length === 1 ? "" : ", without faults";
   // Hollow dots mark overloaded runs. The highest throughput often comes from such a run but is still valid, so set `keptUp`.

@@ -22,9 +22,7 @@ export const jobsFlag = numberFlag("number of runs at a time (default: one per c
 
 export type Pool = ReturnType<typeof startPool>;
 
-type Size = Readonly<{ jobs: number | undefined; tasks: number }>;
-
-export function startPool(experiment: Experiment, root: string, { jobs = availableParallelism(), tasks }: Size) {
+export function startPool(experiment: Experiment, root: string, tasks: number, jobs = availableParallelism()) {
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_MB, maxOldGenerationSizeMb: 8192 };
   const size = Math.min(jobs, tasks);
   const workers = Array.from({ length: size }, () => new Worker(bundled(root, "experiment-worker.js"), { resourceLimits }));

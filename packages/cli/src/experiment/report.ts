@@ -9,8 +9,8 @@ import { column, csvText, tableLines } from "../terminal/table.js";
 import { counted, exact } from "../terminal/text.js";
 import { plotOf } from "./plots.js";
 import type { Store } from "./store.js";
-import type { Estimate, Point, Row } from "./summary.js";
-import { comparedWith, limitsOf, loadText, pointsOf, toleratedBy, warningsAbout } from "./summary.js";
+import type { Cluster, Estimate, Point, Row } from "./summary.js";
+import { comparedRows, limitsOf, loadText, pointOf, pointsOf, toleratedBy, warningsAbout } from "./summary.js";
 
 export async function writeReport(store: Store, live: readonly Row[], { root, output }: Context): Promise<number> {
   const { experiment } = store;
@@ -50,7 +50,7 @@ interface Table {
 
 /** If the experiment searches for the highest load, the table shows the runs at half of that load. Otherwise, it shows all loads. */
 export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
-  const cluster = (of: Pick<Point, "protocol" | "replicas">) => [titleOf(of.protocol), String(of.replicas), toleratedBy(of)];
+  const cluster = (of: Cluster) => [titleOf(of.protocol), String(of.replicas), toleratedBy(of)];
   const timeText = (estimate: Estimate | null) => (estimate === null ? "no answers" : `${rounded(estimate)} ms`);
   const waits = ({ latency, p99, gap }: Point) => [timeText(latency), timeText(p99), gap === null ? "unknown" : timeText(gap)];
   const titles = ["median latency", "99th percentile", "longest gap"];
@@ -59,7 +59,7 @@ export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
       titles: ["protocol", "replicas", "tolerates", "most operations/s", "at half of it", ...titles],
       rows: limitsOf(experiment, rows).flatMap((limit) =>
         experiment.faults.map(({ name }) => {
-          const point = comparedWith(name, limit, experiment, rows);
+          const point = pointOf(comparedRows(name, limit, experiment, rows));
           const found = point === null ? titles.map(() => "not run") : waits(point);
           return [...cluster(limit), rounded(limit.highest.throughput), name, ...found];
         }),
@@ -115,43 +115,48 @@ function summaryText(experiment: Experiment, simulated: Table, measured: Table |
 }
 
 /** The columns of `runs.csv`. Numbers are rounded, so that the file is the same on every machine. */
-const COLUMNS: Readonly<Record<string, (row: Row) => string | number>> = {
-  protocol: ({ run }) => run.protocol,
-  replicas: ({ run }) => run.replicas,
-  faults: ({ run }) => run.faults,
-  seed: ({ run }) => run.seed,
-  clients: ({ run }) => run.load.clients,
-  requests_per_second: ({ run: { load } }) => ("rate" in load ? load.rate : ""),
-  outstanding_per_client: ({ run: { load } }) => ("outstanding" in load ? load.outstanding : ""),
-  answered_operations_per_second: ({ figures }) => figures.operationsPerSecond.toFixed(1),
-  keeps_up: ({ figures: { latencyMs, keptUp, caused } }) => {
-    if (latencyMs === null) return "no answers";
-    if (keptUp) return "yes";
-    // A fault can make latencies grow too, so a run with a fault cannot show whether the load was too high.
-    return caused === undefined ? "no" : "unknown";
-  },
-  latency_mean_ms: ({ figures }) => figures.latencyMs?.mean.toFixed(2) ?? "",
-  latency_median_ms: ({ figures }) => figures.latencyMs?.p50.toFixed(2) ?? "",
-  latency_p99_ms: ({ figures }) => figures.latencyMs?.p99.toFixed(2) ?? "",
-  warm_up_ms: ({ figures }) => figures.warmUpMs.toFixed(0),
-  busiest_processor: ({ figures }) => figures.busiest.toFixed(3),
-  processor_us_per_operation: ({ figures }) => figures.processorUs?.toFixed(1) ?? "",
-  busiest_link_mbit_per_s: ({ figures }) => figures.megabitsOut.toFixed(2),
-  messages: ({ figures }) => figures.messages,
-  f: ({ run }) => faultsOf(run.protocol, run.replicas),
-  longest_gap_ms: ({ figures }) => figures.gapMs?.toFixed(2) ?? "",
-  what_happened: ({ figures }) => figures.caused?.join("; ") ?? "",
-  crash_has_shown: ({ figures: { unfelt } }) => {
-    if (unfelt === undefined) return "";
-    return unfelt ? "no" : "yes";
-  },
-};
+function columnsOf({ run, figures }: Row) {
+  const { protocol, replicas, faults, seed, load } = run;
+  const { latencyMs, unfelt } = figures;
+  const hasShown = unfelt ? "no" : "yes";
+  return {
+    protocol,
+    replicas,
+    faults,
+    seed,
+    clients: load.clients,
+    requests_per_second: "rate" in load ? load.rate : "",
+    outstanding_per_client: "outstanding" in load ? load.outstanding : "",
+    answered_operations_per_second: figures.operationsPerSecond.toFixed(1),
+    keeps_up: keepsUp(figures),
+    latency_mean_ms: latencyMs?.mean.toFixed(2),
+    latency_median_ms: latencyMs?.p50.toFixed(2),
+    latency_p99_ms: latencyMs?.p99.toFixed(2),
+    warm_up_ms: figures.warmUpMs.toFixed(0),
+    busiest_processor: figures.busiest.toFixed(3),
+    processor_us_per_operation: figures.processorUs?.toFixed(1),
+    busiest_link_mbit_per_s: figures.megabitsOut.toFixed(2),
+    messages: figures.messages,
+    f: faultsOf(protocol, replicas),
+    longest_gap_ms: figures.gapMs?.toFixed(2),
+    what_happened: figures.caused?.join("; "),
+    crash_has_shown: unfelt === undefined ? "" : hasShown,
+  };
+}
 
-export function csvOf(rows: readonly Row[], { latencies }: Pick<Experiment, "latencies">): string {
+function keepsUp({ latencyMs, keptUp, caused }: Row["figures"]): string {
+  if (latencyMs === null) return "no answers";
+  if (keptUp) return "yes";
+  // A fault can make latencies grow too, so a run with a fault cannot show whether the load was too high.
+  return caused === undefined ? "no" : "unknown";
+}
+
+export function csvOf(rows: readonly Row[], { latencies }: Experiment): string {
   const regions = latencies.names.length === 1 ? [] : latencies.names;
+  const [first = {}] = rows.map(columnsOf);
   const cellsOf = (row: Row) => [
-    ...Object.values(COLUMNS).map((cell) => cell(row)),
+    ...Object.values(columnsOf(row)).map((cell) => cell ?? ""),
     ...regions.map((_, place) => row.figures.regions?.[place]?.p50.toFixed(2) ?? ""),
   ];
-  return csvText([[...Object.keys(COLUMNS), ...regions.map((name) => `latency_median_ms_${name}`)], ...rows.map(cellsOf)]);
+  return csvText([[...Object.keys(first), ...regions.map((name) => `latency_median_ms_${name}`)], ...rows.map(cellsOf)]);
 }

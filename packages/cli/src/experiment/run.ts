@@ -15,29 +15,30 @@ import { measureAllLive } from "./live.js";
 import { type Pool, partText, type Runner, startPool } from "./pool.js";
 import { csvOf, writeReport } from "./report.js";
 import { type Shard, shardOf } from "./shard.js";
-import { loadExperiment, readManifest, reloadExperiment, type Store, storeIn } from "./store.js";
+import { loadExperiment, readManifest, reopenStore, type Store, storeIn } from "./store.js";
 import type { Row } from "./summary.js";
 
 export type RunFlags = Readonly<{ out: string | undefined; jobs: number | undefined; shard: Shard | undefined; live: boolean }>;
 
 export async function runExperiment(file: string, { out, jobs, shard, live }: RunFlags, context: Context): Promise<number> {
   const { root, version, replicaCommand, output } = context;
-  const { experiment, sources, notes } = loadExperiment(file, version, (problem) => output.note(span(problem, "bad")));
-  for (const note of notes) output.note(span(note, "warn"));
+  const { manifest, notes } = loadExperiment(file, version, (problem) => output.note(span(problem, "bad")));
+  const { experiment } = manifest;
+  output.warn(...notes);
   const folder = out ?? experiment.name.replaceAll(" ", "-");
-  const store = storeIn(folder, experiment, sources);
+  const store = storeIn(folder, manifest);
   store.writeManifest();
   const parts = shardOf(partsOf(experiment), shard ?? null);
-  const real = storeIn(folder, experiment, sources, true);
+  const real = storeIn(folder, manifest, true);
   const signals = catchSignals();
-  const pool = startPool(experiment, root, { tasks: parts.length, jobs });
+  const pool = startPool(experiment, root, parts.length, jobs);
   const line = new ProgressLine();
   try {
     await Promise.race([simulateAll(store, parts, pool, output, line), signals.first]);
     line.clear();
     if (live) await measureAllLive(real, replicaCommand, output, signals.stopped);
     if (signals.stopped()) {
-      output.note(span(`interrupted; ${folder} has all finished runs, and the same command continues`, "warn"));
+      output.warn(`interrupted; ${folder} has all finished runs, and the same command continues`);
       return 130;
     }
   } finally {
@@ -96,7 +97,7 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
   const smallest = [...groupBy(bySize, ({ protocol }) => protocol).values()].flatMap((each) => each.slice(-1));
   await pool.share(smallest, doNext);
   const { runs, ms } = estimate();
-  if (ms >= LONG_MS) output.note(span(`about ${counted(runs, "run")}, which take about ${timeSpan(ms)}`, "dim"));
+  if (ms >= LONG_MS) output.hint(`about ${counted(runs, "run")}, which take about ${timeSpan(ms)}`);
   // Start with the largest clusters. Otherwise, one thread might still simulate a large cluster long after the others are done.
   await pool.share(bySize, async (part, runner) => {
     while (await doNext(part, runner));
@@ -106,7 +107,7 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
 export async function mergeExperiment(folders: readonly string[], context: Context): Promise<number> {
   const [first = "", ...others] = folders;
   const sources = readManifest(first);
-  const store = storeIn(first, reloadExperiment(first, sources), sources);
+  const store = reopenStore(first, sources);
   for (const folder of others) {
     if (readManifest(folder).source !== sources.source)
       throw new CliError("other-experiment", `${folder} and ${first} contain different experiments`, 2);
@@ -130,19 +131,17 @@ export async function verifyExperiment(folder: string, { runs, jobs }: VerifyFla
     const made = `${folder} was made with bft ${sources.version}`;
     throw new CliError("other-version", `${made}, but this is bft ${version}; install that version`);
   }
-  const experiment = reloadExperiment(folder, sources);
-  const store = storeIn(folder, experiment, sources);
+  const store = reopenStore(folder, sources);
+  const { experiment } = store;
   const rows = store.rows();
-  if (store.missing().length > 0 || rows.length === 0)
-    throw new CliError("unfinished", `${folder} has no complete results; run the experiment again`);
+  if (store.missing().length > 0) throw new CliError("unfinished", `${folder} has no complete results; run the experiment again`);
   const [head = "", ...lines] = readFileSync(path.join(folder, "runs.csv"), "utf8").trimEnd().split("\n");
-  const sample = new Random(randomInt(2 ** 32)).sample([...rows.keys()], runs);
+  const sample = new Random(randomInt(2 ** 32)).sample([...rows.entries()], runs);
   const sampled = counted(sample.length, "run");
-  const pool = startPool(experiment, root, { tasks: sample.length, jobs });
+  const pool = startPool(experiment, root, sample.length, jobs);
   const different: { readonly saved: string; readonly repeated: string }[] = [];
   let done = 0;
-  const repeat = async (index: number, runner: Runner) => {
-    const { run } = rows[index] as Row;
+  const repeat = async ([index, { run }]: [number, Row], runner: Runner) => {
     const { figures } = await runner(run);
     const [first = "", repeated = ""] = csvOf([{ run, figures }], experiment).split("\n");
     const saved = lines[index] ?? "";

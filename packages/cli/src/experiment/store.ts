@@ -3,10 +3,10 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSyn
 import path from "node:path";
 import { distinct, isObject, isOwnModule, objectOf } from "@bft/core";
 import { sha256 } from "@bft/net";
-import { builtModule, decodeText, namesIn, shellWord } from "@bft/replica";
+import { builtModule, decodeText, namesIn, orNull, shellWord } from "@bft/replica";
 import { accept, type Parsed, refuse } from "@bft/sim/faults";
 import type { Experiment, Figures, Part, ReadFile, Run } from "@bft/sim/perf";
-import { parseExperiment, partsOf, runsOf, settingOf } from "@bft/sim/perf";
+import { parseExperiment, partsOf, settingOf, visitRuns } from "@bft/sim/perf";
 import { CliError, misuse, whyUnreadable } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
 import { allowOwnModules } from "../command-line/own-code.js";
@@ -28,9 +28,9 @@ interface Sources {
   readonly modules: Readonly<Record<string, string>>;
 }
 
-type Loaded = Readonly<{ experiment: Experiment; sources: Sources; notes: readonly string[] }>;
+type Manifest = Sources & { readonly experiment: Experiment };
 
-export function loadExperiment(file: string, version: string, report: Report): Loaded {
+export function loadExperiment(file: string, version: string, report: Report): { manifest: Manifest; notes: readonly string[] } {
   const files: Record<string, string> = {};
   const read = (name: string): Parsed<string> => {
     const text = textOf(name);
@@ -45,10 +45,11 @@ export function loadExperiment(file: string, version: string, report: Report): L
   if (!source.ok) throw new CliError("no-experiment", source.error, 2);
   const { experiment, notes } = parsed(file, source.value, read, report);
   const modules = explaining(file, () => modulesOf(experiment));
-  return { experiment, notes, sources: { version, source: source.value, files, modules } };
+  return { manifest: { version, source: source.value, files, modules, experiment }, notes };
 }
 
-export function reloadExperiment(folder: string, { source, files, modules }: Sources): Experiment {
+export function reopenStore(folder: string, sources: Sources): Store {
+  const { source, files, modules } = sources;
   const read = (name: string) => (Object.hasOwn(files, name) ? accept(files[name] ?? "") : refuse(`${name} is missing`));
   for (const name of Object.keys(modules))
     if (!existsSync(name))
@@ -57,7 +58,7 @@ export function reloadExperiment(folder: string, { source, files, modules }: Sou
   for (const [name, digest] of Object.entries(modulesOf(experiment)))
     if (modules[name] !== digest)
       throw new CliError("module-changed", `${name} is not the module that ${folder} was made with; put that one in its place`);
-  return experiment;
+  return storeIn(folder, { ...sources, experiment });
 }
 
 function parsed(name: string, source: string, read: ReadFile, report?: Report) {
@@ -92,9 +93,11 @@ export type Store = ReturnType<typeof storeIn>;
  * The folder with the results. The name of a run's file is a hash of everything that determines the run.
  * So an interrupted command can find its finished runs, and two commands can safely do the same run.
  */
-export function storeIn(folder: string, experiment: Experiment, sources: Sources, isLive = false) {
+export function storeIn(folder: string, manifest: Manifest, isLive = false) {
+  const { version, modules, experiment } = manifest;
+
   function nameOf(run: Run): string {
-    const of = [sources.version, sources.modules, experiment.operations, settingOf(experiment, run), ...(isLive ? ["live"] : [])];
+    const of = [version, modules, experiment.operations, settingOf(experiment, run), ...(isLive ? ["live"] : [])];
     return path.join("runs", `${sha256(Buffer.from(JSON.stringify(of))).slice(0, 20)}.json`);
   }
 
@@ -118,14 +121,12 @@ export function storeIn(folder: string, experiment: Experiment, sources: Sources
   function runsIn(part: Part) {
     const rows: Row[] = [];
     const left: Run[] = [];
-    const plan = runsOf(experiment, part);
-    for (let next = plan.next(); !next.done; ) {
-      const run = next.value;
+    visitRuns(experiment, part, (run) => {
       const figures = left.length > 0 ? null : read(run);
       if (figures === null) left.push(run);
       else rows.push({ run, figures });
-      next = plan.next(figures ?? { keptUp: "rate" in run.load && run.load.rate <= TYPICAL_RATE });
-    }
+      return figures?.keptUp ?? ("rate" in run.load && run.load.rate <= TYPICAL_RATE);
+    });
     return { rows, left };
   }
 
@@ -133,7 +134,7 @@ export function storeIn(folder: string, experiment: Experiment, sources: Sources
     folder,
     experiment: experiment as Experiment,
     write,
-    writeManifest: () => write(MANIFEST, `${JSON.stringify({ ...sources, experiment }, null, 2)}\n`),
+    writeManifest: () => write(MANIFEST, `${JSON.stringify(manifest, null, 2)}\n`),
     save: (run: Run, { figures, tookMs }: Measured) => write(nameOf(run), `${JSON.stringify({ run, figures, tookMs })}\n`),
     runsLeft: (part: Part): readonly Run[] => runsIn(part).left,
     rows: (): readonly Row[] => partsOf(experiment).flatMap((part) => runsIn(part).rows),
@@ -146,11 +147,7 @@ export function storeIn(folder: string, experiment: Experiment, sources: Sources
 }
 
 function jsonIn(file: string) {
-  try {
-    return Object(JSON.parse(readFileSync(file, "utf8")));
-  } catch {
-    return {};
-  }
+  return Object(orNull(() => JSON.parse(readFileSync(file, "utf8"))));
 }
 
 export function readManifest(folder: string): Sources {

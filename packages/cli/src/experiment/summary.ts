@@ -16,7 +16,7 @@ export type Point = NonNullable<ReturnType<typeof pointOf>>;
 
 const speedOf = ({ figures }: Row): number => figures.operationsPerSecond;
 
-function pointOf(rows: readonly Row[]) {
+export function pointOf(rows: readonly Row[]) {
   const [first] = rows;
   if (first === undefined) return null;
   const average = (of: (figures: Figures) => number | undefined) => {
@@ -76,7 +76,7 @@ function ofEachSeed(rows: readonly Row[], choose: (rows: readonly Row[]) => Row 
   return [...groupBy(rows, ({ run }) => run.seed).values()].flatMap((seed) => choose(seed) ?? []);
 }
 
-type Cluster = Pick<Point, "protocol" | "replicas">;
+export type Cluster = Pick<Point, "protocol" | "replicas">;
 
 export const clusterKey = ({ protocol, replicas }: Cluster): string => `${protocol} ${replicas}`;
 
@@ -88,11 +88,7 @@ export function comparedRows(faults: string, cluster: Cluster, experiment: Exper
   return faults === experiment.faults[0].name ? ofEachSeed(own, halfOf) : own;
 }
 
-export function comparedWith(faults: string, cluster: Cluster, experiment: Experiment, rows: readonly Row[]): Point | null {
-  return pointOf(comparedRows(faults, cluster, experiment, rows));
-}
-
-export function warningsAbout({ load }: Pick<Experiment, "load">, rows: readonly Row[]): readonly string[] {
+export function warningsAbout({ load }: Experiment, rows: readonly Row[]): readonly string[] {
   // The search for the highest load also tries loads that are far too high. Such a run can get no answers, and needs no warning.
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
   const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {

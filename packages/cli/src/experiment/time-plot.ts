@@ -1,6 +1,6 @@
-import { clamp, distinct, median, sum, truthy } from "@bft/core";
+import { clamp, distinct, median, range, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { answeredInStep, type Experiment, SLICES, SLICES_IN_STEP, settingOf, timeOf } from "@bft/sim/perf";
+import { type Experiment, meanOf, SLICES, SLICES_IN_STEP, settingOf, stepsOf, timeOf } from "@bft/sim/perf";
 import { FONT, faultsOverTime, INK, NUMBER, seriesLooks, stacked, titled } from "../picture/plot-style.js";
 import { exact } from "../terminal/text.js";
 import { comparedRows, largestOf, notesAbout, type Row, toleratedBy } from "./summary.js";
@@ -79,12 +79,11 @@ function timeline(series: string, experiment: Experiment, seeds: readonly Row[])
   const [first] = seeds;
   if (first === undefined) return [];
   const stepMs = (settingOf(experiment, first.run).durationMs / SLICES) * SLICES_IN_STEP;
-  const lengths = seeds.map(({ figures }) => figures.timeline.length);
-  const steps = Array.from({ length: Math.max(...lengths) / SLICES_IN_STEP }, (_, step) => {
-    const answered = sum(seeds, ({ figures }) => answeredInStep(figures.timeline, step));
+  const runs = seeds.map(({ figures }) => stepsOf(figures.timeline));
+  const steps = range(Math.max(...runs.map(({ length }) => length))).map((step) => {
     // Runs can differ in length, because each lasts until its cluster has recovered from all crashes.
-    const running = lengths.filter((length) => length > step * SLICES_IN_STEP).length;
-    return { seconds: (step * stepMs) / 1000, throughput: answered / running / (stepMs / 1000), series };
+    const answered = meanOf(runs.flatMap((run) => run[step] ?? []));
+    return { seconds: (step * stepMs) / 1000, throughput: answered / (stepMs / 1000), series };
   });
   // Repeat the last value one step later, so that the last step has a width.
   return [...steps, ...steps.slice(-1).map((last) => ({ ...last, seconds: last.seconds + stepMs / 1000 }))];

@@ -34,7 +34,7 @@ describe("the benchmark", () => {
     ],
     [
       "the cluster died",
-      { outage: { afterMs: 4_200, headline: "STALLED: 1 of 4 up, quorum 3" } },
+      { outage: { sinceMs: 4_200, headline: "STALLED: 1 of 4 up, quorum 3" } },
       "outage",
       "stopped serving after 4.2 s (STALLED: 1 of 4 up, quorum 3)",
     ],

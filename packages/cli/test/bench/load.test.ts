@@ -63,7 +63,7 @@ describe("the load generator", () => {
       const submitters = [answersAfter(time, 10), answersAfter(time, 20)];
       await time.run(closedLoop(options(submitters, 100)));
       expect(answers).to.have.lengthOf(10 + 5);
-      expect(answers.every(({ at, intendedAt }) => at - intendedAt === 10 || at - intendedAt === 20)).to.equal(true);
+      expect(answers.every(({ atMs, dueMs }) => atMs - dueMs === 10 || atMs - dueMs === 20)).to.equal(true);
     });
 
     it("reports operations that the service rejected and requests that got no answer", async () => {
@@ -87,8 +87,8 @@ describe("the load generator", () => {
       const submitters = Array.from({ length: 10 }, () => answersAfter(time, 50));
       const never = await time.run(openLoop(options(submitters, 100), 100, (ms) => time.after(ms)));
       expect(never).to.equal(0);
-      expect(answers.map(({ intendedAt }) => intendedAt)).to.deep.equal([0, 10, 20, 30, 40, 50, 60, 70, 80, 90]);
-      expect(answers.every(({ at, intendedAt }) => at - intendedAt === 50)).to.equal(true);
+      expect(answers.map(({ dueMs }) => dueMs)).to.deep.equal([0, 10, 20, 30, 40, 50, 60, 70, 80, 90]);
+      expect(answers.every(({ atMs, dueMs }) => atMs - dueMs === 50)).to.equal(true);
     });
 
     it("measures latency from the time when each request was due", async () => {
@@ -100,7 +100,7 @@ describe("the load generator", () => {
         return time.after(ms).then(() => ok);
       };
       await time.run(openLoop(options([stalls], 150), 100, (ms) => time.after(ms)));
-      const latencies = answers.map(({ at, intendedAt }) => Math.round(at - intendedAt));
+      const latencies = answers.map(({ atMs, dueMs }) => Math.round(atMs - dueMs));
       expect(latencies.slice(0, 5)).to.deep.equal([100, 91, 82, 73, 64]);
     });
 

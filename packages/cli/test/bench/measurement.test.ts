@@ -1,17 +1,15 @@
 import { expect } from "chai";
-import { measureBetween } from "../../src/bench/measurement.js";
-
-const REQUEST = { operations: ["add 1", "add 1"], readOnly: false };
+import { measureFor } from "../../src/bench/measurement.js";
 
 function answered(at: number, latencyMs = 1, refused: number | null = 0) {
-  return { request: REQUEST, intendedAt: at - latencyMs, at, refused };
+  return { operations: 2, dueMs: at - latencyMs, atMs: at, refused };
 }
 
 describe("a benchmark measurement", () => {
   it("counts only answers that arrive during the measurement", () => {
-    const measurement = measureBetween(1_000, 2_000);
-    for (const at of [999, 1_000, 1_500, 1_999, 2_000]) measurement.add(answered(at));
-    const { operations, requests, seconds, operationsPerSecond } = measurement.figures();
+    const measurement = measureFor(1_000);
+    for (const at of [-1, 0, 500, 999, 1_000]) measurement.add(answered(at));
+    const { operations, requests, seconds, operationsPerSecond } = measurement.figures(1_000);
     expect({ operations, requests, seconds, operationsPerSecond }).to.deep.equal({
       operations: 6,
       requests: 3,
@@ -21,9 +19,9 @@ describe("a benchmark measurement", () => {
   });
 
   it("reports latency percentiles to three significant digits", () => {
-    const measurement = measureBetween(0, 100_000);
+    const measurement = measureFor(100_000);
     for (let ms = 1; ms <= 1_000; ms++) measurement.add(answered(50_000, ms));
-    const { latencyMs } = measurement.figures();
+    const { latencyMs } = measurement.figures(100_000);
     expect(latencyMs?.p50).to.be.closeTo(500, 1);
     expect(latencyMs?.p99).to.be.closeTo(990, 1);
     expect(latencyMs?.max).to.be.closeTo(1_000, 1);
@@ -31,17 +29,17 @@ describe("a benchmark measurement", () => {
   });
 
   it("counts unanswered requests separately", () => {
-    const measurement = measureBetween(0, 1_000);
+    const measurement = measureFor(1_000);
     measurement.add(answered(1, 1, 2));
     measurement.add(answered(2, 1, null));
-    expect(measurement.figures()).to.deep.include({ refused: 2, unanswered: 1, requests: 1, operations: 2 });
-    expect(measureBetween(0, 1).figures().latencyMs).to.equal(null);
+    expect(measurement.figures(1_000)).to.deep.include({ refused: 2, unanswered: 1, requests: 1, operations: 2 });
+    expect(measureFor(1).figures(1).latencyMs).to.equal(null);
   });
 
   it("divides its duration into slices of at least 0.1 seconds", () => {
-    const measurement = measureBetween(0, 400);
+    const measurement = measureFor(400);
     for (const at of [0, 50, 150, 399]) measurement.add(answered(at, 5));
-    const { timeline } = measurement.figures();
+    const { timeline } = measurement.figures(400);
     const latencies = [5, 5, null, 5];
     expect(timeline).to.deep.equal({
       sliceMs: 100,
@@ -49,11 +47,11 @@ describe("a benchmark measurement", () => {
       medianMs: latencies,
       p99Ms: latencies,
     });
-    expect(measureBetween(0, 600_000).figures().timeline.operationsPerSecond).to.have.lengthOf(60);
+    expect(measureFor(600_000).figures(600_000).timeline.operationsPerSecond).to.have.lengthOf(60);
   });
 
   it("calculates rates from the actual duration, not the planned one", () => {
-    const measurement = measureBetween(0, 10_000);
+    const measurement = measureFor(10_000);
     for (const at of [10, 20]) measurement.add(answered(at));
     const { seconds, operationsPerSecond, timeline } = measurement.figures(500);
     expect({ seconds, operationsPerSecond }).to.deep.equal({ seconds: 0.5, operationsPerSecond: 8 });

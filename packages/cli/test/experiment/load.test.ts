@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 import { CliError } from "../../src/command-line/errors.js";
-import { loadExperiment, reloadExperiment } from "../../src/experiment/store.js";
+import { loadExperiment, reopenStore } from "../../src/experiment/store.js";
 
 describe("An experiment's file", () => {
   const folder = mkdtempSync(join(tmpdir(), "bft-experiment-"));
@@ -37,6 +37,6 @@ describe("An experiment's file", () => {
 
   it("cannot be repeated without the user's own modules, and says so", () => {
     const sources = { version: "1", source: "", files: {}, modules: { "./not-here.js": "" } };
-    expect(() => reloadExperiment("geo", sources)).to.throw("geo was made with ./not-here.js, which is not here");
+    expect(() => reopenStore("geo", sources)).to.throw("geo was made with ./not-here.js, which is not here");
   });
 });

@@ -109,6 +109,13 @@ describe("What a plot shows", () => {
     for (const dot of dots) expect(dot).to.include({ size: "4 replicas" });
   });
 
+  it("puts each real measurement into the panel of its size", () => {
+    const experiment = experimentWith("clients: 1", "protocols: [pbft, raft, hotstuff]");
+    const rows = { simulated: [4, 7, 10].map((replicas) => row(replicas, 100, 20)), live: [row(7, 50, 20)] };
+    const plot = plotOf("latency over throughput", experiment, rows, WIDTH_MM) as unknown as { vconcat: readonly View[] };
+    expect(plot.vconcat.map(({ data }) => data.values.map(({ x }) => x))).to.deep.equal([[100], [100, 50], [100]]);
+  });
+
   it("calls a run with a crash overloaded if the same load is too much without it", () => {
     const crash = (each: number) => {
       const { run, figures } = row(4, 50, 900, 1, rate(each), "crash");

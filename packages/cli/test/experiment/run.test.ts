@@ -5,7 +5,9 @@ import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import type { Context } from "../../src/command-line/command.js";
 import { Output } from "../../src/command-line/output.js";
+import { measureAllLive } from "../../src/experiment/live.js";
 import { mergeExperiment, type RunFlags, runExperiment, verifyExperiment } from "../../src/experiment/run.js";
+import { loadExperiment, storeIn } from "../../src/experiment/store.js";
 
 const SMALL = `
 name: small
@@ -19,6 +21,10 @@ plots: [latency over throughput, throughput over replicas, latency over replicas
 
 class Collected extends Output {
   readonly objects: unknown[] = [];
+  readonly hints: string[] = [];
+  override hint(text: string): void {
+    this.hints.push(text);
+  }
   override lines(): void {}
   override note(): void {}
   override object(value: unknown): void {
@@ -74,6 +80,14 @@ describe("bft experiment", () => {
     expect(cell(crashed, "crash_has_shown")).to.equal("yes");
     expect(read("near", "throughput-over-replicas.svg")).to.include("HotStuff-2, real");
   }).timeout(240_000);
+
+  it("names the sizes that real processes skip, even if only some protocols skip them", async () => {
+    writeFileSync(inDir("odd.yaml"), "{ name: odd, protocols: [pbft, raft], replicas: [4, 5, 6, 7], load: { clients: 1 } }");
+    const { manifest } = loadExperiment(inDir("odd.yaml"), "1", () => undefined);
+    await measureAllLive(storeIn(inDir("odd"), manifest, true), replicaCommand, output, () => true);
+    const skipped = "not measured with real processes: pbft with 5 and 6 replicas, raft with 4 and 6 replicas;";
+    expect(output.hints.join("\n")).to.include(skipped);
+  });
 
   it("gives the same table however the work is divided, and continues where it stopped", async () => {
     expect(await run("whole")).to.equal(0);

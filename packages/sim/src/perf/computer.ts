@@ -53,10 +53,6 @@ export interface Hardware {
   readonly index: number;
   readonly region: number;
   readonly cores: Cores;
-  /** The number of additional cores, which only check signatures. */
-  readonly helpers: number;
-  /** The program's processor time for passing a batch of signatures to a helper and back. */
-  readonly handOverUs: number;
   /** The link needs this long for a byte, in each direction. 0 means no limit. */
   readonly msPerByte: number;
 }
@@ -124,7 +120,7 @@ export class Computer {
     this.#us = 0;
     const finish = this.#jobs.shift()?.();
     this.busyUs += this.#us;
-    this.#scheduler.at(this.#scheduler.now + this.#us / 1000, () => {
+    this.#scheduler.after(this.#us / 1000, () => {
       finish?.();
       if (this.#jobs.length > 0 && !this.isPaused && this.#scheduler.now < this.#sliceEnds) return this.#work();
       this.#isWorking = false;

@@ -1,13 +1,7 @@
 import { isOwnModule } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "../byzantine/index.js";
-import { type ByKind, byKind } from "../collections.js";
-import { accept, CUT, type Fault, type Parsed, parseDuration, parseFaultWith, refuse } from "../faults.js";
-import { deedsOf } from "../plan/deeds.js";
-import type { Deed } from "../plan/plan.js";
+import { accept, type Fault, type Parsed, parseDuration, parseFaultWith, refuse } from "../faults.js";
 import { primaryIn, type Selector, type Statuses, select, selectorsFor, withIds } from "../selector.js";
-import type { Links } from "./links.js";
-import type { MeasuredReplica } from "./replica.js";
 import { faultsOf, type Setting } from "./setting.js";
 
 /** `atMs` counts from the start of the run. `text` is the fault without its time. */
@@ -43,9 +37,8 @@ export function plannedFaults({ protocol, replicas, faults }: Setting): readonly
 
 export function missingLies(protocol: string, { faults }: { readonly faults: readonly string[] }): readonly string[] {
   const known = behavioursOf(protocol).map(({ name }) => name);
-  const replicas = protocolNamed(protocol).replicasFor(1);
   return faults.flatMap((text) => {
-    const parsed = parseTimedFault(text, replicas, 1);
+    const parsed = parseTimedFault(text, Number.POSITIVE_INFINITY, 1);
     if (!parsed.ok || parsed.value.fault.kind !== "byzantine") return [];
     const { behaviour } = parsed.value.fault;
     return behaviour === null || known.includes(behaviour) || isOwnModule(behaviour) ? [] : [behaviour];
@@ -69,30 +62,4 @@ export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<n
       else liars.add(id);
     }
   return accept(chosen);
-}
-
-/** The returned function causes a fault, or says why it is impossible now. It calls `onChange` for each crash and restart. */
-export function faultsIn(replicas: readonly MeasuredReplica[], links: Links, onChange: (replica: number) => void) {
-  const liars = new Set<number>();
-  const deeds: Partial<ByKind<Deed, [], void>> = {
-    crash: ({ replica }) => replicas[replica]?.kill(),
-    restart: ({ replica }) => replicas[replica]?.start(),
-    pause: ({ replica }) => replicas[replica]?.computer.setPaused(true),
-    resume: ({ replica }) => replicas[replica]?.computer.setPaused(false),
-    behave: ({ replica, behaviour, accomplices }) => replicas[replica]?.behave(behaviour, accomplices),
-    cut: ({ from, to, partition }) => (partition === true ? links.cut(from, to) : links.impair(from, to, CUT)),
-    impair: ({ from, to, impairment }) => links.impair(from, to, impairment),
-    mend: () => links.mend(),
-  };
-  return (fault: Fault<Selector>, statuses: Statuses): Parsed<Fault> => {
-    const chosen = faultAt(fault, statuses, liars);
-    if (!chosen.ok) return chosen;
-    for (const deed of deedsOf(chosen.value, replicas.length)) {
-      const id = "replica" in deed ? deed.replica : 0;
-      const wasUp = replicas[id]?.isUp();
-      byKind(deeds as ByKind<Deed, [], void>, deed);
-      if (replicas[id]?.isUp() !== wasUp) onChange(id);
-    }
-    return chosen;
-  };
 }

@@ -1,4 +1,4 @@
-import { ascending, range, sum } from "@bft/core";
+import { ascending, clamp, range, sum } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Fault, faultText } from "../faults.js";
 import { followedIn, type Statuses } from "../selector.js";
@@ -52,22 +52,15 @@ const GROWTH_MAX = 0.05;
 /** A cluster keeps up only if it answers this share of the requests. It is below 1, because the last requests are always still open. */
 const ANSWERED_MIN = 0.8;
 
-interface Observed {
-  readonly endMs: number;
-  readonly isFelt: boolean;
-  readonly caused: readonly string[];
-  readonly answers: readonly MeasuredAnswer[];
-}
-
 function latencyOf(answers: readonly MeasuredAnswer[]): Latency | null {
   const latencies = ascending(answers.map(({ atMs, dueMs }) => atMs - dueMs));
   const at = (share: number) => latencies[Math.ceil(share * latencies.length) - 1] as number;
   return latencies.length === 0 ? null : { mean: meanOf(latencies), p50: at(0.5), p99: at(0.99) };
 }
 
-export function figuresOf(setting: Setting, observed: Observed, replicas: readonly Used[], messages: number): Figures {
+export function figuresOf(observer: Observer, replicas: readonly Used[], messages: number): Figures {
+  const { setting, endMs, isFelt, caused, answers } = observer;
   const { durationMs, load, roundTripMs, faults } = setting;
-  const { endMs, isFelt, caused, answers } = observed;
   const sliceMs = durationMs / SLICES;
   const timeline = Array.from({ length: Math.round(endMs / sliceMs) }, () => 0);
   for (const { atMs, operations } of answers) {
@@ -111,12 +104,13 @@ export function figuresOf(setting: Setting, observed: Observed, replicas: readon
 
 function warmUpSlices(timeline: readonly number[]): number {
   const first = timeline.findIndex((operations) => operations > 0);
-  const steps = range(Math.floor(timeline.length / SLICES_IN_STEP)).map((step) => answeredInStep(timeline, step));
-  return Math.max(first, warmUpOf(steps) * SLICES_IN_STEP);
+  return Math.max(first, warmUpOf(stepsOf(timeline)) * SLICES_IN_STEP);
 }
 
-export function answeredInStep(timeline: readonly number[], step: number): number {
-  return sumOf(timeline.slice(step * SLICES_IN_STEP, (step + 1) * SLICES_IN_STEP));
+/** Returns the answered operations in each whole step. */
+export function stepsOf(timeline: readonly number[]): readonly number[] {
+  const steps = range(Math.floor(timeline.length / SLICES_IN_STEP));
+  return steps.map((step) => sumOf(timeline.slice(step * SLICES_IN_STEP, (step + 1) * SLICES_IN_STEP)));
 }
 
 /** These times are multiples of the view-change timeout. */
@@ -125,17 +119,16 @@ const LONGEST_TURN = 1 / 8;
 const LONGEST_TAKEOVER = 5;
 const CALM_AT_END = 1 / 2;
 
-type Seen = Readonly<{ nowMs: number; statuses: Statuses }>;
-
 /**
  * Collects a run's answers and faults. Extends the run until the cluster has recovered from each crash.
  * If the leader crashes, the run lasts until the replicas follow a new leader.
  * If leaders take turns, any crash delays requests at the dead replica's next turn. So the run lasts until that turn is over.
  */
 export class Observer {
-  readonly #answers: MeasuredAnswer[] = [];
-  readonly #caused: string[] = [];
-  readonly #setting: Setting;
+  readonly answers: MeasuredAnswer[] = [];
+  readonly caused: string[] = [];
+  readonly setting: Setting;
+  endMs = 0;
   readonly #takeTurns: boolean;
   /**
    * For each crashed or paused replica, who must still lead before the run can end, in order.
@@ -143,11 +136,12 @@ export class Observer {
    */
   readonly #awaited = new Map<number, ("itself" | "another")[]>();
   #newestMs = Number.NEGATIVE_INFINITY;
+  #recoveredMs = Number.NEGATIVE_INFINITY;
 
   constructor(setting: Setting) {
     const protocol = protocolNamed(setting.protocol);
     const quorums = protocol.quorums(setting.replicas, faultsOf(setting.protocol, setting.replicas));
-    this.#setting = setting;
+    this.setting = setting;
     this.#takeTurns = protocol.clientRules(quorums, "ordered").asks === "all";
   }
 
@@ -155,14 +149,18 @@ export class Observer {
     return this.#awaited.size > 0;
   }
 
+  get isFelt(): boolean {
+    return !this.needsStatuses && this.#newestMs >= this.#recoveredMs;
+  }
+
   /** Real processes warm up before time 0. Requests that were due then don't count. */
   noteAnswer(answer: MeasuredAnswer): void {
     this.#newestMs = Math.max(this.#newestMs, answer.dueMs);
-    if (answer.dueMs >= 0) this.#answers.push(answer);
+    if (answer.dueMs >= 0) this.answers.push(answer);
   }
 
   noteFault(fault: Fault, atMs: number, before: Statuses): void {
-    this.#caused.push(`${faultText(fault)} @${Math.round(atMs)}ms`);
+    this.caused.push(`${faultText(fault)} @${Math.round(atMs)}ms`);
     if (fault.kind === "restart" || fault.kind === "resume") for (const id of fault.replicas) this.#awaited.delete(id);
     if (fault.kind !== "kill" && fault.kind !== "pause") return;
     const leader = followedIn(before)?.replica;
@@ -172,32 +170,23 @@ export class Observer {
     }
   }
 
-  /**
-   * Yields the next time to look at the cluster, until the planned time is over and clients get answers again after each crash.
-   * While `needsStatuses` is false, the caller can leave `statuses` empty.
-   */
-  *untilFelt(): Generator<number, Observed, Seen> {
-    const { durationMs, replicas, viewChangeTimeoutMs: timeoutMs } = this.#setting;
+  /** Yields the next time to look at the cluster, until the planned time is over and clients get answers again after each crash. */
+  *untilFelt(now: () => number): Generator<number> {
+    const { durationMs, replicas, viewChangeTimeoutMs: timeoutMs } = this.setting;
     const latestMs = durationMs + timeoutMs * (LONGEST_TAKEOVER + replicas * LONGEST_TURN);
-    let [nowMs, endMs] = [0, durationMs];
-    let recoveredMs = Number.NEGATIVE_INFINITY;
-    const isFelt = () => !this.needsStatuses && this.#newestMs >= recoveredMs;
-    while (nowMs < endMs) {
-      const seen = yield Math.min(endMs, nowMs + timeoutMs * LOOK_EVERY);
-      nowMs = seen.nowMs;
-      if (this.needsStatuses) {
-        this.#look(seen.statuses);
-        recoveredMs = nowMs;
-      }
-      if (!isFelt()) endMs = Math.min(latestMs, Math.max(durationMs, nowMs + timeoutMs * CALM_AT_END));
+    let endMs = durationMs;
+    while (now() < endMs) {
+      yield Math.min(endMs, now() + timeoutMs * LOOK_EVERY);
+      if (!this.isFelt) endMs = clamp(now() + timeoutMs * CALM_AT_END, durationMs, latestMs);
     }
     const stepMs = (durationMs / SLICES) * SLICES_IN_STEP;
-    endMs = endMs <= durationMs ? durationMs : Math.ceil(endMs / stepMs) * stepMs;
-    yield endMs;
-    return { endMs, isFelt: isFelt(), caused: this.#caused, answers: this.#answers };
+    this.endMs = endMs <= durationMs ? durationMs : Math.ceil(endMs / stepMs) * stepMs;
+    yield this.endMs;
   }
 
-  #look(statuses: Statuses): void {
+  /** Call this only while `needsStatuses` is true. */
+  look(statuses: Statuses, nowMs: number): void {
+    this.#recoveredMs = nowMs;
     const leader = followedIn(statuses)?.replica;
     if (leader === undefined) return;
     for (const [id, awaited] of this.#awaited) {

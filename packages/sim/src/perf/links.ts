@@ -1,5 +1,6 @@
 import type { Signed } from "@bft/core";
-import type { LinkImpairment } from "../faults.js";
+import { CUT, type LinkImpairment } from "../faults.js";
+import type { Deed } from "../plan/plan.js";
 import { Random } from "../random.js";
 import type { Scheduler } from "../world/scheduler.js";
 import type { Computer } from "./computer.js";
@@ -15,8 +16,6 @@ export function bytesOf({ payload, attachment }: Signed): number {
   return payload.length + (attachment?.length ?? 0) + ENVELOPE_BYTES;
 }
 
-export type Links = ReturnType<typeof linksOf>;
-
 /**
  * Models the TCP connections between all computers. A message waits for the sender's link, travels, and waits for the receiver's link.
  * Messages stay in order. A lost packet arrives two round trips late, because the sender first has to notice the loss.
@@ -27,7 +26,6 @@ export function linksOf({ roundTripMs, jitter, loss, replicas, load, seed }: Set
   const latest = new Float64Array(computers ** 2);
   const parted = new Set<number>();
   const impaired = new Map<number, LinkImpairment | null>();
-  const between = (from: readonly number[], to: readonly number[]) => from.flatMap((a) => to.map((b) => a * computers + b));
 
   function delayOf(link: number, tripMs: number, packets: number): number | null {
     let delayMs = (tripMs / 2) * (1 + jitter * random.next());
@@ -57,18 +55,18 @@ export function linksOf({ roundTripMs, jitter, loss, replicas, load, seed }: Set
         scheduler.at(to.inFree, arrive);
       });
     },
-    cut(from: readonly number[], to: readonly number[]): void {
-      for (const link of between(from, to)) parted.add(link);
-    },
-    impair(from: readonly number[], to: readonly number[], impairment: LinkImpairment | null): void {
-      for (const link of between(from, to)) {
-        impaired.set(link, impairment);
+    obey(deed: Deed): void {
+      if (deed.kind === "mend") {
+        parted.clear();
+        impaired.clear();
+      }
+      if (deed.kind !== "cut" && deed.kind !== "impair") return;
+      const impairment = deed.kind === "cut" ? CUT : deed.impairment;
+      for (const link of deed.from.flatMap((from) => deed.to.map((to) => from * computers + to))) {
+        if (deed.kind === "cut" && deed.partition) parted.add(link);
+        else impaired.set(link, impairment);
         if (impairment === null) parted.delete(link);
       }
-    },
-    mend(): void {
-      parted.clear();
-      impaired.clear();
     },
   };
 }

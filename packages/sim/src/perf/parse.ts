@@ -1,4 +1,4 @@
-import { ascending, distinct, isObject } from "@bft/core";
+import { ascending, distinct, isObject, runsOf } from "@bft/core";
 import * as v from "valibot";
 import { behavioursOf } from "../byzantine/index.js";
 import { accept, type Parsed, refuse } from "../faults.js";
@@ -67,22 +67,13 @@ const FAULTS = reads((value): Parsed<readonly [calm: FaultPlan, ...FaultPlan[]]>
   for (const [name, list] of Object.entries(value)) {
     const pieces = [list ?? []].flat();
     if (!pieces.every((piece) => typeof piece === "string")) return refuse(`expected ${form}`);
-    plans.push({ name, faults: joined(pieces) });
+    // YAML splits `[kill 0,1 @5s]` at the comma. So a piece without a time is joined with the next piece.
+    const faults = runsOf(pieces, (run) => !run.at(-1)?.includes("@")).map((run) => run.join(","));
+    plans.push({ name, faults });
   }
   const calm = plans.find(({ faults }) => faults.length === 0) ?? { name: "none", faults: [] };
   return accept([calm, ...plans.filter(({ faults }) => faults.length > 0)]);
 });
-
-/** YAML splits `[kill 0,1 @5s]` at the comma. So a piece without a time is joined with the next piece. */
-function joined(pieces: readonly string[]): readonly string[] {
-  const faults: string[] = [];
-  for (const piece of pieces) {
-    const last = faults.at(-1);
-    if (last === undefined || last.includes("@")) faults.push(piece);
-    else faults[faults.length - 1] = `${last},${piece}`;
-  }
-  return faults;
-}
 
 const CORES = reads((value): Parsed<Setting["cores"]> => {
   const [, count, shared] = /^([1-9]\d?)( shared| each)?$/.exec(typeof value === "string" ? value.trim() : "") ?? [];

@@ -10,7 +10,7 @@ import type {
   SessionId,
   Signed,
 } from "@bft/core";
-import { changesFor, changesToSave, getOrCreate, range, replicaPrincipal, sameItems, sum, without } from "@bft/core";
+import { changesFor, changesToSave, groupBy, range, replicaPrincipal, sameItems, sum, without } from "@bft/core";
 import type { Behaviour } from "../byzantine/lie.js";
 import { simulatedLiar } from "../protocols/registry.js";
 import { asReceived } from "../world/keys.js";
@@ -21,7 +21,7 @@ import { type Computer, meteredPorts } from "./computer.js";
 import { bytesOf } from "./links.js";
 import type { Setting } from "./setting.js";
 
-export interface Surroundings extends Pick<Setting, "costs" | "seed" | "diskMs"> {
+export interface Surroundings extends Pick<Setting, "cores" | "costs" | "seed" | "diskMs"> {
   readonly protocol: Protocol;
   readonly service: Service;
   readonly scheduler: Scheduler;
@@ -34,12 +34,12 @@ type MessageInput = Extract<Input<MessageBase>, { readonly kind: "message" }>;
 
 const NOTHING = () => {};
 
-export type MeasuredReplica = ReturnType<typeof measuredReplica>;
-
 /** Runs the protocol's own code for one replica, and charges virtual time for all its work. */
 export function measuredReplica(config: ReplicaConfig, computer: Computer, world: Surroundings) {
-  const { protocol, service, scheduler, costs, seed, diskMs } = world;
-  const { helpers, handOverUs } = computer.hardware;
+  const { protocol, service, scheduler, cores, costs, seed, diskMs } = world;
+  const { each: ownCores = 1, handOverUs = 0 } = "each" in cores ? cores : {};
+  /** The additional cores only check signatures. */
+  const helpers = ownCores - 1;
   const principal = replicaPrincipal(config.self);
   const others = without(range(config.replicas), config.self);
   const ports = meteredPorts(principal, costs, computer, world.isTrusted);
@@ -81,8 +81,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
 
   /** All messages from one peer go to the same helper, so that they stay in order. */
   function handOver(): () => void {
-    const batches = new Map<number, MessageInput[]>();
-    for (const input of unchecked.splice(0)) getOrCreate(batches, input.via.id % helpers, () => []).push(input);
+    const batches = groupBy(unchecked.splice(0), ({ via }) => via.id % helpers);
     for (const batch of batches.values()) computer.spend(handOverUs + sum(batch, (each) => costOfBytes(each.signed)));
     return whileAlive(() => {
       for (const [helper, batch] of batches) {

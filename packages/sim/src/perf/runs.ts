@@ -1,18 +1,11 @@
 import { range } from "@bft/core";
 import { missingLies, timeOf } from "./faults.js";
-import type { Figures } from "./figures.js";
 import type { Experiment } from "./parse.js";
 import { timeoutsFor } from "./regions.js";
 import { type Load, type Setting, sizesOf } from "./setting.js";
 
 /** `faults` is the name of a plan of faults. */
-export interface Run {
-  readonly protocol: string;
-  readonly replicas: number;
-  readonly faults: string;
-  readonly load: Load;
-  readonly seed: number;
-}
+export type Run = Part & { readonly faults: string; readonly load: Load };
 
 export function settingOf({ service, latencies, faults, common }: Experiment, run: Run): Setting {
   const { timeoutMs, ...others } = common;
@@ -36,7 +29,7 @@ export function settingOf({ service, latencies, faults, common }: Experiment, ru
  * A part consists of all runs with the same protocol, size and seed. Different parts can run at the same time.
  * The runs of one part follow each other, because the search for saturation chooses each load from earlier results.
  */
-export type Part = Pick<Run, "protocol" | "replicas" | "seed">;
+export type Part = Pick<Setting, "protocol" | "replicas" | "seed">;
 
 export function partsOf(experiment: Experiment): readonly Part[] {
   const { protocols, seeds } = experiment;
@@ -60,30 +53,29 @@ export function loadsOf(load: Experiment["load"]): readonly Load[] {
   return load.kind === "rates" ? load.rates.map((rate) => ({ clients: load.clients, rate })) : [];
 }
 
-export function* runsOf(experiment: Experiment, part: Part): Generator<Run, void, Pick<Figures, "keptUp">> {
+/** `visit` returns whether the cluster keeps up in that run. */
+export function visitRuns(experiment: Experiment, part: Part, visit: (run: Run) => boolean): void {
   const { load } = experiment;
   const faults = experiment.faults.filter((plan) => missingLies(part.protocol, plan).length === 0);
   if (load.kind !== "saturation") {
-    for (const { name } of faults) for (const each of loadsOf(load)) yield { ...part, faults: name, load: each };
+    for (const { name } of faults) for (const each of loadsOf(load)) visit({ ...part, faults: name, load: each });
     return;
   }
   const tried: number[] = [];
-  const rung = (index: number, name = experiment.faults[0].name): Run => {
-    return { ...part, faults: name, load: { clients: load.clients, rate: RATES[Math.max(0, index)] as number } };
-  };
+  const runAt = (index: number, name = experiment.faults[0].name) =>
+    visit({ ...part, faults: name, load: { clients: load.clients, rate: RATES[Math.max(0, index)] as number } });
   // These are indexes in `RATES`. The cluster kept up with `best`, but not with `high`.
   // The search begins low and doubles the rate. It avoids high rates, because an overloaded cluster resends a lot and simulates slowly.
   let [best, high, next] = [-1, RATES.length, START];
   while (high - best > 1) {
     tried.push(next);
-    const { keptUp } = yield rung(next);
-    if (keptUp) best = next;
+    if (runAt(next)) best = next;
     else high = next;
     if (high === RATES.length) next = Math.min(best + HALF, high - 1);
     else if (best === -1) next = Math.max(high - QUARTER, 0);
     else next = (best + high) >> 1;
   }
   // The summary compares latencies at half of the highest load.
-  if (!tried.some((index) => index <= best - HALF)) yield rung(best - HALF);
-  for (const { name } of faults.slice(1)) yield rung(best - HALF, name);
+  if (!tried.some((index) => index <= best - HALF)) runAt(best - HALF);
+  for (const { name } of faults.slice(1)) runAt(best - HALF, name);
 }

@@ -2,11 +2,13 @@ import type { ClientConfig, ClientEffect, ClientId, ClientInput, ReplicaConfig, 
 import { Client, clientPrincipal, range, sum } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { replicaIds } from "../byzantine/lie.js";
+import { deedsOf } from "../plan/deeds.js";
+import type { Deed } from "../plan/plan.js";
 import { serviceNamed } from "../plan/service.js";
 import { Random } from "../random.js";
 import { Scheduler, timersOf } from "../world/scheduler.js";
 import { Computer, Cores, meteredPorts, Queue } from "./computer.js";
-import { faultsIn, plannedFaults, type TimedFault } from "./faults.js";
+import { faultAt, plannedFaults, type TimedFault } from "./faults.js";
 import { type Figures, figuresOf, Observer } from "./figures.js";
 import { bytesOf, linksOf } from "./links.js";
 import { measuredReplica, type Surroundings } from "./replica.js";
@@ -17,7 +19,6 @@ interface Workload {
   next(): { readonly operations: readonly string[] };
 }
 
-const NO_LIMITS = { helpers: 0, handOverUs: 0, msPerByte: 0 };
 const PREPARED_AT_ONCE = 100;
 /** A fault such as `kill primary` might find no replica. It is then tried again after this time. */
 const RETRY_MS = 20;
@@ -33,13 +34,10 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   const planned = plannedFaults(setting);
   const scheduler = new Scheduler();
   const shared = "shared" in cores ? new Cores(cores.shared) : null;
-  const ofReplica = {
-    ...("each" in cores ? { helpers: cores.each - 1, handOverUs: cores.handOverUs ?? 0 } : NO_LIMITS),
-    msPerByte: megabitsPerSecond === null ? 0 : 8 / (megabitsPerSecond * 1000),
-  };
+  const msPerByte = megabitsPerSecond === null ? 0 : 8 / (megabitsPerSecond * 1000);
   const links = linksOf(setting, scheduler);
-  const computer = (index: number, place: number, limits = NO_LIMITS) =>
-    new Computer({ index, region: place % roundTripMs.length, cores: shared ?? new Cores(1), ...limits }, scheduler);
+  const computer = (index: number, place: number, msPerByte = 0) =>
+    new Computer({ index, region: place % roundTripMs.length, cores: shared ?? new Cores(1), msPerByte }, scheduler);
   const world: Surroundings = {
     ...setting,
     protocol,
@@ -55,7 +53,7 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   };
 
   const common = replicaSettings(setting, faults, Math.min(CHECKPOINT_INTERVAL, protocol.checkpointIntervalMax(quorums)));
-  const replicas = replicaIds(n).map((self) => measuredReplica({ ...common, self }, computer(self, self, ofReplica), world));
+  const replicas = replicaIds(n).map((self) => measuredReplica({ ...common, self }, computer(self, self, msPerByte), world));
 
   const observer = new Observer(setting);
   const random = new Random(seed, "operations");
@@ -76,26 +74,33 @@ export function measure(setting: Setting, workloadWith: (random: () => number) =
   const link = (client: (typeof clients)[number], id: number) =>
     client.take({ kind: "link", replica: id as ReplicaId, up: replicas[id]?.isUp() === true, hint: null });
   for (const client of clients) for (const id of range(n)) link(client, id);
-  const cause = faultsIn(replicas, links, (id) => {
-    for (const client of clients) link(client, id);
-  });
+  const carryOut = (deed: Deed) => {
+    if (!("replica" in deed)) return links.obey(deed);
+    const replica = replicas[deed.replica];
+    const wasUp = replica?.isUp();
+    if (deed.kind === "crash") replica?.kill();
+    if (deed.kind === "restart") replica?.start();
+    if (deed.kind === "pause" || deed.kind === "resume") replica?.computer.setPaused(deed.kind === "pause");
+    if (deed.kind === "behave") replica?.behave(deed.behaviour, deed.accomplices);
+    if (replica?.isUp() !== wasUp) for (const client of clients) link(client, deed.replica);
+  };
   const statuses = () => replicas.map((replica) => replica.status());
+  const liars = new Set<number>();
   const attempt = (fault: TimedFault["fault"]) => {
     const before = statuses();
-    const made = cause(fault, before);
-    if (made.ok) observer.noteFault(made.value, scheduler.now, before);
-    else scheduler.at(scheduler.now + RETRY_MS, () => attempt(fault));
+    const chosen = faultAt(fault, before, liars);
+    if (!chosen.ok) return scheduler.after(RETRY_MS, () => attempt(fault));
+    deedsOf(chosen.value, n).forEach(carryOut);
+    observer.noteFault(chosen.value, scheduler.now, before);
   };
   for (const { atMs, fault } of planned) scheduler.at(atMs, () => attempt(fault));
   startLoad(load, clients, scheduler, new Random(seed, "arrivals"));
-  const looks = observer.untilFelt();
-  let next = looks.next();
-  while (next.done !== true) {
-    scheduler.runTo(next.value);
-    next = looks.next({ nowMs: scheduler.now, statuses: observer.needsStatuses ? statuses() : [] });
+  for (const atMs of observer.untilFelt(() => scheduler.now)) {
+    scheduler.runTo(atMs);
+    if (observer.needsStatuses) observer.look(statuses(), atMs);
   }
   const computers = replicas.map((replica) => replica.computer);
-  const figures = figuresOf(setting, next.value, computers, links.messages);
+  const figures = figuresOf(observer, computers, links.messages);
   const hasLiars = planned.some(({ fault }) => fault.kind === "byzantine" && fault.behaviour !== null);
   return hasLiars ? { ...figures, lies: sum(replicas, ({ lies }) => lies()) } : figures;
 }

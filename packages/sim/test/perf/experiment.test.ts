@@ -5,12 +5,11 @@ import { accept, refuse } from "../../src/faults.js";
 import {
   COST_PROFILES,
   type Experiment,
-  type Figures,
   parseExperiment,
   partsOf,
   type Run,
-  runsOf,
   settingOf,
+  visitRuns,
 } from "../../src/perf/index.js";
 
 const GEO = `
@@ -46,12 +45,10 @@ function runsAt(experiment: Experiment, capacity: number): readonly Run[] {
   const [part] = partsOf(experiment);
   if (part === undefined) return [];
   const runs: Run[] = [];
-  const plan = runsOf(experiment, part);
-  for (let next = plan.next(); !next.done; ) {
-    runs.push(next.value);
-    const { load } = next.value;
-    next = plan.next({ keptUp: "rate" in load && load.rate <= capacity } as Figures);
-  }
+  visitRuns(experiment, part, (run) => {
+    runs.push(run);
+    return "rate" in run.load && run.load.rate <= capacity;
+  });
   return runs;
 }
 
@@ -111,6 +108,14 @@ describe("An experiment", () => {
     expect(parsed.ok && parsed.notes).to.deep.equal([
       "pbft with 3 replicas tolerates no fault (f = 0), so don't compare it with clusters that do",
     ]);
+  });
+
+  it("checks a lie even if the smallest possible cluster lacks the liar", () => {
+    const withLie = (lie: string) =>
+      `{ name: x, protocols: [pbft, raft], replicas: 7, load: { rate: 5 }, faults: { a: byzantine 6 ${lie} @1s } }`;
+    expect(problemsIn(withLie("slwo")).join()).to.include("is not a lie");
+    const parsed = read(withLie("slow-primary"));
+    expect(parsed.ok && parsed.notes).to.deep.equal(['raft has no lie slow-primary, so its runs leave out "a"']);
   });
 
   it("understands lists of replicas, which YAML splits at the comma", () => {

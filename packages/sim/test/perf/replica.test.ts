@@ -19,11 +19,12 @@ function recordingReplica() {
   const world = {
     protocol: { replica: () => machine },
     scheduler,
+    cores: { each: 4 },
     diskMs: 0,
     costs: { ...COST_PROFILES.free, verify: 1_000 },
     isTrusted: true,
   } as unknown as Surroundings;
-  const hardware = { index: 0, region: 0, cores: new Cores(1), helpers: 3, handOverUs: 0, msPerByte: 0 };
+  const hardware = { index: 0, region: 0, cores: new Cores(1), msPerByte: 0 };
   const replica = measuredReplica({ self: 0, replicas: 1 } as ReplicaConfig, new Computer(hardware, scheduler), world);
   replica.start();
   const send = (client: number, number: number) => {
