@@ -103,7 +103,9 @@ export function storeIn(folder: string, manifest: Manifest, isLive = false) {
 
   function read(run: Run): Figures | null {
     const { run: done, figures } = jsonIn(path.join(folder, nameOf(run)));
-    return JSON.stringify(done) === JSON.stringify(run) && Array.isArray(figures?.timeline) ? figures : null;
+    // Plans with the same faults share their files, so the plan's name can differ.
+    const isSame = JSON.stringify({ ...done, faults: run.faults }) === JSON.stringify(run);
+    return isSame && Array.isArray(figures?.timeline) ? figures : null;
   }
 
   /** Replaces a file as a whole, so that nobody ever sees half of it. */

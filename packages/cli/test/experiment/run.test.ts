@@ -89,6 +89,13 @@ describe("bft experiment", () => {
     expect(output.hints.join("\n")).to.include(skipped);
   });
 
+  it("ends although two plans have the same faults", async () => {
+    const fields = ["name: twice", "replicas: 4", "load: { rate: 5 }", "duration: 200 ms", "plots: throughput over replicas"];
+    writeFileSync(inDir("twice.yaml"), [...fields, "faults: { a: kill 1 @50ms, b: kill 1 @50ms }"].join("\n"));
+    expect(await run("twice", { file: inDir("twice.yaml") })).to.equal(0);
+    expect(read("twice", "runs.csv")).to.include("pbft,4,a,").and.to.include("pbft,4,b,");
+  });
+
   it("gives the same table however the work is divided, and continues where it stopped", async () => {
     expect(await run("whole")).to.equal(0);
     for (const index of [1, 2, 3]) expect(await run(`shard-${index}`, { shard: { index, of: 3 }, jobs: 2 })).to.equal(0);
