@@ -27,18 +27,17 @@ export function checkClients(
   if (typeof before === "string") return orUnknown(line(NAME, lookedAt(historyOf(events))), before);
   const history = before.seq === 0 ? historyOf(events) : historyOf(events, before.seq);
   const looked = before.seq === 0 ? lookedAt(history) : `${lookedAt(history)}, after sequence number ${before.seq}`;
-  if (damage.length > 0) return orUnknown(line(NAME, looked), `a client history is damaged: ${damage[0]}`);
+  let checked = line(NAME, looked);
+  if (damage.length > 0) return orUnknown(checked, `a client history is damaged: ${damage[0]}`);
   const service = serviceOf(cluster.dir, cluster.config, () => undefined);
-  let checked: CheckLine;
   try {
-    checked = order.explains(history, service, before) ? line(NAME, looked) : lineOf(history, service, before.root);
+    if (!order.explains(history, service, before)) checked = searched(checked, history, service, before.root);
   } catch (error) {
     // The saved state might have been copied from another machine, and so might be malformed.
     if (before.seq === 0) throw error;
-    const state = `the kept state after sequence number ${before.seq}`;
-    return orUnknown(line(NAME, looked), `${state} cannot be used (${reasonOf(error)})`);
+    return orUnknown(checked, `the kept state after sequence number ${before.seq} cannot be used (${reasonOf(error)})`);
   }
-  const found = orUnknown({ ...checked, looked }, ended ? ENDED : null);
+  const found = orUnknown(checked, ended ? ENDED : null);
   const engines = `the replicas ran the code with ${trace.otherEngine}, and this Node.js has ${ENGINE}`;
   if (trace.otherEngine !== null) return doubted(found, `${engines}, which can give other results`);
   const isProven = before.seq === (cluster.config.start?.seq ?? 0) || !isSpread(cluster.config);
@@ -50,12 +49,11 @@ function stateBefore({ first }: ExecutedOrder, trace: Records, { dir, config }: 
   const { earlier, since } = trace.histories;
   const start = config.start?.seq ?? 0;
   const seq = first === null ? start : first - 1;
-  const isCut = seq > start;
   const kept = seq > 0 ? trace.stateAfter(seq) : null;
   if (kept !== null) return kept;
   if (earlier.size > 0)
     return `the machine was restarted after ${counted(earlier.size, "request")}, so the order of the requests is not known`;
-  if (isCut && since !== null) return "older requests were deleted, and the state after them is not known";
+  if (seq > start && since !== null) return "older requests were deleted, and the state after them is not known";
   if (start > 0) return `the state after ${start}, with which this cluster began, was not kept`;
   return { seq: 0, root: initialState(dir, config) };
 }
@@ -77,12 +75,12 @@ export async function checkHistoryFile(path: string) {
     throw new CliError("bad-history", `${path} uses the service "${name}"; bft check supports only ${known}`, 2);
   }
   const isJudged = history.some(({ returned }) => returned !== null);
-  const checked = orUnknown(lineOf(history, service), isJudged ? null : "no request was answered, so there is nothing to judge");
+  const found = searched(line(NAME, lookedAt(history)), history, service, null);
+  const checked = orUnknown(found, isJudged ? null : "no request was answered, so there is nothing to judge");
   return { dir: null, auth: null, ...reportOf([checked], []) };
 }
 
-function lineOf(history: History, service: Service, initial: Snapshot = null): CheckLine {
-  const checked = line(NAME, lookedAt(history));
+function searched(checked: CheckLine, history: History, service: Service, initial: Snapshot): CheckLine {
   const result = checkHistory(history, { service, initial, budget: STEPS_MAX });
   if (result.verdict === "violated") return violated(checked, result.explanation);
   if (result.verdict === "linearizable") return checked;

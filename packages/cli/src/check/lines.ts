@@ -70,8 +70,8 @@ export function checkLines({ verdict, summary, liars, checks, since, before }: C
   return [
     ...checks.flatMap((each) => rows(each, nameWidth, width)),
     ...(liars.length === 0 ? [] : [[span(`not judged, because of earlier lies: ${replicasNamed(liars)}`, "dim")]]),
-    ...(since === null ? [] : paragraph(sinceText(since), width, "dim", span(""))),
-    ...(before === null ? [] : paragraph(beforeText(before, "check"), width, "dim", span(""))),
+    ...(since === null ? [] : paragraph(sinceText(since), width, "dim")),
+    ...(before === null ? [] : paragraph(beforeText(before, "check"), width, "dim")),
     [span(summary, TONES[verdict])],
   ];
 }

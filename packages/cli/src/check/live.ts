@@ -1,6 +1,6 @@
 import { groupBy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
-import { type ClusterModel, isHonest, isLying, type Observation, type Reporter, votes } from "../cluster/model/model.js";
+import { type ClusterModel, isHonest, isLying, type Machine, machinesOf, votes } from "../cluster/model/model.js";
 import { coreOf } from "../cluster/model/quorum.js";
 import { stateConflict } from "../cluster/model/slots.js";
 import { idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
@@ -12,30 +12,30 @@ const REPAIR = "some links are faulty; repair them with: bft heal";
 export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: number): CheckLine {
   const { quorum, faults, protocol } = now.facts;
   const words = wordsOf(protocol);
-  const looked = (some: readonly Observation[], at: string) =>
+  const looked = (some: readonly Machine[], at: string) =>
     line("liveness", `${some.length} of ${now.replicas.length} replicas ${at}`);
-  const voters = now.replicas.filter(votes);
+  const voters = machinesOf(now.replicas.filter(votes));
   const areHidden = now.replicas.some(({ process }) => process === "elsewhere");
   if (voters.length < quorum)
     return orUnknown(looked(voters, areHidden ? "answer here" : "take part"), `at least ${quorum} are needed; see: bft status`);
-  const core = coreOf(now);
+  const core = machinesOf(coreOf(now));
   const checked = core.length === 0 ? looked(voters, "are up") : looked(core, "take part");
   const late = (what: string, replicas = core) =>
     violated(checked, `after ${timeSpan(waitedMs)}, ${what}`, { replicas: idsOf(replicas) });
-  const stuck = waitingIn(core.length === 0 ? voters : core, first);
+  const stuck = (core.length === 0 ? voters : core).filter((machine) => isWaiting(machine, first));
   const isStuck = () => late(`requests are waiting at ${replicasNamed(stuck)}, but nothing is executed`, stuck);
   if (core.length === 0) return stuck.length > 0 ? isStuck() : orUnknown(checked, REPAIR);
   const inView = inOneView(core);
-  const current = inView[0]?.status.machine.view ?? 0;
+  const current = inView[0]?.view ?? 0;
   const view = `${words.view} ${viewName(current)}`;
   // Up to f replicas can't make the others leave their view (§4.5.2). They wait in a later view until a request times out.
-  const ahead = core.filter(({ status: { machine } }) => (machine.viewChange ?? machine).view > current).length;
+  const ahead = core.filter((machine) => (machine.viewChange ?? machine).view > current).length;
   if (inView.length + (trustsLeader(protocol) || ahead > faults ? 0 : ahead) < quorum)
     return late(`fewer than ${quorum} of ${replicasNamed(core)} are in the same ${words.view}`);
   if (trustsLeader(protocol)) {
     const liar = now.replicas.find((replica) => isLying(replica) && replica.status.machine.isPrimary);
     if (liar !== undefined) return orUnknown(checked, `the leader, replica ${liar.id}, lies, so nothing is guaranteed`);
-    if (!inView.some(({ status }) => status.machine.isPrimary)) return late(`${view} has no leader`);
+    if (!inView.some(({ isPrimary }) => isPrimary)) return late(`${view} has no leader`);
   }
   if (stuck.length > 0) return isStuck();
   return { ...checked, looked: `${checked.looked}, ${inView.length} in ${view}, no request is stuck` };
@@ -53,22 +53,17 @@ export function unlessLinksFail(checked: CheckLine, { replicas, facts }: Cluster
 export function stateLine({ replicas }: ClusterModel, liars: readonly number[]): CheckLine {
   const judged = replicas.filter(isHonest).filter(({ id }) => !liars.includes(id));
   const checked = line("state", `the last checkpoints of ${judged.length === 0 ? "no replica" : replicasNamed(judged)}`);
-  const conflict = stateConflict(judged);
+  const conflict = stateConflict(machinesOf(judged));
   if (conflict === null) return orUnknown(checked, judged.length > 1 ? null : "fewer than two replicas can be compared");
-  const { seq, replicas: two } = conflict;
-  const why = `replicas ${two.join(" and ")} have different states after sequence number ${seq}`;
-  return violated(checked, why, { replicas: two, seq });
+  const why = `${replicasNamed(conflict.replicas)} have different states after sequence number ${conflict.seq}`;
+  return violated(checked, why, conflict);
 }
 
-function inOneView(core: readonly Reporter[]): readonly Reporter[] {
-  const settled = core.filter(({ status }) => status.machine.viewChange === null);
-  const groups = [...groupBy(settled, ({ status }) => status.machine.view).values()];
-  return groups.reduce<readonly Reporter[]>((a, b) => (b.length > a.length ? b : a), []);
+function inOneView(core: readonly Machine[]): readonly Machine[] {
+  const settled = core.filter(({ viewChange }) => viewChange === null);
+  return [...groupBy(settled, ({ view }) => view).values()].sort((a, b) => b.length - a.length)[0] ?? [];
 }
 
-function waitingIn(core: readonly Reporter[], first: ClusterModel): readonly Reporter[] {
-  return core.filter(({ id, status: { machine } }) => {
-    const before = first.replicas[id]?.status?.machine.lastExecuted ?? Number.POSITIVE_INFINITY;
-    return machine.queued > 0 && machine.lastExecuted <= before;
-  });
+function isWaiting({ id, queued, lastExecuted }: Machine, first: ClusterModel): boolean {
+  return queued > 0 && lastExecuted <= (first.replicas[id]?.status?.machine.lastExecuted ?? lastExecuted);
 }

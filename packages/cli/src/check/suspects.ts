@@ -1,21 +1,18 @@
-import { range } from "@bft/core";
 import type { ClusterModel } from "../cluster/model/model.js";
-import { replicasNamed } from "../terminal/text.js";
+import { idsOf, replicasNamed } from "../terminal/text.js";
 import { type CheckLine, doubted } from "./lines.js";
-
-function* groupsOf(ids: readonly number[], size: number): Generator<readonly number[]> {
-  if (size === 0) yield [];
-  else for (const [i, id] of ids.entries()) for (const others of groupsOf(ids.slice(i + 1), size - 1)) yield [id, ...others];
-}
 
 /**
  * Returns all groups of replicas whose machines could be lying, smallest first. At most f replicas can lie, including the `faulty` ones.
  * A lying machine can forge its trace. So a violation is certain only if it remains when any one group's traces are left out.
  */
 export function suspectsIn(replicas: number, faults: number, faulty: readonly number[]) {
-  const ids = range(replicas);
-  const groups = Array.from({ length: faults }, (_, i) => [...groupsOf(ids, i + 1)]).flat();
-  return groups.filter((hosts) => new Set([...hosts, ...faulty]).size <= faults);
+  const groups: number[][] = [[]];
+  // The outer loop also visits the groups that the inner loop adds.
+  for (const group of groups)
+    for (let id = (group.at(-1) ?? -1) + 1; id < replicas; id++)
+      if (new Set([...group, id, ...faulty]).size <= faults) groups.push([...group, id]);
+  return groups.slice(1);
 }
 
 /** For a violation that disappears if the reports of these replicas are left out. */
@@ -27,7 +24,7 @@ export function unlessTheyLie(checked: CheckLine, hosts: readonly number[]): Che
 export function judgedNow(model: ClusterModel, judge: (model: ClusterModel) => CheckLine): CheckLine {
   const checked = judge(model);
   if (checked.verdict !== "violated" || !model.facts.isSpread) return checked;
-  const silent = model.replicas.flatMap(({ id, answers }) => (answers ? [] : [id]));
+  const silent = idsOf(model.replicas.filter(({ answers }) => !answers));
   const hosts = suspectsIn(model.replicas.length, model.facts.faults, silent).find((group) => {
     const replicas = model.replicas.map((each) => (group.includes(each.id) ? { ...each, answers: false } : each));
     return judge({ ...model, replicas }).verdict !== "violated";

@@ -1,4 +1,4 @@
-import { distinct, getOrCreate, groupBy, noOp, type ProtocolName, sum, type TraceEvent } from "@bft/core";
+import { distinct, getOrCreate, groupBy, noOp, type ProtocolName, sum, type TraceEvent, truthy } from "@bft/core";
 import { isHosted, trustsLeader } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
@@ -6,7 +6,7 @@ import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/s
 import { missingTexts } from "../cluster/collect.js";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { reasonOf } from "../command-line/errors.js";
-import { counted, replicasNamed } from "../terminal/text.js";
+import { counted, idsOf, replicasNamed } from "../terminal/text.js";
 import { type CheckLine, doubted, line, orUnknown, violated } from "./lines.js";
 import { suspectsIn, unlessTheyLie } from "./suspects.js";
 
@@ -39,8 +39,10 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
     unreadable = `the event after ${last} ms is not valid (${reasonOf(error)}), so later events were not checked`;
   }
   return {
-    violations: found.filter((each) => each !== null),
+    trace,
+    violations: truthy(found),
     unreadable,
+    isClean: unreadable === null && !found.some(Boolean),
     /** The clients' requests and answers, or null if the trace could not be read to its end. */
     history: unreadable === null ? [...timeless, ...history] : null,
     order,
@@ -62,9 +64,8 @@ function isConfirmed(
 /** Looks for up to f replicas whose traces might be forged: without those traces, no rule is broken (suspects.ts). */
 function judgedWithout(trace: ClusterTrace, config: ClusterConfig) {
   for (const hosts of isSpread(config) ? suspectsIn(config.replicas.length, config.faults, trace.liars) : []) {
-    const rest = trace.without(hosts);
-    const judged = judgeTrace(rest, config, () => undefined, true);
-    if (judged.violations.length === 0 && judged.unreadable === null) return { ...judged, trace: rest, hosts };
+    const judged = judgeTrace(trace.without(hosts), config, () => undefined, true);
+    if (judged.isClean) return { ...judged, hosts };
   }
   return null;
 }
@@ -81,8 +82,7 @@ export function checkTrace(
 ) {
   const tally = new TraceTally();
   const all = judgeTrace(trace, config, (event) => tally.observe(event));
-  const { violations, unreadable } = all;
-  const honest = violations.length === 0 && unreadable === null ? null : judgedWithout(trace, config);
+  const honest = all.isClean ? null : judgedWithout(trace, config);
   const summaries = trace.summaries();
   const events = sum(summaries, (each) => each.events);
   const later = trace.cutTraces().slice(0, config.faults);
@@ -97,22 +97,15 @@ export function checkTrace(
     trace.requestsElsewhere === 0
       ? ""
       : `, ${trace.requestsElsewhere} of them for programs with client files, which keep no history`;
-  const silent = missing.map(({ replica }) => replica);
-  const found = ruleLines(tally, violations, config.protocol, silent);
-  const rules = found.map((each) => {
+  const rules = ruleLines(tally, all.violations, config.protocol, idsOf(missing)).map((each) => {
     // Only this rule compares the times of events at different replicas.
     const timed = each.name === "lost-disk" && !trace.hasOneClock ? doubted(each, CLOCKS_DIFFER) : each;
     const rule = honest === null ? timed : unlessTheyLie(timed, honest.hosts);
     return rule.name === "validity" ? orUnknown({ ...rule, looked: rule.looked + elsewhere }, strangers) : rule;
   });
   const gaps = missing.length > 0 ? missingTexts(missing).join("; ") : missingIn(summaries, status);
-  return {
-    lines: [orUnknown(traced, unreadable ?? gaps), ...rules],
-    history: (honest ?? all).history,
-    order: (honest ?? all).order,
-    /** Omits the replicas whose traces might be forged. */
-    trace: honest?.trace ?? trace,
-  };
+  // The returned trace, history and order omit the replicas whose traces might be forged.
+  return { ...(honest ?? all), lines: [orUnknown(traced, all.unreadable ?? gaps), ...rules] };
 }
 
 const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";
@@ -206,10 +199,10 @@ export function ruleLines(
   protocol: ProtocolName,
   silent: readonly number[] = [],
 ): readonly CheckLine[] {
-  const looked = new Map(Object.entries(rulesOf(tally, protocol)));
+  const looked = rulesOf(tally, protocol);
   const found = groupBy(violations, ({ checker }) => checker);
-  return distinct([...looked.keys(), ...found.keys()]).map((name) => {
-    const checked = line(name, looked.get(name) ?? "the whole trace");
+  return distinct([...Object.keys(looked), ...found.keys()]).map((name) => {
+    const checked = line(name, looked[name] ?? "the whole trace");
     const [first, ...others] = found.get(name) ?? [];
     if (first === undefined) return checked;
     const { what, replicas, seq } = first;

@@ -1,21 +1,20 @@
 import { setTimeout } from "node:timers/promises";
-import { ascending, type MachineStatus, type RequestName, requestText, type SlotStatus, truthy, viewName } from "@bft/core";
-import { dirFlag } from "@bft/replica";
+import { ascending, type RequestName, requestText, type SlotStatus, truthy, without } from "@bft/core";
+import { dirFlag, type ReplicaStatus } from "@bft/replica";
 import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
-import { isHonest, type Observation, stateOf } from "../cluster/model/model.js";
+import { isHonest, machinesOf, type Observation, stateOf } from "../cluster/model/model.js";
 import { unsignedKinds } from "../cluster/unauthenticated.js";
 import { CliError } from "../command-line/errors.js";
 import { lookAt } from "../status/status.js";
 import { submitToTry } from "../submit/mistyped.js";
 import { idsOf, missingText, printable } from "../terminal/text.js";
-import { blockerOf } from "./blocker.js";
 import { adviceFor, faultsOf, refusalsOf } from "./faults.js";
 import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.js";
-import { judgeEnded, judgeNumber, judgeRequest, seqOfRequest } from "./judge-unordered.js";
-import type { Judgement, Phase, Point, Situation } from "./situation.js";
-import { KINDS, shownSeq, situationOf, slotOf, voteAwaited } from "./situation.js";
-import { type Subject, sameRequest } from "./subject.js";
+import { judgeEnded, judgeNumber, judgeRequest } from "./judge-unordered.js";
+import type { ExplainKind, Judgement, Phase, Point, Situation } from "./situation.js";
+import { shownSeq, situationOf, slotOf, voteAwaited } from "./situation.js";
+import { isAmong, type Subject } from "./subject.js";
 import { noTrace, readTrace } from "./trace-search.js";
 import { upcoming } from "./upcoming.js";
 
@@ -30,15 +29,15 @@ export async function explainIn(cluster: Cluster, asked: Subject | null, onStep:
   }
   if (asked?.kind === "seq") return explainOne(await clusterAt(cluster, asked.seq), asked, onStep);
   const first = await explainOne(cluster, asked, onStep);
-  if (asked === null && first.subject.kind === "seq") {
+  if (first.subject.kind === "seq") {
     // If nothing has happened since the members changed, the newest sequence number is from before the change.
     const owner = await clusterAt(cluster, first.subject.seq);
     return owner.dir === cluster.dir ? first : explainOne(owner, first.subject, onStep);
   }
   if (asked === null || first.seq !== null) return first;
-  const others = (await clustersIn(cluster)).filter(({ dir }) => dir !== cluster.dir);
   let known = first;
-  for (const other of others) {
+  for (const other of await clustersIn(cluster)) {
+    if (other.dir === cluster.dir) continue;
     const explanation = await explainOne(other, asked, onStep);
     if (explanation.seq !== null) return explanation;
     if (!known.known) known = explanation;
@@ -48,7 +47,8 @@ export async function explainIn(cluster: Cluster, asked: Subject | null, onStep:
 
 async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doing: string) => void): Promise<Explanation> {
   onStep("asking the replicas");
-  const { replicas } = await lookAt(cluster);
+  const model = await lookAt(cluster);
+  const { replicas } = model;
   const subject = asked ?? subjectNow(replicas);
   if (subject === null) {
     if (replicas.some(({ answers }) => answers))
@@ -58,13 +58,13 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
   }
   const missing = await collectFiles(cluster, { wanted: ["events"], timeoutMs: COLLECT_MS, onStep });
   onStep("reading the traces");
-  const trace = readTrace(cluster, subject, subject.kind === "seq" ? subject.seq : shownSeq(replicas, subject));
+  const trace = readTrace(cluster, subject, shownSeq(replicas, subject));
   const gap = truthy([...missing, trace.gap]).join("; ") || null;
-  return explainSlot(situationOf(cluster, replicas, { ...trace, gap }), subject);
+  return explainSlot(situationOf(cluster.config, model, subject, { ...trace, gap }));
 }
 
 export function subjectNow(replicas: readonly Observation[]): Subject | null {
-  const machines = replicas.filter(isHonest).map(({ status }) => status.machine);
+  const machines = machinesOf(replicas.filter(isHonest));
   const [oldest] = machines.flatMap(({ waiting }) => waiting.slice(0, 1));
   if (oldest !== undefined) return { kind: "request", ...oldest };
   const slots = machines.flatMap((machine) => machine.slots);
@@ -80,9 +80,7 @@ export async function explainUnanswered(cluster: Cluster, request: RequestName):
   try {
     const seen = await Promise.race([lookAt(cluster), setTimeout(UNANSWERED_MS_MAX, null, { ref: false })]);
     if (seen === null) return null;
-    // The caller has just submitted the request, so mark it as submitted. The value of `invokedAt` does not matter, unless it is null.
-    const trace = { ...noTrace(""), gap: null, invokedAt: 0 };
-    return explainSlot(situationOf(cluster, seen.replicas, trace), { kind: "request", ...request });
+    return explainSlot(situationOf(cluster.config, seen, { kind: "request", ...request }, { ...noTrace(null), invoked: true }));
   } catch {
     return null;
   }
@@ -95,16 +93,20 @@ function unproven({ auth, protocol }: Situation["config"]): string | null {
   return `${unsignedKinds(protocol)} carry no signatures (--auth macs), so nobody can prove who sent them`;
 }
 
+/** Nothing in the cluster can change these outcomes. So the explanation omits the cluster's faults and next steps. */
+const FINAL: ExplainKind[] = ["executed", "collected", "unused", "fast-read", "refused-by-service", "unanswered", "unknown"];
+/** For these outcomes, the chart would be empty. */
+const WITHOUT_CHART: ExplainKind[] = ["not-proposed", "unused", "beyond-window", "not-shown"];
+
 /** `bft explain --json` prints this object. Fields can be added, but existing ones never change. */
 export type Explanation = ReturnType<typeof explainSlot>;
 
-export function explainSlot(s: Situation, subject: Subject) {
-  const { dir, config, protocol, replicas, trace } = s;
-  const seq = subject.kind === "seq" ? subject.seq : seqOfRequest(s, subject);
-  const { kind, text, section, causes = [] } = judge(s, subject, seq);
-  const verdict: Point = { text, section: section === "" ? null : section };
-  const { isFinal = false, hasChart = true } = KINDS[kind];
-  const awaited = { executed: kind === "behind" ? seq : null, messages: kind.startsWith("waits-for-") && blockerOf(s) === null };
+export function explainSlot(s: Situation) {
+  const { subject, seq, config, protocol, replicas, trace } = s;
+  const { dir } = s.facts;
+  const { kind, text, section, causes = [] } = judge(s);
+  const verdict: Point = { text, section: section || null };
+  const isFinal = FINAL.includes(kind);
   return {
     dir,
     protocol: protocol.name,
@@ -113,23 +115,24 @@ export function explainSlot(s: Situation, subject: Subject) {
     known: kind !== "unknown",
     verdict,
     seq,
-    ...requestsIn(s, seq),
-    replicas: replicas.map((replica) => progressOf(s, replica, subject, seq)),
+    ...requestsIn(s),
+    replicas: replicas.map((replica) => progressOf(s, replica)),
     /** The likeliest cause comes first. */
     causes: distinct(verdict, truthy(isFinal ? causes : [...causes, ...faultsOf(s)])),
     refusals: isFinal ? [] : refusalsOf(s),
-    next: isFinal || kind === "diverged" ? [] : upcoming(s, awaited),
+    next: isFinal || kind === "diverged" ? [] : upcoming(s, kind),
     advice: isFinal ? null : adviceFor(s, kind),
-    chart: seq === null || !hasChart ? null : `bft trace --seq ${seq}${dirFlag(dir)}`,
+    chart: seq === null || WITHOUT_CHART.includes(kind) ? null : `bft trace --seq ${seq}${dirFlag(dir)}`,
     /** Why the explanation might be incomplete or wrong. */
     notes: truthy([trace.gap, unproven(config)]),
   };
 }
 
-function judge(s: Situation, subject: Subject, seq: number | null): Judgement {
+function judge(s: Situation): Judgement {
+  const { subject, seq } = s;
   const about = (name: string, judgement: Judgement): Judgement => ({ ...judgement, text: `${name} ${judgement.text}` });
   const name = subject.kind === "seq" ? `${s.words.seq} ${subject.seq}` : `request ${requestText(subject)}`;
-  if (s.isOver) return about(name, judgeEnded(s, subject));
+  if (s.isOver) return about(name, judgeEnded(s));
   if (subject.kind === "seq") return about(name, judgeSlot(s, subject.seq));
   if (seq === null) return about(name, judgeRequest(s, subject));
   const answer = judgeAnswer(s, seq);
@@ -140,8 +143,8 @@ function judgeSlot(s: Situation, seq: number): Judgement {
   return judgeExecuted(s, seq) ?? judgeInFlight(s, seq) ?? judgeByTraces(s) ?? judgeNumber(s, seq);
 }
 
-function requestsIn({ heard, trace }: Situation, seq: number | null) {
-  const slots = seq === null ? [] : heard.flatMap((replica) => slotOf(replica, seq) ?? []);
+function requestsIn({ heard, trace, seq }: Situation) {
+  const slots = heard.flatMap((replica) => slotOf(replica, seq) ?? []);
   const { contains, requests } = slots.find((slot) => slot.contains.length > 0) ?? { contains: trace.requests, requests: 0 };
   return { requests: contains, requestCount: Math.max(requests, contains.length) };
 }
@@ -154,68 +157,62 @@ function distinct(verdict: Point, points: readonly Point[]): readonly Point[] {
 
 export type ReplicaProgress = ReturnType<typeof progressOf>;
 
-function progressOf(s: Situation, replica: Observation, subject: Subject, seq: number | null) {
-  const machine = replica.answers ? (replica.status?.machine ?? null) : null;
-  const slot = seq === null ? null : slotOf(replica, seq);
-  const hadExecuted = s.isOver && seq !== null && (s.trace.lastExecuted.get(replica.id) ?? 0) >= seq;
-  const phase = machine === null ? phaseByTrace(s, replica.id, hadExecuted) : phaseOf(machine, slot, subject, seq);
+function progressOf(s: Situation, replica: Observation) {
+  const status = replica.answers ? replica.status : null;
+  const slot = slotOf(replica, s.seq);
+  const phase = status === null ? phaseByTrace(s, replica.id) : phaseOf(s, status, slot);
   const state = s.isOver ? ("ended" as const) : stateOf(replica);
-  const isChanging = machine !== null && machine.viewChange !== null && (state === "primary" || state === "backup");
+  const isChanging = status?.machine.viewChange && (state === "primary" || state === "backup");
   return {
     replica: replica.id,
     state: isChanging ? ("view-change" as const) : state,
     phase,
-    view: slot?.view ?? machine?.view ?? null,
+    view: slot?.view ?? status?.machine.view ?? null,
     digest: slot?.digest ?? null,
-    votes: slot === null ? null : votesAwaited(s, replica, slot, phase),
+    votes: slot && (phase === "pre-prepared" || phase === "prepared") ? votesAwaited(s, replica, slot) : null,
     contrary: slot?.contrary ?? [],
-    note: machine === null ? traceNote(s, replica.id, seq, hadExecuted) : noteOf(s, replica, machine, phase, seq),
+    note: status === null ? traceNote(s, replica.id, phase) : noteOf(s, replica.id, status, phase),
   };
 }
 
-function phaseByTrace({ isOver, trace }: Situation, id: number, hadExecuted: boolean): Phase {
-  if (hadExecuted) return "executed";
-  return isOver && trace.lastExecuted.has(id) ? "nothing" : "unknown";
+function phaseByTrace({ isOver, trace, seq }: Situation, id: number): Phase {
+  const last = trace.lastExecuted.get(id);
+  if (!isOver || last === undefined) return "unknown";
+  return seq !== null && last >= seq ? "executed" : "nothing";
 }
 
-function phaseOf(machine: MachineStatus, slot: SlotStatus | null, subject: Subject, seq: number | null): Phase {
+function phaseOf({ subject, seq }: Situation, { machine }: ReplicaStatus, slot?: SlotStatus): Phase {
   if (seq !== null && machine.lastExecuted >= seq) return "executed";
   if (slot?.committed) return "committed";
   if (slot?.prePrepared) return slot.prepared ? "prepared" : "pre-prepared";
-  const isWaiting = subject.kind === "request" && machine.waiting.some((each) => sameRequest(each, subject));
-  return isWaiting ? "requested" : "nothing";
+  return isAmong(subject, machine.waiting) ? "requested" : "nothing";
 }
 
-function votesAwaited(s: Situation, replica: Observation, slot: SlotStatus, phase: Phase) {
-  if (phase !== "pre-prepared" && phase !== "prepared") return null;
+function votesAwaited(s: Situation, replica: Observation, slot: SlotStatus) {
   // If the protocol does not tolerate lies, only the leader counts votes.
   if (!s.toleratesLies && !replica.status?.machine.isPrimary) return null;
   const { of, have } = voteAwaited(s, slot);
-  const missing = idsOf(s.replicas).filter((id) => !have.includes(id) && id !== replica.id);
-  return { of, needed: s.quorum, have: ascending(have), missing };
+  return { of, needed: s.quorum, have: ascending(have), missing: without(idsOf(s.replicas), replica.id, ...have) };
 }
 
-function noteOf(s: Situation, replica: Observation, machine: MachineStatus, phase: Phase, seq: number | null): string {
-  const { trace, words } = s;
+function noteOf({ trace, seq, viewText }: Situation, id: number, { machine, behaviour }: ReplicaStatus, phase: Phase): string {
   const { lowWaterMark, transfer, viewChange, lastExecuted, abstaining } = machine;
-  const behaviour = replica.status?.behaviour ?? null;
-  const voted = phase === "nothing" && seq !== null ? trace.voted.find((each) => each.replica === replica.id) : undefined;
-  const parts = [
-    voted && `sent its ${voted.kind} in ${words.view} ${viewName(voted.view)}`,
+  const voted = trace.voted.get(id);
+  return truthy([
+    seq !== null && phase === "nothing" && voted && `sent its ${voted.kind} in ${viewText(voted.view)}`,
     behaviour !== null && `lies: ${printable(behaviour)}`,
-    phase === "executed" && seq !== null && seq <= lowWaterMark && `at or below h = ${lowWaterMark}`,
+    seq !== null && phase === "executed" && seq <= lowWaterMark && `at or below h = ${lowWaterMark}`,
     transfer && `fetches the state at ${transfer.seq}: ${transfer.fetched} parts received${missingText(transfer)}`,
-    viewChange && `wants ${words.view} ${viewName(viewChange.view)}`,
+    viewChange && `wants ${viewText(viewChange.view)}`,
     abstaining && "does not vote",
-    seq !== null && phase !== "executed" && lastExecuted < seq - 1 && `has executed ${lastExecuted}`,
-  ];
-  return parts.filter(Boolean).join(", ");
+    seq !== null && lastExecuted < seq - 1 && `has executed ${lastExecuted}`,
+  ]).join(", ");
 }
 
-function traceNote({ trace }: Situation, id: number, seq: number | null, hadExecuted: boolean): string {
-  if (seq === null || hadExecuted) return "";
-  if (trace.executed.some(({ replica }) => replica === id)) return "had executed it, according to its trace";
-  const voted = trace.voted.find(({ replica }) => replica === id);
+function traceNote({ trace, seq }: Situation, id: number, phase: Phase): string {
+  if (seq === null || phase === "executed") return "";
+  if (idsOf(trace.executed).includes(id)) return "had executed it, according to its trace";
+  const voted = trace.voted.get(id);
   if (voted !== undefined) return `had sent its ${voted.kind}, according to its trace`;
   const last = trace.lastExecuted.get(id);
   return last === undefined ? "" : `had executed ${last}, according to its trace`;

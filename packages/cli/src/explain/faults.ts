@@ -1,16 +1,18 @@
 import { distinct, groupBy, listed } from "@bft/core";
 import { dirFlag } from "@bft/replica";
-import { absences, remedyFor, whyAbsent } from "../cluster/model/absence.js";
+import { absences, remedyFor, whyAbsent, whyNotVoting } from "../cluster/model/absence.js";
 import { isCut, isUnreached, linkOf, linksByFault } from "../cluster/model/links.js";
-import { isLying, LOST_DISK, type Observation } from "../cluster/model/model.js";
-import { idsOf, replicasNamed } from "../terminal/text.js";
+import { absenceFrom, isLying, LOST_DISK, type Observation } from "../cluster/model/model.js";
+import { quorumOutlook } from "../cluster/model/quorum.js";
+import { awaitedView } from "../cluster/model/view-change.js";
+import { idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
 import { wordsOfReason } from "./reasons.js";
-import type { ExplainKind, Point, Refusal, Situation } from "./situation.js";
+import type { ExplainKind, Judgement, Point, Refusal, Situation } from "./situation.js";
 
-export function faultsOf({ replicas, heard, trace, sections, voters, core, quorum }: Situation): readonly Point[] {
+export function faultsOf({ replicas, heard, machines, trace, sections, voters, core, quorum }: Situation): readonly Point[] {
   const proven = distinct([...heard.flatMap(({ status }) => status.convicted), ...trace.accused]);
   const proof = `there is proof that ${replicasNamed(proven)} lied; see it with: bft evidence`;
-  const amnesiacs = heard.flatMap(({ id, status }) => (status.machine.abstaining === null ? [] : `replica ${id} ${LOST_DISK}`));
+  const amnesiacs = machines.flatMap(({ id, abstaining }) => (abstaining === null ? [] : `replica ${id} ${LOST_DISK}`));
   const others = replicas.filter((replica) => !isLying(replica));
   const points = (section: string, texts: readonly string[]) => texts.map((text): Point => ({ text, section }));
   const links = points(sections.retransmission, [...cutLinks(replicas), ...brokenLinks(replicas), ...impairedLinks(replicas)]);
@@ -52,15 +54,16 @@ function impairedLinks(replicas: readonly Observation[]): readonly string[] {
 }
 
 /** Returns null if it is best to wait. */
-export function adviceFor({ replicas, heard, voters, core, quorum, dir, config }: Situation, kind: ExplainKind): string | null {
-  const at = dirFlag(dir);
+export function adviceFor(s: Situation, kind: ExplainKind): string | null {
+  const { replicas, heard, voters, core, quorum, config } = s;
+  const at = dirFlag(s.facts.dir);
   const [witness] = heard;
   // An executed batch can't be undone, so the only fix is a new cluster.
   if (kind === "diverged" && witness !== undefined)
     return `bft backup rescued --from ${witness.id}${at}, which saves the version of replica ${witness.id} for a new cluster`;
-  const remedy = remedyFor(replicas, quorum, Math.max(1, quorum - voters.length));
+  const remedy = remedyFor(s, Math.max(1, quorum - voters.length));
   const reason = remedy?.command.startsWith("bft backup") ? ", which saves the data, because too many disks are lost" : "";
-  const advice = remedy === null ? null : remedy.command + at + reason;
+  const advice = remedy === null ? null : remedy.command + reason;
   if (voters.length < quorum) {
     if (advice !== null) return advice;
     const lost = replicas.find((replica) => isUnreached(replica, replicas));
@@ -86,4 +89,68 @@ export function refusalsOf({ refusals, heard, protocol }: Situation): readonly R
   );
   const shown = refusals.length > 0 ? refusals : totals.filter(({ kind }) => kind === "fault");
   return shown.toSorted((a, b) => WEIGHTS[b.kind] - WEIGHTS[a.kind] || b.count - a.count);
+}
+
+export function blockerOf(s: Situation): Judgement | null {
+  const { voters, core, quorum, replicas, sections } = s;
+  // Replicas on other machines might form a quorum although they do not answer this program. In that case, report no blocker.
+  const areHidden = replicas.some(({ process }) => process === "elsewhere");
+  if (areHidden && core.length === 0 && quorumOutlook(s).certainty !== "impossible") return null;
+  if (voters.length < quorum) {
+    const why = absences(replicas, whyNotVoting).join(", ");
+    const text = `${voters.length} of ${replicas.length} replicas take part, but a quorum of ${quorum} is needed: ${why}`;
+    return { kind: "too-few", text, section: sections.model };
+  }
+  if (core.length > 0) return changeOfView(s);
+  const text = `links are cut, so no quorum of ${quorum} replicas is connected`;
+  return { kind: "cut-off", text, section: sections.model };
+}
+
+function changeOfView(s: Situation): Judgement | null {
+  const { core, replicas, quorum, sections } = s;
+  const target = awaitedView(core, quorum);
+  if (target === null) return null;
+  const { asking, leader } = s.toleratesLies ? askers(s, target) : candidacy(s, target);
+  const { title, has, notYet, announcement } = s.protocol.explanations.change(leader);
+  const voters = asking.length === 0 ? `no replica ${has.one}` : replicasThat(asking, has.one, has.many);
+  const blocked = (text: string): Judgement => ({
+    kind: "view-change",
+    text: `the ${title} ${s.viewText(target)} is in progress: ${voters}${text}`,
+    section: sections.viewChange,
+  });
+  if (asking.length < quorum) {
+    const others = replicas.filter(({ id }) => !asking.includes(id));
+    const missing = absences(others, (replica) => whyAbsent(replica) ?? notYet, listed).join(", ");
+    return blocked(`, but ${quorum} are needed; ${missing}`);
+  }
+  const absence = replicas[leader] && whyAbsent(replicas[leader]);
+  return blocked(`; the ${announcement} of replica ${leader} is missing${absence ? `, because it ${absence.one}` : ""}`);
+}
+
+/** Also counts replicas that want a later view than `target`, because they too have left the old view (§4.4). */
+function askers({ machines, replicas }: Situation, target: number) {
+  const asking = machines.flatMap(({ viewChange, wants }) => [
+    ...(viewChange?.view === target ? viewChange.votes : []),
+    ...idsOf(wants.filter(({ view }) => view >= target)),
+  ]);
+  return { asking: distinct(asking), leader: target % replicas.length };
+}
+
+function candidacy({ machines }: Situation, target: number) {
+  const candidates = machines.flatMap(({ id, viewChange }) =>
+    viewChange?.view === target ? { leader: id, asking: viewChange.votes } : [],
+  );
+  return candidates.sort((a, b) => b.asking.length - a.asking.length)[0] ?? { asking: [], leader: -1 };
+}
+
+export function primaryProblem({ primary, core, view, viewText, words, sections }: Situation): Point | null {
+  if (primary === null) return { text: `${viewText(view ?? 0)} has no ${words.primary} yet`, section: sections.patience };
+  const name = `${words.primary} ${primary.id}`;
+  const absence = whyAbsent(primary);
+  if (absence !== null) return { text: `${name} ${absence.one}`, section: sections.patience };
+  const problem = absenceFrom(core, primary);
+  if (problem === "abstaining")
+    return { text: `${name} has lost its disk, so it proposes nothing until it can vote again`, section: sections.amnesia };
+  const isCutOff = problem === "cut off" && core.some((other) => isCut(primary, other));
+  return isCutOff ? { text: `${name} is cut off from the others`, section: sections.patience } : null;
 }

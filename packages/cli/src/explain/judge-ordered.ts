@@ -1,12 +1,11 @@
-import { distinct, groupBy, listed, range, type Said, type SlotStatus, viewName } from "@bft/core";
+import { distinct, groupBy, listed, range, type Said, type SlotStatus, without } from "@bft/core";
 import { absences, being, both, whyAbsent, whyNotVoting } from "../cluster/model/absence.js";
 import { isCut } from "../cluster/model/links.js";
-import { isLying, lastExecutedBy, type Observation, type Reporter } from "../cluster/model/model.js";
+import { isLying, lastExecutedBy, machinesOf, type Observation, type Reporter } from "../cluster/model/model.js";
 import { executedBatches } from "../cluster/model/slots.js";
 import { idsOf, missingText, plural, prefixed, replicasNamed, replicasThat } from "../terminal/text.js";
-import { blockerOf, primaryProblem } from "./blocker.js";
-import { faultsOf } from "./faults.js";
-import { type Judgement, type Point, type Situation, slotOf, voteAwaited } from "./situation.js";
+import { blockerOf, faultsOf, primaryProblem } from "./faults.js";
+import { type Judgement, type Situation, slotOf, voteAwaited } from "./situation.js";
 
 export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   const { replicas, sections, words, trace } = s;
@@ -14,7 +13,7 @@ export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   if (has.length === 0) return null;
   const diverged = judgeDivergence(s, has, seq);
   if (diverged !== null) return diverged;
-  const others = replicas.filter(({ id }) => !idsOf(has).includes(id));
+  const others = without(replicas, ...has);
   const hasNot = others.filter((replica) => !isLying(replica));
   if (hasNot.length > 0) return judgeBehind(s, seq, has, hasNot);
   const by = others.length === 0 ? `all ${replicas.length} replicas` : `all correct replicas (${listed(idsOf(has))})`;
@@ -28,8 +27,8 @@ export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   return { kind: "collected", text: discarded, section: sections.checkpoint };
 }
 
-function inView({ words }: Situation, view: number | undefined): string {
-  return view === undefined ? "" : ` in ${words.view} ${viewName(view)}`;
+function inView(s: Situation, view: number | undefined): string {
+  return view === undefined ? "" : ` in ${s.viewText(view)}`;
 }
 
 function executors({ heard }: Situation, seq: number): readonly Reporter[] {
@@ -37,7 +36,7 @@ function executors({ heard }: Situation, seq: number): readonly Reporter[] {
 }
 
 function judgeDivergence(s: Situation, has: readonly Reporter[], seq: number): Judgement | null {
-  const executed = executedBatches(has).filter((batch) => batch.seq === seq);
+  const executed = executedBatches(machinesOf(has)).filter((batch) => batch.seq === seq);
   const [first] = executed;
   const other = executed.find(({ digest }) => digest !== first?.digest);
   if (first === undefined || other === undefined) return null;
@@ -72,7 +71,7 @@ function whyBehind(s: Situation, replica: Observation, has: readonly Reporter[],
   if (transfer !== null)
     return upTo(`fetching the state at ${transfer.seq} (${transfer.fetched} parts received${missingText(transfer)})`);
   if (has.every((other) => isCut(other, replica))) return upTo(`cut off from ${replicasNamed(has)}`);
-  if (viewChange !== null) return upTo(`changing to ${s.words.view} ${viewName(viewChange.view)}`);
+  if (viewChange !== null) return upTo(`changing to ${s.viewText(viewChange.view)}`);
   if (s.toleratesLies || !slotOf(replica, seq)?.prePrepared) return upTo("catching up");
   const { decided } = s.slotWords;
   return {
@@ -100,20 +99,20 @@ export function judgeAnswer(s: Situation, seq: number): Judgement | null {
   const where = `was executed at ${words.seq} ${seq}`;
   if (trace.serviceRefused !== null)
     return { kind: "refused-by-service", text: `${where}, but the service refused it: ${trace.serviceRefused}`, section };
-  if (trace.invokedAt === null || trace.answered || executors(s, seq).length === 0) return null;
-  const { text, causes } = whyUnanswered(s, seq);
+  const has = executors(s, seq);
+  if (!trace.invoked || trace.answered || has.length === 0) return null;
+  const { text, causes } = whyUnanswered(s, has);
   const [slot] = heard.flatMap((replica) => slotOf(replica, seq) ?? []);
   const doubt = `${where}${inView(s, slot?.view)}, but its client might not have its answer: ${text}`;
   return { kind: "unanswered", text: doubt, section, causes };
 }
 
 /** A client accepts an answer only if enough replicas send matching replies (§4.1). */
-function whyUnanswered(s: Situation, seq: number): { readonly text: string; readonly causes: readonly Point[] } {
+function whyUnanswered(s: Situation, has: readonly Reporter[]) {
   const { trace, answers, sections } = s;
   const byAnswer = groupBy(trace.replies, ({ answer }) => answer);
   const [most, ...others] = [...byAnswer.values()].sort((a, b) => b.length - a.length);
   if (most === undefined) {
-    const has = executors(s, seq);
     const text = `${replicasThat(has, "has", "have")} executed it, and the client needs ${answers} matching replies`;
     return { text, causes: has.length < answers ? faultsOf(s) : [] };
   }
@@ -132,7 +131,7 @@ type Holder = Reporter & { readonly slot: SlotStatus };
 export function judgeInFlight(s: Situation, seq: number): Judgement | null {
   const holders = s.heard.flatMap((replica): Holder[] => {
     const slot = slotOf(replica, seq);
-    return slot === null ? [] : [{ ...replica, slot }];
+    return slot ? [{ ...replica, slot }] : [];
   });
   const best = furthest(s, holders);
   if (best === undefined) return null;
@@ -188,15 +187,15 @@ function waitsForVotes(s: Situation, holder: Holder): Judgement {
 const having = (words: string): Said => ({ one: `has ${words}`, many: `have ${words}` });
 
 function whyNoVote(s: Situation, voter: Observation, holder: Holder, of: "prepare" | "commit"): Said {
-  const { words, slotWords } = s;
+  const { viewText, slotWords } = s;
   const { seq, contrary, digest } = holder.slot;
   if (contrary.includes(voter.id)) return both("voted for another digest");
   const absence = whyNotVoting(voter);
   if (absence !== null || voter.status === null) return absence ?? being("starting");
   if (isCut(voter, holder)) return being(`cut off from replica ${holder.id}`);
   const { viewChange, view, highWaterMark } = voter.status.machine;
-  if (viewChange !== null) return being(`changing to ${words.view} ${viewName(viewChange.view)}`);
-  if (view !== holder.status.machine.view) return being(`in ${words.view} ${viewName(view)}`);
+  if (viewChange !== null) return being(`changing to ${viewText(viewChange.view)}`);
+  if (view !== holder.status.machine.view) return being(`in ${viewText(view)}`);
   const slot = slotOf(voter, seq);
   const known = of === "prepare" ? slot?.prepares : slot?.commits;
   if (known?.includes(voter.id)) return slotWords.onItsWay;

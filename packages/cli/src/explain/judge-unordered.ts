@@ -1,24 +1,28 @@
-import { distinct, listed, type MachineStatus, type RequestName, SLOTS_SHOWN, type SlotStatus, viewName } from "@bft/core";
+import { distinct, listed, type MachineStatus, type RequestName, SLOTS_SHOWN, type SlotStatus } from "@bft/core";
 import { isCut } from "../cluster/model/links.js";
-import type { Reporter } from "../cluster/model/model.js";
 import { counted, idsOf, replicasNamed } from "../terminal/text.js";
-import { blockerOf, primaryProblem } from "./blocker.js";
-import { type Judgement, type Point, type Refusal, type Situation, shownSeq } from "./situation.js";
-import { type Subject, sameRequest } from "./subject.js";
+import { blockerOf, primaryProblem } from "./faults.js";
+import type { Judgement, Point, Refusal, Situation } from "./situation.js";
+import { isAmong } from "./subject.js";
 
 /** Judges a sequence number that appears in no replica's status. */
 export function judgeNumber(s: Situation, seq: number): Judgement {
-  const { heard, machines, sections, words, slotWords } = s;
+  const { machines, sections, words, slotWords } = s;
   const section = sections.order;
   const blocker = blockerOf(s);
   const causes = [blocker];
-  if (machines.length === 0)
+  const [widest] = machines.toSorted((a, b) => b.highWaterMark - a.highWaterMark);
+  if (widest === undefined)
     return { kind: "too-few", text: "is not known, because no replica answers", section: sections.model, causes };
   // A replica reports only its newest slots.
   if (machines.some(({ slots }) => slots.length >= SLOTS_SHOWN && slots.every((slot) => slot.seq > seq)))
     return { kind: "not-shown", text: "is in progress, but the replicas report only newer numbers", section, causes };
-  const refusal = refusedProposal(s);
-  if (refusal !== null) return { kind: "waits-for-proposal", text: refusal, section, causes };
+  const refusals = s.refusals.filter(({ message, kind }) => message === slotWords.proposalKind && kind === "fault");
+  const [refusal] = refusals;
+  if (refusal !== undefined) {
+    const text = `waits for the ${slotWords.proposal}: ${refusers(refusals)} refused the one from ${refusal.from}, because ${refusal.words}`;
+    return { kind: "waits-for-proposal", text, section, causes };
+  }
   const last = Math.max(0, ...machines.flatMap(({ lastExecuted, slots }) => [lastExecuted, ...slots.map((slot) => slot.seq)]));
   if (seq <= last) {
     if (blocker?.kind === "view-change") return { ...blocker, text: `is not decided: ${blocker.text}` };
@@ -26,16 +30,14 @@ export function judgeNumber(s: Situation, seq: number): Judgement {
     const why = `the ${words.primary} skipped it, or its ${slotWords.proposal} was lost; the next ${words.primary} fills the gap with a ${words.noOp}`;
     return { kind: "waits-for-proposal", text, section, causes: [blocker, { text: why, section: sections.viewChange }] };
   }
-  const high = Math.max(...machines.map(({ highWaterMark }) => highWaterMark));
+  const high = widest.highWaterMark;
   if (seq > high) {
     const until = `until a later ${words.checkpoint} ${words.checkpointDone}; the next number is ${last + 1}`;
-    const machine = machines.find(({ highWaterMark }) => highWaterMark === high);
-    const isFull = last >= high && machine !== undefined;
     return {
       kind: "beyond-window",
       text: `is outside the window: nothing is ordered above H = ${high} ${until}`,
       section: sections.checkpoint,
-      causes: isFull ? [{ text: whyNotStable(s, machine), section: sections.checkpoint }] : [],
+      causes: last >= high ? [{ text: whyNotStable(s, widest), section: sections.checkpoint }] : [],
     };
   }
   const waiting = queuedIn(s);
@@ -44,7 +46,7 @@ export function judgeNumber(s: Situation, seq: number): Judgement {
     const text = `has not been used yet: ${next}${waiting === 0 ? ", and no request is waiting" : ""}`;
     return { kind: "unused", text, section, causes: waiting === 0 ? [] : causes };
   }
-  const knownBy = heard.filter(({ status }) => status.machine.queued > 0);
+  const knownBy = idsOf(machines.filter(({ queued }) => queued > 0));
   return notProposed(s, knownBy, `is the next number, but ${counted(waiting, "request is", "requests are")} still waiting`);
 }
 
@@ -52,20 +54,20 @@ function queuedIn({ machines }: Situation): number {
   return Math.max(...machines.map(({ queued }) => queued));
 }
 
-function notProposed(s: Situation, knownBy: readonly Reporter[], what: string): Judgement {
+function notProposed(s: Situation, knownBy: readonly number[], what: string): Judgement {
   const blocker = blockerOf(s);
-  const { text, section } = blocker ?? whyNotProposed(s, idsOf(knownBy));
+  const { text, section } = blocker ?? whyNotProposed(s, knownBy);
   return { kind: blocker?.kind ?? "not-proposed", text: `${what}: ${text}`, section };
 }
 
-/** Judges `subject` in a cluster that ended when the members changed (docs/adr/0077). */
-export function judgeEnded(s: Situation, subject: Subject): Judgement {
-  const { trace, sections, words } = s;
+/** Judges the subject in a cluster that ended when the members changed (docs/adr/0077). */
+export function judgeEnded(s: Situation): Judgement {
+  const { subject, trace, sections, words } = s;
   const by = replicasNamed(trace.executed);
   const [first] = trace.executed;
   if (first !== undefined) {
     const at = subject.kind === "seq" ? "" : ` at ${words.seq} ${trace.seq}`;
-    const text = `was executed${at} by ${by} in ${words.view} ${viewName(first.view)}, before the members of the cluster changed`;
+    const text = `was executed${at} by ${by} in ${s.viewText(first.view)}, before the members of the cluster changed`;
     const refused = trace.serviceRefused;
     if (subject.kind === "seq" || refused === null) return { kind: "executed", text, section: sections.execution };
     return { kind: "refused-by-service", text: `${text}, but the service refused it: ${refused}`, section: sections.client };
@@ -75,23 +77,14 @@ export function judgeEnded(s: Situation, subject: Subject): Judgement {
   return { kind: "collected", text, section: sections.checkpoint };
 }
 
-function refusedProposal({ refusals, slotWords }: Situation): string | null {
-  const faults = refusals.filter(({ message, kind }) => message === slotWords.proposalKind && kind === "fault");
-  const [first] = faults;
-  if (first === undefined) return null;
-  const by = distinct(idsOf(faults));
-  return `waits for the ${slotWords.proposal}: ${replicasNamed(by)} refused the one from ${first.from}, because ${first.words}`;
-}
-
-export function seqOfRequest({ heard, trace }: Situation, request: RequestName): number | null {
-  // After a view change, a request can have two sequence numbers. Prefer the one at which it was executed.
-  return trace.executed.length > 0 ? trace.seq : (shownSeq(heard, request) ?? trace.seq);
+function refusers(refusals: readonly Refusal[]): string {
+  return replicasNamed(distinct(idsOf(refusals)));
 }
 
 export function judgeRequest(s: Situation, request: RequestName): Judgement {
   const { heard, sections, config, trace, words } = s;
   const section = sections.client;
-  const waitingAt = heard.filter(({ status }) => status.machine.waiting.some((each) => sameRequest(each, request)));
+  const waitingAt = idsOf(s.machines.filter(({ waiting }) => isAmong(s.subject, waiting)));
   if (waitingAt.length > 0) return notProposed(s, waitingAt, `has no ${words.seq} yet`);
   if (request.client >= config.clients.length)
     return { kind: "unknown", text: `cannot exist: this cluster has clients 0 to ${config.clients.length - 1}`, section };
@@ -100,9 +93,12 @@ export function judgeRequest(s: Situation, request: RequestName): Judgement {
     const text = `is a fast read, which no replica orders or remembers: ${trace.answered ? "its client has its answer" : needs}`;
     return { kind: "fast-read", text, section: "TOCS '02 §5.1.3" };
   }
-  const refusal = refusedRequest(s);
-  if (refusal !== null) return { kind: "refused", text: refusal, section };
-  const wasSubmitted = trace.took.length > 0 || trace.invokedAt !== null;
+  const refusals = s.refusals.filter(isLasting);
+  if (refusals.length > 0) {
+    const why = listed(distinct(refusals.map((each) => each.words)));
+    return { kind: "refused", text: `was refused by ${refusers(refusals)}: ${why}`, section };
+  }
+  const wasSubmitted = trace.took.length > 0 || trace.invoked;
   if (isCrowded(s) && (wasSubmitted || trace.gap !== null)) {
     const waiting = `${counted(queuedIn(s), "request is", "requests are")} waiting, and they report only the oldest`;
     const text = `is not among the requests that the replicas report: ${waiting}`;
@@ -122,13 +118,6 @@ export function judgeRequest(s: Situation, request: RequestName): Judgement {
 /** True if a replica refused the request itself, and would refuse it again if the client resent it. */
 function isLasting({ message, kind }: Refusal): boolean {
   return message === "request" && (kind === "bound" || kind === "fault");
-}
-
-function refusedRequest(s: Situation): string | null {
-  const refusals = s.refusals.filter(isLasting);
-  if (refusals.length === 0) return null;
-  const by = distinct(idsOf(refusals));
-  return `was refused by ${replicasNamed(by)}: ${listed(distinct(refusals.map(({ words }) => words)))}`;
 }
 
 /** True if a replica has more unexecuted requests than its status can list. */
@@ -153,7 +142,7 @@ function whyUnknown({ refusals, replicas, words }: Situation, primary: number, k
   const refused = refusals.filter(isLasting).find(({ replica }) => replica === primary);
   if (refused !== undefined) return `refused it: ${refused.words}`;
   const from = replicasNamed(knownBy);
-  const isCutOff = knownBy.every((id) => replicas[id] && replicas[primary] && isCut(replicas[id], replicas[primary]));
+  const isCutOff = knownBy.every((id) => replicas[id] && isCut(replicas[id], { id: primary }));
   if (isCutOff) return `does not have it, because it is cut off from ${from}`;
   return `does not have it, although ${from} forwarded it: it was lost, or the ${words.primary} ignores it`;
 }

@@ -1,9 +1,10 @@
 import { groupBy, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan, wrapped } from "../terminal/text.js";
+import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan } from "../terminal/text.js";
 import type { Explanation, ReplicaProgress } from "./explain.js";
-import { KINDS, type Point, type Refusal, type Upcoming } from "./situation.js";
+import { KINDS, type Point, type Refusal } from "./situation.js";
+import type { Upcoming } from "./upcoming.js";
 
 /** The text shows at most this many causes, refusals and next steps. The JSON output has no limit. */
 const SHOWN_MAX = 5;
@@ -22,7 +23,7 @@ export function explainLines(explanation: Explanation, width: number): readonly 
   const refused = refusalTexts(refusals).flatMap(({ text, tone }) => indented(text, tone));
   const steps = next.slice(0, SHOWN_MAX).flatMap((step) => indented(nextText(step), "plain"));
   return [
-    ...whole(withSection(verdict), KINDS[kind].tone),
+    ...whole(withSection(verdict), KINDS[kind]),
     ...requestTexts(explanation).flatMap((text) => whole(text, "dim")),
     ...section("replicas", replicaLines(explanation, width)),
     ...section("why", why),
@@ -67,12 +68,11 @@ function replicaLines(explanation: Explanation, width: number): readonly Line[] 
       span(`${fit(stateText(each), stateWidth)}  `, STATE_TONES[each.state] ?? "warn"),
       span(`${fit(phases[each.phase], phaseWidth)}  `, each.phase === "executed" ? "good" : "plain"),
     ];
-    const text = printable(detail(explanation, each));
-    const beside = width - used >= DETAIL_WIDTH_MIN || text === "";
-    const indent = beside ? used : 2 * INDENT + 2;
-    const rows = wrapped(text, Math.max(20, width - indent)).map((row) => [span(row)]);
-    const [first = [], ...rest] = beside ? rows : [[], ...rows];
-    return [[...start, ...first], ...rest.map((row) => [span(" ".repeat(indent)), ...row])];
+    const text = detail(explanation, each);
+    const rowsAt = (indent: number) => paragraph(text, width, "plain", span(" ".repeat(indent)));
+    if (width - used < DETAIL_WIDTH_MIN && text !== "") return [start, ...rowsAt(2 * INDENT + 2)];
+    const [first = [], ...rest] = rowsAt(used);
+    return [[...start, ...first.slice(1)], ...rest];
   });
 }
 
@@ -90,22 +90,21 @@ function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress):
   const words = protocolNamed(protocol).explanations.slot;
   const have = votes === null || votes.have.length === 0 ? "" : ` (${idsText(votes.have)})`;
   const showsView = phase !== "executed" && state !== "view-change" && differ("view");
-  const parts = [
+  return truthy([
     votes && `${votes.have.length} of ${votes.needed} ${plural(words[votes.of])}${have}`,
     votes && votes.missing.length > 0 && `missing ${idsText(votes.missing)}`,
     digest !== null && differ("digest") && `digest ${digest.slice(0, 8)}`,
     view !== null && showsView && `${wordsOf(protocol).view} ${viewName(view)}`,
     contrary.length > 0 && `${replicasNamed(contrary)} voted for another digest`,
     note,
-  ];
-  return parts.filter(Boolean).join(", ");
+  ]).join(", ");
 }
 
 function idsText(ids: readonly number[]): string {
   return ids.length > IDS_LISTED_MAX ? replicasNamed(ids).replace(/^replicas /, "") : ids.join(" ");
 }
 
-function refusalTexts(refusals: readonly Refusal[]): readonly { readonly text: string; readonly tone: Tone }[] {
+function refusalTexts(refusals: readonly Refusal[]) {
   // Hide duplicates, because it is normal that a replica refuses a message that it already has.
   const useful = refusals.filter(({ kind }) => kind !== "repeat");
   const groups = [...groupBy(useful, ({ from, message, reason }) => `${from} ${message} ${reason}`).values()];
@@ -117,7 +116,7 @@ function refusalTexts(refusals: readonly Refusal[]): readonly { readonly text: s
         ? `${counted(count, "message")} on the connection with ${from} since it started`
         : `the ${message} from ${from}${count > group.length ? ` (${count} times)` : ""}`;
     const text = `${replicasNamed(group)} refused ${what}: ${words} (${reason}${prefixed(", ", section)})`;
-    return { text, tone: kind === "fault" ? "warn" : "dim" };
+    return { text, tone: kind === "fault" ? "warn" : "dim" } as const;
   });
 }
 

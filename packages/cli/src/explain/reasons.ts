@@ -5,16 +5,12 @@ import type { CloseReason, ReceiveRefusal } from "@bft/net";
 /** The normal reasons for a connection to end. Replicas do not count them as refusals. */
 type Ordinary = "peer-silent" | "closed-by-peer" | "socket-error" | "closed";
 
-/** Further events that replicas count as refusals, besides refused frames and closed connections. */
-type Counted =
-  | "client-rate"
-  | "replica-rate"
-  | "link-queue-full"
-  | "own-frame-too-large"
-  | "no-such-replica"
-  | "client-not-connected";
+const OTHER_RELEASE = fault("the replica's release of bft, or of Node.js, can execute some operations differently");
+const OTHER_ENGINE = fault("the replica runs your code with another version of Unicode or V8, and could get other results");
+const CLIENT_IN_USE = fault("another program already uses the same client identity");
+const REPLICA_IN_USE = fault("another process already runs the same replica, perhaps from a copy of its folder");
 
-export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordinary> | Counted> = {
+export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordinary>> & ReasonTable<string> = {
   "envelope-truncated": fault("it is shorter than any message"),
   "envelope-version": fault("its sender uses another version of the protocol"),
   "envelope-role": fault("its sender is neither a replica nor a client"),
@@ -39,19 +35,19 @@ export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordi
   "handshake-version": fault("the peer uses another version of the protocol"),
   "handshake-cluster": timing("the peer belongs to another cluster, or has not followed the latest change of the members yet"),
   "handshake-unknown-sender": fault("the peer has a name that is unknown in this cluster"),
-  "handshake-execution": fault("the replica's release of bft, or of Node.js, can execute some operations differently"),
-  "handshake-engine": fault("the replica runs your code with another version of Unicode or V8, and could get other results"),
-  "client-in-use": fault("another program already uses the same client identity"),
+  "handshake-execution": OTHER_RELEASE,
+  "handshake-engine": OTHER_ENGINE,
+  "client-in-use": CLIENT_IN_USE,
   "told-handshake-version": fault("the replica uses another version of the protocol"),
   "told-handshake-cluster": timing(
     "the replica says that it belongs to another cluster; that is normal while the members change",
   ),
   "told-handshake-unknown-sender": fault("the replica does not know us"),
-  "told-handshake-execution": fault("the replica's release of bft, or of Node.js, can execute some operations differently"),
-  "told-handshake-engine": fault("the replica runs your code with another version of Unicode or V8, and could get other results"),
-  "told-client-in-use": fault("another program already uses the same client identity"),
-  "replica-in-use": fault("another process already runs the same replica, perhaps from a copy of its folder"),
-  "told-replica-in-use": fault("another process already runs the same replica, perhaps from a copy of its folder"),
+  "told-handshake-execution": OTHER_RELEASE,
+  "told-handshake-engine": OTHER_ENGINE,
+  "told-client-in-use": CLIENT_IN_USE,
+  "replica-in-use": REPLICA_IN_USE,
+  "told-replica-in-use": REPLICA_IN_USE,
   "told-handshake-wrong-acceptor": fault("another replica answers at this address"),
   "told-handshake-own-name": fault("this replica itself answers at the address of the other one"),
   "handshake-wrong-acceptor": fault("the peer wanted to reach another replica, so an address is wrong"),
@@ -64,6 +60,7 @@ export const NET_REASONS: ReasonTable<ReceiveRefusal | Exclude<CloseReason, Ordi
   "too-many-bad-messages": fault("its peer sent so many bad messages that the connection was closed"),
   "pending-connections-full": bound("too many peers have connected without proving their identity yet"),
   "link-unexpected-frame": fault("a replica wrote to a connection that it must only read"),
+  // Replicas count these events as refusals, too.
   "client-rate": bound("the client sends too fast and was slowed down"),
   "replica-rate": bound("the replica sends more than necessary and was slowed down"),
   "link-queue-full": bound("the receiver is too slow, so messages to it were discarded; it will ask for them"),

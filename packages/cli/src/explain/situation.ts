@@ -1,53 +1,60 @@
-import type { ReasonWords, RequestName, SlotStatus } from "@bft/core";
+import { type ReasonWords, type SlotStatus, viewName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { hasEnded, rulesForClients } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
-import { credible, currentPrimary, currentView, type Observation, votes } from "../cluster/model/model.js";
+import { type ClusterConfig, hasEnded, rulesForClients } from "@bft/replica";
+import {
+  type ClusterModel,
+  credible,
+  currentPrimary,
+  currentView,
+  machinesOf,
+  type Observation,
+  votes,
+} from "../cluster/model/model.js";
 import { coreOf } from "../cluster/model/quorum.js";
 import { wordsOfReason } from "./reasons.js";
-import { sameRequest } from "./subject.js";
-import type { TraceFacts, TraceRefusal } from "./trace-search.js";
+import { isAmong, type Subject } from "./subject.js";
+import type { TraceFacts } from "./trace-search.js";
 
 export type Situation = ReturnType<typeof situationOf>;
 
-export function situationOf({ dir, config }: Cluster, replicas: readonly Observation[], trace: TraceFacts) {
-  const protocol = protocolNamed(config.protocol);
+export function situationOf(config: ClusterConfig, model: ClusterModel, subject: Subject, trace: TraceFacts) {
+  const { replicas, facts } = model;
+  const protocol = protocolNamed(facts.protocol);
   const { words, explanations, toleratesLies } = protocol;
   const heard = credible(replicas);
-  const { faults, quorum, weakQuorum } = protocol.quorums(replicas.length, config.faults);
   const view = currentView(replicas);
   const leader = view === null ? null : protocol.leaderOf(view, replicas.length);
   return {
-    dir,
+    ...protocol.quorums(replicas.length, config.faults),
+    ...model,
     config,
-    faults,
-    quorum,
-    weakQuorum,
+    subject,
+    // After a view change, a request can have two sequence numbers. Prefer the one at which it was executed.
+    seq: trace.seq ?? shownSeq(heard, subject),
     /** True if the cluster ended when the members changed. Only its traces are left. */
-    isOver: hasEnded(dir),
+    isOver: hasEnded(facts.dir),
     answers: rulesForClients(config).answers,
-    replicas,
     trace,
     refusals: trace.refusals.map((each): Refusal => ({ ...each, ...wordsOfReason(config.protocol, each.reason) })),
     protocol,
     toleratesLies,
     words,
+    viewText: (number: number) => `${words.view} ${viewName(number)}`,
     slotWords: explanations.slot,
     sections: explanations.sections,
     /** The honest replicas that answer. If there are none, the lying ones. */
     heard,
-    machines: heard.map(({ status }) => status.machine),
+    machines: machinesOf(heard),
     voters: replicas.filter(votes),
     /** A quorum of voters without cut links between them, or an empty list. */
-    core: coreOf({ replicas, facts: { protocol: config.protocol, quorum } }),
+    core: coreOf(model),
     view,
     primary: currentPrimary(replicas) ?? replicas.find(({ id }) => id === leader) ?? null,
   };
 }
 
-export function slotOf({ status, answers }: Observation, seq: number): SlotStatus | null {
-  if (!answers) return null;
-  return status?.machine.slots.find((slot) => slot.seq === seq) ?? null;
+export function slotOf({ status, answers }: Observation, seq: number | null): SlotStatus | undefined {
+  return answers ? status?.machine.slots.find((slot) => slot.seq === seq) : undefined;
 }
 
 export function voteAwaited({ toleratesLies }: Situation, slot: SlotStatus) {
@@ -56,46 +63,38 @@ export function voteAwaited({ toleratesLies }: Situation, slot: SlotStatus) {
     : ({ of: "commit", have: slot.commits } as const);
 }
 
-export function shownSeq(replicas: readonly Observation[], request: RequestName): number | null {
+export function shownSeq(replicas: readonly Observation[], subject: Subject): number | null {
+  if (subject.kind === "seq") return subject.seq;
   const slots = replicas.flatMap(({ status }) => status?.machine.slots ?? []);
-  return slots.find(({ contains }) => contains.some((each) => sameRequest(each, request)))?.seq ?? null;
+  return slots.find(({ contains }) => isAmong(subject, contains))?.seq ?? null;
 }
 
-interface KindFacts {
-  readonly tone: "good" | "warn" | "bad";
-  /** True if nothing in the cluster can change this outcome. The explanation then omits the cluster's faults and next steps. */
-  readonly isFinal?: true;
-  /** False if the chart would be empty. */
-  readonly hasChart?: false;
-}
-
-/** The outcomes of `bft explain`. docs/explain.md describes each one. */
-const kinds = {
-  executed: { tone: "good", isFinal: true },
-  behind: { tone: "warn" },
-  collected: { tone: "good", isFinal: true },
-  diverged: { tone: "bad" },
-  "waits-for-proposal": { tone: "warn" },
-  "waits-for-prepares": { tone: "warn" },
-  "waits-for-commits": { tone: "warn" },
-  "waits-for-earlier": { tone: "warn" },
-  conflict: { tone: "bad" },
-  "not-proposed": { tone: "warn", hasChart: false },
-  "view-change": { tone: "warn" },
-  "too-few": { tone: "bad" },
-  "cut-off": { tone: "bad" },
-  unused: { tone: "warn", isFinal: true, hasChart: false },
-  "beyond-window": { tone: "warn", hasChart: false },
-  "not-shown": { tone: "warn", hasChart: false },
-  "fast-read": { tone: "warn", isFinal: true },
-  "refused-by-service": { tone: "bad", isFinal: true },
-  unanswered: { tone: "warn", isFinal: true },
-  refused: { tone: "bad" },
-  lost: { tone: "bad" },
-  unknown: { tone: "bad", isFinal: true },
-} as const satisfies Readonly<Record<string, KindFacts>>;
-export type ExplainKind = keyof typeof kinds;
-export const KINDS: Readonly<Record<ExplainKind, KindFacts>> = kinds;
+/** The outcomes of `bft explain`, with their tones. docs/explain.md describes each one. */
+export const KINDS = {
+  executed: "good",
+  behind: "warn",
+  collected: "good",
+  diverged: "bad",
+  "waits-for-proposal": "warn",
+  "waits-for-prepares": "warn",
+  "waits-for-commits": "warn",
+  "waits-for-earlier": "warn",
+  conflict: "bad",
+  "not-proposed": "warn",
+  "view-change": "warn",
+  "too-few": "bad",
+  "cut-off": "bad",
+  unused: "warn",
+  "beyond-window": "warn",
+  "not-shown": "warn",
+  "fast-read": "warn",
+  "refused-by-service": "bad",
+  unanswered: "warn",
+  refused: "bad",
+  lost: "bad",
+  unknown: "bad",
+} as const;
+export type ExplainKind = keyof typeof KINDS;
 
 /** `unknown` means that the replica does not answer. */
 export type Phase = "unknown" | "nothing" | "requested" | "pre-prepared" | "prepared" | "committed" | "executed";
@@ -111,10 +110,12 @@ export interface Judgement extends Point {
   readonly causes?: readonly (Point | null)[];
 }
 
-/** Something that will happen even if the user does nothing. */
-export interface Upcoming extends Point {
-  readonly replicas: readonly number[];
-  readonly inMs: number | null;
+export interface Refusal extends ReasonWords {
+  readonly replica: number;
+  /** The claimed signer, the peer that delivered the message, or `unauthenticated`. */
+  readonly from: string;
+  /** Null if only a replica's status counts these refusals. */
+  readonly message: string | null;
+  readonly reason: string;
+  readonly count: number;
 }
-
-export interface Refusal extends TraceRefusal, ReasonWords {}

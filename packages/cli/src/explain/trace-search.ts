@@ -4,21 +4,11 @@ import { requestKey } from "../chart/selection.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { reasonOf } from "../command-line/errors.js";
 import { replicasNamed } from "../terminal/text.js";
-import { type Subject, sameRequest } from "./subject.js";
+import { isAmong, type Subject } from "./subject.js";
 
 export type TraceFacts = ReturnType<ReturnType<typeof searchFor>["facts"]>;
 
-export interface TraceRefusal {
-  readonly replica: number;
-  /** The claimed signer, the peer that delivered the message, or `unauthenticated`. */
-  readonly from: string;
-  /** Null if the message could not be decoded. */
-  readonly message: string | null;
-  readonly reason: string;
-  readonly count: number;
-}
-
-export function noTrace(gap: string): TraceFacts {
+export function noTrace(gap: string | null): TraceFacts {
   return searchFor({ kind: "seq", seq: 0 }, null).facts(gap);
 }
 
@@ -74,15 +64,16 @@ function gapIn(trace: ClusterTrace, events: number): string | null {
 /** The search remembers this many refused messages, because it might learn only later that one of them is about the subject. */
 const DROPPED_KEPT = 50_000;
 
+type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;
+
 export function searchFor(subject: Subject, seq: number | null) {
   const key = subject.kind === "request" ? requestKey(subject) : null;
-  const names = (name: RequestName) => subject.kind === "request" && sameRequest(name, subject);
+  const names = (name: RequestName) => isAmong(subject, [name]);
   let found = seq;
   const request = {
     /** The service's message for the first operation that failed. */
     serviceRefused: null as string | null,
-    /** When the client submitted the request, on the trace's clock. */
-    invokedAt: null as number | null,
+    invoked: false,
     answered: false,
     readOnly: false,
   };
@@ -93,15 +84,15 @@ export function searchFor(subject: Subject, seq: number | null) {
   const lastExecuted = new Map<number, number>();
   const took = new Set<number>();
   const accused = new Set<number>();
-  const ids = new Set<string>();
-  let dropped: { readonly id: string; readonly refusal: Omit<TraceRefusal, "count"> }[] = [];
+  const ids = new Set<string | null>();
+  let dropped: EventOf<"dropped">[] = [];
 
   function isAbout(statement: Statement): boolean {
     if (statement.kind === "accept") return statement.values.some((value) => value.seq === found);
     return "view" in statement && "seq" in statement && statement.seq === found;
   }
 
-  function onExecuted({ replica, seq, view, requests: executed }: Extract<TraceEvent, { kind: "executed" }>): void {
+  function onExecuted({ replica, seq, view, requests: executed }: EventOf<"executed">): void {
     const own = executed.find(names);
     if (subject.kind === "request" ? own === undefined : seq !== found) return;
     found = seq;
@@ -126,8 +117,7 @@ export function searchFor(subject: Subject, seq: number | null) {
         ids.add(event.id);
       }
       if (event.kind === "dropped" && event.id !== null) {
-        const { id, replica, from, message, reason } = event;
-        dropped.push({ id, refusal: { replica, from, message, reason } });
+        dropped.push(event);
         // Remove many messages at once, because each removal copies the list.
         if (dropped.length > 2 * DROPPED_KEPT) dropped = dropped.slice(-DROPPED_KEPT);
       }
@@ -139,27 +129,28 @@ export function searchFor(subject: Subject, seq: number | null) {
     observeClient(event: TraceEvent): void {
       if (!("client" in event) || !("timestamp" in event) || !names(event)) return;
       if (event.kind === "answered") request.answered = true;
-      else request.invokedAt = event.at;
+      else request.invoked = true;
       if (event.kind === "invoked") request.readOnly = event.readOnly;
     },
     /** @param gap why the traces are incomplete */
     facts(gap: string | null) {
-      const refusals = dropped.flatMap(({ id, refusal }) => (ids.has(id) ? refusal : []));
+      const refusals = dropped.flatMap(({ id, replica, from, message, reason }) =>
+        ids.has(id) ? { replica, from, message, reason } : [],
+      );
+      const alike = groupBy(refusals, (refusal) => JSON.stringify(refusal));
       return {
         gap,
-        /** For a request, this is null until a replica has executed it. Before that, a liar could claim any sequence number for it. */
-        seq: subject.kind === "seq" || views.size > 0 ? found : null,
+        /** Null until a replica has executed the subject. Before that, a liar could claim any sequence number for a request. */
+        seq: views.size > 0 ? found : null,
         requests,
         executed: [...views].map(([replica, view]) => ({ replica, view })),
         ...request,
         /** The latest vote or proposal of each replica. */
-        voted: [...voted].map(([replica, vote]) => ({ replica, ...vote })),
-        refusals: [...groupBy(refusals, (refusal) => JSON.stringify(refusal)).values()].map(
-          (equal): TraceRefusal => ({ ...equal[0], count: equal.length }),
-        ),
+        voted,
+        refusals: Array.from(alike.values(), (equal) => ({ ...equal[0], count: equal.length })),
         took: [...took],
         replies: [...replies].map(([replica, answer]) => ({ replica, answer })),
-        lastExecuted: lastExecuted as ReadonlyMap<number, number>,
+        lastExecuted,
         accused: [...accused],
       };
     },

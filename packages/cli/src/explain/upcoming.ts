@@ -2,13 +2,13 @@ import { groupBy, type MachineStatus, requestText, viewName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { ClusterModel, Reporter } from "../cluster/model/model.js";
 import { idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
-import type { Situation, Upcoming } from "./situation.js";
+import { blockerOf } from "./faults.js";
+import type { ExplainKind, Point, Situation } from "./situation.js";
 
-interface Awaited {
-  /** The explained sequence number, if some replicas have already executed it. */
-  readonly executed: number | null;
-  /** True if messages are missing or late. */
-  readonly messages: boolean;
+/** Something that will happen even if the user does nothing. */
+export interface Upcoming extends Point {
+  readonly replicas: readonly number[];
+  readonly inMs: number | null;
 }
 
 type Explanations = Situation["protocol"]["explanations"];
@@ -16,11 +16,11 @@ type Explanations = Situation["protocol"]["explanations"];
 /** Says what a timer makes some replicas do. `names` is text such as `replicas 1 and 2`. */
 type Describe = (names: string, many: boolean) => string;
 
-export function upcoming(s: Situation, awaited: Awaited): readonly Upcoming[] {
-  const timers = s.heard.flatMap((replica) =>
-    replica.status.timers.flatMap(({ timer, dueInMs }) => {
-      const describe = consequenceOf(s, replica, timer, awaited);
-      return describe ? { replica: replica.id, dueInMs, describe, section: sectionOf(s.protocol.explanations, timer) } : [];
+export function upcoming(s: Situation, kind: ExplainKind): readonly Upcoming[] {
+  const timers = s.heard.flatMap(({ id, status }) =>
+    status.timers.flatMap(({ timer, dueInMs }) => {
+      const describe = consequenceOf(s, kind, status.machine, timer);
+      return describe ? { id, dueInMs, describe, section: sectionOf(s.protocol.explanations, timer) } : [];
     }),
   );
   timers.sort((a, b) => a.dueInMs - b.dueInMs);
@@ -32,21 +32,22 @@ export function upcoming(s: Situation, awaited: Awaited): readonly Upcoming[] {
     const names = replicasNamed(replicas) + until;
     return { replicas, inMs, text: describe(names, group.length > 1), section };
   });
-  const all = [...timed, ...(awaited.executed === null ? afterwards(s) : [])];
-  if (all.length > 0 || awaited.executed !== null) return all;
+  if (kind === "behind") return timed;
+  const all = [...timed, ...afterwards(s)];
   const text = "nothing happens by itself, because no running timer would change this";
-  return [{ replicas: [], inMs: null, text, section: s.sections.patience }];
+  return all.length > 0 ? all : [{ replicas: [], inMs: null, text, section: s.sections.patience }];
 }
 
 /** Returns null if the timer has no effect on the explained request. */
-function consequenceOf(s: Situation, { status }: Reporter, timer: string, { executed, messages }: Awaited): Describe | null {
-  const { machines, protocol, replicas } = s;
-  const { timers } = protocol.explanations;
-  const { lastExecuted, isPrimary } = status.machine;
-  const isBehind = lastExecuted < (executed ?? Math.max(...machines.map((machine) => machine.lastExecuted)));
-  if (timer === timers.catchUp && (isBehind || (messages && s.toleratesLies))) return catchingUp;
-  if (timer === timers.leader && isPrimary && (messages || executed !== null)) return leading(protocol.explanations);
-  return executed === null ? givingUp(timer, status.machine, replicas.length) : null;
+function consequenceOf(s: Situation, kind: ExplainKind, machine: MachineStatus, timer: string): Describe | null {
+  const { explanations } = s.protocol;
+  const executed = kind === "behind" ? s.seq : null;
+  const lacksMessages = kind.startsWith("waits-for-") && blockerOf(s) === null;
+  const isBehind = machine.lastExecuted < (executed ?? Math.max(...s.machines.map((each) => each.lastExecuted)));
+  if (timer === explanations.timers.catchUp && (isBehind || (lacksMessages && s.toleratesLies))) return catchingUp;
+  if (timer === explanations.timers.leader && machine.isPrimary && (lacksMessages || executed !== null))
+    return leading(explanations);
+  return executed === null ? givingUp(timer, machine, s.replicas.length) : null;
 }
 
 export function timerEffect({ facts, replicas }: ClusterModel, id: number, machine: MachineStatus, timer: string): string | null {

@@ -74,7 +74,7 @@ describe("bft explain on random replica reports", () => {
         fc.constantFrom(SEQ, REQUEST),
         fc.constantFrom<Partial<TraceFacts>>(
           {},
-          { invokedAt: 1 },
+          { invoked: true },
           { seq: 12, executed: [{ replica: 1, view: 0 }], answered: true },
         ),
         (replicas, protocol, subject, trace) => {

@@ -2,7 +2,7 @@ import type { ProtocolName, SlotStatus } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { LinkFault } from "@bft/net";
 import type { ClusterConfig, ReplicaStatus } from "@bft/replica";
-import type { Cluster } from "../../src/cluster/cluster.js";
+import { ONLY_OPERATOR } from "../../src/cluster/model/links.js";
 import { newModel, observe, type WatchAction } from "../../src/cluster/model/observe.js";
 import { type Explanation, explainSlot } from "../../src/explain/explain.js";
 import { type ExplainKind, situationOf } from "../../src/explain/situation.js";
@@ -13,8 +13,8 @@ import { facts, isDown, isPaused, reported, runs, START_MS, type StatusOther, sl
 export const SEQ: Subject = { kind: "seq", seq: 12 };
 export const REQUEST: Subject = { kind: "request", client: 3, timestamp: 17 };
 
-/** The status that a replica reports, unless it is down or paused. */
-export type Reported = StatusOther | "down" | "paused";
+/** The status that a replica reports, unless it is down, paused or on another machine. */
+export type Reported = StatusOther | "down" | "paused" | "elsewhere";
 
 export interface Setting {
   readonly protocol?: ProtocolName;
@@ -22,8 +22,8 @@ export interface Setting {
   readonly trace?: Partial<TraceFacts>;
 }
 
-/** Only the parts of a cluster that explanations use. */
-function clusterOf(protocol: ProtocolName, n: number): Cluster {
+/** Only the parts of a configuration that explanations use. */
+function configOf(protocol: ProtocolName, n: number): ClusterConfig {
   const config = {
     protocol,
     replicas: Array.from({ length: n }),
@@ -33,23 +33,28 @@ function clusterOf(protocol: ProtocolName, n: number): Cluster {
     reads: "ordered",
     auth: "signatures",
   };
-  return { dir: ".bft", config: config as unknown as ClusterConfig, replicaCommand: [] };
+  return config as unknown as ClusterConfig;
 }
 
 /** Explains `subject` in a cluster with these replicas. The traces are empty unless `trace` says otherwise. */
 export function explained(subject: Subject, { protocol = "pbft", replicas, trace = {} }: Setting): Explanation {
   const n = replicas.length;
-  const cluster = clusterOf(protocol, n);
-  const { quorum } = protocolNamed(protocol).quorums(n, cluster.config.faults);
+  const config = configOf(protocol, n);
+  const { quorum } = protocolNamed(protocol).quorums(n, config.faults);
   const actions = replicas.flatMap((each, id): WatchAction[] => {
     if (each === "down") return [isDown(id)];
+    if (each === "elsewhere") return [{ kind: "unreached", id, atMs: START_MS, why: ONLY_OPERATOR, isNews: false }];
     if (each === "paused") return [runs(id), reported({ ...status(id, n), protocol }), isPaused(id)];
     const { machine, ...other } = each;
     return [runs(id), reported({ ...status(id, n, { ...other, machine: { quorum, ...machine } }), protocol })];
   });
   const addresses = replicas.map((_, id) => `127.0.0.1:${40_000 + id}`);
-  const model = actions.reduce(observe, newModel({ ...facts(), protocol, addresses }, START_MS));
-  return explainSlot(situationOf(cluster, model.replicas, { ...noTrace(""), gap: null, ...trace }), subject);
+  const isSpread = replicas.includes("elsewhere");
+  const model = actions.reduce(
+    observe,
+    newModel({ ...facts(), protocol, quorum, faults: config.faults, addresses, isSpread }, START_MS),
+  );
+  return explainSlot(situationOf(config, model, subject, { ...noTrace(null), ...trace }));
 }
 
 /** A replica that has executed everything up to `lastExecuted` and reports these slots. */

@@ -58,7 +58,7 @@ describe("the search for a subject in a trace", () => {
       dropped(2, null, "budget-exceeded"),
     ]);
     expect(facts.refusals).to.deep.equal([{ replica: 2, from: "replica 1", message: "prepare", reason: "view-old", count: 2 }]);
-    expect(facts.voted).to.deep.equal([{ replica: 1, kind: "prepare", view: 0 }]);
+    expect([...facts.voted]).to.deep.equal([[1, { kind: "prepare", view: 0 }]]);
   });
 
   it("gives no sequence number for an unexecuted request, but finds refused messages about it", () => {
@@ -91,7 +91,7 @@ describe("the search for a subject in a trace", () => {
     const facts = searched(search, [took(0, "client 3"), took(1, "client 4"), replied(0, "1"), replied(1, "1"), replied(2, "2")]);
     expect(facts.took).to.deep.equal([0]);
     expect(new Set(facts.replies.map(({ answer }) => answer)).size).to.equal(2);
-    expect(facts.invokedAt).not.to.equal(null);
+    expect(facts.invoked).to.equal(true);
     expect(facts.answered, "it was another client's").to.equal(false);
   });
 

@@ -1,8 +1,8 @@
 import { groupBy, type Said } from "@bft/core";
-import type { ReplayProgress } from "@bft/replica";
+import { dirFlag, type ReplayProgress } from "@bft/replica";
 import { exact, idsOf, printable, replicasNamed, replicasThat } from "../../terminal/text.js";
 import { connectedTo } from "./links.js";
-import { absenceOf, isHonest, lastExecutedBy, type Observation } from "./model.js";
+import { absenceOf, type ClusterModel, isHonest, lastExecutedBy, type Observation } from "./model.js";
 
 export const both = (words: string): Said => ({ one: words, many: words });
 export const being = (words: string): Said => ({ one: `is ${words}`, many: `are ${words}` });
@@ -52,19 +52,20 @@ export function replayText(id: number, { replayed, records }: ReplayProgress): s
 }
 
 /** `needed` is the number of voters that are missing. Returns the command that helps most, or null if no command helps. */
-export function remedyFor(replicas: readonly Observation[], quorum: number, needed: number) {
+export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
+  const remedy = (purpose: string, command: string) => ({ purpose, command: `bft ${command}${dirFlag(facts.dir)}` });
   const down = replicas.filter(({ process }) => process === "down");
-  if (down.length === replicas.length) return { purpose: "start the cluster with", command: "bft up" };
+  if (down.length === replicas.length) return remedy("start the cluster with", "up");
   const sound = idsOf(down.filter(({ whyDown }) => whyDown === null)).slice(0, needed);
   if (sound.length > 0)
-    return { purpose: `bring ${sound.length === 1 ? "one" : sound.length} back with`, command: `bft restart ${sound.join(",")}` };
+    return remedy(`bring ${sound.length === 1 ? "one" : sound.length} back with`, `restart ${sound.join()}`);
   const paused = replicas.find(({ process }) => process === "paused");
-  if (paused) return { purpose: "resume one with", command: `bft resume ${paused.id}` };
+  if (paused) return remedy("resume one with", `resume ${paused.id}`);
   // If fewer than a quorum still have their disks, the others can never rejoin. All that the user can do is to save the data.
   const withDisks = replicas.filter(({ status }) => !status?.machine.abstaining);
   const [furthest] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
-  if (withDisks.length < quorum && furthest !== undefined)
-    return { purpose: "disks are lost; save the data", command: `bft backup rescued --from ${furthest.id}` };
+  if (withDisks.length < facts.quorum && furthest !== undefined)
+    return remedy("disks are lost; save the data", `backup rescued --from ${furthest.id}`);
   const [broken] = down;
-  return broken ? { purpose: `to see why replica ${broken.id} is down`, command: `bft restart ${broken.id}` } : null;
+  return broken ? remedy(`to see why replica ${broken.id} is down`, `restart ${broken.id}`) : null;
 }

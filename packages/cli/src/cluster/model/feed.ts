@@ -25,8 +25,8 @@ export function firstOperation(feed: Feed, seq: number): string | null {
   return feed.firsts.find((batch) => batch.seq === seq)?.operation ?? null;
 }
 
-export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "plain"): Feed {
-  return append(feed, { atMs, tone, key: "note", replicas: [], text, executed: null });
+export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "plain", key = "note"): Feed {
+  return append(feed, { atMs, tone, key, replicas: [], text, executed: null });
 }
 
 /** All replicas reconnect when the members change. The feed omits reconnections for this long before and after the change. */
@@ -34,8 +34,7 @@ const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
   const isNews = (entry: FeedEntry) => atMs - entry.atMs > CHANGES_WITHIN_MS || !isReconnection(entry.key);
-  const entry: FeedEntry = { atMs, tone: "plain", key: MEMBERS, replicas: [], text, executed: null };
-  return append({ ...feed, entries: feed.entries.filter(isNews) }, entry);
+  return withNote({ ...feed, entries: feed.entries.filter(isNews) }, atMs, text, "plain", MEMBERS);
 }
 
 const MEMBERS = "members";
@@ -65,24 +64,20 @@ function topicOf(key: string): string {
   return key.replace(/ (up|down|= .*)$/, "");
 }
 
-type EventOf<K extends ReplicaEvent["event"]["kind"]> = Extract<ReplicaEvent["event"], { kind: K }>;
+type Executed = Extract<ReplicaEvent["event"], { kind: "executed" }>;
 
-function withExecuted(feed: Feed, atMs: number, event: EventOf<"executed">, protocol: string): Feed {
-  const { seq, view, operations, first } = event;
+function withExecuted(feed: Feed, atMs: number, { seq, view, operations, first }: Executed, protocol: string): Feed {
   if (seq <= feed.executedTo) return feed;
-  const firsts =
-    operations === 0 ? feed.firsts : [...feed.firsts.slice(-FIRSTS_MAX + 1), { seq, operation: operationText(first) }];
+  const operation = operationText(first);
+  const firsts = operations === 0 ? feed.firsts : [...feed.firsts, { seq, operation }].slice(-FIRSTS_MAX);
   const next = { ...feed, executedTo: seq, firsts };
   const last = feed.entries.at(-1);
-  const continues =
-    last?.executed &&
-    last.executed.view === view &&
-    last.executed.to === seq - 1 &&
-    atMs - last.executed.untilMs < RANGE_WITHIN_MS;
+  const range = last?.executed;
+  const continues = last && range?.view === view && range.to === seq - 1 && atMs - range.untilMs < RANGE_WITHIN_MS;
   const executed = continues
-    ? { ...last.executed, to: seq, operations: last.executed.operations + operations, untilMs: atMs }
+    ? { ...range, to: seq, operations: range.operations + operations, untilMs: atMs }
     : { from: seq, to: seq, view, operations, untilMs: atMs };
-  const text = executedText(executed, operationText(first), protocol);
+  const text = executedText(executed, operation, protocol);
   const entry: FeedEntry = { atMs, tone: "plain", key: `executed ${executed.from}`, replicas: [], text, executed };
   return continues ? replace(next, last, { ...entry, atMs: last.atMs }) : append(next, entry);
 }
@@ -93,7 +88,7 @@ function executedText({ from, to, operations }: ExecutedRange, first: string, pr
   return `${from} executed: ${first}${operations > 1 ? ` and ${operations - 1} more` : ""}`;
 }
 
-function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], EventOf<"executed">>, protocol: string) {
+function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Executed>, protocol: string) {
   const words = wordsOf(protocol);
   const entry = (tone: Tone, text: string, key = text) => ({ tone, text, key });
   const own = (tone: Tone, text: string, key = text) => entry(tone, text, `${replica} ${key}`);

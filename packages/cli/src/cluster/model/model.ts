@@ -1,4 +1,4 @@
-import { median, type SlotStatus } from "@bft/core";
+import { type MachineStatus, median, type SlotStatus } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { isSpread, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
 import type { Tone } from "../../terminal/line.js";
@@ -85,8 +85,8 @@ export interface ClusterModel {
 export function factsOf({ dir, config }: Pick<Cluster, "dir" | "config">) {
   const { clusterId, protocol, service, faults, replicas, auth, crypto } = config;
   const addresses = replicas.map(({ host, port }) => `${host}:${port}`);
-  const facts = { dir, clusterId, protocol, service, faults, quorum: quorumOf(config), addresses, auth, crypto };
-  return { ...facts, isSpread: isSpread(config) };
+  const quorum = quorumOf(config);
+  return { dir, clusterId, protocol, service, faults, quorum, addresses, auth, crypto, isSpread: isSpread(config) };
 }
 
 export type Reporter = Observation & Readonly<{ status: ReplicaStatus; heardAtMs: number }>;
@@ -97,6 +97,12 @@ export function isHonest(replica: Observation): replica is Reporter {
 
 export function isLying(replica: Observation): replica is Reporter {
   return replica.answers && replica.status !== null && replica.status.behaviour !== null;
+}
+
+export type Machine = MachineStatus & { readonly id: number };
+
+export function machinesOf(replicas: readonly Reporter[]): Machine[] {
+  return replicas.map(({ id, status }) => ({ ...status.machine, id }));
 }
 
 export function credible(replicas: readonly Observation[]): readonly Reporter[] {
@@ -163,8 +169,8 @@ export function throughput(replicas: readonly Observation[]): number | null {
 /** The view that most honest replicas are in. A PBFT replica is in no view during a view change. */
 export function currentView(replicas: readonly Observation[]): number | null {
   const isInView = ({ status }: Reporter) => trustsLeader(status.protocol) || status.machine.viewChange === null;
-  const inView = replicas.filter(isHonest).filter(isInView);
-  return commonestView(inView.map(({ status }) => status.machine.view));
+  const inView = machinesOf(replicas.filter(isHonest).filter(isInView));
+  return commonestView(inView.map(({ view }) => view));
 }
 
 export function commonestView(views: readonly number[]): number | null {
@@ -174,7 +180,7 @@ export function commonestView(views: readonly number[]): number | null {
 
 export function currentPrimary(replicas: readonly Observation[]): Observation | null {
   const view = currentView(replicas);
-  const machines = replicas.filter(isHonest).map(({ status }) => status.machine);
+  const machines = machinesOf(replicas.filter(isHonest));
   const leader = machines.find((machine) => machine.view === view && machine.primary !== null)?.primary;
   return replicas.find(({ id }) => id === leader) ?? null;
 }

@@ -30,7 +30,8 @@ const REMEMBERED_MAX = 256;
 const MOMENTS_MAX = 180;
 const ROUND_TRIPS_MAX = 1000;
 
-const UNHEARD = { status: null, heardAtMs: null, answers: false, busy: false, samples: [], slots: [] } as const;
+const QUIET = { answers: false, busy: false, samples: [] };
+const UNHEARD = { ...QUIET, status: null, heardAtMs: null, slots: [] };
 
 export const nothingPast: Past = { moments: [], roundTrips: [] };
 
@@ -53,14 +54,16 @@ export function newModel(facts: ClusterModel["facts"], nowMs = Date.now()): Clus
 }
 
 export function observe(model: ClusterModel, action: WatchAction): ClusterModel {
-  if (action.kind === "status") return withProgress(onStatus(model, action));
-  if (action.kind === "process") return onProcess(model, action);
-  if (action.kind === "lost") return change(model, action.id, unanswered);
-  if (action.kind === "unreached") return onUnreached(model, action);
   if (action.kind === "note") return noted(model, action.atMs, action.text, action.tone);
   if (action.kind === "tick") return onTick(model, action.atMs);
   if (action.kind === "members") return onMembers(model, action);
-  return { ...model, past: withRoundTrips(model.past, action.tookMs) };
+  if (action.kind === "round-trips") return { ...model, past: withRoundTrips(model.past, action.tookMs) };
+  const before = model.replicas[action.id];
+  if (before === undefined) return model;
+  if (action.kind === "status") return withProgress(onStatus(model, before, action));
+  if (action.kind === "process") return onProcess(model, before, action);
+  if (action.kind === "unreached") return onUnreached(model, before, action);
+  return withReplica(model, unanswered(before));
 }
 
 function onMembers(model: ClusterModel, { atMs, facts, seq, added }: WatchAction<"members">): ClusterModel {
@@ -70,39 +73,38 @@ function onMembers(model: ClusterModel, { atMs, facts, seq, added }: WatchAction
   return { ...model, facts, replicas, feed: withMembers(model.feed, atMs, text + news) };
 }
 
-function noted(model: ClusterModel, atMs: number, text: string, tone: Tone): ClusterModel {
+function noted(model: ClusterModel, atMs: number, text: string, tone?: Tone): ClusterModel {
   return { ...model, feed: withNote(model.feed, atMs, text, tone) };
 }
 
-function change(model: ClusterModel, id: number, to: (replica: Observation) => Observation): ClusterModel {
-  return { ...model, replicas: model.replicas.map((replica) => (replica.id === id ? to(replica) : replica)) };
+function withReplica(model: ClusterModel, replica: Observation): ClusterModel {
+  return { ...model, replicas: model.replicas.with(replica.id, replica) };
 }
 
-function onStatus(model: ClusterModel, { id, atMs, status, events }: WatchAction<"status">): ClusterModel {
-  const feed = events.reduce((before, event) => withEvent(before, id, event, model.facts.protocol), model.feed);
+function onStatus(model: ClusterModel, before: Observation, { id, atMs, status, events }: WatchAction<"status">): ClusterModel {
+  const feed = events.reduce((older, event) => withEvent(older, id, event, model.facts.protocol), model.feed);
   const sample = { atMs, messages: status.messagesIn + status.messagesOut, operations: status.operationsExecuted };
-  const isBack = model.replicas[id]?.process === "elsewhere" && model.replicas[id]?.heardAtMs !== null;
-  const next = change(model, id, (replica) => ({
-    ...replica,
-    process: replica.process === "paused" ? "paused" : "running",
+  const after: Observation = {
+    ...before,
+    process: before.process === "paused" ? "paused" : "running",
     whyUnknown: null,
     pid: status.pid,
     status,
     heardAtMs: atMs,
     answers: true,
     busy: false,
-    hasLied: replica.hasLied || status.liesTold > 0,
-    samples: withSample(replica.samples, sample),
-    slots: remembered(replica.slots, status.machine),
-  }));
-  const told = isBack ? withNote(feed, atMs, `replica ${id} answers again`) : feed;
-  return { ...next, feed: told, nowMs: Math.max(model.nowMs, atMs) };
+    hasLied: before.hasLied || status.liesTold > 0,
+    samples: withSample(before.samples, sample),
+    slots: remembered(before.slots, status.machine),
+  };
+  const next = { ...withReplica(model, after), feed, nowMs: Math.max(model.nowMs, atMs) };
+  const isBack = before.process === "elsewhere" && before.heardAtMs !== null;
+  return isBack ? noted(next, atMs, `replica ${id} answers again`) : next;
 }
 
-function onUnreached(model: ClusterModel, { id, atMs, why, isNews }: WatchAction<"unreached">): ClusterModel {
-  const before = model.replicas[id];
-  if (before === undefined || (before.process === "elsewhere" && before.whyUnknown === why)) return model;
-  const next = change(model, id, (replica) => ({ ...quiet(replica), process: "elsewhere", whyUnknown: why, stateSinceMs: atMs }));
+function onUnreached(model: ClusterModel, before: Observation, { id, atMs, why, isNews }: WatchAction<"unreached">) {
+  if (before.process === "elsewhere" && before.whyUnknown === why) return model;
+  const next = withReplica(model, { ...before, ...QUIET, process: "elsewhere", whyUnknown: why, stateSinceMs: atMs });
   return isNews ? noted(next, atMs, `replica ${id} is out of reach: ${why}`, "warn") : next;
 }
 
@@ -120,31 +122,23 @@ export function remembered(before: readonly SlotStatus[], { slots, lowWaterMark 
   return [...before.filter(({ seq }) => seq < first), ...slots].slice(-REMEMBERED_MAX);
 }
 
-function onProcess(model: ClusterModel, { kind: _, id, atMs, ...seen }: WatchAction<"process">): ClusterModel {
+function onProcess(model: ClusterModel, before: Observation, { kind: _, id, atMs, ...seen }: WatchAction<"process">) {
   const { process, pid, whyDown } = seen;
-  const before = model.replicas[id];
-  if (!before) return model;
-  if (before.process === process && before.pid === pid) return change(model, id, (replica) => ({ ...replica, ...seen }));
-  const next = change(model, id, (replica) => {
-    if (process === "paused") return { ...quiet(replica), process, pid };
-    const isSame = process === "running" && replica.pid === pid;
-    return { ...replica, ...(isSame ? {} : UNHEARD), ...seen, stateSinceMs: atMs };
-  });
-  const note = (text: string, tone: Tone) => noted(next, atMs, `replica ${id} ${text}`, tone);
+  if (before.process === process && before.pid === pid) return withReplica(model, { ...before, ...seen });
+  if (process === "paused")
+    return noted(withReplica(model, { ...before, ...QUIET, process, pid }), atMs, `replica ${id} is paused`, "warn");
+  const isSame = process === "running" && before.pid === pid;
+  const next = withReplica(model, { ...before, ...(isSame ? {} : UNHEARD), ...seen, stateSinceMs: atMs });
+  const note = (text: string, tone?: Tone) => noted(next, atMs, `replica ${id} ${text}`, tone);
   if (process === "down") return note(`is down${prefixed(": ", whyDown)}`, "bad");
-  if (process === "paused") return note("is paused", "warn");
-  if (process === "starting") return note("is starting", "plain");
-  if (before.process === "paused") return note("continues", "plain");
+  if (process === "starting") return note("is starting");
+  if (before.process === "paused") return note("continues");
   // If this program sees the replica for the first time, add no note. The replica might have been up for a long time.
-  return before.process === "down" || before.process === "starting" ? note("is up", "plain") : next;
-}
-
-function quiet(replica: Observation): Observation {
-  return { ...replica, answers: false, busy: false, samples: [] };
+  return before.process === "down" || before.process === "starting" ? note("is up") : next;
 }
 
 function unanswered(replica: Observation): Observation {
-  return { ...quiet(replica), busy: replica.process === "running" };
+  return { ...replica, ...QUIET, busy: replica.process === "running" };
 }
 
 function onTick(model: ClusterModel, atMs: number): ClusterModel {

@@ -3,8 +3,6 @@ import { trustsLeader } from "@bft/core/protocols";
 import { isCut, isUnreached, linkOf } from "./links.js";
 import { type ClusterModel, currentPrimary, isHonest, type Observation, type Reporter, votes } from "./model.js";
 
-type Cluster = Pick<ClusterModel, "replicas"> & { readonly facts: Pick<ClusterModel["facts"], "protocol" | "quorum"> };
-
 export type QuorumOutlook = ReturnType<typeof quorumOutlook>;
 
 /** How long clients wait by default. A link with a longer delay counts as cut. */
@@ -17,16 +15,16 @@ const LOSSY = 0.3;
  * Says whether a quorum can vote. Nobody can know what a liar, a lossy link or an unreachable replica does next.
  * A quorum is `certain` if it can do without all of these. It is `impossible` if votes are missing even in the best case.
  */
-export function quorumOutlook({ replicas, facts }: Cluster) {
-  const { quorum } = facts;
-  const connected = connectedGroup({ replicas, facts }, isSound);
+export function quorumOutlook(model: ClusterModel) {
+  const { replicas } = model;
+  const { quorum } = model.facts;
+  const connected = connectedGroup(model, isSound);
   const possible = replicas.filter(mightVote);
   const unreached = possible.filter((replica) => isUnreached(replica, replicas));
   // By definition, an unreached replica has no connection to any honest replica that answers, so such a pair cannot exchange votes.
   // Two unreached replicas do not count as apart, because they might still reach each other.
   const areApart = (a: Observation, b: Observation) =>
     (unreached.includes(a) && isHonest(b)) || (unreached.includes(b) && isHonest(a));
-  const isLost = possible.some((from) => possible.some((to) => isSilent(from, to)));
   // A decision needs a replica that receives a quorum of votes, including its own.
   const canCount = (to: Observation) =>
     possible.filter((from) => from === to || (mightReach(from, to) && !areApart(from, to))).length >= quorum;
@@ -38,14 +36,14 @@ export function quorumOutlook({ replicas, facts }: Cluster) {
     possible,
     unreached,
     /** True if the real network, and not a fault from `bft link`, drops all messages of a link. */
-    isLost,
+    isLost: possible.some((from) => possible.some((to) => isSilent(from, to))),
   } as const;
 }
 
 /** Returns a quorum of voters without cut links between them, or an empty list. */
-export function coreOf(cluster: Cluster): readonly Reporter[] {
-  const group = connectedGroup(cluster, (from, to) => !isCut(from, to));
-  return group.length < cluster.facts.quorum ? [] : group;
+export function coreOf(model: ClusterModel): readonly Reporter[] {
+  const group = connectedGroup(model, (from, to) => !isCut(from, to));
+  return group.length < model.facts.quorum ? [] : group;
 }
 
 /** Maps each voter to the voters with which it has no working link. */
@@ -56,7 +54,7 @@ type Broken = ReadonlyMap<Reporter, readonly Reporter[]>;
  * Prefers a quorum that includes the primary, because such a quorum needs no view change.
  * In Raft and Multi-Paxos, the voters of that quorum need links only to the leader.
  */
-function connectedGroup({ replicas, facts }: Cluster, works: (from: Reporter, to: Reporter) => boolean): readonly Reporter[] {
+function connectedGroup({ replicas, facts }: ClusterModel, works: typeof isSound): readonly Reporter[] {
   const voters = replicas.filter(votes);
   const broken = new Map(voters.map((a) => [a, voters.filter((b) => a !== b && !(works(a, b) && works(b, a)))]));
   // Among groups of equal size, prefer replicas that are not changing their view.

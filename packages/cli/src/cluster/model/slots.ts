@@ -7,6 +7,8 @@ import {
   credible,
   isHonest,
   lastExecutedBy,
+  type Machine,
+  machinesOf,
   type Observation,
   type Reporter,
 } from "./model.js";
@@ -14,7 +16,7 @@ import {
 export type SlotView = NonNullable<ReturnType<typeof slotView>>;
 
 export function slotViews(replicas: readonly Observation[], max: number): readonly SlotView[] {
-  const seqs = new Set(credible(replicas).flatMap(({ status }) => status.machine.slots.map(({ seq }) => seq)));
+  const seqs = new Set(machinesOf(credible(replicas)).flatMap(({ slots }) => slots.map(({ seq }) => seq)));
   const newest = ascending(seqs).slice(-max);
   return newest.flatMap((seq) => slotView(replicas, seq) ?? []);
 }
@@ -24,10 +26,7 @@ export function executorsOf(replicas: readonly Observation[], seq: number): read
 }
 
 export function slotView(replicas: readonly Observation[], seq: number) {
-  const reports = credible(replicas).flatMap(({ id, status, slots }) => {
-    const slot = slots.find((each) => each.seq === seq);
-    return slot === undefined ? [] : { id, status, slot };
-  });
+  const reports = reportsOf(credible(replicas), seq);
   const [furthest] = reports.toSorted((a, b) => progress(b.slot) - progress(a.slot));
   if (furthest === undefined) return null;
   const { slot, status } = furthest;
@@ -61,27 +60,24 @@ function progress({ prePrepared, prepared, committed, executed, view, prepares, 
 }
 
 export function divergence(replicas: readonly Observation[]) {
-  const honest = replicas.filter(isHonest);
-  return conflictIn(executedBatches(honest)) ?? stateConflict(honest);
+  const machines = machinesOf(replicas.filter(isHonest));
+  return conflictIn(executedBatches(machines)) ?? stateConflict(machines);
 }
 
-export function executedBatches(replicas: readonly Reporter[]) {
-  return replicas.flatMap(({ id, status }) =>
-    status.machine.slots.flatMap(({ seq, digest, executed }) => (executed && digest !== null ? [{ id, seq, digest }] : [])),
+export function executedBatches(machines: readonly Machine[]) {
+  return machines.flatMap(({ id, slots }) =>
+    slots.flatMap(({ seq, digest, executed }) => (executed && digest !== null ? { id, seq, digest } : [])),
   );
 }
 
-export function stateConflict(replicas: readonly Reporter[]) {
-  const checkpoints = replicas.map(({ id, status }) => ({ id, ...status.machine.checkpoint }));
-  return conflictIn(checkpoints.map(({ id, seq, stateDigest }) => ({ id, seq, digest: stateDigest })));
+export function stateConflict(machines: readonly Machine[]) {
+  return conflictIn(machines.map(({ id, checkpoint }) => ({ id, seq: checkpoint.seq, digest: checkpoint.stateDigest })));
 }
 
 function conflictIn(entries: readonly { id: number; seq: number; digest: string }[]) {
-  const firsts = new Map<number, { id: number; digest: string }>();
   for (const { id, seq, digest } of entries) {
-    const first = firsts.get(seq);
-    if (first === undefined) firsts.set(seq, { id, digest });
-    else if (first.digest !== digest) return { seq, replicas: [first.id, id] };
+    const first = entries.find((each) => each.seq === seq);
+    if (first && first.digest !== digest) return { seq, replicas: [first.id, id] };
   }
   return null;
 }
@@ -152,12 +148,22 @@ export function rangeOf(reach: GridRange, columns: number, cursor: number | null
 }
 
 export function gridRows(replicas: readonly Observation[], { first, last }: GridRange): readonly (readonly SlotPhase[])[] {
-  const bySeq = replicas.map(({ slots }) => new Map(slots.map((slot) => [slot.seq, slot])));
   const seqs = range(last - first + 1, first);
-  const splits = seqs.map((seq) => splitAt(replicas, (id) => bySeq[id]?.get(seq)));
+  const splits = seqs.map((seq) => splitAt(replicas, seq));
   return replicas.map((replica) => {
-    const ownPhase = (seq: number) => (lastExecutedBy(replica) >= seq ? "executed" : phaseOf(bySeq[replica.id]?.get(seq)));
+    const ownPhase = (seq: number) => (lastExecutedBy(replica) >= seq ? "executed" : phaseOf(slotIn(replica, seq)));
     return seqs.map((seq, index) => splits[index]?.get(replica.id) ?? ownPhase(seq));
+  });
+}
+
+function slotIn(replica: Observation | undefined, seq: number): SlotStatus | undefined {
+  return replica?.slots.findLast((slot) => slot.seq === seq);
+}
+
+function reportsOf(replicas: readonly Reporter[], seq: number) {
+  return replicas.flatMap((replica) => {
+    const slot = slotIn(replica, seq);
+    return slot === undefined ? [] : { id: replica.id, status: replica.status, slot };
   });
 }
 
@@ -169,14 +175,8 @@ export function phaseOf(slot: SlotStatus | undefined): SlotPhase {
 }
 
 /** Finds the replicas that disagree with the slot's committed or most common batch. */
-function splitAt(
-  replicas: readonly Observation[],
-  slotOf: (id: number) => SlotStatus | undefined,
-): ReadonlyMap<number, "lied" | "deceived"> {
-  const held = replicas.filter(isHonest).flatMap(({ id, status }) => {
-    const slot = slotOf(id);
-    return slot === undefined || slot.digest === null ? [] : [{ id, status, slot }];
-  });
+function splitAt(replicas: readonly Observation[], seq: number): ReadonlyMap<number, "lied" | "deceived"> {
+  const held = reportsOf(replicas.filter(isHonest), seq).filter(({ slot }) => slot.digest !== null);
   const weight = ({ slot }: (typeof held)[number]) =>
     (slot.committed ? replicas.length + 1 : 0) + held.filter((other) => other.slot.digest === slot.digest).length;
   const [best] = held.toSorted((a, b) => weight(b) - weight(a));
@@ -192,7 +192,7 @@ function splitAt(
   // Uses `hasLied` and not `isLying`, because the replica might have lied in this slot and become honest since.
   const liedHere = (id: number) => {
     if (id === primary) return true;
-    const own = slotOf(id);
+    const own = slotIn(replicas[id], seq);
     // A liar changes only its messages, and never its own log. So if its log has a different batch, it got that batch from the primary.
     const wasDeceived = own?.prePrepared && own.view === usual.view && own.digest !== usual.digest;
     if (wasDeceived || !(replicas[id]?.hasLied || isProven(id))) return false;

@@ -1,14 +1,19 @@
 import { leaderOf, trustsLeader } from "@bft/core/protocols";
 import { idsOf } from "../../terminal/text.js";
-import { type ClusterModel, commonestView, currentView, isHonest, type Observation, type Reporter } from "./model.js";
+import {
+  type ClusterModel,
+  commonestView,
+  currentView,
+  isHonest,
+  type Machine,
+  machinesOf,
+  type Observation,
+  type Reporter,
+} from "./model.js";
 
 export type ViewChange = NonNullable<ReturnType<typeof viewChangeOf>>;
 
-type WantedView = Readonly<Record<"replica" | "view", number>>;
-
 const TIMERS: readonly string[] = ["view-change", "election", "silence"];
-
-type Cluster = Pick<ClusterModel, "replicas" | "facts">;
 
 /** Returns the highest view that a replica of `group` is changing to. Returns null if a quorum of them stays in its view. */
 export function awaitedView(group: readonly Reporter[], quorum: number): number | null {
@@ -16,11 +21,19 @@ export function awaitedView(group: readonly Reporter[], quorum: number): number 
   return group.length - wanted.length >= quorum ? null : Math.max(...wanted);
 }
 
-export function viewChangeOf({ replicas, facts }: Cluster) {
-  const wanted = wantedViews({ replicas, facts });
+export function viewChangeOf({ replicas, facts }: ClusterModel) {
+  const honest = machinesOf(replicas.filter(isHonest));
+  const present = currentView(replicas) ?? 0;
+  const reports = honest.flatMap(viewsWanted).filter(({ replica, view }) => {
+    if (trustsLeader(facts.protocol)) return true;
+    // What other replicas say about this one can be out of date. So if it answers, its own status must show that it wants `view`.
+    const own = honest.find(({ id }) => id === replica);
+    return own === undefined ? view > present : own.viewChange?.view === view;
+  });
+  const highestFirst = reports.toSorted((a, b) => b.view - a.view);
+  const wanted = replicas.flatMap(({ id }) => highestFirst.find(({ replica }) => replica === id) ?? []);
   const view = commonestView(wanted.map((each) => each.view));
   if (view === null) return null;
-  const honest = replicas.filter(isHonest).map(({ id, status }) => ({ id, ...status.machine }));
   const candidates = honest.filter(({ viewChange }) => viewChange?.view === view);
   // In Raft, a term does not determine its leader, so any candidate can win.
   const onlyCandidate = candidates.length === 1 ? candidates[0]?.id : undefined;
@@ -38,21 +51,7 @@ export function viewChangeOf({ replicas, facts }: Cluster) {
   };
 }
 
-function wantedViews({ replicas, facts }: Cluster): readonly WantedView[] {
-  const present = currentView(replicas) ?? 0;
-  const reports = replicas.filter(isHonest).flatMap(reportedBy);
-  return replicas.flatMap((replica) => {
-    const own = isHonest(replica) ? replica.status.machine : undefined;
-    // What other replicas say about this one can be out of date. So if it answers, its own status must show that it wants `view`.
-    const isCurrent = (view: number) => (own === undefined ? view > present : own.viewChange?.view === view);
-    const reported = reports.filter((report) => report.replica === replica.id).map(({ view }) => view);
-    const views = trustsLeader(facts.protocol) ? reported : reported.filter(isCurrent);
-    return views.length === 0 ? [] : [{ replica: replica.id, view: Math.max(...views) }];
-  });
-}
-
-function reportedBy({ id, status }: Reporter): readonly WantedView[] {
-  const { view, viewChange, wants } = status.machine;
+function viewsWanted({ id, view, viewChange, wants }: Machine) {
   if (viewChange === null) return wants.filter((each) => each.view > view);
   return [...[id, ...viewChange.votes].map((replica) => ({ replica, view: viewChange.view })), ...wants];
 }

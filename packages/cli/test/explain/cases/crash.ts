@@ -24,7 +24,7 @@ export const CRASH: readonly Case[] = [
       { ...follower, timers: [{ timer: "election", dueInMs: 800 }] },
       { ...follower, timers: [{ timer: "election", dueInMs: 1400 }] },
     ],
-    trace: { invokedAt: 5, took: [2, 1] },
+    trace: { invoked: true, took: [2, 1] },
     kind: "lost",
     verdict: "request 3:17 reached replicas 1 and 2, but now no replica that answers has it",
     section: "§8",

@@ -164,7 +164,7 @@ export const IN_FLIGHT: readonly Case[] = [
     replicas: [{ behaviour: "wrong-batch" }, waits, waits, waits],
     trace: {
       seq: 12,
-      voted: [{ replica: 0, kind: "pre-prepare", view: 0 }],
+      voted: new Map([[0, { kind: "pre-prepare", view: 0 }]]),
       refusals: [1, 2].map((replica) => ({
         replica,
         from: "replica 0",

@@ -141,7 +141,7 @@ export const NOT_PROPOSED: readonly Case[] = [
     title: "a slot that is undecided during a view change",
     subject: { kind: "seq", seq: 12 },
     replicas: allFour({ machine: { lastExecuted: 11, view: 1, viewChange: { view: 1, votes: [1, 2] }, slots: [slot(13)] } }),
-    trace: { voted: [{ replica: 2, kind: "prepare", view: 0 }] },
+    trace: { voted: new Map([[2, { kind: "prepare", view: 0 }]]) },
     kind: "view-change",
     verdict:
       "sequence number 12 is not decided: the view change to view 1 is in progress: replicas 1 and 2 ask for it, but 3 are needed; 0 and 3 have not asked for it",

@@ -6,7 +6,7 @@ export const REQUESTS: readonly Case[] = [
     title: "a request that the service refused",
     subject: REQUEST,
     replicas: allFour(executed),
-    trace: { seq: 12, serviceRefused: "no such account", invokedAt: 5, answered: true },
+    trace: { seq: 12, serviceRefused: "no such account", invoked: true, answered: true },
     kind: "refused-by-service",
     verdict: "request 3:17 was executed at sequence number 12, but the service refused it: no such account",
     section: "§4.1",
@@ -15,7 +15,7 @@ export const REQUESTS: readonly Case[] = [
     title: "an executed request whose replies were lost",
     subject: REQUEST,
     replicas: allFour(executed),
-    trace: { seq: 12, invokedAt: 5, replies: [0, 1, 2].map((replica) => ({ replica, answer: "a" })) },
+    trace: { seq: 12, invoked: true, replies: [0, 1, 2].map((replica) => ({ replica, answer: "a" })) },
     kind: "unanswered",
     verdict:
       "request 3:17 was executed at sequence number 12 in view 0, but its client might not have its answer: replicas 0, 1 and 2 sent matching replies, which is enough",
@@ -28,7 +28,7 @@ export const REQUESTS: readonly Case[] = [
     replicas: [executed, { behaviour: "wrong-reply" }, "down", "down"],
     trace: {
       seq: 12,
-      invokedAt: 5,
+      invoked: true,
       replies: [
         { replica: 0, answer: "a" },
         { replica: 1, answer: "b" },
@@ -55,7 +55,7 @@ export const REQUESTS: readonly Case[] = [
     title: "a request that was submitted and then lost",
     subject: REQUEST,
     replicas: allFour(at(11)),
-    trace: { invokedAt: 5 },
+    trace: { invoked: true },
     kind: "lost",
     verdict: "request 3:17 was submitted by its client, but no replica that answers has it",
     section: "§4.1",
@@ -65,7 +65,7 @@ export const REQUESTS: readonly Case[] = [
     title: "a request that might be missing from the reports because too many are waiting",
     subject: REQUEST,
     replicas: allFour({ machine: { ...waits.machine, waiting: [{ client: 0, timestamp: 1 }], queued: 900 } }),
-    trace: { invokedAt: 5 },
+    trace: { invoked: true },
     kind: "not-shown",
     verdict:
       "request 3:17 is not among the requests that the replicas report: 900 requests are waiting, and they report only the oldest",
@@ -75,7 +75,7 @@ export const REQUESTS: readonly Case[] = [
     title: "a fast read",
     subject: REQUEST,
     replicas: allFour(at(11)),
-    trace: { invokedAt: 5, readOnly: true },
+    trace: { invoked: true, readOnly: true },
     kind: "fast-read",
     verdict:
       "request 3:17 is a fast read, which no replica orders or remembers: its client needs 2 matching answers, and might not have them",
@@ -85,7 +85,7 @@ export const REQUESTS: readonly Case[] = [
     title: "an executed request if there are no traces",
     subject: REQUEST,
     replicas: allFour(at(12, [slot(12, 4, { contains: [{ client: 3, timestamp: 17 }] })])),
-    trace: { invokedAt: 0 },
+    trace: { invoked: true },
     kind: "unanswered",
     verdict:
       "request 3:17 was executed at sequence number 12 in view 0, but its client might not have its answer: replicas 0 to 3 have executed it, and the client needs 2 matching replies",
