@@ -6,7 +6,7 @@ import { IN_FLIGHT } from "./cases/in-flight.js";
 import { NOT_PROPOSED } from "./cases/not-proposed.js";
 import { NUMBERS } from "./cases/numbers.js";
 import { REQUESTS } from "./cases/requests.js";
-import { allFour, at, explained, REQUEST } from "./support.js";
+import { allFour, at, explained, REQUEST, SEQ, waits } from "./support.js";
 
 const CASES = [...EXECUTED, ...IN_FLIGHT, ...NOT_PROPOSED, ...NUMBERS, ...REQUESTS, ...CRASH];
 
@@ -25,6 +25,11 @@ describe("bft explain", () => {
   it("says what is missing from the traces", () => {
     const { notes } = explained(REQUEST, { replicas: allFour(at(11)), trace: { gap: "the traces do not reach back" } });
     expect(notes).to.deep.equal(["the traces do not reach back"]);
+  });
+
+  it("advises bft run, not bft restart, for a replica that is down in the folder of its host", () => {
+    expect(explained(SEQ, { replicas: ["elsewhere", "down", "elsewhere", "elsewhere"] }).advice).to.equal("bft run");
+    expect(explained(SEQ, { replicas: [waits, "down", "down", waits] }).advice).to.equal("bft restart 1");
   });
 
   it("has a test case for every verdict", () => {

@@ -54,11 +54,13 @@ export function replayText(id: number, { replayed, records }: ReplayProgress): s
 /** `needed` is the number of voters that are missing. Returns the command that helps most, or null if no command helps. */
 export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
   const remedy = (purpose: string, command: string) => ({ purpose, command: `bft ${command}${dirFlag(facts.dir)}` });
+  // On several machines, only the folder of its own host shows a replica as down. There, `bft up` and `bft restart` don't work.
+  const start = (command: string) => (facts.isSpread ? "run" : command);
   const down = replicas.filter(({ process }) => process === "down");
-  if (down.length === replicas.length) return remedy("start the cluster with", "up");
+  if (down.length === replicas.length) return remedy("start the cluster with", start("up"));
   const sound = idsOf(down.filter(({ whyDown }) => whyDown === null)).slice(0, needed);
   if (sound.length > 0)
-    return remedy(`bring ${sound.length === 1 ? "one" : sound.length} back with`, `restart ${sound.join()}`);
+    return remedy(`bring ${sound.length === 1 ? "one" : sound.length} back with`, start(`restart ${sound.join()}`));
   const paused = replicas.find(({ process }) => process === "paused");
   if (paused) return remedy("resume one with", `resume ${paused.id}`);
   // If fewer than a quorum still have their disks, the others can never rejoin. All that the user can do is to save the data.
@@ -67,5 +69,5 @@ export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
   if (withDisks.length < facts.quorum && furthest !== undefined)
     return remedy("disks are lost; save the data", `backup rescued --from ${furthest.id}`);
   const [broken] = down;
-  return broken ? remedy(`to see why replica ${broken.id} is down`, `restart ${broken.id}`) : null;
+  return broken ? remedy(`to see why replica ${broken.id} is down`, start(`restart ${broken.id}`)) : null;
 }

@@ -26,7 +26,7 @@ export const ReplicaPage = section(({ cluster, selected, busy, size: { columns }
   return (
     <Scrolled>
       {head(cluster, replica, busy[selected] ?? null)}
-      {!answers && <Rows of={field("", whySilent(replica, cluster.replicas), columns, "warn")} />}
+      {!answers && <Rows of={field("", whySilent(replica, cluster), columns, "warn")} />}
       {status !== null && (
         <Box flexDirection={hasTwo ? "row" : "column"} gap={1} paddingTop={1}>
           <Box flexDirection="column" width={width}>
@@ -53,12 +53,12 @@ function head({ replicas, facts }: ClusterModel, replica: Observation, doing: st
   return <Fitting apart of={[[...left, convicted], [span(`${right.filter(Boolean).join(", ")} `, "dim")]]} />;
 }
 
-function whySilent(replica: Observation, replicas: readonly Observation[]): string {
+function whySilent(replica: Observation, { replicas, facts }: ClusterModel): string {
   const { id, process, heardAtMs } = replica;
   if (process === "unknown") return "nothing is known about it yet";
   const parts = [
     absenceDetail(replica, replicas) ?? `replica ${id} ${whyAbsent(replica)?.one}`,
-    process === "down" && `press R, or run: bft restart ${id}`,
+    process === "down" && (facts.isSpread ? "start it with: bft run" : `press R, or run: bft restart ${id}`),
     process === "paused" && `to let it continue, press P, or run: bft resume ${id}`,
     heardAtMs !== null && "below is its last report",
   ];

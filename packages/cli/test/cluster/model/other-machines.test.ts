@@ -1,11 +1,12 @@
 import { expect } from "chai";
+import { remedyFor } from "../../../src/cluster/model/absence.js";
 import { ONLY_OPERATOR } from "../../../src/cluster/model/links.js";
 import type { WatchAction } from "../../../src/cluster/model/observe.js";
 import { verdictOf } from "../../../src/cluster/model/verdict.js";
 import { statusJson, statusLines } from "../../../src/status/report.js";
 import { unreached } from "../../../src/status/status.js";
 import { lineText } from "../../../src/terminal/line.js";
-import { dashboard, reported, START_MS, type StatusOther, screenOf, seen, status } from "../../support/fixtures.js";
+import { dashboard, isDown, reported, START_MS, type StatusOther, screenOf, seen, status } from "../../support/fixtures.js";
 
 const REFUSED = "no answer at host-c:7000 (connection refused)";
 
@@ -89,5 +90,13 @@ describe("the folder of one replica's host", () => {
       lines[5],
       "might serve: UNKNOWN: this folder shows only replica 0; the operator's folder shows the whole cluster",
     ]);
+  });
+
+  it("advises bft run for its replica if that is down, because bft restart does not work there", () => {
+    const state = dashboard([isDown(0), ...[1, 2, 3].map((id) => silent(id, ONLY_OPERATOR))]);
+    const cluster = { ...state.cluster, facts: { ...state.cluster.facts, isSpread: true } };
+    expect(remedyFor(cluster, 1)?.command).to.equal("bft run");
+    const text = screenOf({ ...state, cluster, page: "replica", selected: 0 }).join(" ");
+    expect(text).to.contain("replica 0 is down; start it with: bft run");
   });
 });
