@@ -33,6 +33,7 @@ export { EXECUTION_VERSION, SERVICES } from "./services/index.js";
 export { keyBytes, keyText, valueBytes, valueText } from "./services/kv/bytes.js";
 export { EXPIRING_KEY_LENGTH_MAX } from "./services/kv/deadlines.js";
 export { type KeysPage, type Multi, type MultiResults, multiText, readMulti } from "./services/kv/kv.js";
+export { fitsInt64, isInt64 } from "./services/kv/strings.js";
 export { contentDigest, decodeNode, encodeLeaf, encodeNode, leavesOf, rootDigest, StoredLeaf } from "./store/merkle.js";
 export * from "./store/store.js";
 export { type Entry, type Leaf, type Snapshot, sameEntries, sizeOf, treeOf, treeOfLeaves, trieAppend } from "./store/trie.js";

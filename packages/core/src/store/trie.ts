@@ -89,16 +89,14 @@ export function triePut(node: Snapshot, key: string, value: string, owner: Owner
   const { depth, sample, size } = node;
   const common = commonNibbles(sample, key, depth, known);
   if (common < depth) {
-    const slots: Snapshot[] = new Array(SLOTS).fill(null);
-    slots[slotOf(sample, common)] = node;
-    slots[slotOf(key, common)] = leaf([key], [value], [null], owner);
+    const slots = slotsAt(node, common).with(slotOf(key, common), leaf([key], [value], [null], owner));
     return branch(common, key, slots, size + 1, owner);
   }
   const slot = slotOf(key, depth);
   const before = node.slots[slot] ?? null;
   const sizeBefore = sizeOf(before);
   const after = triePut(before, key, value, owner, depth);
-  const grown = size - sizeBefore + sizeOf(after);
+  const grown = size - sizeBefore + after.size;
   if (owner === null || node.owner !== owner) return branch(depth, sample, node.slots.with(slot, after), grown, owner);
   const own = node as Mutable<Branch>;
   own.slots[slot] = after;
@@ -130,7 +128,6 @@ export function trieDelete(node: Snapshot, key: string): Snapshot {
     if (node.keys.length === 1) return null;
     return leaf(node.keys.toSpliced(index, 1), node.values.toSpliced(index, 1), node.entryDigests.toSpliced(index, 1));
   }
-  if (commonNibbles(node.sample, key, node.depth) < node.depth) return node;
   const slot = slotOf(key, node.depth);
   const before = node.slots[slot] ?? null;
   const after = trieDelete(before, key);
@@ -141,25 +138,26 @@ export function trieDelete(node: Snapshot, key: string): Snapshot {
   return filled.length === 1 ? (filled[0] as TrieNode) : branch(node.depth, node.sample, slots, node.size - 1);
 }
 
-/** Adds the entries with `from <= key < to` to `found`, sorted by key, until `found` has `limit` entries. */
-export function trieScan(node: Snapshot, from: string, to: string | null, limit: number, found: Entry[] = []): readonly Entry[] {
-  if (node === null || found.length >= limit) return found;
-  if (node.kind === "leaf") {
-    for (const [i, key] of node.keys.entries()) {
-      if (found.length >= limit || (to !== null && key >= to)) break;
-      if (key >= from) found.push([key, node.values[i] as string]);
+export function trieScan(root: Snapshot, from: string, to: string | null, limit: number): readonly Entry[] {
+  const found: Entry[] = [];
+
+  /** Returns true once the scan is complete. */
+  function visit(node: Snapshot): boolean {
+    if (node === null) return false;
+    if (node.kind === "leaf") {
+      for (const [i, key] of node.keys.entries()) {
+        if (found.length >= limit || (to !== null && key >= to)) return true;
+        if (key >= from) found.push([key, node.values[i] as string]);
+      }
+      return found.length >= limit;
     }
-    return found;
+    const common = commonNibbles(node.sample, from, node.depth);
+    if (common === node.depth) return node.slots.slice(slotOf(from, common)).some(visit);
+    // `from` doesn't begin with this node's prefix, so the keys below are either all before `from` or all after it.
+    return slotOf(node.sample, common) > slotOf(from, common) && node.slots.some(visit);
   }
-  const common = commonNibbles(node.sample, from, node.depth);
-  // If `from` doesn't begin with this node's prefix, the keys below are either all before `from` or all after it.
-  if (common < node.depth && slotOf(node.sample, common) < slotOf(from, common)) return found;
-  if (to !== null) {
-    const commonEnd = commonNibbles(node.sample, to, node.depth);
-    if (commonEnd < node.depth && slotOf(node.sample, commonEnd) >= slotOf(to, commonEnd)) return found;
-  }
-  const first = common < node.depth ? 0 : slotOf(from, node.depth);
-  for (const child of node.slots.slice(first)) trieScan(child, from, to, limit, found);
+
+  visit(root);
   return found;
 }
 
@@ -173,24 +171,15 @@ export function treeOf(entries: readonly Entry[]): Snapshot {
 
 /** Adds one or more keys, much faster than `triePut`. Returns null unless they ascend, and are greater than all keys in `root`. */
 export function trieAppend(root: Snapshot, keys: readonly string[], values: readonly string[]): TrieNode | null {
-  let last = lastKey(root);
-  for (const key of keys) {
-    if (last !== null && key <= last) return null;
-    last = key;
-  }
+  const ascends = keys.every((key, i) => i === 0 || (keys[i - 1] as string) < key);
+  if (!ascends || trieScan(root, keys[0] as string, null, 1).length > 0) return null;
   return joined(root, split(leaf(keys, values)));
-}
-
-function lastKey(root: Snapshot): string | null {
-  let at = root;
-  while (at !== null && at.kind === "branch") at = at.slots.findLast((child) => child !== null) ?? null;
-  return at?.keys.at(-1) ?? null;
 }
 
 /** All keys of `a` must be smaller than those of `b`. */
 function joined(a: Snapshot, b: TrieNode): TrieNode {
   if (a === null) return b;
-  const size = sizeOf(a) + sizeOf(b);
+  const size = a.size + b.size;
   if (size <= LEAF_ENTRIES_MAX) return oneLeaf([a, b]);
   // All keys lie between the first key of `a` and the last key of `b`, so every key has the prefix that those two keys share.
   const last = b.kind === "leaf" ? (b.keys.at(-1) as string) : b.sample;

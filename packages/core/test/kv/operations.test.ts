@@ -196,7 +196,7 @@ describe("the kv service: `sum`", () => {
 });
 
 describe("the kv service: `multi`", () => {
-  const results = (text: string | null | undefined) => JSON.parse(text ?? "null") as MultiResults;
+  const results = (text: string | null | undefined) => JSON.parse(text ?? "null") as MultiResults | null;
 
   it("`multi` executes its operations only if every key in `if` has the expected value", () => {
     const kv = new Kv();

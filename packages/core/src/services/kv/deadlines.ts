@@ -24,7 +24,7 @@ const SWEEP_STEPS_LEFT = 500_000;
  * `always`, or Redis's nx or xx. For `expire`, it can also be gt, lt, or several of these, separated by commas.
  */
 export const DEADLINES: readonly Operation[] = [
-  operation("put <key> <deadline> <when> <value>", (store, [key = "", until = "", when = "", value = ""]) => {
+  operation("put <key> <deadline> <when> <value>", (store, key, until, when, value) => {
     const isThere = store.get(key) !== undefined;
     if (!isDeadline(until) && until !== "keep") return wrongUse("a deadline in milliseconds, keep or never", until);
     if (!["always", "nx", "xx"].includes(when)) return wrongUse("always, nx or xx", when);
@@ -34,7 +34,7 @@ export const DEADLINES: readonly Operation[] = [
     if (until !== "keep") expireAt(store, key, until);
     return succeeded("ok");
   }),
-  operation("expire <key> <deadline> <when>", (store, [key = "", until = "", when = ""]) => {
+  operation("expire <key> <deadline> <when>", (store, key, until, when) => {
     if (!isDeadline(until)) return wrongUse("a deadline in milliseconds or never", until);
     const conditions = when.split(",");
     if (!conditions.every((each) => ["always", "nx", "xx", "gt", "lt"].includes(each)))
@@ -51,11 +51,11 @@ export const DEADLINES: readonly Operation[] = [
     expireAt(store, key, until);
     return succeeded("ok");
   }),
-  operation("deadline <key>", (store, [key = ""]) => {
+  operation("deadline <key>", (store, key) => {
     if (store.get(key) === undefined) return succeeded(null);
     return succeeded(String(deadlineOf(store, key) ?? "never"));
   }),
-  operation("prolong <key> <milliseconds>", (store, [key = "", by = ""]) => {
+  operation("prolong <key> <milliseconds>", (store, key, by) => {
     if (!/^-?\d{1,15}$/.test(by)) return wrongUse("a whole number of milliseconds", by);
     const before = deadlineOf(store, key);
     if (before === null) return succeeded(null);
@@ -65,8 +65,8 @@ export const DEADLINES: readonly Operation[] = [
     return succeeded(String(deadline));
   }),
   // Removes up to `PURGED_MAX` expired keys, earliest first. Returns the next deadline, which can have passed already.
-  operation("purge <now>", (store, [now = ""]) => {
-    if (!isDeadline(now) || now === "never") return wrongUse("milliseconds since 1970", now);
+  operation("purge <now>", (store, now) => {
+    if (!isTime(now)) return wrongUse("milliseconds since 1970", now);
     purge(store, Number(now));
     const next = nextDeadline(store);
     return succeeded(next === null ? null : String(next));
@@ -76,7 +76,7 @@ export const DEADLINES: readonly Operation[] = [
     // The request's later operations are then refused, so none of them can see an expired key.
     usage: "sweep <now>",
     run(store, now, { steps }) {
-      if (!isDeadline(now) || now === "never") return wrongUse("sweep <milliseconds since 1970>", now);
+      if (!isTime(now)) return wrongUse("sweep <milliseconds since 1970>", now);
       let removed = 0;
       while (steps.left > SWEEP_STEPS_LEFT) {
         const purged = purge(store, Number(now));
@@ -106,13 +106,12 @@ function nextDeadline(store: Store): number | null {
   return next === undefined ? null : Number.parseInt(next[0].slice(LIST.length, LIST.length + DIGITS), 36);
 }
 
-function isDeadline(text: string): boolean {
-  return text === "never" || (/^\d{1,16}$/.test(text) && Number(text) < Number.MAX_SAFE_INTEGER);
+function isTime(text: string): boolean {
+  return /^\d{1,16}$/.test(text) && Number(text) < Number.MAX_SAFE_INTEGER;
 }
 
-function expireAt(store: Store, key: string, until: string): void {
-  if (until === "0") store.delete(key);
-  setDeadline(store, key, until === "never" || until === "0" ? null : Number(until));
+function isDeadline(text: string): boolean {
+  return text === "never" || isTime(text);
 }
 
 function keyTooLong(key: string): OperationResult {
@@ -124,13 +123,15 @@ function deadlineOf(store: Store, key: string): number | null {
   return deadline === undefined ? null : Number(deadline);
 }
 
-export function setDeadline(store: Store, key: string, deadline: number | null): void {
+/** The deadline "0" deletes the key. */
+export function expireAt(store: Store, key: string, until: string): void {
+  if (until === "0") store.delete(key);
   const before = deadlineOf(store, key);
   if (before !== null) store.delete(listed(before, key));
-  if (before !== null && deadline === null) store.delete(MARK + key);
-  if (deadline === null) return;
-  store.put(MARK + key, String(deadline));
-  store.put(listed(deadline, key), "");
+  if (until !== "never" && until !== "0") {
+    store.put(MARK + key, String(Number(until)));
+    store.put(listed(Number(until), key), "");
+  } else if (before !== null) store.delete(MARK + key);
 }
 
 function listed(deadline: number, key: string): string {

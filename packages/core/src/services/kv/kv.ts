@@ -3,7 +3,7 @@ import type { OperationResult } from "../../machine.js";
 import { type OperationContext, refused, type Service, succeeded } from "../../service.js";
 import { type Store, StoreError } from "../../store/store.js";
 import { jsonIn, splitOnce } from "../../wire/text.js";
-import { DEADLINES, setDeadline, visibleFrom } from "./deadlines.js";
+import { DEADLINES, expireAt, visibleFrom } from "./deadlines.js";
 import { type Operation, operation, wrongUse } from "./operation.js";
 import { STRINGS } from "./strings.js";
 
@@ -45,7 +45,7 @@ const ALL_KEYS: readonly Operation[] = [
       for (let cleared = 0; cleared < CLEARED_MAX && (cleared === 0 || steps.left > STEPS_LEFT); cleared += PAGE) {
         const page = visibleFrom(store, behind(last), PAGE);
         if (page.length === 0) return succeeded(null);
-        removeAll(store, page);
+        for (const [key] of page) expireAt(store, key, "0");
         last = page.at(-1)?.[0];
       }
       return succeeded(last ?? null);
@@ -55,18 +55,12 @@ const ALL_KEYS: readonly Operation[] = [
     // Deletes all keys, or none if the request runs out of steps.
     usage: "empty",
     run(store) {
-      for (let page = visibleFrom(store, "", PAGE); page.length > 0; page = visibleFrom(store, "", PAGE)) removeAll(store, page);
+      for (let page = visibleFrom(store, "", PAGE); page.length > 0; page = visibleFrom(store, "", PAGE))
+        for (const [key] of page) expireAt(store, key, "0");
       return succeeded("ok");
     },
   },
 ];
-
-function removeAll(store: Store, entries: ReturnType<typeof visibleFrom>): void {
-  for (const [key] of entries) {
-    store.delete(key);
-    setDeadline(store, key, null);
-  }
-}
 
 function behind(key: string | undefined): string {
   return key === undefined ? "" : `${key}\0`;
@@ -74,18 +68,18 @@ function behind(key: string | undefined): string {
 
 /** The operations for people. All others exist only for `bft gateway`. */
 const BASIC: readonly Operation[] = [
-  operation("get <key>", (store, [key = ""]) => succeeded(store.get(key) ?? null)),
-  operation("set <key> <value>", (store, [key = "", value = ""]) => {
+  operation("get <key>", (store, key) => succeeded(store.get(key) ?? null)),
+  operation("set <key> <value>", (store, key, value) => {
     store.put(key, value);
-    setDeadline(store, key, null);
+    expireAt(store, key, "never");
     return succeeded("ok");
   }),
-  operation("del <key>", (store, [key = ""]) => {
+  operation("del <key>", (store, key) => {
     if (!store.delete(key)) return succeeded(null);
-    setDeadline(store, key, null);
+    expireAt(store, key, "never");
     return succeeded("deleted");
   }),
-  operation("cas <key> <old> <new>", (store, [key = "", expected, next = ""]) => {
+  operation("cas <key> <old> <new>", (store, key, expected, next) => {
     if (store.get(key) !== expected) return succeeded("no");
     store.put(key, next);
     return succeeded("yes");
@@ -120,8 +114,8 @@ const OPERATION_STEPS = 10;
 /** The operations take effect together, but only if every key in `if` has the given value (null: no such key). */
 export type Multi = Readonly<{ if?: Readonly<Record<string, string | null>>; do: readonly string[] }>;
 
-/** One result for each operation, or null if a key had an unexpected value. */
-export type MultiResults = readonly (string | null | { readonly refused: string | null })[] | null;
+/** One result for each operation. If a key had an unexpected value, `multi` returns null instead. */
+export type MultiResults = readonly (string | null | { readonly refused: string | null })[];
 
 export function multiText(operations: Multi): string {
   return `multi ${JSON.stringify(operations)}`;

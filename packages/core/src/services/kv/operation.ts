@@ -9,13 +9,13 @@ export interface Operation {
 }
 
 /** Parameters are single words, except a final `<value>`. `run` must not fail after a write: `multi` would not undo it. */
-export function operation(usage: string, run: (store: Store, args: readonly string[]) => OperationResult): Operation {
+export function operation(usage: string, run: (store: Store, ...args: string[]) => OperationResult): Operation {
   const count = usage.split(" ").length - 1;
   return {
     usage,
     run(store, rest, _, given) {
       const args = words(rest, count, usage.endsWith("<value>"));
-      return args === null ? wrongUse(usage, given) : run(store, args);
+      return args === null ? wrongUse(usage, given) : run(store, ...args);
     },
   };
 }

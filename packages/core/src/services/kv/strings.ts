@@ -4,11 +4,6 @@ import type { Store } from "../../store/store.js";
 import { valueBytes, valueText } from "./bytes.js";
 import { type Operation, operation } from "./operation.js";
 
-const INTEGER = /^(?:0|-?[1-9]\d{0,18})$/;
-const INTEGER_MIN = -(2n ** 63n);
-const INTEGER_MAX = 2n ** 63n - 1n;
-const DECIMAL = /^([+-]?)(\d*)\.?(\d*)(?:[eE]([+-]?\d{1,2}))?$/;
-const DECIMAL_LENGTH_MAX = 60;
 const DECIMALS = 17;
 /** The limit for `overwrite` and `append`. The base64 form of such a value still fits into the store. */
 const BYTES_MAX = 49_000;
@@ -17,33 +12,23 @@ const NO_INTEGER = refused("value is not an integer or out of range");
 const NO_FLOAT = refused("value is not a valid float");
 
 export const STRINGS: readonly Operation[] = [
-  operation("incr <key> <by>", (store, [key = "", by = ""]) => {
+  operation("incr <key> <by>", (store, key, by) => {
     const text = store.get(key) ?? "0";
-    if (!isInteger(text) || !isInteger(by)) return NO_INTEGER;
+    if (!isInt64(text) || !isInt64(by)) return NO_INTEGER;
     const sum = BigInt(text) + BigInt(by);
-    if (sum < INTEGER_MIN || sum > INTEGER_MAX) return refused("increment or decrement would overflow");
+    if (!fitsInt64(sum)) return refused("increment or decrement would overflow");
     return stored(store, key, String(sum));
   }),
-  operation("add <key> <value>", (store, [key = "", by = ""]) => {
-    const [before, amount] = [decimalOf(store.get(key) ?? "0"), decimalOf(by)];
-    if (before === "no number" || amount === "no number") return NO_FLOAT;
-    if (before === "too fine" || amount === "too fine") return refused(`value has more than ${DECIMALS} decimals`);
-    return stored(store, key, decimalText(before + amount));
-  }),
+  operation("add <key> <value>", adding(exactOf)),
   // Like `add`, but accepts every number that a double can hold, and rounds to 17 decimals as Redis does.
-  operation("sum <key> <value>", (store, [key = "", by = ""]) => {
-    const [before, amount] = [roundedOf(store.get(key) ?? "0"), roundedOf(by)];
-    if (before === "no number" || amount === "no number") return NO_FLOAT;
-    if (before === "infinite" || amount === "infinite") return refused("increment would produce NaN or Infinity");
-    return stored(store, key, decimalText(before + amount));
-  }),
-  operation("append <key> <value>", (store, [key = "", value = ""]) => write(store, key, "end", valueBytes(value))),
-  operation("length <key>", (store, [key = ""]) => {
+  operation("sum <key> <value>", adding(roundedOf)),
+  operation("append <key> <value>", (store, key, value) => write(store, key, "end", valueBytes(value))),
+  operation("length <key>", (store, key) => {
     const text = store.get(key);
     return succeeded(text === undefined ? null : String(valueBytes(text).length));
   }),
-  operation("range <key> <start> <end>", (store, [key = "", start = "", end = ""]) => {
-    if (!isInteger(start) || !isInteger(end)) return NO_INTEGER;
+  operation("range <key> <start> <end>", (store, key, start, end) => {
+    if (!isInt64(start) || !isInt64(end)) return NO_INTEGER;
     const bytes = valueBytes(store.get(key) ?? "");
     // A negative position counts from the end. The range includes the byte at `end`.
     const place = (at: number) => (at < 0 ? Math.max(0, bytes.length + at) : at);
@@ -51,8 +36,8 @@ export const STRINGS: readonly Operation[] = [
     const isEmpty = place(from) > place(to) || (from < 0 && to < 0 && from > to);
     return succeeded(isEmpty ? "" : valueText(bytes.subarray(place(from), place(to) + 1)));
   }),
-  operation("overwrite <key> <offset> <value>", (store, [key = "", offset = "", value = ""]) => {
-    if (!isInteger(offset)) return NO_INTEGER;
+  operation("overwrite <key> <offset> <value>", (store, key, offset, value) => {
+    if (!isInt64(offset)) return NO_INTEGER;
     if (offset.startsWith("-")) return refused("offset is out of range");
     const bytes = valueBytes(value);
     if (bytes.length === 0) return succeeded(String(valueBytes(store.get(key) ?? "").length));
@@ -65,34 +50,43 @@ function stored(store: Store, key: string, value: string): OperationResult {
   return succeeded(value);
 }
 
-/** Converts a number such as `-1.5` or `2e3` to units of 10^-17, so that sums are exact. */
-function decimalOf(text: string): bigint | "no number" | "too fine" {
-  // Check the length first, because `DECIMAL` takes quadratic time on a long text.
-  if (text.length > DECIMAL_LENGTH_MAX) return "no number";
-  const [, sign = "", whole = "", fraction = "", exponent = "0"] = DECIMAL.exec(text) ?? [];
-  if (whole + fraction === "") return "no number";
-  const digits = BigInt(`${sign === "-" ? "-" : ""}${whole}${fraction}`);
-  const shift = DECIMALS - fraction.length + Number(exponent);
-  const unit = 10n ** BigInt(Math.abs(shift));
-  if (shift >= 0) return digits * unit;
-  return digits % unit === 0n ? digits / unit : "too fine";
+/** A number in units of 10^-17, so that sums are exact; or the reason why a text cannot be added. */
+type Decimal = bigint | OperationResult;
+
+function adding(read: (text: string) => Decimal) {
+  return (store: Store, key: string, by: string) => {
+    const [before, amount] = [read(store.get(key) ?? "0"), read(by)];
+    if (amount === NO_FLOAT) return amount;
+    if (typeof before !== "bigint") return before;
+    if (typeof amount !== "bigint") return amount;
+    return stored(store, key, decimalText(before + amount));
+  };
+}
+
+/** `add` accepts at most 60 characters, and at most two digits in the exponent. */
+function exactOf(text: string): Decimal {
+  return text.length > 60 || /e[+-]?\d{3}/i.test(text) ? NO_FLOAT : decimalOf(text, "exact");
+}
+
+function roundedOf(text: string): Decimal {
+  return /^[+-]?inf(?:inity)?$/i.test(text) ? refused("increment would produce NaN or Infinity") : decimalOf(text, "rounded");
 }
 
 /** Numbers in Redis have at most this many characters, and are below 10^4932. */
 const NUMBER = { lengthMax: 5119, exponentMax: 4931 } as const;
-const FLOAT = /^([+-]?)(?:(\d+)(?:\.(\d*))?|\.(\d+))(?:e([+-]?\d+))?$/i;
+const FLOAT = /^([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i;
 
-/** Rounds a number such as `-1.5` or `2e300` to units of 10^-17. */
-function roundedOf(text: string): bigint | "no number" | "infinite" {
-  if (/^[+-]?inf(?:inity)?$/i.test(text)) return "infinite";
-  const found = text.length > NUMBER.lengthMax ? null : FLOAT.exec(text);
-  if (found === null) return "no number";
-  const [, sign, whole = "", after = "", alone = "", exponent = "0"] = found;
-  const fraction = after + alone;
+/** Reads a number such as `-1.5` or `2e300`. */
+function decimalOf(text: string, mode: "exact" | "rounded"): Decimal {
+  if (text.length > NUMBER.lengthMax) return NO_FLOAT;
+  const [, sign, whole = "", fraction = "", exponent = "0"] = FLOAT.exec(text) ?? [];
+  if (whole + fraction === "") return NO_FLOAT;
   const digits = (whole + fraction).replace(/^0+/, "");
   const shift = DECIMALS - fraction.length + Number(exponent);
+  if (mode === "exact" && shift < 0 && /[1-9]/.test(digits.slice(shift)))
+    return refused(`value has more than ${DECIMALS} decimals`);
   if (digits === "" || digits.length + shift < 0) return 0n;
-  if (digits.length + shift - DECIMALS > NUMBER.exponentMax + 1) return "no number";
+  if (digits.length + shift - DECIMALS > NUMBER.exponentMax + 1) return NO_FLOAT;
   const unit = 10n ** BigInt(Math.abs(shift));
   const size = shift >= 0 ? BigInt(digits) * unit : (BigInt(digits) + unit / 2n) / unit;
   return sign === "-" ? -size : size;
@@ -117,6 +111,10 @@ function write(store: Store, key: string, at: number | "end", bytes: Uint8Array)
   return succeeded(String(length));
 }
 
-function isInteger(text: string): boolean {
-  return INTEGER.test(text) && BigInt(text) >= INTEGER_MIN && BigInt(text) <= INTEGER_MAX;
+export function isInt64(text: string): boolean {
+  return /^(?:0|-?[1-9]\d{0,18})$/.test(text) && fitsInt64(BigInt(text));
+}
+
+export function fitsInt64(value: bigint): boolean {
+  return BigInt.asIntN(64, value) === value;
 }
