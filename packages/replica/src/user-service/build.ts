@@ -1,11 +1,11 @@
 import { readFileSync, statSync } from "node:fs";
-import { builtinModules, SourceMap, type SourceMapPayload } from "node:module";
+import { isBuiltin, SourceMap, type SourceMapPayload } from "node:module";
 import { basename, dirname, extname, relative, resolve } from "node:path";
 import { Script } from "node:vm";
 import { sha256 } from "@bft/net";
 import type { AnyNode, CatchClause, Function as FunctionNode, Identifier, Literal, Program } from "acorn";
 import { parse } from "acorn";
-import { full } from "acorn-walk";
+import { simple } from "acorn-walk";
 import { type BuildFailure, build as esbuild, type Plugin, stop } from "esbuild";
 import MagicString from "magic-string";
 import { requireUtf8File } from "../cluster/own-module.js";
@@ -82,8 +82,7 @@ const refuseNode: Plugin = {
   name: "refuse-node",
   setup(plugin) {
     plugin.onResolve({ filter: /^[\w:/-]+$/ }, ({ path }) => {
-      const name = path.replace(/^node:/, "");
-      if (!path.startsWith("node:") && !builtinModules.includes(name)) return null;
+      if (!path.startsWith("node:") && !isBuiltin(path)) return null;
       return { errors: [{ text: forbiddenSentence(path, HOST) }] };
     });
   },
@@ -162,7 +161,7 @@ export function instrument(text: MagicString, program: Program, meter: string): 
     text.appendLeft(end, after);
   }
 
-  function loop(body: AnyNode): void {
+  function loop({ body }: { readonly body: AnyNode }): void {
     if (body.type === "BlockStatement") text.appendLeft(body.start + 1, step);
     else around(body, `{${step}`, "}");
   }
@@ -181,23 +180,14 @@ export function instrument(text: MagicString, program: Program, meter: string): 
     text.appendLeft(body.start + 1, `${meter}.caught(${error});`);
   }
 
-  full(program, (each) => {
-    const node = each as AnyNode;
-    switch (node.type) {
-      case "ForStatement":
-      case "ForInStatement":
-      case "ForOfStatement":
-      case "WhileStatement":
-      case "DoWhileStatement":
-        return loop(node.body);
-      case "FunctionDeclaration":
-      case "FunctionExpression":
-      case "ArrowFunctionExpression":
-        return call(node);
-      case "CatchClause":
-        return handler(node);
-      case "SpreadElement":
-        return around(node.argument, `${meter}.spread(`, ")");
-    }
+  simple(program, {
+    ForStatement: loop,
+    ForInStatement: loop,
+    ForOfStatement: loop,
+    WhileStatement: loop,
+    DoWhileStatement: loop,
+    Function: call,
+    CatchClause: handler,
+    SpreadElement: ({ argument }) => around(argument, `${meter}.spread(`, ")"),
   });
 }

@@ -24,34 +24,29 @@ export const ALLOWED_IN_REALM: ReadonlySet<string> = new Set(
   ),
 );
 
-/** These globals aren't part of JavaScript, but deserve a better error message than "not defined". */
-const ABSENT: ReadonlyMap<string, string> = new Map([
-  ...because(DISAGREE, "crypto performance"),
+/** The build also looks for globals that aren't part of JavaScript, because they deserve a better message than "not defined". */
+const FORBIDDEN_IN_SOURCE = [
+  ...FORBIDDEN_IN_REALM,
+  ...because(DISAGREE, "Math.random crypto performance"),
   ...because(AT_ONCE, "setTimeout setInterval setImmediate queueMicrotask"),
-  ...because(HOST, "process fetch require Buffer TextEncoder TextDecoder URL URLSearchParams structuredClone atob btoa global"),
+  ...because(HOST, "process fetch Buffer TextEncoder TextDecoder URL URLSearchParams structuredClone atob btoa global"),
   ...because(HOST, "window navigator document localStorage sessionStorage XMLHttpRequest WebSocket Worker AbortController"),
-]);
+];
 
 function because(why: string, names: string): [name: string, why: string][] {
   return names.split(" ").map((name) => [name, why]);
 }
-
-const RANDOM = "Math.random";
-const PREFIX = "bft_forbidden_";
 
 export function forbiddenSentence(name: string, why = DISAGREE): string {
   return `${name} is not available in a service: ${why}`;
 }
 
 /** The bundler renames the forbidden globals to these marks. Only the bundler can tell a global from a local variable. */
-export const FORBIDDEN_MARKS: Readonly<Record<string, string>> = Object.fromEntries(
-  [...FORBIDDEN_IN_REALM.keys(), ...ABSENT.keys(), RANDOM]
-    // The bundler handles `require` itself.
-    .filter((name) => name !== "require")
-    .map((name) => [name, PREFIX + name.replace(".", "_")]),
-);
+const MARKED = new Map(FORBIDDEN_IN_SOURCE.map(([name, why]) => [`bft_forbidden_${name.replace(".", "_")}`, { name, why }]));
 
-const NAMES = new Map(Object.entries(FORBIDDEN_MARKS).map(([name, mark]) => [mark, name]));
+export const FORBIDDEN_MARKS: Readonly<Record<string, string>> = Object.fromEntries(
+  [...MARKED].map(([mark, { name }]) => [name, mark]),
+);
 
 export interface Finding {
   readonly start: number;
@@ -68,30 +63,21 @@ export function findForbidden(program: Program, text: MagicString): readonly Fin
     const { start, end } = node;
     const sentence = syntaxProblem(node);
     if (sentence !== null) findings.push({ start, sentence, always: true });
-    const name = node.type === "Identifier" ? NAMES.get(node.name) : undefined;
-    if (name === undefined) return;
+    const marked = node.type === "Identifier" ? MARKED.get(node.name) : undefined;
+    if (marked === undefined) return;
+    const { name, why } = marked;
     text.overwrite(start, end, name);
     const parent = ancestors.at(-2) as AnyNode | undefined;
     if (parent?.type === "UnaryExpression" && parent.operator === "typeof") return;
-    const why = FORBIDDEN_IN_REALM.get(name) ?? ABSENT.get(name);
     findings.push({ start, sentence: forbiddenSentence(name, why), always: false });
   });
   return findings.sort((a, b) => a.start - b.start);
 }
 
 function syntaxProblem(node: AnyNode): string | null {
-  switch (node.type) {
-    case "FunctionDeclaration":
-    case "FunctionExpression":
-    case "ArrowFunctionExpression":
-      return node.async ? forbiddenSentence("async", AT_ONCE) : null;
-    case "AwaitExpression":
-      return forbiddenSentence("await", AT_ONCE);
-    case "ImportExpression":
-      return forbiddenSentence("import()", "all modules are loaded at the start");
-    case "CallExpression":
-      return node.callee.type === "Identifier" && node.callee.name === "eval" ? forbiddenSentence("eval", NOT_COUNTED) : null;
-    default:
-      return null;
-  }
+  if ("async" in node && node.async) return forbiddenSentence("async", AT_ONCE);
+  if (node.type === "AwaitExpression") return forbiddenSentence("await", AT_ONCE);
+  if (node.type === "ImportExpression") return forbiddenSentence("import()", "all modules are loaded at the start");
+  const isEval = node.type === "CallExpression" && node.callee.type === "Identifier" && node.callee.name === "eval";
+  return isEval ? forbiddenSentence("eval", NOT_COUNTED) : null;
 }

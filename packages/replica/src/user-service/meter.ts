@@ -17,7 +17,7 @@ export class Meter {
   depth = 0;
   #steps = new StepBudget();
   #why: OperationError | null = null;
-  #hostError: { readonly error: unknown } | null = null;
+  #hostError: Error | null = null;
 
   begin(steps: StepBudget): void {
     this.#steps = steps;
@@ -29,7 +29,7 @@ export class Meter {
 
   /** Charges for the steps that were used. Returns why the operation was stopped, or null. */
   end(thrown: unknown): OperationError | null {
-    if (this.#hostError !== null) throw this.#hostError.error;
+    if (this.#hostError !== null) throw this.#hostError;
     if (this.#why === null && thrown !== null && isStackOverflow(thrown)) this.#end(new OperationError(TOO_DEEP), 0);
     if (this.#why === null) this.#steps.use(this.#steps.left - this.fuel);
     return this.#why;
@@ -52,8 +52,8 @@ export class Meter {
   }
 
   /** Stops the operation because of an error that isn't the service's fault. `end` rethrows this error. */
-  fail(error: unknown): never {
-    this.#hostError ??= { error };
+  fail(error: Error): never {
+    this.#hostError ??= error;
     return this.stop();
   }
 

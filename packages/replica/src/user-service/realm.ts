@@ -1,5 +1,5 @@
 import { setFlagsFromString } from "node:v8";
-import { constants, createContext, Script } from "node:vm";
+import { constants, createContext, runInContext } from "node:vm";
 import { ALLOWED_IN_REALM, FORBIDDEN_IN_REALM, forbiddenSentence } from "./forbidden.js";
 import type { Meter } from "./meter.js";
 
@@ -8,6 +8,7 @@ type Method = (this: unknown, ...args: unknown[]) => unknown;
 /** The value whose size determines the cost of a call. */
 type Basis = "receiver" | "argument" | "result";
 
+const TYPED_ARRAYS = "Object.getPrototypeOf(Uint8Array.prototype)";
 /** Typed arrays have only some of these methods. */
 const LIST_METHODS = `copyWithin every fill filter find findIndex findLast findLastIndex flatMap forEach includes indexOf join lastIndexOf
   map reduce reduceRight reverse set shift some sort splice toReversed toSorted toSpliced toString unshift with`;
@@ -16,8 +17,8 @@ const LIST_METHODS = `copyWithin every fill filter find findIndex findLast findL
 const COSTS: readonly (readonly [owner: string, basis: Basis, names: string])[] = [
   ["Array.prototype", "result", "concat slice flat"],
   ["Array.prototype", "receiver", LIST_METHODS],
-  ["TypedArray.prototype", "result", "slice"],
-  ["TypedArray.prototype", "receiver", LIST_METHODS],
+  [TYPED_ARRAYS, "result", "slice"],
+  [TYPED_ARRAYS, "receiver", LIST_METHODS],
   ["String.prototype", "result", "repeat padStart padEnd concat"],
   [
     "String.prototype",
@@ -32,45 +33,28 @@ const COSTS: readonly (readonly [owner: string, basis: Basis, names: string])[] 
   ["Object", "argument", "fromEntries"],
 ];
 
-/**
- * This script returns the realm's built-in objects. `hidden` leads to those without a name, such as the prototypes of iterators.
- */
-const INTRINSICS = `({
-  global: globalThis, Object, Array, Error, Math, Function,
-  hidden: [
-    function* () {}, async () => {}, async function* () {}, [].values(), new Map().keys(), new Set().keys(), ""[Symbol.iterator](),
-    "".matchAll(/x/g), [].values().map?.((x) => x), globalThis.Iterator, globalThis.Iterator?.from({ next() {} }),
-  ],
-  forgetMatch: () => /^/.exec(""),
-  generator: Object.getPrototypeOf(function* () {}).prototype,
-  owners: {
-    Array, JSON, Object, "Array.prototype": Array.prototype, "String.prototype": String.prototype, "RegExp.prototype": RegExp.prototype,
-    "TypedArray.prototype": Object.getPrototypeOf(Uint8Array.prototype),
-  },
-  withheld: [[String.prototype, "localeCompare"], [String.prototype, "toLocaleLowerCase"], [String.prototype, "toLocaleUpperCase"],
-    [Number.prototype, "toLocaleString"], [BigInt.prototype, "toLocaleString"], [Array.prototype, "toLocaleString"], [Array, "fromAsync"]],
-})`;
+/** These built-in functions depend on the locale, or are asynchronous. */
+const WITHHELD = {
+  "String.prototype": "localeCompare toLocaleLowerCase toLocaleUpperCase",
+  "Number.prototype": "toLocaleString",
+  "BigInt.prototype": "toLocaleString",
+  "Array.prototype": "toLocaleString",
+  Array: "fromAsync",
+};
 
-interface Intrinsics {
-  readonly global: Record<string, unknown>;
-  readonly Object: ObjectConstructor;
-  readonly Array: ArrayConstructor;
-  readonly Error: ErrorConstructor & { stackTraceLimit: number };
-  readonly Math: Math;
-  readonly Function: FunctionConstructor;
-  readonly hidden: readonly unknown[];
-  readonly forgetMatch: () => void;
-  readonly generator: Record<string, Method>;
-  readonly owners: Readonly<Record<string, object>>;
-  readonly withheld: readonly (readonly [object, string])[];
-}
+/** These values lead to the built-in objects that have no name, such as the prototypes of iterators. */
+const HIDDEN = `[
+  function* () {}, async () => {}, async function* () {}, [].values(), new Map().keys(), new Set().keys(), ""[Symbol.iterator](),
+  "".matchAll(/x/g), [].values().map?.((x) => x), globalThis.Iterator, globalThis.Iterator?.from({ next() {} }),
+]`;
 
 /**
  * A separate set of JavaScript globals, without anything that could differ between replicas. It stops mistakes, but not attacks.
  */
 export class Realm {
-  readonly #context: ReturnType<typeof createContext>;
-  readonly #intrinsics: Intrinsics;
+  readonly #global: typeof globalThis;
+  /** Call this before each operation, or `RegExp.$1` shows an earlier match. */
+  readonly forgetMatch: () => void;
 
   constructor(meter: Meter) {
     if (constants.DONT_CONTEXTIFY === undefined)
@@ -78,51 +62,49 @@ export class Realm {
     // If a regular expression backtracks too much, the engine switches to a linear-time algorithm with the same result.
     setFlagsFromString("--enable-experimental-regexp-engine-on-excessive-backtracks");
     // Forbid `eval` and `new Function`, because the steps of such code would not be counted.
-    this.#context = createContext(constants.DONT_CONTEXTIFY, { codeGeneration: { strings: false, wasm: false } });
-    this.#intrinsics = this.run(new Script(INTRINSICS)) as Intrinsics;
+    const codeGeneration = { strings: false, wasm: false };
+    this.#global = createContext(constants.DONT_CONTEXTIFY, { codeGeneration }) as typeof globalThis;
+    this.forgetMatch = this.run(`() => /^/.exec("")`);
+    const hidden = this.run<unknown[]>(HIDDEN);
     this.#forbid();
     this.#meter(meter);
-    this.#close();
+    this.#close(hidden);
   }
 
-  run(script: Script): unknown {
-    return script.runInContext(this.#context);
-  }
-
-  /** Call this before each operation, or `RegExp.$1` shows an earlier match. */
-  forgetMatch(): void {
-    this.#intrinsics.forgetMatch();
+  run<Value>(code: string): Value {
+    return runInContext(code, this.#global, "service.js");
   }
 
   error(message: string): Error {
-    return new this.#intrinsics.Error(message);
+    return new this.#global.Error(message);
   }
 
   list(items: readonly unknown[]): unknown[] {
-    return this.#intrinsics.Array.of(...items);
+    return this.#global.Array.of(...items);
   }
 
   frozen(properties: object): object {
-    return Object.freeze(Object.assign(new this.#intrinsics.Object(), properties));
+    return Object.freeze(Object.assign(new this.#global.Object(), properties));
   }
 
   /**
    * Prepares one of our functions for the service, which must neither change the function nor reach our own globals through it.
    */
   adopt<T extends object>(ours: T): T {
-    return Object.freeze(Object.setPrototypeOf(ours, this.#intrinsics.Function.prototype) as T);
+    return Object.freeze(Object.setPrototypeOf(ours, this.#global.Function.prototype) as T);
   }
 
   #forbid(): void {
-    const { global, Math: math, withheld, Error: errors } = this.#intrinsics;
+    const global = this.#global;
     // Some Node.js options, such as --expose-gc, add functions that can't be deleted.
     for (const name of Object.getOwnPropertyNames(global))
-      if (!ALLOWED_IN_REALM.has(name) && !Reflect.deleteProperty(global, name)) global[name] = undefined;
+      if (!ALLOWED_IN_REALM.has(name) && !Reflect.deleteProperty(global, name)) Object.assign(global, { [name]: undefined });
     for (const [name, why] of FORBIDDEN_IN_REALM) define(global, name, this.#thrower(forbiddenSentence(name, why)));
-    define(math, "random", this.#thrower(forbiddenSentence("Math.random")));
-    for (const [owner, name] of withheld) define(owner, name, this.#thrower(forbiddenSentence(name)));
+    define(global.Math, "random", this.#thrower(forbiddenSentence("Math.random")));
+    for (const [owner, names] of Object.entries(WITHHELD))
+      for (const name of names.split(" ")) define(this.run(owner), name, this.#thrower(forbiddenSentence(name)));
     // Errors get no stack trace, because its depth can differ between replicas.
-    Object.defineProperty(errors, "stackTraceLimit", { value: 0, writable: false, configurable: false });
+    Object.defineProperty(global.Error, "stackTraceLimit", { value: 0, writable: false, configurable: false });
   }
 
   #thrower(sentence: string): object {
@@ -136,14 +118,14 @@ export class Realm {
   }
 
   #meter(meter: Meter): void {
-    const { generator, owners } = this.#intrinsics;
     for (const [owner, basis, names] of COSTS) {
-      const functions = owners[owner] as Record<string, Method>;
+      const functions = this.run<Record<string, Method>>(owner);
       for (const name of names.split(/\s+/)) {
         const native = functions[name];
         if (native !== undefined) define(functions, name, this.adopt(charged(name, native, basis, meter)));
       }
     }
+    const generator = this.run<Record<string, Method>>("Object.getPrototypeOf(function* () {}).prototype");
     for (const name of ["next", "return", "throw"]) {
       const native = generator[name] as Method;
       const { metered } = {
@@ -156,9 +138,8 @@ export class Realm {
   }
 
   /** Freezes all objects, so that a service can't keep state in them. */
-  #close(): void {
-    const { global, hidden } = this.#intrinsics;
-    const found = reachableFrom([global, ...hidden]);
+  #close(hidden: readonly unknown[]): void {
+    const found = reachableFrom([this.#global, ...hidden]);
     for (const object of found) {
       // Reading `object.prototype` could run a getter.
       const prototype: unknown = Object.getOwnPropertyDescriptor(object, "prototype")?.value;
@@ -170,7 +151,7 @@ export class Realm {
   /** Adds setters, because an assignment such as `error.name = "Full"` fails if the inherited property is frozen. */
   #allowOverrides(prototype: object): void {
     // Use the realm's own function, so that its errors belong to the realm.
-    const { defineProperty } = this.#intrinsics.Object;
+    const { defineProperty } = this.#global.Object;
     for (const name of Object.getOwnPropertyNames(prototype)) {
       const property = Object.getOwnPropertyDescriptor(prototype, name);
       if (!property?.writable || !property.configurable) continue;

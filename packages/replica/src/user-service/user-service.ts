@@ -1,4 +1,3 @@
-import { Script } from "node:vm";
 import {
   ENGINE_ERROR,
   InvariantError,
@@ -36,6 +35,7 @@ interface UserServiceOptions {
 type Module = Readonly<{ exports: unknown; self: unknown; execute: (...args: unknown[]) => unknown }>;
 
 const HOW = "write: export default (store, operation, context) => …";
+const NO_ERROR = "the service threw something that is not an error";
 const NAME = /^[\p{L}\p{N}][\p{L}\p{N} ._-]{0,39}$/u;
 const USAGE_LENGTH_MAX = 400;
 const EXAMPLES_MAX = 1000;
@@ -46,15 +46,14 @@ export class UserService implements Service {
   readonly usage: string;
   readonly examples: readonly string[];
   readonly #meter = new Meter();
-  readonly #realm: Realm;
+  readonly #realm = new Realm(this.#meter);
   readonly #evaluate: (meter: Meter) => unknown;
-  readonly #onEngineError: (message: string) => void;
+  readonly #onEngineError: UserServiceOptions["onEngineError"];
   #view: { readonly of: Store; readonly view: object } | null = null;
 
   constructor({ code, defaultName, onEngineError }: UserServiceOptions) {
-    this.#onEngineError = onEngineError ?? (() => undefined);
-    this.#realm = new Realm(this.#meter);
-    this.#evaluate = this.#realm.run(new Script(code, { filename: "service.js" })) as (meter: Meter) => unknown;
+    this.#onEngineError = onEngineError;
+    this.#evaluate = this.#realm.run(code);
     const { name = defaultName, usage = "", examples } = this.#describe();
     this.name = name;
     this.usage = usage;
@@ -112,15 +111,15 @@ export class UserService implements Service {
     try {
       if (typeof error === "string") return error;
       const { name, message } = error as Error;
-      if (typeof name !== "string" || typeof message !== "string") return "the service threw something that is not an error";
+      if (typeof name !== "string" || typeof message !== "string") return NO_ERROR;
       if (ENGINE_ERROR.test(name)) {
-        this.#onEngineError(`${name}: ${message}`);
+        this.#onEngineError?.(`${name}: ${message}`);
         return `${name} in the service; see replica.log in the folder of any replica`;
       }
       return name === "Error" ? message : `${name}: ${message}`;
     } catch {
       // Reading an error can run the service's code.
-      return "the service threw something that is not an error";
+      return NO_ERROR;
     }
   }
 }
@@ -206,8 +205,7 @@ function resultOf(returned: unknown): OperationResult {
 /** Returns null for "no value", and undefined if the value can't be a result. */
 function textOf(value: unknown): string | null | undefined {
   if (value === null || value === undefined) return null;
-  if (typeof value === "string") return value;
-  return typeof value === "number" || typeof value === "boolean" || typeof value === "bigint" ? String(value) : undefined;
+  return ["string", "number", "boolean", "bigint"].includes(typeof value) ? String(value) : undefined;
 }
 
 function notAResult(value: unknown): OperationResult {
