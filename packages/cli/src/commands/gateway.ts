@@ -1,12 +1,11 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import { addressText, ClusterClient, FolderClient, isLoopback, serviceInUse } from "@bft/replica";
+import { addressText, ClusterClient, FolderClient, serviceInUse } from "@bft/replica";
 import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { requireToken } from "../command-line/address.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag, fileFlag, portFlag, textFlag, tokenFlag } from "../command-line/flags.js";
-import { Access } from "../gateway/access.js";
 import { openapi } from "../gateway/http/openapi.js";
 import { httpServer } from "../gateway/http/server.js";
 import { listen } from "../gateway/listen.js";
@@ -60,14 +59,13 @@ export default folderCommand({
       const why = `the Redis protocol works with the service kv, and this cluster has ${config.service}`;
       throw misuse(`${why}; use --http instead of --redis`);
     }
-    const access = new Access(token, !isLoopback(host));
     const time = await clusterTime(client);
     const requests = new Requests(client, { limits: config.limits, isKv, now: time.now });
     const timeoutMs = flags.timeout ?? TIMEOUT_MS;
     const health = () => healthOf(client, requests);
-    const description = openapi(version, config.service, usage, access.needsToken);
-    const web = httpServer({ access, requests, timeoutMs, health, openapi: description });
-    const store = redisServer({ access, requests, timeoutMs: flags.timeout ?? REDIS_WRITE_TIMEOUT_MS, readTimeoutMs: timeoutMs });
+    const description = openapi(version, config.service, usage, token !== null);
+    const web = httpServer({ token, requests, timeoutMs, health, openapi: description });
+    const store = redisServer({ token, requests, timeoutMs: flags.timeout ?? REDIS_WRITE_TIMEOUT_MS, readTimeoutMs: timeoutMs });
     try {
       const httpPort = http === null ? null : await listen(web.server, http, host, "--http");
       const redisPort = redis === null ? null : await listen(store.server, redis, host, "--redis");
@@ -76,7 +74,7 @@ export default folderCommand({
         output.lines([[span(name.padEnd(7)), span(url, "strong"), span(`   ${hint}`, "dim")]]);
       };
       if (httpPort !== null) announce("http", httpPort, "described in /openapi.json");
-      if (redisPort !== null) announce("redis", redisPort, `redis-cli -p ${redisPort}${access.needsToken ? " -a <token>" : ""}`);
+      if (redisPort !== null) announce("redis", redisPort, `redis-cli -p ${redisPort}${token === null ? "" : " -a <token>"}`);
       output.object({ event: "up", host, http: httpPort, redis: redisPort });
       await until;
       // Let running operations finish. If an operation gets no answer, a program cannot know whether it took effect.

@@ -4,6 +4,7 @@ import { clamp, type OperationResult } from "@bft/core";
 const ASK_EVERY_MS = 100;
 /** Timers run for at most about 25 days. */
 export const TIMER_MAX_MS = 2 ** 31 - 1;
+const NEVER = Number.POSITIVE_INFINITY;
 
 interface Sweep {
   readonly now: number;
@@ -20,15 +21,15 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
   /** Replicas of an older version of bft don't know `sweep`. They get `purge`, which removes at most 500 keys at a time. */
   let word: "sweep" | "purge" = "sweep";
   /** No key expires before this time, as far as we know. It starts at 0, because the cluster might have keys already. */
-  let next = isKv ? 0 : Number.POSITIVE_INFINITY;
+  let next = isKv ? 0 : NEVER;
   let unanswered: readonly Sweep[] = [];
-  let askedAt = isKv ? Number.NEGATIVE_INFINITY : Number.POSITIVE_INFINITY;
+  let askedAt = isKv ? Number.NEGATIVE_INFINITY : NEVER;
   let cleanAt = Number.NEGATIVE_INFINITY;
   let timer: NodeJS.Timeout | undefined;
 
   function startTimer(): void {
     clearTimeout(timer);
-    if (next === Number.POSITIVE_INFINITY || unanswered.length > 0) return;
+    if (next === NEVER || unanswered.length > 0) return;
     const leftMs = () => next - (now() ?? 0);
     // If the timer fires before the deadline, start it again.
     const look = () => (leftMs() > 0 ? startTimer() : send());
@@ -47,18 +48,18 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
      * Returns an operation that removes the expired keys. Call `learn` with its result, or with undefined if there is no answer.
      * `learn` returns whether any keys might have been removed.
      */
-    sweep(): { readonly operation: string; readonly learn: (result: OperationResult | undefined) => boolean } {
-      const sweep: Sweep = { now: now() ?? 0, askedAt: performance.now(), earliest: Number.POSITIVE_INFINITY };
+    sweep() {
+      const sweep: Sweep = { now: now() ?? 0, askedAt: performance.now(), earliest: NEVER };
       askedAt = sweep.askedAt;
       unanswered = [...unanswered, sweep];
       next = Math.max(next, sweep.now + 1);
       return {
         operation: `${word} ${sweep.now}`,
-        learn: (result) => {
+        learn(result: OperationResult | undefined): boolean {
           const text = (result?.ok === true && result.value) || "";
           // If there is no answer, or the replicas don't know `sweep`, expired keys might still exist.
           const isUnknown = result === undefined || (!result.ok && word === "sweep");
-          const first = isUnknown ? sweep.now : Number(/\d+$/.exec(text)?.[0] ?? Number.POSITIVE_INFINITY);
+          const first = isUnknown ? sweep.now : Number(/\d+$/.exec(text)?.[0] ?? NEVER);
           if (result?.ok === false) word = "purge";
           if (first > sweep.now) cleanAt = sweep.askedAt;
           // The cluster answers in order. So forget this sweep, and also all sweeps that were sent before it.

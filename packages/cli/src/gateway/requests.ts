@@ -44,7 +44,7 @@ export interface Answer {
 export interface Call {
   readonly timeoutMs: number;
   /** Replaces `timeoutMs` if the operations change nothing. */
-  readonly readTimeoutMs?: number;
+  readonly readTimeoutMs?: number | undefined;
   /** The earliest time at which the operations make a key expire. */
   readonly deadline?: number | undefined;
   /** The connection that the operations came from. See `abandon`. */
@@ -71,8 +71,8 @@ export type Submitting = Pick<ClusterClient, "submit" | "check">;
 interface RequestsOptions {
   readonly limits: Pick<ClusterConfig["limits"], "batchOperationsMax" | "batchBytesMax">;
   readonly isKv: boolean;
-  /** Returns the cluster's time, or null while it is unknown. The default is this machine's clock. */
-  readonly now?: () => number | null;
+  /** Returns the cluster's time, or null while it is unknown. */
+  readonly now: () => number | null;
 }
 
 /**
@@ -105,7 +105,7 @@ export class Requests {
   constructor(client: Submitting, options: RequestsOptions) {
     this.#client = client;
     this.#options = options;
-    this.now = options.now ?? Date.now;
+    this.now = options.now;
     this.#expiry = expiryOf(options.isKv, () => this.#send(), this.now);
     this.#looking = setInterval(() => this.#giveUpOld(), LOOK_EVERY_MS).unref();
     this.#send();
@@ -128,12 +128,13 @@ export class Requests {
     clearInterval(this.#looking);
     this.#expiry.close();
     for (const each of this.#open) this.#fail(each, "closed", "the gateway ends");
+    this.#queue = [];
   }
 
   abandon(from: object): void {
-    const dropped = this.#queue.filter(({ call }) => call.from === from);
+    for (const each of this.#queue)
+      if (each.call.from === from) this.#fail(each, "closed", "the program has closed its connection");
     this.#queue = this.#queue.filter(({ call }) => call.from !== from);
-    for (const each of dropped) this.#fail(each, "closed", "the program has closed its connection");
   }
 
   async execute(operations: readonly string[], call: Call): Promise<Answer> {
@@ -261,11 +262,11 @@ export class Requests {
   #giveUpOld(): void {
     const now = performance.now();
     for (const each of this.#open) {
-      const { since } = each;
+      const waitedMs = now - each.since;
       const { timeoutMs, readTimeoutMs = timeoutMs } = each.call;
-      if (now < since + Math.min(timeoutMs, readTimeoutMs)) continue;
+      if (waitedMs < Math.min(timeoutMs, readTimeoutMs)) continue;
       const limit = each.operations.some(canWrite) ? timeoutMs : readTimeoutMs;
-      if (now < since + limit) continue;
+      if (waitedMs < limit) continue;
       const what = each.isSent ? "no answer from the cluster" : "the cluster does not answer";
       this.#fail(each, "no-quorum", `${what} within ${limit / 1000} s`);
     }
@@ -293,15 +294,8 @@ export function healthOf(client: Pick<FolderClient, "config" | "reachable">, req
 }
 
 const READING = new Set(["get", "length", "range", "deadline", "keys", "scan"]);
-/** The kv operations that write a single key. */
-const WRITING = new Set(["set", "put", "del", "cas", "incr", "add", "sum", "append", "overwrite", "expire", "prolong"]);
 
 export function canWrite(operation: string): boolean {
   const [word = ""] = operation.split(" ", 1);
   return readMulti(operation)?.do.some(canWrite) ?? !READING.has(word);
-}
-
-export function writtenKey(operation: string): string | null {
-  const [word = "", key = ""] = operation.split(" ", 2);
-  return WRITING.has(word) ? key : null;
 }

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";
 import { ascending } from "@bft/core";
 import { type Chart, factsOf, type LiveState } from "@bft/play";
-import { bearerOf, ClusterError, NoQuorumError } from "@bft/replica";
+import { bearerOf, ClusterError, NoQuorumError, tokenCheck } from "@bft/replica";
 import { behavioursOf } from "@bft/sim/byzantine";
 import { parseFault } from "@bft/sim/faults";
 import { chartOf } from "../chart/trace.js";
@@ -12,8 +12,8 @@ import { areCut } from "../cluster/model/links.js";
 import { isHonest, type Observation } from "../cluster/model/model.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { makeFault } from "../faults/faults.js";
-import { Access } from "../gateway/access.js";
 import { bodyOf } from "../gateway/http/body.js";
+import { whyForeign } from "../gateway/http/foreign.js";
 import { listen } from "../gateway/listen.js";
 import { lookAt } from "../status/status.js";
 import { clientOnDemand } from "../submit/client-on-demand.js";
@@ -31,7 +31,7 @@ type Answer = readonly [code: number, body: string, type?: string];
 export async function startLiveServer(given: Cluster, pageFile: string, port: number) {
   const cluster = followedCluster(given);
   const token = randomBytes(16).toString("hex");
-  const access = new Access(token, false);
+  const isToken = tokenCheck(token);
   const client = clientOnDemand(cluster.dir);
   const server = createServer(LIMITS, async (request, response) => {
     const [code, body, type = "text/plain"] = await answer(request).catch((error: unknown): Answer => [500, reasonOf(error)]);
@@ -52,10 +52,10 @@ export async function startLiveServer(given: Cluster, pageFile: string, port: nu
   async function answer(request: IncomingMessage): Promise<Answer> {
     const { method, url = "/" } = request;
     const { host, origin, authorization } = request.headers;
-    if (access.whyForeign(host, origin) !== null) return [403, "This address is for bft play --live only."];
+    if (whyForeign(host, origin) !== null) return [403, "This address is for bft play --live only."];
     const { pathname, searchParams } = new URL(url, `http://${host}`);
     const inAddress = pathname === "/" ? searchParams.get("token") : null;
-    if (!access.isToken(bearerOf(authorization) || (inAddress ?? "")))
+    if (!isToken(bearerOf(authorization) || (inAddress ?? "")))
       return [403, "The token is missing or wrong. Open the address that bft play --live has printed."];
     if (method === "GET" && pathname === "/") return [200, livePage(pageFile), "text/html"];
     if (method === "GET" && pathname === "/state") {

@@ -5,7 +5,7 @@ import { mock } from "node:test";
 import { idempotencyOperation } from "@bft/core";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { expect } from "chai";
-import { Access } from "../../src/gateway/access.js";
+import { whyForeign } from "../../src/gateway/http/foreign.js";
 import { openapi } from "../../src/gateway/http/openapi.js";
 import { httpServer } from "../../src/gateway/http/server.js";
 import { Requests } from "../../src/gateway/requests.js";
@@ -24,12 +24,12 @@ describe("the gateway's HTTP port", () => {
     for (const close of closing.splice(0)) close();
   });
 
-  async function start(service = "bank", access = new Access(null, false), timeoutMs = 10_000) {
+  async function start(service = "bank", token: string | null = null, timeoutMs = 10_000) {
     const replica = new OneReplica(service);
-    const requests = new Requests(replica, { limits: LIMITS, isKv: service === "kv" });
+    const requests = new Requests(replica, { limits: LIMITS, isKv: service === "kv", now: Date.now });
     const health = () => ({ ok: true, replicas: 4, reachable: 4, needed: 3, waitingMs: 0 });
-    const description = openapi("1.0.0", service, "open", access.needsToken);
-    const { server, finish, close } = httpServer({ access, requests, timeoutMs, health, openapi: description });
+    const description = openapi("1.0.0", service, "open", token !== null);
+    const { server, finish, close } = httpServer({ token, requests, timeoutMs, health, openapi: description });
     const port = await portOf(server);
     closing.push(() => {
       close();
@@ -138,7 +138,6 @@ describe("the gateway's HTTP port", () => {
   });
 
   it("accepts every name of this machine, with any port", () => {
-    const access = new Access(null, false);
     for (const [host, origin] of [
       ["localhost", "http://localhost:80"],
       ["LOCALHOST:9", "http://localhost:9"],
@@ -147,14 +146,14 @@ describe("the gateway's HTTP port", () => {
       ["app.localhost:8080", "https://app.localhost:8080"],
       [undefined, undefined],
     ] as const)
-      expect(access.whyForeign(host, origin), `${host} ${origin}`).to.equal(null);
-    expect(access.whyForeign("evil.example", undefined)).to.match(/answers requests for localhost, not for evil.example/);
+      expect(whyForeign(host, origin), `${host} ${origin}`).to.equal(null);
+    expect(whyForeign("evil.example", undefined)).to.match(/answers requests for localhost, not for evil.example/);
     for (const host of ["localhost.evil.example", "evil.example:127.0.0.1", "127.0.0.1.evil.example", "", "evillocalhost"])
-      expect(access.whyForeign(host, undefined), host).to.be.a("string");
+      expect(whyForeign(host, undefined), host).to.be.a("string");
   });
 
   it("rejects requests without the required token", async () => {
-    const { ask, execute } = await start("counter", new Access("secret", true));
+    const { ask, execute } = await start("counter", "secret");
     for (const headers of [{}, { authorization: "Bearer wrong" }, { authorization: "Basic secret" }])
       expect((await execute(["add 1"], headers)).status).to.equal(401);
     expect((await ask("/health")).status).to.equal(401);
@@ -257,7 +256,7 @@ describe("the gateway's HTTP port", () => {
   });
 
   it("says that an unanswered request might still be executed", async () => {
-    const { execute, replica } = await start("counter", new Access(null, false), 100);
+    const { execute, replica } = await start("counter", null, 100);
     replica.answers = new Promise(() => undefined);
     const { status, body } = await execute(["add 1"]);
     expect(status).to.equal(504);
@@ -265,8 +264,8 @@ describe("the gateway's HTTP port", () => {
   });
 
   it("serves a valid OpenAPI description", async () => {
-    for (const access of [new Access(null, false), new Access("secret", false)]) {
-      const { ask } = await start("kv", access);
+    for (const token of [null, "secret"]) {
+      const { ask } = await start("kv", token);
       const { body } = await ask("/openapi.json", null, { authorization: "Bearer secret" });
       expect(await new Validator().validate(body)).to.deep.include({ valid: true });
       expect(Object.keys(body["paths"] as object)).to.deep.equal(["/operations", "/health"]);

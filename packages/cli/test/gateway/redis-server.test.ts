@@ -4,7 +4,6 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect } from "chai";
 import fc from "fast-check";
-import { Access } from "../../src/gateway/access.js";
 import { matcher } from "../../src/gateway/redis/glob.js";
 import { CommandParser, ProtocolError } from "../../src/gateway/redis/parser.js";
 import { type Gateway, Session } from "../../src/gateway/redis/session.js";
@@ -116,8 +115,20 @@ describe("the gateway's Redis port", function () {
   it("keeps the connection open after an oversized command", async () => {
     const port = await start();
     const [large, after] = await replies({ port }, [`set x ${"a".repeat(500_000)}`, "get x"]);
-    expect(large).to.match(/^-ERR the command is too large: all its words together/);
+    expect(large).to.match(/^-ERR the command is too large/);
     expect(after).to.equal("$-1\r\n");
+  });
+
+  it("names the limits that an oversized command has exceeded", async () => {
+    const port = await start();
+    const word = "a".repeat(65_536);
+    const half = word.slice(32_768);
+    const fitting = [`echo ${word}`, `command docs ${word} ${half}`, `command docs${" a".repeat(32_766)}`];
+    for (const reply of await replies({ port }, fitting)) expect(reply).to.match(/^[$*]/);
+    const oversized = [`echo ${word}a`, `command docs ${word} ${word}`, `command docs${" a".repeat(32_767)}`];
+    const limits = "64 KiB in one word, 128 KiB in all words together, and 32768 words";
+    const error = `-ERR the command is too large: it can have at most ${limits}\r\n`;
+    expect(await replies({ port }, oversized)).to.deep.equal([error, error, error]);
   });
 
   it("stops reading from a program that does not read the answers", async () => {
@@ -180,7 +191,7 @@ describe("the gateway's Redis port", function () {
   });
 
   it("forgets a program that disconnects before `WATCH` is answered", async () => {
-    const gateway = { access: new Access(null, false), commands: {}, watching: new Set() } as unknown as Gateway;
+    const gateway = { token: null, commands: {}, watching: new Set() } as unknown as Gateway;
     const session = new Session(1, gateway, () => ({}));
     const step = session.step([Buffer.from("watch"), Buffer.from("x")]);
     if (step.kind !== "pages") throw new Error("the cluster must be asked");
@@ -211,7 +222,7 @@ describe("the gateway's Redis port", function () {
 
   it("executes no command without the required token", async () => {
     const replica = new OneReplica();
-    const port = await start({ replica, access: new Access("secret", true), patienceMs: 300 });
+    const port = await start({ replica, token: "secret", patienceMs: 300 });
     const refused = await replies({ port }, ["get x", "hello 3", "auth wrong", "auth me secret", "multi", "config get *"]);
     expect(refused.map((reply) => reply.split(" ")[0])).to.deep.equal([
       "-NOAUTH",

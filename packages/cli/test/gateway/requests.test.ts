@@ -27,7 +27,7 @@ describe("the requests of a gateway", () => {
 
   function start(...errors: readonly Error[]): void {
     cluster.errors.push(...errors);
-    requests = new Requests(cluster, { limits: LIMITS, isKv: true });
+    requests = new Requests(cluster, { limits: LIMITS, isKv: true, now: Date.now });
   }
   const execute = (operation: string) => requests.execute([operation], { timeoutMs: 1000 }).catch((error: unknown) => error);
 
@@ -51,6 +51,15 @@ describe("the requests of a gateway", () => {
     while (cluster.errors.length > 0) await new Promise((resolve) => setImmediate(resolve));
     expect(await execute("get x")).to.include({ code: "replaced", mayHaveExecuted: false });
     expect(await execute("get x")).to.deep.include({ results: [{ ok: true, value: null }] });
+  });
+
+  it("are never sent after the closing gateway has reported them as not executed", async () => {
+    requests = new Requests(cluster, { limits: LIMITS, isKv: false, now: Date.now });
+    const answer = execute("set x 1");
+    requests.close();
+    expect(await answer).to.include({ code: "closed", mayHaveExecuted: false });
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(cluster.requests).to.deep.equal([]);
   });
 
   it("are judged by the size of the cluster that gets them", () => {

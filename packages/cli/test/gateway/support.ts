@@ -3,7 +3,6 @@ import { type AddressInfo, connect, type NetConnectOpts, type Server, type Socke
 import { finished } from "node:stream/promises";
 import { callOrdered, clientId, MerkleStore, PrefixStore, SERVICES, type SeqNum, type Service } from "@bft/core";
 import type { SubmitOutcome } from "@bft/replica";
-import { Access } from "../../src/gateway/access.js";
 import { type RedisOptions, redisServer } from "../../src/gateway/redis/server.js";
 import { Requests, type Submitting } from "../../src/gateway/requests.js";
 
@@ -51,7 +50,7 @@ export async function startRedis(
 ): Promise<{ readonly port: number; readonly close: () => void }> {
   const { replica = new OneReplica(), timeoutMs = 10_000, now = Date.now } = options;
   const requests = new Requests(replica, { limits: LIMITS, isKv: true, now });
-  const { server, close } = redisServer({ access: new Access(null, false), requests, timeoutMs, ...options });
+  const { server, close } = redisServer({ token: null, requests, timeoutMs, ...options });
   const port = await portOf(server);
   return {
     port,

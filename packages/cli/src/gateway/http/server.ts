@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type OutgoingHttpHeaders, type Server, type ServerResponse } from "node:http";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getOrCreate, IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation } from "@bft/core";
-import { bearerOf, requireUtf8, TextError } from "@bft/replica";
-import type { Access } from "../access.js";
+import { bearerOf, requireUtf8, TextError, tokenCheck } from "@bft/replica";
 import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
-import { BodyError, bodyOf } from "./body.js";
+import { bodyOf, Refusal, type Reply, SLOW } from "./body.js";
+import { whyForeign } from "./foreign.js";
 
 const CONNECTIONS_MAX = 256;
 const REQUESTS_PER_CONNECTION_MAX = 100;
@@ -25,10 +25,9 @@ const LIMITS = {
 const BODY_BYTES_MAX = 524_288;
 /** When the gateway shuts down, it still accepts requests for this long. Its answers then say `connection: close`. */
 const LAST_REQUESTS_MS = 250;
-const SLOW = 408;
 
 interface HttpOptions {
-  readonly access: Access;
+  readonly token: string | null;
   readonly requests: Requests;
   readonly timeoutMs: number;
   readonly health: () => { readonly ok: boolean };
@@ -39,7 +38,8 @@ interface HttpOptions {
 const METHODS: Readonly<Record<string, "GET" | "POST">> = { "/operations": "POST", "/health": "GET", "/openapi.json": "GET" };
 const ALLOWED = { GET: "GET, HEAD, OPTIONS", POST: "POST, OPTIONS", "*": "GET, HEAD, POST, OPTIONS" };
 
-export function httpServer({ access, requests, timeoutMs, health, openapi }: HttpOptions) {
+export function httpServer({ token, requests, timeoutMs, health, openapi }: HttpOptions) {
+  const isToken = token === null ? null : tokenCheck(token);
   const unfinished = new WeakMap<Socket, Promise<unknown>[]>();
   let isFinishing = false;
   const server: Server & { httpAllowHalfOpen?: boolean } = createServer(LIMITS, (request, response) => {
@@ -56,9 +56,8 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
     async finish(): Promise<void> {
       isFinishing = true;
       await sleep(LAST_REQUESTS_MS);
-      const closed = once(server, "close");
       server.close();
-      await closed;
+      await once(server, "close");
     },
     close(): void {
       server.close();
@@ -73,9 +72,8 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
     // No honest program sends this many requests without reading the answers.
     if (earlier.length === REQUESTS_PER_CONNECTION_MAX) socket.destroy();
     const done = Promise.allSettled(earlier.slice(-1)).then(async () => {
-      const [status, body, headers] = await answer(request, waits ? () => response.writeContinue() : null).catch(
-        (error: unknown) => refusalOf(error).answer,
-      );
+      const accept = waits ? () => response.writeContinue() : null;
+      const [status, body, headers] = await answer(request, accept).catch((error: unknown) => refusalOf(error).reply);
       // Read the rest of the request, because some programs only look for the answer once they have sent everything.
       if (!request.complete && !waits && status !== SLOW) await bodyOf(request, 0).catch(() => undefined);
       const text = body === null ? "" : `${JSON.stringify(body)}\n`;
@@ -90,18 +88,15 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
   }
 
   /** `accept` sends `100 Continue`. It is null if the program sends its body without waiting for that. */
-  async function answer(request: IncomingMessage, accept: (() => void) | null): Promise<Refusal["answer"]> {
+  async function answer(request: IncomingMessage, accept: (() => void) | null): Promise<Reply> {
     const { path, host } = targetOf(request);
     const { origin, authorization } = request.headers;
     // If a token is needed, the Host header is not checked. So programs can use any name for this machine, such as a proxy's.
-    if (access.needsToken) {
-      if (!access.isToken(bearerOf(authorization))) {
-        const why = "the token is missing or wrong; send it as: Authorization: Bearer <token>";
-        throw new Refusal(401, "no-token", why, { "www-authenticate": "Bearer" });
-      }
-    } else {
-      const foreign = access.whyForeign(host, origin);
-      if (foreign !== null) throw new Refusal(403, "foreign", foreign);
+    const foreign = isToken === null ? whyForeign(host, origin) : null;
+    if (foreign !== null) throw new Refusal(403, "foreign", foreign);
+    if (isToken !== null && !isToken(bearerOf(authorization))) {
+      const why = "the token is missing or wrong; send it as: Authorization: Bearer <token>";
+      throw new Refusal(401, "no-token", why, { "www-authenticate": "Bearer" });
     }
     const method = Object.hasOwn(METHODS, path) ? METHODS[path] : undefined;
     if (method === undefined && path !== "*")
@@ -110,10 +105,10 @@ export function httpServer({ access, requests, timeoutMs, health, openapi }: Htt
     if (request.method === "OPTIONS") return [204, null, { allow }];
     if (request.method !== method && !(method === "GET" && request.method === "HEAD"))
       throw new Refusal(405, "wrong-method", `use ${method} ${path}`, { allow });
-    if (path === "/openapi.json") return [200, openapi, {}];
-    if (path === "/operations") return [200, await execute(request, accept), {}];
+    if (path === "/openapi.json") return [200, openapi];
+    if (path === "/operations") return [200, await execute(request, accept)];
     const now = health();
-    return [now.ok ? 200 : 503, now, {}];
+    return [now.ok ? 200 : 503, now];
   }
 
   async function execute(request: IncomingMessage, accept: (() => void) | null): Promise<object> {
@@ -162,8 +157,7 @@ function resultsOf({ results, seq }: Answer): object {
 }
 
 function operationsIn(body: Buffer): readonly string[] {
-  const like = 'send it like: {"operations": ["set x 1"]}';
-  const refuse = (why: string) => new Refusal(400, "bad-request", `${why}; ${like}`);
+  const refuse = (why: string) => new Refusal(400, "bad-request", `${why}; send it like: {"operations": ["set x 1"]}`);
   let json: unknown;
   try {
     requireUtf8(body);
@@ -179,29 +173,19 @@ function operationsIn(body: Buffer): readonly string[] {
   if (operations.some(isIdempotencyOperation))
     throw new Refusal(400, "bad-request", "an operation cannot set an idempotency key; use the header idempotency-key");
   const [unknown] = Object.keys(others);
-  if (unknown === undefined) return operations as readonly string[];
+  if (unknown === undefined) return operations;
   const isKey = /^idempotency.?key$/i.test(unknown);
   throw refuse(`the body has an unknown property "${unknown}"${isKey ? "; the key belongs in the header Idempotency-Key" : ""}`);
 }
 
 function refusalOf(error: unknown): Refusal {
   if (error instanceof Refusal) return error;
-  if (error instanceof BodyError) return new Refusal(error.isSlow ? SLOW : 400, "incomplete", error.message);
   if (!(error instanceof NotAnsweredError))
     return new Refusal(500, "failed", "the gateway failed; its output says why", {}, true);
   const { code, message, mayHaveExecuted } = error;
   if (mayHaveExecuted) return new Refusal(504, code, message, {}, true);
   if (code === "operation-too-large") return new Refusal(413, code, message);
   return new Refusal(code === "refused" ? 400 : 503, code, message);
-}
-
-class Refusal extends Error {
-  readonly answer: readonly [status: number, body: object | null, headers: OutgoingHttpHeaders];
-
-  constructor(status: number, code: string, message: string, headers: OutgoingHttpHeaders = {}, mayHaveExecuted = false) {
-    super(message);
-    this.answer = [status, { error: { code, message, mayHaveExecuted } }, headers];
-  }
 }
 
 function targetOf({ url = "/", headers, headersDistinct }: IncomingMessage) {

@@ -30,9 +30,11 @@ export function clientCommands(session: Session): Command {
     unpause: acting(1, () => pause.stop()),
     reply: acting(2, ([word]) => {
       const mode = lowerOf(word);
-      if (mode === "on" || mode === "off") session.replies = mode;
-      else if (mode !== "skip") throw syntaxError();
-      else if (session.replies !== "off") session.replies = "skip-next";
+      if (mode === "on") session.unwantedReplies = 0;
+      else if (mode === "off") session.unwantedReplies = Number.POSITIVE_INFINITY;
+      // SKIP omits two replies: to this command, and to the next one.
+      else if (mode === "skip") session.unwantedReplies = Math.max(2, session.unwantedReplies);
+      else throw syntaxError();
     }),
     info: answering(1, () => verbatim([...connections].filter((peer) => peer.session === session))),
     list: answering(-1, ([option, ...values]) => {
@@ -63,6 +65,9 @@ function isNormal(word: Word): boolean {
   throw new ReplyError(`ERR Unknown client type '${asciiOf(word)}'`);
 }
 
+const remoteOf = ({ socket }: Peer) => `${socket.remoteAddress}:${socket.remotePort}`;
+const localOf = ({ socket }: Peer) => `${socket.localAddress}:${socket.localPort}`;
+
 function kill(session: Session, args: Args) {
   // `CLIENT KILL <address>` is the older form of this command.
   const isOld = args.length === 1;
@@ -74,8 +79,8 @@ function kill(session: Session, args: Args) {
       const id = /^\d{1,15}$/.test(text) ? Number(text) : 0;
       if (id === 0) throw new ReplyError("ERR client-id should be greater than 0");
       found = found.filter((peer) => peer.session.id === id);
-    } else if (option === "ADDR") found = found.filter((peer) => peer.addresses.remote === text);
-    else if (option === "LADDR") found = found.filter((peer) => peer.addresses.local === text);
+    } else if (option === "ADDR") found = found.filter((peer) => remoteOf(peer) === text);
+    else if (option === "LADDR") found = found.filter((peer) => localOf(peer) === text);
     else if (option === "TYPE") found = isNormal(value) ? found : [];
     else if (option === "USER") {
       if (text !== "default") throw new ReplyError(`ERR No such user '${text}'`);
@@ -91,13 +96,14 @@ function kill(session: Session, args: Args) {
 }
 
 /** Returns one line of CLIENT LIST. Fields about Redis's internals, such as its buffers, have fixed values. */
-function lineOf({ session, addresses, since, heardAt, bytes }: Peer): string {
+function lineOf(peer: Peer): string {
+  const { session, socket, since, heardAt, receivedBytes } = peer;
   const secondsFrom = (time: number) => Math.floor((performance.now() - time) / 1000);
   const { id, name, database, protocol, transaction, lastCommand } = session;
   const fields = {
     id,
-    addr: addresses.remote,
-    laddr: addresses.local,
+    addr: remoteOf(peer),
+    laddr: localOf(peer),
     fd: -1,
     name,
     age: secondsFrom(since),
@@ -108,16 +114,16 @@ function lineOf({ session, addresses, since, heardAt, bytes }: Peer): string {
     psub: 0,
     ssub: 0,
     multi: transaction?.queued.length ?? -1,
-    qbuf: bytes.received,
+    qbuf: receivedBytes,
     "qbuf-free": 0,
-    "argv-mem": bytes.received,
+    "argv-mem": receivedBytes,
     "multi-mem": transaction?.bytes ?? 0,
     rbs: 0,
     rbp: 0,
     obl: 0,
     oll: 0,
-    omem: bytes.unsent,
-    "tot-mem": bytes.received + bytes.unsent + (transaction?.bytes ?? 0),
+    omem: socket.writableLength,
+    "tot-mem": receivedBytes + socket.writableLength + (transaction?.bytes ?? 0),
     events: "r",
     cmd: lastCommand,
     user: "default",

@@ -5,17 +5,16 @@ import { type Args, asciiOf } from "./words.js";
 export interface Command {
   /** Number of words, including the command's name. -2 means at least 2 words. */
   readonly arity: number;
-  readonly run: (args: Args) => Step;
-  /** Replaces `run` inside a transaction, where a command must be a single operation. */
-  readonly runAsOne: (args: Args) => Step;
+  /** `isQueued` is true inside a transaction, where a command must be a single operation. */
+  readonly run: (args: Args, isQueued?: boolean) => Step;
   /** The subcommands, such as ID and LIST for CLIENT. */
   readonly parts?: Commands;
 }
 
 export type Commands = Readonly<Record<string, Command>>;
 
-export function command(arity: number, run: Command["run"], runAsOne = run): Command {
-  return { arity, run, runAsOne };
+export function command(arity: number, run: Command["run"]): Command {
+  return { arity, run };
 }
 
 export function group(name: string, others: Commands): Command {
@@ -29,7 +28,7 @@ export function group(name: string, others: Commands): Command {
     if (!takes(known, args.length + 1)) throw wrongNumber(`${name.toLowerCase()}|${text.toLowerCase()}`);
     return known.run(args);
   };
-  return { ...command(-2, run), parts };
+  return { arity: -2, run, parts };
 }
 
 export function commandIn(commands: Commands, name: string): Command | undefined {
@@ -89,7 +88,7 @@ export function together(
   expected?: Expected,
 ): OperationStep {
   const valuesOf = (text: string | null) =>
-    ((JSON.parse(text ?? "[]") as MultiResults) ?? []).map((value) => {
+    (JSON.parse(text ?? "[]") as MultiResults).map((value) => {
       if (typeof value === "object" && value !== null) throw new ReplyError(`ERR ${value.refused}`);
       return value;
     });
@@ -104,13 +103,13 @@ export function combined(steps: readonly Step[], expected: Expected): OperationS
   const operations = steps.filter((step) => step.kind === "operation");
   return operating(
     multiText({ if: expected, do: operations.map(({ operation }) => operation) }),
-    (value) => (value === null ? { nothing: true } : repliesOf(steps, JSON.parse(value) as NonNullable<MultiResults>)),
+    (value) => (value === null ? { nothing: true } : repliesOf(steps, JSON.parse(value) as MultiResults)),
     Math.min(...operations.map(({ deadline }) => deadline)),
   );
 }
 
 /** @param results one for each step that is an operation */
-export function repliesOf(steps: readonly Step[], results: NonNullable<MultiResults>): readonly Reply[] {
+export function repliesOf(steps: readonly Step[], results: MultiResults): readonly Reply[] {
   let at = 0;
   return steps.map((step) => {
     if (step.kind === "reply") return step.reply;

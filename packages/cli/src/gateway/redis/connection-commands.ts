@@ -1,3 +1,4 @@
+import { tokenCheck } from "@bft/replica";
 import { clientCommands, nameOf } from "./client-commands.js";
 import { acting, answering, type Command, type Commands, command, commandIn, group, replying, takes } from "./command.js";
 import { matcher } from "./glob.js";
@@ -8,7 +9,7 @@ import { type Args, asciiOf, integerOf, lowerOf, wordOf } from "./words.js";
 
 const CONFIG = { save: "", appendonly: "yes", appendfsync: "always", databases: "1" };
 
-export function connectionCommands(session: Session, all: () => Commands): Commands {
+export function connectionCommands(session: Session): Commands {
   return {
     ping: answering(-1, (args) => {
       if (args.length > 1) throw wrongNumber("ping");
@@ -30,36 +31,35 @@ export function connectionCommands(session: Session, all: () => Commands): Comma
       }),
       get: answering(-2, (patterns) => {
         const matchers = patterns.map((pattern) => matcher(Buffer.from(lowerOf(pattern))));
-        return { pairs: Object.entries(CONFIG).filter(([name]) => matchers.some((matches) => matches(Buffer.from(name)))) };
+        return { pairs: Object.entries(CONFIG).filter(([name]) => matchers.some((matches) => matches(name))) };
       }),
     }),
-    command: commandCommand(session.gateway.commands, all),
+    command: commandCommand(session),
     info: answering(-1, (sections) => ({ verbatim: infoText(session, sections) })),
   };
 }
 
 function authenticate(session: Session, args: Args): void {
   if (args.length > 2) throw syntaxError();
-  const [user, token] = args.length === 1 ? [null, args[0]] : [asciiOf(args[0]), args[1]];
-  const { access } = session.gateway;
-  if (!access.needsToken) {
+  const user = args.length === 1 ? null : asciiOf(args[0]);
+  const { token } = session.gateway;
+  if (token === null) {
     if (user === "default") return;
     throw new ReplyError(
       "ERR AUTH <password> called without any password configured for the default user. Are you sure your configuration is correct?",
     );
   }
-  if ((user !== null && user !== "default") || token === undefined || !access.isToken(token))
+  if ((user !== null && user !== "default") || !tokenCheck(token)(args.at(-1) ?? ""))
     throw new ReplyError("WRONGPASS invalid username-password pair or user is disabled.");
   session.isTrusted = true;
 }
 
 function hello(session: Session, args: Args): Reply {
   const [version, ...options] = args;
-  const text = asciiOf(version);
-  if (version !== undefined && !/^-?\d{1,18}$/.test(text))
-    throw new ReplyError("ERR Protocol version is not an integer or out of range");
-  if (version !== undefined && text !== "2" && text !== "3") throw new ReplyError("NOPROTO unsupported protocol version");
-  let name: string | null = null;
+  const text = version === undefined ? String(session.protocol) : asciiOf(version);
+  if (!/^-?\d{1,18}$/.test(text)) throw new ReplyError("ERR Protocol version is not an integer or out of range");
+  if (text !== "2" && text !== "3") throw new ReplyError("NOPROTO unsupported protocol version");
+  let { name } = session;
   for (let i = 0; i < options.length; i++) {
     const option = wordOf(options[i]);
     if (option === "AUTH" && i + 2 < options.length) {
@@ -72,8 +72,8 @@ function hello(session: Session, args: Args): Reply {
     throw new ReplyError(
       "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select the RESP protocol version at the same time",
     );
-  if (name !== null) session.name = name;
-  if (version !== undefined) session.protocol = text === "3" ? 3 : 2;
+  session.name = name;
+  session.protocol = text === "3" ? 3 : 2;
   const { protocol: proto, id } = session;
   const facts = { server: "redis", version: REDIS_VERSION, proto, id, mode: "standalone", role: "master", modules: [] };
   return { pairs: Object.entries(facts) };
@@ -124,46 +124,40 @@ function infoText(session: Session, args: Args): string {
 /** Says which words of a command are keys. Word 0 is the command's name, and -1 is the last word. */
 type Places = readonly [first: number, last: number, step: number];
 
-const NO_KEYS: Places = [0, 0, 0];
-const ONE_KEY: Places = [1, 1, 1];
 const WITHOUT_KEYS = ["keys", "scan", "dbsize", "flushdb", "flushall", "script", "eval", "evalsha"];
-const SEVERAL_KEYS: Readonly<Record<string, Places>> = {
-  ...Object.fromEntries(["mget", "del", "unlink", "exists", "touch", "watch"].map((name) => [name, [1, -1, 1]])),
-  mset: [1, -1, 2],
-  msetnx: [1, -1, 2],
-};
+const SEVERAL_KEYS = ["mget", "del", "unlink", "exists", "touch", "watch"];
 const READING = "get mget strlen getrange substr exists touch type keys scan dbsize ttl pttl expiretime pexpiretime".split(" ");
 const FLAGS = { read: ["readonly"], write: ["write"], scripting: ["noscript", "movablekeys"], connection: [] };
 
-function commandCommand(data: Commands, all: () => Commands): Command {
-  const isData = (name: string) => commandIn(data, name) !== undefined || name === "watch";
+function commandCommand(session: Session): Command {
   const placesOf = (name: string): Places => {
-    if (!isData(name) || WITHOUT_KEYS.includes(name)) return NO_KEYS;
-    return SEVERAL_KEYS[name] ?? ONE_KEY;
+    if (!session.usesData(name) || WITHOUT_KEYS.includes(name)) return [0, 0, 0];
+    if (name === "mset" || name === "msetnx") return [1, -1, 2];
+    return SEVERAL_KEYS.includes(name) ? [1, -1, 1] : [1, 1, 1];
   };
   const categoryOf = (name: string) => {
-    if (!isData(name)) return "connection";
+    if (!session.usesData(name)) return "connection";
     if (/^(?:eval|script)/.test(name)) return "scripting";
     return READING.includes(name) ? "read" : "write";
   };
   const describe = (name: string): Reply => {
     const [word = "", part, ...more] = name.split("|");
-    const known = commandIn(all(), word);
+    const known = commandIn(session.commands, word);
     const described = part === undefined ? known : commandIn(known?.parts ?? {}, part);
     if (described === undefined || more.length > 0) return null;
     const flags = FLAGS[categoryOf(word)].map((status) => ({ status }));
     return [name, described.arity, flags, ...placesOf(word), [], [], [], partsOf(name, described).map(describe)];
   };
-  const names = () => Object.entries(all()).flatMap(([name, known]) => [name, ...partsOf(name, known)]);
+  const names = () => Object.entries(session.commands).flatMap(([name, known]) => [name, ...partsOf(name, known)]);
   const partsOf = (name: string, { parts = {} }: Command) => Object.keys(parts).map((part) => `${name}|${part}`);
-  const describeAll = () => Object.keys(all()).map(describe);
+  const describeAll = () => Object.keys(session.commands).map(describe);
 
   const about = group("COMMAND", {
-    count: answering(1, () => Object.keys(all()).length),
+    count: answering(1, () => Object.keys(session.commands).length),
     list: answering(-1, ([filter, by, value, ...more]) => {
       if (filter === undefined) return names();
       if (wordOf(filter) !== "FILTERBY" || value === undefined || more.length > 0) throw syntaxError();
-      if (wordOf(by) === "PATTERN") return names().filter((name) => matcher(value)(Buffer.from(name)));
+      if (wordOf(by) === "PATTERN") return names().filter(matcher(value));
       if (wordOf(by) === "MODULE") return [];
       if (wordOf(by) !== "ACLCAT") throw syntaxError();
       return names().filter((name) => categoryOf(name.split("|")[0] ?? "") === lowerOf(value));
@@ -176,7 +170,7 @@ function commandCommand(data: Commands, all: () => Commands): Command {
 
   function keysIn(words: Args): readonly Buffer[] {
     const name = lowerOf(words[0]);
-    const known = commandIn(all(), name);
+    const known = commandIn(session.commands, name);
     if (known === undefined) throw new ReplyError("ERR Invalid command specified");
     if (!takes(known, words.length)) throw new ReplyError("ERR Invalid number of arguments specified for command");
     if (name.startsWith("eval")) return words.slice(3, 3 + Number(asciiOf(words[2])));

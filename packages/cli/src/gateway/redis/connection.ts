@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { lacksRoom, type MultiResults, type OperationResult } from "@bft/core";
 import { reasonOf } from "../../command-line/errors.js";
-import { type Call, canWrite, GAVE_UP_MS, NotAnsweredError } from "../requests.js";
+import { canWrite, GAVE_UP_MS, NotAnsweredError } from "../requests.js";
 import { type Ask, combined, repliesOf, replying, type Step } from "./command.js";
 import { CommandParser, ProtocolError } from "./parser.js";
 import { errorReply, type Reply, ReplyError, writeReply } from "./reply.js";
@@ -11,8 +11,6 @@ const WAITING_BYTES_MAX = 131_072;
 const TOGETHER_MAX = 500;
 const TOGETHER_BYTES_MAX = 60_000;
 const LAST_WORDS_MS = 1000;
-
-export type Timeouts = Pick<Call, "timeoutMs" | "readTimeoutMs">;
 
 /** A command, with the state of the session just after the command was read. */
 interface Read extends Readonly<Pick<Session, "protocol" | "lastCommand" | "hasStarted">> {
@@ -25,9 +23,7 @@ export class Connection implements Peer {
   readonly session: Session;
   readonly since = performance.now();
   heardAt = this.since;
-  readonly #socket: Socket;
-  readonly #timeouts: Timeouts;
-  readonly #onDone: () => void;
+  readonly socket: Socket;
   readonly #parser = new CommandParser();
   readonly #waiting: Read[] = [];
   /** How many commands can share a request. The number halves if a request turns out too large, and doubles after each one that fits. */
@@ -42,12 +38,9 @@ export class Connection implements Peer {
   #workedAt = 0;
   #commandBytes = 0;
 
-  /** @param onDone called once the connection is closed and all its commands are done */
-  constructor(socket: Socket, session: Session, timeouts: Timeouts, onDone: () => void) {
-    this.#socket = socket;
+  constructor(socket: Socket, session: Session) {
+    this.socket = socket;
     this.session = session;
-    this.#timeouts = timeouts;
-    this.#onDone = onDone;
     this.#parser.isTrusted = session.isTrusted;
     socket.on("data", (chunk: Buffer) => {
       if (this.#isComplete || this.#isEnding) return;
@@ -60,13 +53,8 @@ export class Connection implements Peer {
     socket.on("close", () => this.#hangUp());
   }
 
-  get addresses(): Peer["addresses"] {
-    const { remoteAddress, remotePort, localAddress, localPort } = this.#socket;
-    return { remote: `${remoteAddress}:${remotePort}`, local: `${localAddress}:${localPort}` };
-  }
-
-  get bytes(): Peer["bytes"] {
-    return { received: this.#commandBytes + this.#parser.bytes, unsent: this.#socket.writableLength };
+  get receivedBytes(): number {
+    return this.#commandBytes + this.#parser.bytes;
   }
 
   finish(): void {
@@ -76,7 +64,7 @@ export class Connection implements Peer {
 
   kill(): void {
     this.#isEnding = true;
-    this.#socket.destroy();
+    this.socket.destroy();
   }
 
   endIfSlow(patienceMs: number): void {
@@ -105,7 +93,7 @@ export class Connection implements Peer {
   async #work(): Promise<void> {
     if (this.#isWorking) return;
     this.#isWorking = true;
-    const socket = this.#socket;
+    const socket = this.socket;
     try {
       while (!this.#isEnding) {
         const taken = this.#take();
@@ -119,7 +107,9 @@ export class Connection implements Peer {
           continue;
         }
         this.#most = Math.min(TOGETHER_MAX, 2 * this.#most);
-        this.#count(taken, replies, performance.now() - beganAt);
+        const tookMs = performance.now() - beganAt;
+        for (const [i, { lastCommand, hasStarted }] of taken.entries())
+          this.session.gateway.statistics.note(lastCommand, hasStarted, replies[i] ?? null, tookMs);
         const wanted = replies.filter((_, i) => taken[i]?.isSilent !== true);
         this.#write(wanted, first.protocol);
         if (taken.some(({ step }) => step.kind === "reply" && step.isLast)) return this.#close();
@@ -134,16 +124,10 @@ export class Connection implements Peer {
       this.#isWorking = false;
       this.#workedAt = performance.now();
       this.#commandBytes = 0;
-      if (socket.destroyed) this.#onDone();
-      else socket.resume();
-    }
-  }
-
-  #count(taken: readonly Read[], replies: readonly Reply[], tookMs: number): void {
-    for (const [i, { lastCommand, hasStarted }] of taken.entries()) {
-      const reply = replies[i] ?? null;
-      const error = typeof reply === "object" && reply !== null && "error" in reply ? reply.error : null;
-      this.session.gateway.statistics.note(lastCommand, tookMs, error, hasStarted);
+      if (socket.destroyed) {
+        this.session.gateway.connections.delete(this);
+        this.session.forget();
+      } else socket.resume();
     }
   }
 
@@ -202,7 +186,7 @@ export class Connection implements Peer {
       const result = await this.#execute(operation, deadline);
       if (others.length > 0 && lacksRoom(result)) return null;
       const { ok, value } = result;
-      const together = () => (others.length === 0 ? [value] : (JSON.parse(value ?? "[]") as NonNullable<MultiResults>));
+      const together = () => (others.length === 0 ? [value] : (JSON.parse(value ?? "[]") as MultiResults));
       return repliesOf(steps, ok ? together() : operations.map(() => ({ refused: value })));
     } catch (error) {
       if (!(error instanceof NotAnsweredError)) throw error;
@@ -211,9 +195,9 @@ export class Connection implements Peer {
   }
 
   async #execute(operation: string, deadline?: number): Promise<OperationResult> {
-    const { requests, watching } = this.session.gateway;
+    const { requests, watching, timeoutMs, readTimeoutMs } = this.session.gateway;
     if (this.#isAbandoned) throw new NotAnsweredError("closed", "the program has closed its connection", false);
-    const { results } = await requests.execute([operation], { ...this.#timeouts, from: this, deadline });
+    const { results } = await requests.execute([operation], { timeoutMs, readTimeoutMs, from: this, deadline });
     const result = results[0] as OperationResult;
     if (result.ok) noteWrites(watching, operation, result.value);
     return result;
@@ -230,15 +214,15 @@ export class Connection implements Peer {
   #write(replies: readonly Reply[], protocol: 2 | 3): void {
     const parts: (string | Uint8Array)[] = [];
     for (const reply of replies) writeReply(parts, reply, protocol);
-    if (!this.#socket.destroyed && this.#socket.writable)
-      this.#socket.write(Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part) : part))));
+    if (this.socket.writable)
+      this.socket.write(Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part) : part))));
   }
 
   /** Keeps reading for a while. Closing a socket with unread data would reset it, and the program might lose the last reply. */
   #close(): void {
     this.#isEnding = true;
-    this.#socket.end();
-    setTimeout(() => this.#socket.destroy(), LAST_WORDS_MS).unref();
+    this.socket.end();
+    setTimeout(() => this.socket.destroy(), LAST_WORDS_MS).unref();
   }
 }
 

@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { type KeysPage, keyBytes, valueBytes } from "@bft/core";
-import type { Ask, Command, Commands, OperationStep, Step } from "./command.js";
+import type { Command, Commands, OperationStep, Step } from "./command.js";
 import { command, operating, paging, together } from "./command.js";
 import { matcher } from "./glob.js";
 import { OK, type Reply, ReplyError, syntaxError, wrongNumber } from "./reply.js";
@@ -70,11 +70,9 @@ function getAndExpire(now: Now, [key, ...options]: Args): Step {
 
 function expire(now: Now, option: ExpiryOption, name: string): Command {
   return command(-3, ([key, time, ...words]) => {
-    const conditions = words.map((word) => {
-      const condition = lowerOf(word);
-      if (["nx", "xx", "gt", "lt"].includes(condition)) return condition;
-      throw new ReplyError(`ERR Unsupported option ${word}`);
-    });
+    const unknown = words.find((word) => !["nx", "xx", "gt", "lt"].includes(lowerOf(word)));
+    if (unknown !== undefined) throw new ReplyError(`ERR Unsupported option ${unknown}`);
+    const conditions = words.map(lowerOf);
     const has = (condition: string) => conditions.includes(condition);
     if (has("nx") && (has("xx") || has("gt") || has("lt")))
       throw new ReplyError("ERR NX and XX, GT or LT options at the same time are not compatible");
@@ -126,42 +124,43 @@ function countOf(word: string): Command {
 
 const pageOf = (text: string | null): KeysPage => JSON.parse(text ?? '{"keys":[],"next":null}') as KeysPage;
 
-async function* pages(ask: Ask): AsyncGenerator<readonly string[]> {
-  for (let next: string | null = ""; next !== null; ) {
-    const page = pageOf(await ask(`keys ${PAGE_KEYS}${next === "" ? "" : ` ${next}`}`));
-    yield page.keys;
-    next = page.next;
-  }
-}
-
-/** For use inside MULTI. A transaction is a single operation, so it can read only one page of keys. */
-function allKeys(reply: (keys: readonly string[]) => Reply): OperationStep {
-  return operating(`keys ${PAGE_KEYS}`, (text) => {
-    const { keys, next } = pageOf(text);
-    if (next !== null) throw new ReplyError(`ERR inside MULTI, this command works with up to ${PAGE_KEYS} keys`);
-    return reply(keys);
+/** Calls `add` with each page of keys. `add` returns the reply for all pages so far. */
+function allKeys(isQueued: boolean, add: (keys: readonly string[]) => Reply): Step {
+  const firstPage = `keys ${PAGE_KEYS}`;
+  if (isQueued)
+    return operating(firstPage, (text) => {
+      const { keys, next } = pageOf(text);
+      if (next !== null) throw new ReplyError(`ERR inside MULTI, this command works with up to ${PAGE_KEYS} keys`);
+      return add(keys);
+    });
+  return paging(async (ask) => {
+    let page = pageOf(await ask(firstPage));
+    while (page.next !== null) {
+      add(page.keys);
+      page = pageOf(await ask(`${firstPage} ${page.next}`));
+    }
+    return add(page.keys);
   });
 }
 
-function keys([pattern]: Args): Step {
+function keys([pattern]: Args, isQueued = false): Step {
   const matches = matcher(pattern);
-  return paging(async (ask) => {
-    const found: Uint8Array[] = [];
-    let bytes = 0;
-    for await (const page of pages(ask))
-      for (const key of page.map(keyBytes).filter(matches)) {
-        bytes += key.length;
-        if (bytes > KEYS_BYTES_MAX) throw new ReplyError("ERR too many keys match; go through them with SCAN");
-        found.push(key);
-      }
+  const found: Uint8Array[] = [];
+  let bytes = 0;
+  return allKeys(isQueued, (page) => {
+    for (const key of page.map(keyBytes).filter(matches)) {
+      bytes += key.length;
+      if (bytes > KEYS_BYTES_MAX) throw new ReplyError("ERR too many keys match; go through them with SCAN");
+      found.push(key);
+    }
     return found;
   });
 }
 
-function countKeys(): Step {
-  return paging(async (ask) => {
-    let count = 0;
-    for await (const page of pages(ask)) count += page.length;
+function countKeys(_: Args, isQueued = false): Step {
+  let count = 0;
+  return allKeys(isQueued, (page) => {
+    count += page.length;
     return count;
   });
 }
@@ -201,14 +200,9 @@ function scan(): Command {
   });
 }
 
-function flushAsOne(args: Args): Step {
+function flush(args: Args, isQueued = false): Step {
   if (args.length > 1 || (args.length === 1 && !["ASYNC", "SYNC"].includes(wordOf(args[0])))) throw syntaxError();
-  return operating("empty", () => OK);
-}
-
-function flush(args: Args): Step {
-  // This call only checks the arguments.
-  flushAsOne(args);
+  if (isQueued) return operating("empty", () => OK);
   return paging(async (ask) => {
     for (let last = await ask("clear"); last !== null; ) last = await ask(`clear ${last}`);
     return OK;
@@ -258,10 +252,10 @@ export function dataCommands(now: Now): Commands {
     pttl: timeLeft(now, 1, true),
     expiretime: timeLeft(now, 1000, false),
     pexpiretime: timeLeft(now, 1, false),
-    keys: command(2, keys, ([pattern]) => allKeys((all) => all.map(keyBytes).filter(matcher(pattern)))),
+    keys: command(2, keys),
     scan: scan(),
-    dbsize: command(1, countKeys, () => allKeys((all) => all.length)),
-    flushdb: command(-1, flush, flushAsOne),
-    flushall: command(-1, flush, flushAsOne),
+    dbsize: command(1, countKeys),
+    flushdb: command(-1, flush),
+    flushall: command(-1, flush),
   };
 }

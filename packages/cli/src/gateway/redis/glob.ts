@@ -1,3 +1,5 @@
+import { asciiOf, type Word } from "./words.js";
+
 /** A pattern with more parts than this matches nothing, because no key is that long. */
 const PARTS_MAX = 1000;
 
@@ -6,8 +8,8 @@ const PART = /\*+|\?|\[(\^?)((?:\\.|[^\]]-.|[^\]])*)\]?|\\?(.)/gs;
 const PART_OF_CLASS = /\\(.)|(.)-(.)|./gs;
 
 /** Matches keys against a Redis pattern such as `user:*`, in a time proportional to the pattern's length times the key's. */
-export function matcher(pattern: Uint8Array = Buffer.alloc(0)): (key: Uint8Array) => boolean {
-  const parts = Array.from(latin1(pattern).matchAll(PART), ([part, not, listed, byte]) => {
+export function matcher(pattern: Word): (key: Uint8Array | string) => boolean {
+  const parts = Array.from(asciiOf(pattern).matchAll(PART), ([part, not, listed, byte]) => {
     if (byte !== undefined) return escaped(byte);
     if (listed !== undefined) return `[${not}${listed.replace(PART_OF_CLASS, rangeText)}]`;
     return part === "?" ? "." : "*";
@@ -18,7 +20,7 @@ export function matcher(pattern: Uint8Array = Buffer.alloc(0)): (key: Uint8Array
   // Each `*` takes the shortest match. The lookahead prevents backtracking to longer matches, which would be very slow.
   const middle = others.map((text, i) => `(?=(.*?${text}))\\${i + 1}`).join("");
   const expression = new RegExp(`^${start}${middle}${end === undefined ? "" : `.*${end}`}$`, "s");
-  return (key) => expression.test(latin1(key));
+  return (key) => expression.test(asciiOf(Buffer.from(key)));
 }
 
 function rangeText(part: string, byte = part, from = byte, to = from): string {
@@ -27,8 +29,4 @@ function rangeText(part: string, byte = part, from = byte, to = from): string {
 
 function escaped(byte: string): string {
   return `\\x${Buffer.from(byte, "latin1").toString("hex")}`;
-}
-
-function latin1(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 }

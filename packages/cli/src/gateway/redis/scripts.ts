@@ -22,8 +22,9 @@ const expireIn =
     return ifOwner(lock, `expire ${lock.key} ${deadline} ${when}`, deadline);
   };
 
-const extend: Use = (lock, [time, replaces], now) => {
-  if (asciiOf(replaces) !== "0") return expireIn("PX", "xx")(lock, time === undefined ? [] : [time], now);
+const extend: Use = (lock, times, now) => {
+  const [time, replaces] = times;
+  if (asciiOf(replaces) !== "0") return expireIn("PX", "xx")(lock, times, now);
   return ifOwner(lock, `prolong ${lock.key} ${integerOf(time)}`, now());
 };
 
@@ -62,7 +63,7 @@ export function scriptCommands(now: Now): Commands {
   const loaded = new Map<string, Use>();
   const find = (digest: string) => KNOWN.get(digest) ?? loaded.get(digest);
 
-  function load(script: Buffer = Buffer.alloc(0)): { readonly digest: string; readonly use: Use } {
+  function load(script: Buffer = Buffer.alloc(0)): string {
     const digest = createHash("sha1").update(script).digest("hex");
     const use = find(digest) ?? recognised(asciiOf(script));
     if (use === null)
@@ -70,24 +71,22 @@ export function scriptCommands(now: Now): Commands {
     if (!KNOWN.has(digest)) loaded.set(digest, use);
     const [oldest = ""] = loaded.keys();
     if (loaded.size > LOADED_MAX) loaded.delete(oldest);
-    return { digest, use };
+    return digest;
   }
 
-  function run(use: Use, [count, key, token, ...args]: Args): OperationStep {
+  function run(digest: string, [count, key, token, ...args]: Args): OperationStep {
+    const use = find(digest);
+    if (use === undefined) throw new ReplyError("NOSCRIPT No matching script. Please use EVAL.");
     if (integerOf(count) !== 1n || token === undefined)
       throw new ReplyError("ERR a script for a lock needs one key, and the owner's token");
     return use({ key: keyOf(key), token: textOf(token) }, args, now);
   }
 
   return {
-    eval: command(-3, ([script, ...args]) => run(load(script).use, args)),
-    evalsha: command(-3, ([digest, ...args]) => {
-      const use = find(lowerOf(digest));
-      if (use === undefined) throw new ReplyError("NOSCRIPT No matching script. Please use EVAL.");
-      return run(use, args);
-    }),
+    eval: command(-3, ([script, ...args]) => run(load(script), args)),
+    evalsha: command(-3, ([digest, ...args]) => run(lowerOf(digest), args)),
     script: group("SCRIPT", {
-      load: answering(2, ([script]) => load(script).digest),
+      load: answering(2, ([script]) => load(script)),
       exists: answering(-2, (digests) => digests.map((digest) => (find(lowerOf(digest)) === undefined ? 0 : 1))),
       flush: acting(-1, () => loaded.clear()),
       kill: answering(1, () => ({ error: "NOTBUSY No scripts in execution right now." })),

@@ -1,8 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import type { Access } from "../access.js";
-import type { Requests } from "../requests.js";
-import { Connection, type Timeouts } from "./connection.js";
+import { Connection } from "./connection.js";
 import { connectionCommands } from "./connection-commands.js";
 import { dataCommands } from "./data-commands.js";
 import { Pause } from "./pause.js";
@@ -11,9 +9,7 @@ import { scriptCommands } from "./scripts.js";
 import { type Gateway, Session } from "./session.js";
 import { Statistics } from "./statistics.js";
 
-export interface RedisOptions extends Timeouts {
-  readonly access: Access;
-  readonly requests: Requests;
+export interface RedisOptions extends Pick<Gateway, "token" | "requests" | "timeoutMs" | "readTimeoutMs"> {
   readonly connectionsMax?: number;
   /** How long a program can be silent inside a command, and how long it can take to send the token. */
   readonly patienceMs?: number;
@@ -21,16 +17,16 @@ export interface RedisOptions extends Timeouts {
 
 const KEEP_ALIVE_MS = 60_000;
 
-export function redisServer({ access, requests, connectionsMax = 512, patienceMs = 30_000, ...timeouts }: RedisOptions) {
+export function redisServer({ connectionsMax = 512, patienceMs = 30_000, ...given }: RedisOptions) {
   const connections = new Set<Connection>();
   const now = () => {
-    const time = requests.now();
+    const time = given.requests.now();
     if (time === null) throw new ReplyError("UNAVAILABLE too few replicas have said what time it is; nothing was changed");
     return time;
   };
   const commands = { ...dataCommands(now), ...scriptCommands(now) };
   const pause = new Pause();
-  const gateway: Gateway = { access, requests, commands, connections, watching: new Set(), statistics: new Statistics(), pause };
+  const gateway: Gateway = { ...given, commands, connections, watching: new Set(), statistics: new Statistics(), pause };
   let lastId = 0;
   const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_MS, allowHalfOpen: true };
   const server = createServer(options, (socket) => {
@@ -41,12 +37,7 @@ export function redisServer({ access, requests, connectionsMax = 512, patienceMs
       return;
     }
     gateway.statistics.totals.total_connections_received += 1;
-    const session = new Session(++lastId, gateway, connectionCommands);
-    const connection = new Connection(socket, session, timeouts, () => {
-      connections.delete(connection);
-      session.forget();
-    });
-    connections.add(connection);
+    connections.add(new Connection(socket, new Session(++lastId, gateway, connectionCommands)));
   });
   // End slow connections, so that they cannot use up `connectionsMax`.
   const endSlow = () => {
@@ -56,11 +47,10 @@ export function redisServer({ access, requests, connectionsMax = 512, patienceMs
   return {
     server,
     async finish(): Promise<void> {
-      const closed = once(server, "close");
       server.close();
       pause.stop();
       for (const connection of connections) connection.finish();
-      await closed;
+      await once(server, "close");
     },
     close() {
       clearInterval(looking);

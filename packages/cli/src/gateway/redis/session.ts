@@ -1,8 +1,9 @@
+import type { Socket } from "node:net";
 import { type MultiResults, multiText, readMulti, sum } from "@bft/core";
-import type { Access } from "../access.js";
-import { type Requests, writtenKey } from "../requests.js";
+import type { Call, Requests } from "../requests.js";
 import type { Commands, Expected, Step } from "./command.js";
-import { acting, combined, command, commandIn, paging, repliesOf, replying, takes } from "./command.js";
+import { acting, answering, combined, command, commandIn, paging, repliesOf, replying, takes } from "./command.js";
+import { COMMAND_LIMITS, type Words } from "./parser.js";
 import type { Pause } from "./pause.js";
 import { errorReply, OK, ReplyError, wrongNumber } from "./reply.js";
 import type { Statistics } from "./statistics.js";
@@ -22,11 +23,11 @@ interface Transaction {
 }
 
 /** What all connections of a gateway share. */
-export interface Gateway {
-  readonly access: Access;
+export interface Gateway extends Pick<Call, "timeoutMs" | "readTimeoutMs"> {
+  readonly token: string | null;
   readonly requests: Requests;
   readonly commands: Commands;
-  readonly connections: ReadonlySet<Peer>;
+  readonly connections: Set<Peer>;
   readonly watching: Set<Session>;
   statistics: Statistics;
   readonly pause: Pause;
@@ -35,11 +36,11 @@ export interface Gateway {
 /** A program's connection, as other programs see it. Times are from `performance.now()`. */
 export interface Peer {
   readonly session: Session;
-  readonly addresses: Readonly<Record<"remote" | "local", string>>;
+  readonly socket: Socket;
   readonly since: number;
   readonly heardAt: number;
-  /** `received` is the size of the commands that are not done yet. `unsent` is the size of the replies that wait to be sent. */
-  readonly bytes: Readonly<Record<"received" | "unsent", number>>;
+  /** The size of the commands that are not done yet. */
+  readonly receivedBytes: number;
   kill(): void;
 }
 
@@ -55,26 +56,26 @@ export class Session {
   protocol: 2 | 3 = 2;
   name = "";
   database = 0;
-  /** The mode set by CLIENT REPLY. `skip` omits one reply. `skip-next` omits two: to CLIENT REPLY SKIP, and to the next command. */
-  replies: "on" | "off" | "skip-next" | "skip" = "on";
+  /** How many of the next replies the program has turned off with CLIENT REPLY. */
+  unwantedReplies = 0;
   /** A name such as `client|list`, or null if the latest command is unknown. */
   lastCommand: string | null = null;
   /** False if the latest command was refused without running. INFO counts such commands as rejected. */
   hasStarted = false;
   isTrusted: boolean;
   transaction: Transaction | null = null;
-  readonly #commands: Commands;
+  readonly commands: Commands;
   readonly #watched = new Map<string, string | null>();
   /** True if a watched key was written, even with the same value. */
   #isTouched = false;
 
-  constructor(id: number, gateway: Gateway, ownCommands: (session: Session, all: () => Commands) => Commands) {
+  constructor(id: number, gateway: Gateway, ownCommands: (session: Session) => Commands) {
     this.id = id;
     this.gateway = gateway;
-    this.isTrusted = !gateway.access.needsToken;
-    this.#commands = {
+    this.isTrusted = gateway.token === null;
+    this.commands = {
       ...gateway.commands,
-      ...ownCommands(this, () => this.#commands),
+      ...ownCommands(this),
       multi: acting(1, () => {
         // Redis uses exactly this text, and a client might check for it.
         if (this.transaction !== null) throw new ReplyError("ERR MULTI calls can not be nested");
@@ -87,27 +88,27 @@ export class Session {
       }),
       watch: command(-2, (args) => this.#watch(args.map(keyOf))),
       unwatch: acting(1, () => this.forget()),
-      reset: command(1, () => {
+      reset: answering(1, () => {
         this.#discard();
         this.protocol = 2;
         this.name = "";
         this.database = 0;
-        this.replies = "on";
-        this.isTrusted = !gateway.access.needsToken;
-        return replying({ status: "RESET" });
+        this.unwantedReplies = 0;
+        this.isTrusted = gateway.token === null;
+        return { status: "RESET" };
       }),
     };
   }
 
-  step(words: readonly Buffer[] | "too-large"): Step {
+  step(words: Words): Step {
     this.lastCommand = null;
     this.hasStarted = false;
-    if (words === "too-large") throw this.#refuse("ERR the command is too large: all its words together can have at most 64 KiB");
+    if (words === "too-large") throw this.#refuse(`ERR the command is too large: it can have at most ${COMMAND_LIMITS}`);
     const [name, ...args] = words;
     const word = lowerOf(name);
     if (!this.isTrusted && !["auth", "hello", "quit", "reset"].includes(word))
       throw new ReplyError("NOAUTH Authentication required.");
-    const known = commandIn(this.#commands, word);
+    const known = commandIn(this.commands, word);
     if (known === undefined) {
       const shown = args.slice(0, 20).map((arg) => `'${asciiOf(arg).slice(0, 128)}' `);
       throw this.#refuse(`ERR unknown command '${asciiOf(name).slice(0, 128)}', with args beginning with: ${shown.join("")}`);
@@ -135,7 +136,7 @@ export class Session {
     const copies = args.map((arg) => Buffer.from(new Uint8Array(arg).buffer));
     transaction.queued.push(() => {
       this.#checkDatabase(word);
-      return known.runAsOne(copies);
+      return known.run(copies, true);
     });
     return replying({ status: "QUEUED" });
   }
@@ -145,18 +146,21 @@ export class Session {
     if (index !== 0n) throw new ReplyError("ERR DB index is out of range");
   }
 
+  usesData(word: string): boolean {
+    return word === "watch" || Object.hasOwn(this.gateway.commands, word);
+  }
+
   /** A program might ignore that its SELECT failed. Without this check, it would then change other programs' data in database 0. */
   #checkDatabase(word: string): void {
-    if (this.database !== 0 && (word === "watch" || commandIn(this.gateway.commands, word) !== undefined))
+    if (this.database !== 0 && this.usesData(word))
       throw new ReplyError(`ERR there is no database ${this.database}, only database 0; send SELECT 0 to use it`);
   }
 
   /** Call this once for each command, after `step`. Returns true if the program wants no reply to it. */
   takesSilence(): boolean {
-    const { replies } = this;
-    if (replies === "skip-next") this.replies = "skip";
-    else if (replies === "skip") this.replies = "on";
-    return replies !== "on";
+    if (this.unwantedReplies === 0) return false;
+    this.unwantedReplies -= 1;
+    return true;
   }
 
   forget(): void {
@@ -227,16 +231,19 @@ export class Session {
   }
 }
 
+/** The kv operations that write a single key. */
+const WRITING = new Set(["set", "put", "del", "cas", "incr", "add", "sum", "append", "overwrite", "expire", "prolong"]);
+
 /** A write must abort a watcher's EXEC even if the value stays the same. The cluster only compares values, so note writes here. */
 export function noteWrites(sessions: ReadonlySet<Session>, operation: string, value: string | null): void {
   // An operation that returns null has written nothing.
   if (sessions.size === 0 || value === null) return;
   const multi = readMulti(operation);
   if (multi !== null) {
-    const results = (JSON.parse(value) as MultiResults) ?? [];
+    const results = JSON.parse(value) as MultiResults;
     for (const [i, result] of results.entries()) if (typeof result === "string") noteWrites(sessions, multi.do[i] ?? "", result);
     return;
   }
-  const key = writtenKey(operation);
-  if (key !== null) for (const session of sessions) session.noteWrite(key);
+  const [word = "", key = ""] = operation.split(" ", 2);
+  if (WRITING.has(word)) for (const session of sessions) session.noteWrite(key);
 }

@@ -1,4 +1,4 @@
-import { EXPIRING_KEY_LENGTH_MAX, keyText, valueText } from "@bft/core";
+import { EXPIRING_KEY_LENGTH_MAX, fitsInt64, isInt64, keyText, valueText } from "@bft/core";
 import { ReplyError, syntaxError } from "./reply.js";
 
 export type Args = readonly Buffer[];
@@ -7,7 +7,6 @@ export type Word = Buffer | undefined;
 const EMPTY = Buffer.alloc(0);
 /** The kv service accepts deadlines up to the year 287396. The gateway shortens later deadlines to that limit. */
 const DEADLINE_MAX = BigInt(Number.MAX_SAFE_INTEGER - 1);
-const [INTEGER_MIN, INTEGER_MAX] = [-(2n ** 63n), 2n ** 63n - 1n];
 
 export const asciiOf = (word: Word): string => (word ?? EMPTY).toString("latin1");
 export const wordOf = (word: Word): string => asciiOf(word).toUpperCase();
@@ -31,9 +30,8 @@ export function keyOf(word: Word): string {
 
 export function integerOf(word: Word): bigint {
   const text = asciiOf(word);
-  const value = /^(?:0|-?[1-9]\d{0,18})$/.test(text) ? BigInt(text) : INTEGER_MAX + 1n;
-  if (value < INTEGER_MIN || value > INTEGER_MAX) throw new ReplyError("ERR value is not an integer or out of range");
-  return value;
+  if (!isInt64(text)) throw new ReplyError("ERR value is not an integer or out of range");
+  return BigInt(text);
 }
 
 const EXPIRIES = {
@@ -56,7 +54,7 @@ export function deadlineOf(now: Now, option: ExpiryOption, word: Word, name: str
   const { unit, fromNow } = EXPIRIES[option];
   const amount = integerOf(word);
   const deadline = amount * unit + (fromNow ? BigInt(now()) : 0n);
-  const isPossible = amount * unit >= INTEGER_MIN && deadline <= INTEGER_MAX && (amount > 0n || !isPositive);
+  const isPossible = fitsInt64(amount * unit) && fitsInt64(deadline) && (amount > 0n || !isPositive);
   if (!isPossible) throw new ReplyError(`ERR invalid expire time in '${name}' command`);
   if (deadline <= BigInt(now())) return 0;
   return deadline < DEADLINE_MAX ? Number(deadline) : Number(DEADLINE_MAX);
