@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getOrCreate, IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation } from "@bft/core";
-import { bearerOf, requireUtf8, TextError, tokenCheck } from "@bft/replica";
+import { bearerOf, reasonOf, requireUtf8, TextError, tokenCheck } from "@bft/replica";
 import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
 import { bodyOf, Refusal, type Reply, SLOW } from "./body.js";
 import { whyForeign } from "./foreign.js";
@@ -104,7 +104,7 @@ export function httpServer({ token, requests, timeoutMs, health, openapi }: Http
     const allow = ALLOWED[method ?? "*"];
     if (request.method === "OPTIONS") return [204, null, { allow }];
     if (request.method !== method && !(method === "GET" && request.method === "HEAD"))
-      throw new Refusal(405, "wrong-method", `use ${method} ${path}`, { allow });
+      throw new Refusal(405, "wrong-method", `use ${method ?? "OPTIONS"} ${path}`, { allow });
     if (path === "/openapi.json") return [200, openapi];
     if (path === "/operations") return [200, await execute(request, accept)];
     const now = health();
@@ -180,8 +180,7 @@ function operationsIn(body: Buffer): readonly string[] {
 
 function refusalOf(error: unknown): Refusal {
   if (error instanceof Refusal) return error;
-  if (!(error instanceof NotAnsweredError))
-    return new Refusal(500, "failed", "the gateway failed; its output says why", {}, true);
+  if (!(error instanceof NotAnsweredError)) return new Refusal(500, "failed", `the gateway failed: ${reasonOf(error)}`, {}, true);
   const { code, message, mayHaveExecuted } = error;
   if (mayHaveExecuted) return new Refusal(504, code, message, {}, true);
   if (code === "operation-too-large") return new Refusal(413, code, message);
