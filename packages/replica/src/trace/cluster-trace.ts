@@ -116,7 +116,16 @@ export class ClusterTrace {
   causalEvents(down: ReadonlySet<number>): Generator<TraceEvent> {
     const clients = groupBy(this.histories.events, (event) => ("client" in event ? event.client : -1));
     const replicas = this.#readers.map((reader, id) => withEnds(reader.events(), id, down.has(id)));
-    return mergedCausally([...clients.values(), ...replicas]);
+    return mergedCausally([...clients.values(), ...replicas, this.#earlyCrashes(down)]);
+  }
+
+  /** A replica that is killed right after its first start has no trace. It counts as down from the beginning. */
+  #earlyCrashes(down: ReadonlySet<number>): readonly TraceEvent[] {
+    return this.#traces.flatMap(({ folder }, replica) => {
+      if (!down.has(replica) || traceSegments(folder, true).length > 0) return [];
+      const at = beginningOf(this.#cluster, this.#traces);
+      return Number.isFinite(at) ? { at, kind: "crashed", replica } : [];
+    });
   }
 
   summaries(): readonly TraceSummary[] {
