@@ -21,8 +21,8 @@ describe("bft replay", function () {
   /** Returns the exit code and the output of `bft replay --json`, without starting `bft`. */
   async function replay(id: number) {
     const cluster = await loadCluster(lab.cluster);
-    const { report, facts } = replayAll({ dir: lab.cluster, cluster, replica: id, life: null }, () => undefined);
-    return { code: replayExitCode(report), ...replayJson(report, facts) };
+    const report = replayAll({ dir: lab.cluster, cluster, replica: id, life: null }, () => undefined);
+    return { code: replayExitCode(report), ...replayJson(report) };
   }
 
   type Replayed = Awaited<ReturnType<typeof replay>>;

@@ -52,8 +52,8 @@ export default clusterCommand({
       output.answer(seen, inputLines(seen, width));
       return seen.divergence === null ? 0 : 1;
     }
-    const { report, facts } = replayAll(request, (life) => output.progress(`run ${life}`));
-    output.answer(replayJson(report, facts), replayLines(report, facts, width));
+    const report = replayAll(request, (life) => output.progress(`run ${life}`));
+    output.answer(replayJson(report), replayLines(report, width));
     const before = await beforeOf(cluster);
     if (before !== null) output.hint(beforeText(before, `replay ${replica}`));
     return replayExitCode(report);

@@ -1,7 +1,6 @@
 import { type Effect, happeningText, type Input, type MessageBase, replicaId, runsOf, sum, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import type { ReplayedLife, ReplayReport, ReplayWish } from "@bft/replica";
-import { calendarTime, dirFlag, hasEnded, replayReplica, replicaProcess } from "@bft/replica";
+import { dirFlag, type ReplayedLife, type ReplayWish, replayReplica, replicaProcess } from "@bft/replica";
 import { isHere } from "../cluster/cluster.js";
 import { CliError } from "../command-line/errors.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
@@ -10,24 +9,13 @@ import { clockTime, counted, printable, timeSpan } from "../terminal/text.js";
 /** @throws CliError if nothing is recorded, ClusterError if the replica's key or service cannot be used */
 export function replayAll(request: ReplayWish, onLife: (life: number) => void) {
   const { dir, cluster, replica } = request;
-  const isOurs = isHere({ dir, config: cluster }, replica);
-  const running = isOurs ? replicaProcess(dir, replica)?.state === "running" : null;
+  const running = isHere({ dir, config: cluster }, replica) ? replicaProcess(dir, replica)?.state === "running" : null;
   const report = replayReplica(request, onLife);
   if (report.lives.length === 0 && report.unreadable === 0) throw nothingRecorded(request);
-  const { until = null, boot = null } = report.lives.findLast((life) => life.until !== null) ?? {};
-  const facts = {
-    ...identityOf(request),
-    untilMs: until === null ? null : calendarTime(request, until, boot),
-    nowMs: Date.now(),
-    running,
-    /** True if the replica's own signatures are compared. That needs its key on this machine. */
-    signatures: isOurs && !hasEnded(dir),
-    dirFlag: dirFlag(dir),
-  };
-  return { report, facts };
+  return { ...report, ...identityOf(request), nowMs: Date.now(), running, dirFlag: dirFlag(dir) };
 }
 
-export type ReplayFacts = ReturnType<typeof replayAll>["facts"];
+export type ReplayReport = ReturnType<typeof replayAll>;
 
 export function nothingRecorded({ dir, cluster, replica, life }: ReplayWish): CliError {
   const at = dirFlag(dir);
@@ -48,16 +36,16 @@ export function identityOf({ cluster, replica }: ReplayWish) {
 /** A running replica records several inputs per second. After this long without one, its recording has stopped. */
 const SILENT_MS = 10_000;
 
-export function replayLines(report: ReplayReport, facts: ReplayFacts, width: number): readonly Line[] {
-  const { lives, unreadable } = report;
+export function replayLines(report: ReplayReport, width: number): readonly Line[] {
+  const { lives, unreadable, hasKey } = report;
   const unread = `${counted(unreadable, "file")} of the recording cannot be read at all`;
   const keyless = "the replica's own signatures were not compared, because its key is not here";
   return [
-    ...paragraph(headText(report, facts), width),
-    ...lives.flatMap((life) => lifeLines(life, facts, width)),
+    ...paragraph(headText(report), width),
+    ...lives.flatMap((life) => lifeLines(life, report, width)),
     ...(unreadable === 0 ? [] : paragraph(unread, width, "warn")),
-    ...lives.flatMap((life) => divergenceLines(life, facts, width)),
-    ...(facts.signatures ? [] : paragraph(keyless, width, "dim")),
+    ...lives.flatMap((life) => divergenceLines(life, report, width)),
+    ...(hasKey ? [] : paragraph(keyless, width, "dim")),
     verdictLine(report),
   ];
 }
@@ -75,7 +63,7 @@ export function replayExitCode(report: ReplayReport): 0 | 1 | 2 {
   return ({ same: 0, diverged: 1, unknown: 2 } as const)[replayVerdict(report)];
 }
 
-function headText({ lives }: ReplayReport, { protocol, replica, untilMs, nowMs, running }: ReplayFacts): string {
+function headText({ lives, protocol, replica, untilMs, nowMs, running }: ReplayReport): string {
   const head = `replica ${replica} (${protocol}), ${counted(lives.length, "recorded run")}`;
   if (untilMs === null) return `${head}, from before this machine was last started`;
   const age = Math.max(0, nowMs - untilMs);
@@ -84,9 +72,9 @@ function headText({ lives }: ReplayReport, { protocol, replica, untilMs, nowMs, 
   return `${head}, until ${clockTime(untilMs)}, ${timeSpan(age)} ago${stopped}`;
 }
 
-function lifeLines(life: ReplayedLife, facts: ReplayFacts, width: number): readonly Line[] {
+function lifeLines(life: ReplayedLife, { protocol, replica, dirFlag }: ReplayReport, width: number): readonly Line[] {
   const { notDone, inputs, inputsDone, effects, viewsEntered, statesInstalled, tornBytes, reached } = life;
-  const words = wordsOf(facts.protocol);
+  const words = wordsOf(protocol);
   const rows: Line[] = [];
   const add = (text: string, tone: Tone) => {
     const label = rows.length === 0 ? `run ${life.life}` : "";
@@ -105,7 +93,7 @@ function lifeLines(life: ReplayedLife, facts: ReplayFacts, width: number): reado
   }
   if (notDone !== null && !hasDiverged(life)) {
     const what = inputsDone > 0 ? "the rest cannot be replayed" : `${counted(inputs, "input")} cannot be replayed`;
-    add(`${what}: ${notDoneText(life, facts.replica, facts.dirFlag)}`, "warn");
+    add(`${what}: ${notDoneText(life, replica, dirFlag)}`, "warn");
   }
   if (inputs === 0 && notDone === null) add("no recorded inputs", "plain");
   if (tornBytes > 0 && notDone === null)
@@ -113,14 +101,14 @@ function lifeLines(life: ReplayedLife, facts: ReplayFacts, width: number): reado
   return rows;
 }
 
-function divergenceLines({ life, lastDone }: ReplayedLife, facts: ReplayFacts, width: number): readonly Line[] {
+function divergenceLines({ life, lastDone }: ReplayedLife, report: ReplayReport, width: number): readonly Line[] {
   if (!lastDone?.divergence) return [];
   const { number, input, recorded: recordedKinds, effects, divergence } = lastDone;
   const { index, recorded, now, thrown } = divergence;
-  const { replica, dirFlag } = facts;
+  const { replica, dirFlag } = report;
   const effect = effects[index];
   const difference = `effect ${index + 1}: recorded ${recorded ?? "none"}, now ${now ?? "none"}`;
-  const details = effect === undefined ? "" : ` (${effectText(effect, facts)})`;
+  const details = effect === undefined ? "" : ` (${effectText(effect, report)})`;
   const texts = [`recorded: ${kindsText(recordedKinds)}`];
   if (thrown === null) {
     texts.push(`now:      ${kindsText(effects.map(({ kind }) => kind))}`);
@@ -128,7 +116,7 @@ function divergenceLines({ life, lastDone }: ReplayedLife, facts: ReplayFacts, w
   } else texts.push(`now:      it throws: ${thrown}`);
   return [
     [],
-    ...paragraph(`differs: run ${life}, input ${number}: ${inputText(input, facts)}`, width, "bad"),
+    ...paragraph(`differs: run ${life}, input ${number}: ${inputText(input, report)}`, width, "bad"),
     ...texts.flatMap((text) => paragraph(text, width, "plain", span("  "))),
     ...paragraph(
       `The same inputs must always have the same effects. Unless bft or Node.js has changed since the recording, this is a bug in bft. Please report it with the output of bft --version and of: bft replay ${replica} --run ${life} --to ${number} --json${dirFlag}. Keep the cluster's folder to reproduce the bug, but do not publish it, because it contains secret keys.`,
@@ -151,23 +139,23 @@ function verdictLine(report: ReplayReport): Line {
 }
 
 /** This format is stable: fields can be added, but existing ones never change. */
-export function replayJson(report: ReplayReport, facts: ReplayFacts) {
-  const { protocol, replica, running, untilMs, signatures } = facts;
+export function replayJson(report: ReplayReport) {
+  const { protocol, replica, running, untilMs, hasKey, unreadable, lives } = report;
   return {
     replica,
     protocol,
     running,
-    signatures,
+    signatures: hasKey,
     verdict: replayVerdict(report),
     until: untilMs === null ? null : new Date(untilMs).toISOString(),
-    unreadable: report.unreadable,
-    lives: report.lives.map(({ lastDone, until: _, boot: __, reached, ...life }) => ({
+    unreadable,
+    lives: lives.map(({ lastDone, until: _, boot: __, reached, ...life }) => ({
       ...life,
       reached: reached && { view: reached.view, lastExecuted: reached.lastExecuted, lowWaterMark: reached.lowWaterMark },
       divergence: lastDone?.divergence
         ? {
             number: lastDone.number,
-            input: inputText(lastDone.input, facts),
+            input: inputText(lastDone.input, report),
             index: lastDone.divergence.index,
             recorded: lastDone.recorded,
             now: lastDone.effects.map(({ kind }) => kind),

@@ -1,17 +1,17 @@
 import type { Effect, MachineStatus, MessageBase } from "@bft/core";
-import type { NotDone, ReplayedInput, ReplayedLife, ReplayReport } from "@bft/replica";
+import type { NotDone, ReplayedInput, ReplayedLife } from "@bft/replica";
 import { expect } from "chai";
-import { kindsText, type ReplayFacts, replayExitCode, replayJson, replayLines, replayVerdict } from "../../src/replay/replay.js";
+import { kindsText, type ReplayReport, replayExitCode, replayJson, replayLines, replayVerdict } from "../../src/replay/replay.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 
-const facts: ReplayFacts = {
+const facts = {
   protocol: "pbft",
   replica: 1,
   replicas: 4,
   untilMs: 10_000,
   nowMs: 10_250,
   running: false,
-  signatures: true,
+  hasKey: true,
   dirFlag: " --dir lab",
 };
 const whole: ReplayedLife = {
@@ -29,7 +29,7 @@ const whole: ReplayedLife = {
   reached: { view: 1, lastExecuted: 12, lowWaterMark: 8 } as MachineStatus,
   lastDone: null,
 };
-const divergence = { index: 1, recorded: "persist", now: "start-timer", thrown: null };
+const divergence = { index: 1, recorded: "persist", now: "start-timer", thrown: null } as const;
 const lastDone: ReplayedInput = {
   number: 17,
   at: 5,
@@ -44,11 +44,11 @@ const lastDone: ReplayedInput = {
 const diverged = { lastDone, notDone: { kind: "diverged", detail: null } } as const;
 
 function report(...lives: readonly Partial<ReplayedLife>[]): ReplayReport {
-  return { lives: lives.map((each, index) => ({ ...whole, life: index, ...each })), unreadable: 0 };
+  return { ...facts, lives: lives.map((each, index) => ({ ...whole, life: index, ...each })), unreadable: 0 };
 }
 
-function text(of: ReplayReport, change: Partial<ReplayFacts> = {}): string {
-  return replayLines(of, { ...facts, ...change }, 400)
+function text(of: ReplayReport, change: Partial<ReplayReport> = {}): string {
+  return replayLines({ ...of, ...change }, 400)
     .map(lineText)
     .join("\n");
 }
@@ -120,12 +120,12 @@ describe("the output of `bft replay`", () => {
   });
 
   it("fits the available width", () => {
-    const lines = replayLines(report(diverged, notDone("beginning-gone")), facts, 80);
+    const lines = replayLines(report(diverged, notDone("beginning-gone")), 80);
     for (const line of lines) expect(lineWidth(line), lineText(line)).to.be.at.most(80);
   });
 
   it("has a JSON form with the same facts", () => {
-    const json = replayJson(report(diverged, {}), facts);
+    const json = replayJson(report(diverged, {}));
     expect(json).to.deep.include({ replica: 1, protocol: "pbft", verdict: "diverged", until: "1970-01-01T00:00:10.000Z" });
     expect(json.lives[0]?.divergence).to.deep.equal({
       number: 17,

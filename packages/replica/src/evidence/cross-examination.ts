@@ -3,7 +3,7 @@ import { bindingOf, claimsIn, EvidenceBook } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { recordedMessages } from "../recording/recording-reader.js";
+import { recordedMessages } from "../recording/recording.js";
 import { mergedByTime } from "../trace/merge.js";
 import type { FoundProof } from "./proofs.js";
 

@@ -1,36 +1,15 @@
 import { crc32 } from "node:zlib";
 import type { Effect, Input, MessageBase, Principal, Signed } from "@bft/core";
 import { type Envelope, principalOf, ROLE_CODES, SIGNATURE_BYTES } from "@bft/net";
-import * as v from "valibot";
 import type { RingBounds } from "../disk/ring.js";
 import { orNull } from "../errors.js";
-import { natural } from "../text.js";
 
 /** Each file (segment) of a recording is a sequence of items. An item has a length, a CRC-32, a kind and a body. Numbers are big-endian. */
-export const RECORDING_VERSION = 2;
-
 export const ITEM = { header: 1, base: 2, entries: 3, record: 4, baseEnd: 5, input: 6 } as const;
 
 export const RECORDING_BOUNDS: RingBounds = { segmentBytesMax: 8 << 20, totalBytesMax: 64 << 20, segmentsMax: 256 };
 
-export const headerSchema = v.object({
-  version: v.literal(RECORDING_VERSION),
-  clusterId: v.string(),
-  replica: natural,
-  protocol: v.string(),
-  /** Identifies the boot of the machine. Times from different boots can't be compared. */
-  boot: v.nullable(v.string()),
-  /** Identifies a run of the process by the number of its first segment. */
-  life: natural,
-  /** The base is what the replica started with. It is in this segment, is in an earlier one, or was too large to record. */
-  base: v.picklist(["here", "earlier", "too-large"]),
-  /** Number of this run's inputs in earlier segments. */
-  inputsBefore: natural,
-});
-export type RecordingHeader = v.InferOutput<typeof headerSchema>;
-
 const FRAME_BYTES = 8;
-const ITEM_BYTES_MAX = 64 << 20;
 /** A larger id means that the data is damaged. */
 const ID_MAX = 0xffff;
 
@@ -126,7 +105,7 @@ export function* itemsIn(segment: Buffer): Generator<Item> {
   for (let at = 0; at + FRAME_BYTES < segment.length; ) {
     const length = segment.readUInt32BE(at);
     const end = at + FRAME_BYTES + length;
-    if (length === 0 || length > ITEM_BYTES_MAX || end > segment.length) return;
+    if (length === 0 || end > segment.length) return;
     const content = segment.subarray(at + FRAME_BYTES, end);
     if (crc32(content) !== segment.readUInt32BE(at + 4)) return;
     yield { kind: content.readUInt8(), body: content.subarray(1), end };

@@ -9,12 +9,8 @@ import { serviceOf } from "../cluster/service.js";
 import { bootId, traceNow } from "../disk/machine-clock.js";
 import { ClusterError, orNull, reasonOf } from "../errors.js";
 import { measuredClock } from "../trace/replica-clock.js";
-import type { RecordedBase } from "./base.js";
-import { checksum, type EffectMark, markKind, type RawInput, type RecordedInput, type RecordingHeader } from "./format.js";
-import { type NoBase, type RecordingPart, readRecording } from "./recording-reader.js";
-
-/** The first effect that differs from the recording. `recorded` and `now` are kinds of effects, or null if there is no effect. */
-type Divergence = Readonly<{ index: number; recorded: string | null; now: string | null; thrown: string | null }>;
+import { checksum, type EffectMark, markKind, type RawInput, type RecordedInput } from "./format.js";
+import { type NoBase, type RecordedBase, type RecordingHeader, type RecordingPart, readRecording } from "./recording.js";
 
 /** Why a run can't be replayed to its end. */
 export interface NotDone {
@@ -22,15 +18,7 @@ export interface NotDone {
   readonly detail: string | null;
 }
 
-export interface ReplayedInput {
-  readonly number: number;
-  readonly at: number;
-  readonly input: Input<MessageBase>;
-  readonly effects: readonly Effect<MessageBase>[];
-  /** The kinds of the recorded effects. */
-  readonly recorded: readonly string[];
-  readonly divergence: Divergence | null;
-}
+export type ReplayedInput = ReturnType<typeof step> & Readonly<{ number: number; at: number }>;
 
 export type ReplayedLife = ReturnType<typeof lifeOf>;
 
@@ -63,8 +51,6 @@ interface ReplayWith {
   /** Tests pass a modified protocol, so that the replay differs. */
   readonly protocolOf?: (name: string) => Protocol;
 }
-
-export type ReplayReport = ReturnType<typeof replayOf>;
 
 /** A machine is pure, so the same inputs must have the same effects. After a difference, the rest of the run is skipped. */
 export function replayOf(recording: Iterable<RecordingPart>, { ports, service, onLife, protocolOf = protocolNamed }: ReplayWith) {
@@ -115,8 +101,8 @@ export function replayOf(recording: Iterable<RecordingPart>, { ports, service, o
       replica = null;
       return;
     }
-    const { effects, divergence } = step(replica.machine, input, marks);
-    life.lastDone = { number, at, input, effects, recorded: marks.map(markKind), divergence };
+    life.lastDone = { number, at, ...step(replica.machine, input, marks) };
+    const { effects, divergence } = life.lastDone;
     life.inputsDone += 1;
     life.effects += divergence?.index ?? effects.length;
     if (divergence === null) {
@@ -144,6 +130,7 @@ export function inputOf(raw: RawInput, { codec }: Pick<Protocol, "codec">): Inpu
   return { kind: "message", via, signed: { kind: message.kind, signer, message, payload, signature, attachment } };
 }
 
+/** `recorded` has the kinds of the recorded effects. `divergence` describes the first effect that differs from them. */
 function step(machine: Machine<MessageBase>, input: Input<MessageBase>, marks: readonly EffectMark[]) {
   let effects: readonly Effect<MessageBase>[] = [];
   let thrown: string | null = null;
@@ -154,11 +141,10 @@ function step(machine: Machine<MessageBase>, input: Input<MessageBase>, marks: r
   }
   let index = 0;
   while (isSame(marks[index], effects[index])) index += 1;
-  const mark = marks[index];
-  const recorded = mark === undefined ? null : markKind(mark);
-  const now = effects[index]?.kind ?? null;
-  const differs = recorded !== null || now !== null || thrown !== null;
-  return { effects, divergence: differs ? { index, recorded, now, thrown } : null };
+  const recorded = marks.map(markKind);
+  const differs = index < marks.length || index < effects.length || thrown !== null;
+  const divergence = differs ? { index, recorded: recorded[index] ?? null, now: effects[index]?.kind ?? null, thrown } : null;
+  return { input, effects, recorded, divergence };
 }
 
 function isSame(mark: EffectMark | undefined, effect: Effect<MessageBase> | undefined): boolean {
@@ -170,11 +156,13 @@ function isSame(mark: EffectMark | undefined, effect: Effect<MessageBase> | unde
 export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null; upTo?: number }>;
 
 /** Uses the replica's service, and also its key if that is on this machine. @throws ClusterError if either can't be used */
-export function replayReplica(wish: ReplayWish, onLife?: ReplayWith["onLife"]): ReplayReport {
+export function replayReplica(wish: ReplayWish, onLife?: ReplayWith["onLife"]) {
   const { dir, cluster, replica } = wish;
   const service = serviceOf(dir, cluster);
   const hasKey = accessTo(dir, cluster, replica) === "here" && !hasEnded(dir);
-  return replayOf(recordedParts(wish), { service, onLife, ports: hasKey ? portsOf(keyringOf(wish)) : portsWithoutKey(wish) });
+  const ports = hasKey ? portsOf(keyringOf(wish)) : portsWithoutKey(wish);
+  const report = replayOf(recordedParts(wish), { service, onLife, ports });
+  return { ...report, hasKey, untilMs: endOf(wish, report.lives) };
 }
 
 export function* recordedParts({ dir, cluster, replica, life, upTo }: ReplayWish): Generator<RecordingPart> {
@@ -193,8 +181,10 @@ export function* recordedParts({ dir, cluster, replica, life, upTo }: ReplayWish
   }
 }
 
-/** Converts a recorded time to milliseconds since 1970. Returns null if the replica's machine has restarted since. */
-export function calendarTime({ dir, replica }: ReplayWish, at: number, boot: string | null): number | null {
+/** The time of the last input, in milliseconds since 1970. Null if the replica's machine has restarted since. */
+function endOf({ dir, replica }: ReplayWish, lives: readonly ReplayedLife[]): number | null {
+  const { until: at = null, boot = null } = lives.findLast(({ until }) => until !== null) ?? {};
+  if (at === null) return null;
   const measured = measuredClock(new ClusterPaths(dir), replica);
   if (measured !== null) return measured.boot === boot ? at - measured.aheadMs : null;
   return boot === null || boot !== bootId() ? null : Date.now() - (traceNow() - at);
@@ -223,7 +213,7 @@ function portsWithoutKey({ cluster, replica }: ReplayWish): Ports {
     sign,
     verify: (signer, payload, signature) =>
       signer.role === "replica" && signer.id === replica && hasMark(signature)
-        ? sign(payload).every((byte, index) => byte === signature[index])
+        ? Buffer.compare(sign(payload), signature) === 0
         : keys.verifyMessage(signer, payload, signature),
   };
 }

@@ -5,7 +5,7 @@ import type { HostObserver } from "@bft/net";
 import { replicaConfigOf } from "../cluster/config.js";
 import { EvidenceFolder, verdictOn } from "../evidence/proofs.js";
 import { resultsDependOn } from "../processes/process-file.js";
-import { RecordingWriter } from "../recording/recording-writer.js";
+import { RecordingWriter } from "../recording/recording.js";
 import { earlierClustersOf } from "../succession/earlier-clusters.js";
 import { ReplicaTrace } from "../trace/replica-trace.js";
 import { keepBeginning } from "../trace/segment-packer.js";

@@ -17,7 +17,7 @@ import {
   replyComparison,
   verifyProofText,
 } from "../../src/evidence/proofs.js";
-import { RecordingWriter } from "../../src/recording/recording-writer.js";
+import { RecordingWriter } from "../../src/recording/recording.js";
 import { Folders } from "../support/folders.js";
 
 const PBFT = protocolNamed("pbft");

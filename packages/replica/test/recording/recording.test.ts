@@ -2,7 +2,7 @@ import { appendFileSync, readdirSync, readFileSync, truncateSync, writeFileSync 
 import { join } from "node:path";
 import { type Input, type MessageBase, type SeqNum, sameEntries, treeOf } from "@bft/core";
 import { expect } from "chai";
-import { readRecording, recordedMessages } from "../../src/recording/recording-reader.js";
+import { readRecording, recordedMessages } from "../../src/recording/recording.js";
 import { Folders } from "../support/folders.js";
 import { CLUSTER, config, read, recordRun, request } from "./support.js";
 

@@ -4,7 +4,7 @@ import { type Effect, type Input, InvariantError, type Machine, type MessageBase
 import { protocolNamed } from "@bft/core/protocols";
 import { expect } from "chai";
 import { checksum } from "../../src/recording/format.js";
-import { type RecordingPart, readRecording } from "../../src/recording/recording-reader.js";
+import { type RecordingPart, readRecording } from "../../src/recording/recording.js";
 import { type ReplayedLife, replayOf } from "../../src/recording/replay.js";
 import { Folders } from "../support/folders.js";
 import { CLUSTER, kv, PBFT, recordRun, replicaPorts, request } from "./support.js";

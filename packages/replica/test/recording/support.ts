@@ -16,7 +16,7 @@ import {
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { generateKeyPair, Keyring, portsOf, selectScheme } from "@bft/net";
-import { type RecordingOptions, RecordingWriter } from "../../src/recording/recording-writer.js";
+import { type RecordingOptions, RecordingWriter } from "../../src/recording/recording.js";
 import { type ReadRecording, readParts } from "./parts.js";
 
 export const CLUSTER = "c0".repeat(16);
