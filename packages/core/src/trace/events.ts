@@ -65,13 +65,13 @@ const behaviourText = ({ behaviour }: { readonly behaviour: string | null }) =>
 const REPLICA_EVENTS = {
   ...REPORTS,
   started: kind(
-    { view: natural, lastExecuted: natural, lowWaterMark: natural, abstaining: boolean },
+    { view, lastExecuted: natural, lowWaterMark: natural, abstaining: boolean },
     ({ view, lastExecuted, lowWaterMark, abstaining }) =>
       `starts: view ${viewName(view)}, executed ${lastExecuted}, stable ${lowWaterMark}${abstaining ? ", abstains" : ""}`,
   ),
   /** A new cluster continues the old one (replication/succession.ts). `isNew` is true if the replica was no member before. */
   "cluster-entered": kind(
-    { seq: natural, stateDigest: text, replicas: natural, faults: natural, isNew: boolean },
+    { seq, stateDigest: text, replicas: natural, faults: natural, isNew: boolean },
     ({ seq, stateDigest, replicas, faults, isNew }) =>
       `${isNew ? "joins" : "continues in"} the cluster after ${seq}: state ${shortDigest(stateDigest)}, ${replicas} replicas, f = ${faults}`,
   ),
@@ -87,13 +87,10 @@ const REPLICA_EVENTS = {
   behaves: kind({ behaviour: orNull(text) }, behaviourText),
   broke: kind({ error: text }, ({ error }) => `stops because of a bug: ${error}`),
   /** The replica itself signed the message. `id` comes from `messageIdOf`. */
-  sent: kind(
-    { id: text, to: list(natural), statement },
-    ({ to, statement: said }) => `to ${idsText(to)}: ${statement.say(said)}`,
-  ),
+  sent: kind({ id: text, to: list(natural), statement }, ({ to, statement: said }) => `to ${idList(to)}: ${statement.say(said)}`),
   relayed: kind(
     { id: text, to: list(natural), signer: text, message: text },
-    ({ to, message, signer }) => `forwards to ${idsText(to)}: ${message} from ${signer}`,
+    ({ to, message, signer }) => `forwards to ${idList(to)}: ${message} from ${signer}`,
   ),
   /** The machine received a message with a valid signature. `via` is the signer, or a replica that relayed the message. */
   took: kind(
@@ -127,8 +124,8 @@ const REPLICA_EVENTS = {
       id: text,
       client: natural,
       timestamp: natural,
-      seq: natural,
-      view: natural,
+      seq,
+      view,
       /** False for a read that got no sequence number of its own (TOCS '02 §5.1.3). */
       ordered: boolean,
       results,
@@ -137,7 +134,7 @@ const REPLICA_EVENTS = {
       `replies to client ${client} #${timestamp}: ${resultsText(results)} at ${seq} in view ${viewName(view)}`,
   ),
   "checkpoint-stable": kind(
-    { seq: natural, stateDigest: text },
+    { seq, stateDigest: text },
     ({ seq, stateDigest }) => `checkpoint ${seq} is stable: state ${shortDigest(stateDigest)}`,
   ),
   /** `from` is the claimed signer; for `budget-exceeded`, the replica that delivered the message. `id` is null if unknown. */
@@ -149,7 +146,7 @@ const REPLICA_EVENTS = {
   refused: kind({ peer: orNull(text), reason: text }, ({ peer, reason }) => `refuses ${peer ?? "an unknown peer"}: ${reason}`),
   "link-fault": kind(
     { towards: list(natural), fault: orNull(text) },
-    ({ towards, fault }) => `links to ${idsText(towards)}: ${fault ?? "no faults"}`,
+    ({ towards, fault }) => `links to ${idList(towards)}: ${fault ?? "no faults"}`,
   ),
   evidence: kind(
     { accused: natural, first: statement, second: statement },
@@ -172,7 +169,7 @@ const CLIENT_EVENTS = {
   /** A read got no quorum (TOCS '02 §5.1.3), or the client's session was replaced. */
   "fell-back": kind({ from: natural, timestamp: natural }, ({ from, timestamp }) => `submits #${from} again as #${timestamp}`),
   answered: kind(
-    { timestamp: natural, seq: natural, results },
+    { timestamp: natural, seq, results },
     ({ timestamp, results, seq }) => `gets the answer to #${timestamp}: ${resultsText(results)} at ${seq}`,
   ),
   /** The client keeps its key, but no longer waits for the answers to its earlier requests. */
@@ -186,7 +183,7 @@ const WORLD_EVENTS = {
   /** `core` lists the replicas that are connected and correct from now on. Every request must finish within `withinMs`. */
   healed: kind(
     { core: list(natural), withinMs: time },
-    ({ core, withinMs }) => `the network heals; ${idsText(core)} must finish within ${Math.round(withinMs * 1000) / 1000} ms`,
+    ({ core, withinMs }) => `the network heals; ${idList(core)} must finish within ${Math.round(withinMs * 1000) / 1000} ms`,
   ),
   delivered: kind({ id: text, from: text, to: text, message: text }, ({ from, to, message }) => `${from} -> ${to}: ${message}`),
   lost: kind(
@@ -269,6 +266,6 @@ function resultsText(results: readonly OperationResult[]): string {
   return texts.join(", ");
 }
 
-function idsText(ids: readonly number[]): string {
+export function idList(ids: readonly number[]): string {
   return ids.join(", ") || "none";
 }

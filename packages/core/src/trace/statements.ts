@@ -13,8 +13,7 @@ const claim = {
 };
 export interface ViewChangeClaim extends Struct<typeof claim> {}
 
-const voteKind = (name: string) =>
-  kind(vote, ({ seq, view, digest }) => `${name} ${seq} in view ${viewName(view)}: ${shortDigest(digest)}`);
+const voteKind = (name: string) => kind(vote, (one) => `${name} ${voteText(one, "in view")}`);
 
 /** What a message between replicas says, without the signature. */
 const STATEMENTS = {
@@ -45,11 +44,11 @@ const STATEMENTS = {
     ({ view, values }) => `accept in ${viewName(view)}: ${valuesText(values) || "nothing new"}`,
   ),
   /** In Raft, the replica's log also matches the leader's up to `seq`. */
-  accepted: kind(vote, ({ seq, view, digest }) => `accepted ${seq} in ${viewName(view)}: ${shortDigest(digest)}`),
+  accepted: kind(vote, (one) => `accepted ${voteText(one, "in")}`),
   candidate: kind({ view: natural }, ({ view }) => `candidate in ${viewName(view)}`),
   /** `accepted` lists the values that the replica has already accepted. In Raft, the list is empty. */
   promise: kind({ view: natural, candidate: natural, accepted: proposed }, ({ candidate, view, accepted }) => {
-    const values = accepted.map((each) => `${each.seq} in ${viewName(each.view)}: ${shortDigest(each.digest)}`).join(", ");
+    const values = accepted.map((each) => voteText(each, "in")).join(", ");
     return `promise to ${candidate} in ${viewName(view)}, accepted ${values || "nothing"}`;
   }),
   chosen: kind({ view: natural, upTo: natural }, ({ upTo, view }) => `chosen up to ${upTo}, in ${viewName(view)}`),
@@ -59,8 +58,12 @@ const STATEMENTS = {
 export type Statement = UnionOf<typeof STATEMENTS>;
 export const statement = union(STATEMENTS);
 
+function voteText({ seq, view, digest }: Proposed, words: string): string {
+  return `${seq} ${words} ${viewName(view)}: ${shortDigest(digest)}`;
+}
+
 function claimText({ newView, stableSeq, prepared }: ViewChangeClaim): string {
-  const what = prepared.map(({ view, seq, digest }) => `${seq} in view ${viewName(view)}: ${shortDigest(digest)}`).join(", ");
+  const what = prepared.map((each) => voteText(each, "in view")).join(", ");
   return `to view ${viewName(newView)}, stable ${stableSeq}, prepared ${what || "nothing"}`;
 }
 

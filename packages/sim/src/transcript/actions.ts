@@ -1,8 +1,8 @@
-import { quoted, truthy } from "@bft/core";
+import { idList, quoted, truthy } from "@bft/core";
 import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "../faults.js";
 import { deedsOf } from "../plan/deeds.js";
 import { type Deed, type Heal, MISLAID, MOMENTS, PARTS, type Trial } from "../plan/plan.js";
-import { idList, readIds, readNumber, readOperations, readWhole, Unreadable } from "./text.js";
+import { readIds, readNumber, readOperations, readWhole, Unreadable } from "./text.js";
 
 /** These templates write and read each action. `FIELDS` defines the words in braces. Old transcripts must stay valid. */
 const SENTENCES: Readonly<Record<Exclude<Deed["kind"], "impair">, string>> = {

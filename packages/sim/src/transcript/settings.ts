@@ -1,5 +1,6 @@
+import { idList } from "@bft/core";
 import type { Plan } from "../plan/plan.js";
-import { clipped, idList, readIds, readNumber, readWhole, Unreadable } from "./text.js";
+import { clipped, readIds, readNumber, readWhole, refuse, Unreadable } from "./text.js";
 
 export type Head = Plan & { readonly purpose: string };
 
@@ -25,11 +26,11 @@ const whole: Format<number> = { write: String, read: readWhole };
 const ids: Format<readonly number[]> = { write: idList, read: readIds };
 const milliseconds: Format<number> = {
   write: (ms) => `${ms} ms`,
-  read: (text, name) => readNumber(match(/^(\S+) ms$/, text, `${name} must be a time such as 20 ms`)[0], name),
+  read: (text, name) => readNumber(/^(\S+) ms$/.exec(text)?.[1] ?? refuse(`${name} must be a time such as 20 ms`, text), name),
 };
 const matching = (pattern: RegExp, what: string): Format<string> => ({
   write: String,
-  read: (text, name) => match(pattern, text, `${name} must be ${what}`)[0],
+  read: (text, name) => (pattern.test(text) ? text : refuse(`${name} must be ${what}`, text)),
 });
 const yesNo = choice({ yes: true, no: false });
 const share = within(readNumber, 0, 1);
@@ -43,10 +44,7 @@ function choice<const T>(values: Readonly<Record<string, T>>): Format<T> {
   const words = Object.keys(values);
   return {
     write: (value) => String(words.find((word) => values[word] === value)),
-    read(text, name) {
-      if (words.includes(text)) return values[text] as T;
-      throw new Unreadable(`${name} must be ${words.join(" or ")}, got "${clipped(text)}"`);
-    },
+    read: (text, name) => (words.includes(text) ? (values[text] as T) : refuse(`${name} must be ${words.join(" or ")}`, text)),
   };
 }
 
@@ -69,7 +67,7 @@ function liars<K extends "replica" | "client">(role: K): Format<readonly Liar<K>
     read: (text, name) =>
       (text === "none" ? [] : text.split(", ")).map((each) => {
         const expected = `${name} must be ids with their behaviours, such as 1 silent`;
-        const [id, behaviour] = match(/^(\d+) (\S{1,100})$/, each, expected);
+        const [, id = "", behaviour] = /^(\d+) (\S{1,100})$/.exec(each) ?? refuse(expected, each);
         return { [role]: readWhole(id, name), behaviour } as Liar<K>;
       }),
   };
@@ -92,11 +90,11 @@ const ofSettings = settingsIn((head) => head.settings);
 const ofNetwork = settingsIn((head) => head.network);
 
 export const SETTINGS: readonly Setting[] = [
-  ofPlan("purpose", "purpose", matching(/^(.+)$/, "one line that says what the scenario shows")),
+  ofPlan("purpose", "purpose", matching(/^.+$/, "one line that says what the scenario shows")),
   ofPlan("seed", "seed", whole),
   // A protocol can be a command, such as `python3 replica.py`.
-  ofPlan("protocol", "protocol", matching(/^(\S.{0,299})$/, "a name or a path")),
-  ofPlan("service", "service", matching(/^(\S{1,100})$/, "one word")),
+  ofPlan("protocol", "protocol", matching(/^\S.{0,299}$/, "a name or a path")),
+  ofPlan("service", "service", matching(/^\S{1,100}$/, "one word")),
   ofPlan("f", "faults", count(0)),
   ofPlan("replicas", "replicas", count(1)),
   ofPlan("clients", "clients", count(0)),
@@ -129,9 +127,3 @@ export const SETTINGS: readonly Setting[] = [
   ofNetwork("reorder", "reorder", yesNo),
   ofNetwork("repeated messages", "once", choice({ arrive: undefined, lost: true }), "arrive"),
 ];
-
-function match(pattern: RegExp, text: string, expected: string): [string, string] {
-  const found = pattern.exec(text);
-  if (found === null) throw new Unreadable(`${expected}, got "${clipped(text)}"`);
-  return [found[1] ?? "", found[2] ?? ""];
-}

@@ -1,12 +1,10 @@
 import { jsonIn, quoted } from "@bft/core";
 
 /** The parser catches this error, and adds the line number. */
-export class Unreadable extends Error {
-  override readonly name = "Unreadable";
-}
+export class Unreadable extends Error {}
 
-export function idList(ids: readonly number[]): string {
-  return ids.length === 0 ? "none" : ids.join(", ");
+export function refuse(expected: string, text: string): never {
+  throw new Unreadable(`${expected}, got "${clipped(text)}"`);
 }
 
 export function readIds(text: string): number[] {
@@ -15,15 +13,13 @@ export function readIds(text: string): number[] {
 }
 
 export function readWhole(text: string, what: string): number {
-  const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-  if (!Number.isSafeInteger(value)) throw new Unreadable(`${what} must be a whole number such as 3, got "${clipped(text)}"`);
-  return value;
+  const isWhole = /^\d+$/.test(text) && Number.isSafeInteger(Number(text));
+  return isWhole ? Number(text) : refuse(`${what} must be a whole number such as 3`, text);
 }
 
 export function readNumber(text: string, what: string): number {
-  const value = /^\d+(\.\d+)?(e[+-]\d+)?$/.test(text) ? Number(text) : Number.NaN;
-  if (!Number.isFinite(value)) throw new Unreadable(`${what} must be a number such as 20 or 0.5, got "${clipped(text)}"`);
-  return value;
+  const isNumber = /^\d+(\.\d+)?(e[+-]\d+)?$/.test(text) && Number.isFinite(Number(text));
+  return isNumber ? Number(text) : refuse(`${what} must be a number such as 20 or 0.5`, text);
 }
 
 export function readOperations(text: string): string[] {

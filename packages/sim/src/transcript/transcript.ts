@@ -5,7 +5,7 @@ import type { SimulationReport } from "../run/simulate.js";
 import { readDeeds, readHeal, writeDeed, writeHeal } from "./actions.js";
 import { formatterFor, inWordsOf, isImportant } from "./event.js";
 import { COUNT_MAX, type Head, SETTINGS } from "./settings.js";
-import { clipped, readNumber, Unreadable } from "./text.js";
+import { clipped, readNumber, refuse, Unreadable } from "./text.js";
 
 /** A plan with its purpose and expected result. People can read it, and a test can repeat it. */
 export interface Transcript {
@@ -159,8 +159,7 @@ function readScript(lines: Lines, { replicas, twins, clients }: Plan): Pick<Plan
       `the end of faults is missing; end the script with a line such as "5000 ms  end of faults; 0, 1, 2 must finish within 20000 ms"`,
     );
     const [, time, text = ""] = /^\s*(\S+) ms +(.*)$/s.exec(line) ?? [];
-    if (time === undefined)
-      throw new Unreadable(`an action must begin with its time, such as 1200 ms, got "${clipped(line.trim())}"`);
+    if (time === undefined) refuse("an action must begin with its time, such as 1200 ms", line.trim());
     const at = readNumber(time, "the time of an action");
     const before = actions.at(-1)?.at ?? 0;
     if (at < before) throw new Unreadable(`the script must be in order of time, but the previous line is at ${before} ms`);
@@ -183,15 +182,13 @@ function readVerdict(lines: Lines): string | null {
   const missing = `the verdict is missing; write "expect: holds" or a line such as "expect: agreement violated" after the script`;
   const line = lines.nextOr(missing);
   if (line === "expect: holds") return null;
-  const violated = /^expect: (\S.*) violated$/.exec(line)?.[1];
-  if (violated !== undefined) return violated;
-  throw new Unreadable(`${missing}, got "${clipped(line)}"`);
+  return /^expect: (\S.*) violated$/.exec(line)?.[1] ?? refuse(missing, line);
 }
 
 function readTrace(lines: Lines): readonly string[] | null {
   const line = lines.next();
   if (line === null) return null;
-  if (line !== "trace:") throw new Unreadable(`expected "trace:" or the end of the file, got "${clipped(line)}"`);
+  if (line !== "trace:") refuse('expected "trace:" or the end of the file', line);
   return lines.rest().map((each) => {
     const [, author = "", text = each] = /^( *[\d.]+ ms {2}\w+(?: \d+)? +)(.*)$/.exec(each) ?? [];
     return author + REWORDED.reduce((now, [former, words]) => now.replace(former, words), text);
