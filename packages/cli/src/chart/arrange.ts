@@ -1,9 +1,15 @@
 import { getOrCreate, groupBy, type TraceEvent } from "@bft/core";
-import { type Band, PHASES, type Phase } from "@bft/play";
+import { type Band, PHASES, type Phase, type Row } from "@bft/play";
 import { isOfView, phaseName } from "./chart.js";
-import { type EventOf, requestKey, topicOf } from "./selection.js";
+import type { Collected } from "./collect.js";
+import { type EventOf, requestIn, requestKey, type Scope, topicOf } from "./selection.js";
 
 export type Placed = { readonly event: TraceEvent; readonly row: number };
+
+/** The events of a chart, after they have got their rows. */
+export type Arranged = Pick<Scope, "seqs" | "requests"> &
+  Pick<Collected, "events" | "before" | "batches"> &
+  ReturnType<typeof arrange>;
 
 interface Item {
   readonly event: TraceEvent;
@@ -22,11 +28,11 @@ interface Item {
  * In each row, a process either receives one message, or sends one or more.
  */
 export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>, protocol: string) {
-  const ranks = ranksIn(events, seqs);
-  const queues = queuesOf(events, ranks);
+  const rounds = roundsIn(events, seqs);
+  const queues = queuesOf(events, rankerOf(events, rounds));
+  const times: number[] = [];
   const bands: Band[] = [];
   const placed: Placed[] = [];
-  const losses = events.filter(({ kind }) => kind === "lost");
   const rowOfSending = new Map<string, number>();
   /** By `Round`: its stage, which is the highest rank among its events that already have a row. */
   const stages = new Map<number, number>();
@@ -37,10 +43,11 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
     const [first] = heads
       .filter(({ head }) => isReady(head))
       .sort(({ head: a }, { head: b }) => a.era - b.era || a.rank - b.rank || a.event.at - b.event.at);
-    if (first === undefined) return { placed: [...placed, ...losses.map((event) => ({ event, row: row - 1 }))], bands };
-    const { rank, era } = first.head;
+    if (first === undefined) break;
+    const { rank, era, event } = first.head;
     const stage = stageOf(rank);
-    addRow(bands, row, ranks.placeOf(stage), protocol);
+    times.push(event.at);
+    addRow(bands, row, PHASES[stage % PHASES.length] ?? "request", rounds[roundOf(stage)]?.seq ?? null, protocol);
     for (const { queue, head } of [first, ...heads.filter((each) => each !== first)]) {
       // A late event, such as a prepare after the first commit, can share a row with events of any phase.
       const isLate = head.rank < stageOf(head.rank);
@@ -54,15 +61,21 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
       }
     }
   }
+  for (const event of events) if (event.kind === "lost") placed.push({ event, row: times.length - 1 });
+  const start = Math.min(...times);
+  const rows = bands.flatMap(({ name, seq, from, to }) =>
+    times.slice(from, to + 1).map((at): Row => ({ at: Math.round((at - start) * 1000) / 1000, phase: name, seq })),
+  );
+  return { placed, rows, bands };
 }
 
-function addRow(bands: Band[], row: number, { phase, seq }: Pick<Band, "phase" | "seq">, protocol: string): void {
+function addRow(bands: Band[], row: number, phase: Phase, seq: number | null, protocol: string): void {
   const last = bands.at(-1);
   if (last?.seq === seq && PHASES.indexOf(phase) <= PHASES.indexOf(last.phase)) bands[bands.length - 1] = { ...last, to: row };
   else bands.push({ phase, seq, name: phaseName(phase, protocol), from: row, to: row });
 }
 
-function queuesOf(events: readonly TraceEvent[], { rankOf }: ReturnType<typeof ranksIn>): readonly Item[][] {
+function queuesOf(events: readonly TraceEvent[], rankOf: ReturnType<typeof rankerOf>): readonly Item[][] {
   const queues = new Map<string, Item[]>();
   const replied = events.filter((event) => event.kind === "replied");
   const replies = groupBy(replied, requestKey);
@@ -113,8 +126,8 @@ function requiredNames(event: TraceEvent, replies: ReadonlyMap<string, readonly 
   if (event.kind === "delivered") return [event.id];
   if (event.kind === "dropped") return [`${event.id} to ${event.replica}`];
   if (event.kind !== "took") return [];
-  const isFromClient = event.timestamp !== null && event.via === event.signer;
-  return [isFromClient ? `${event.signer}#${event.timestamp}` : `${event.id} from ${event.via} to ${event.replica}`];
+  const fromClient = event.via === event.signer ? requestIn(event) : null;
+  return [fromClient ?? `${event.id} from ${event.via} to ${event.replica}`];
 }
 
 /** A round is one slot in one view. If `seq` is null, it is the change to that view. */
@@ -128,8 +141,7 @@ function rankAt(round: number, phase: Phase): number {
   return round * PHASES.length + PHASES.indexOf(phase);
 }
 
-function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
-  const rounds = roundsIn(events, seqs);
+function rankerOf(events: readonly TraceEvent[], rounds: readonly Round[]) {
   const ofSeq = groupBy(rounds.keys(), (index) => rounds[index]?.seq ?? null);
   const ranks = new Map<string, number>();
   for (const event of events)
@@ -138,21 +150,17 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
 
   /** Returns null if the event has no phase. Call it in causal order: an arrival gets the rank of its `sent` event. */
   function rankOf(event: TraceEvent): number | null {
-    if (event.kind === "invoked" || event.kind === "fell-back") return ranks.get(requestKey(event)) ?? rankAt(0, "request");
-    if (event.kind === "answered") return ranks.get(`answer ${requestKey(event)}`) ?? null;
+    const request = requestIn(event);
+    if (event.kind === "answered") return ranks.get(`answer ${request}`) ?? null;
     if (event.kind === "sent") return ofSent(event);
     if (event.kind === "replied") {
       const rank = rankAt(lastRound(event.seq, event.view), "reply");
-      remember(`answer ${requestKey(event)}`, rank);
+      remember(`answer ${request}`, rank);
       return remember(event.id, rank);
     }
-    if (event.kind === "took" && event.timestamp !== null)
-      return remember(event.id, ranks.get(`${event.signer}#${event.timestamp}`) ?? rankAt(0, "request"));
-    return "id" in event ? (ranks.get(event.id ?? "") ?? null) : null;
-  }
-
-  function placeOf(rank: number): Pick<Band, "phase" | "seq"> {
-    return { phase: PHASES[rank % PHASES.length] ?? "request", seq: rounds[roundOf(rank)]?.seq ?? null };
+    if (request === null) return "id" in event ? (ranks.get(event.id ?? "") ?? null) : null;
+    const rank = ranks.get(request) ?? rankAt(0, "request");
+    return event.kind === "took" ? remember(event.id, rank) : rank;
   }
 
   function ofSent({ id, statement }: EventOf<"sent">): number | null {
@@ -177,7 +185,7 @@ function ranksIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>) {
     return rank;
   }
 
-  return { rankOf, placeOf };
+  return rankOf;
 }
 
 function roundsIn(events: readonly TraceEvent[], seqs: ReadonlySet<number>): readonly Round[] {

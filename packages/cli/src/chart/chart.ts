@@ -50,17 +50,10 @@ export function fateText(message: ChartMessage): string {
   return `${outcome === "late" ? "too late" : OUTCOMES[outcome].name}${because === null ? "" : `, ${because}`}`;
 }
 
-export type Uptime = ReturnType<typeof uptimeOf>;
-
-/** Divides the rows into periods in which a process is up or down. `to` is exclusive. */
-export function uptimeOf({ rows, states }: Chart, { role, id }: Lane) {
-  const periods: { readonly from: number; readonly to: number; readonly isUp: boolean }[] = [];
-  let [from, isUp] = [0, true];
-  for (const { row, replica, state } of role === "replica" ? states : []) {
-    const now = state.up ?? true;
-    if (replica !== id || now === isUp) continue;
-    if (row >= 0) periods.push({ from, to: row, isUp });
-    [from, isUp] = [Math.max(0, row), now];
-  }
-  return [...periods, { from, to: rows.length, isUp }];
+/** For each row, whether the process is up. */
+export function uptimeOf({ rows, states }: Chart, { role, id }: Lane): readonly boolean[] {
+  const isUp = rows.map(() => true);
+  for (const { row, replica, state } of states)
+    if (role === "replica" && replica === id) isUp.fill(state.up ?? true, Math.max(0, row));
+  return isUp;
 }

@@ -1,8 +1,8 @@
 import { EMPTY_DIGEST, range, type TraceEvent } from "@bft/core";
+import type { ReplicaState } from "@bft/play";
 import { operationsText } from "../cluster/operation-text.js";
 import { isOfView } from "./chart.js";
-import { type EventOf, type Replay, requestKey, type Scope, topicOf } from "./selection.js";
-import { isBackgroundTimer, type ReplicaSnapshot, snapshotAfter, UNKNOWN } from "./states.js";
+import { type EventOf, type Replay, requestIn, type Scope, topicOf } from "./selection.js";
 
 /** Whether an event belongs in the chart. A `between` event is held back, and is added when a later event belongs. */
 type Belongs = boolean | "between";
@@ -24,7 +24,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
   const invoked = new Set<string>();
   const repeatFilter = new RepeatFilter();
   let between: TraceEvent[] = [];
-  const snapshots: ReplicaSnapshot[] = range(replicas).map(() => UNKNOWN);
+  const snapshots = range(replicas).map(() => UNKNOWN);
   let before: readonly ReplicaSnapshot[] | null = null;
   let proposed = 0;
   const proposedAtCrash = new Map<TraceEvent, number>();
@@ -36,18 +36,22 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     before ??= statesNow();
     events.push(...kept());
     between = [];
-    if (event.kind === "invoked" || event.kind === "fell-back") invoked.add(requestKey(event));
+    const key = requestIn(event) ?? "";
+    if (event.kind === "invoked" || event.kind === "fell-back") invoked.add(key);
     // If the client does not record a history, add the missing `invoked` event.
-    const key = event.kind === "took" && event.timestamp !== null ? `${event.signer}#${event.timestamp}` : "";
     const request = requests.get(key);
-    if (request !== undefined && isNew(invoked, key)) events.push({ at: event.at, kind: "invoked", readOnly: false, ...request });
+    if (event.kind === "took" && request && isNew(invoked, key))
+      events.push({ at: event.at, kind: "invoked", readOnly: false, ...request });
     events.push(event);
   }
 
   function keepBetween(event: TraceEvent): void {
     before ??= statesNow();
     between.push(event);
-    if (between.length > BETWEEN_MAX) between.shift();
+    if (between.length <= BETWEEN_MAX) return;
+    // Drop crashes and starts last, because a lane would then show the wrong state.
+    const oldest = between.findIndex(({ kind }) => kind !== "crashed" && kind !== "started");
+    between.splice(Math.max(0, oldest), 1);
   }
 
   /** The states with which the chart begins. If a crash is in `between`, the chart may show it later, so that replica begins as up. */
@@ -85,8 +89,8 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
 
   function classify(event: TraceEvent): Belongs {
     if (event.kind === "refused" || event.kind === "retained") return false;
-    if (event.kind === "invoked" || event.kind === "fell-back" || event.kind === "answered" || event.kind === "replied")
-      return requests.has(requestKey(event));
+    const request = requestIn(event);
+    if (request !== null) return requests.has(request);
     if (event.kind === "sent") return ofSent(event);
     if (event.kind === "took") return ofTook(event);
     if (event.kind === "relayed") return chartedIds.has(event.id) || (view === null && isOfView(event.message) && "between");
@@ -120,11 +124,9 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     return newReceivers.length > 0;
   }
 
-  function ofTook(event: EventOf<"took">): Belongs {
-    const { id, signer, message, seq, timestamp } = event;
-    if (timestamp !== null) return requests.has(`${signer}#${timestamp}`);
+  function ofTook({ id, message, seq, view: itsView }: EventOf<"took">): Belongs {
     if (chartedIds.has(id)) return true;
-    if (view !== null) return isOfView(message) && event.view === view;
+    if (view !== null) return isOfView(message) && itsView === view;
     if (isOfView(message)) return "between";
     return seq !== null && seqs.has(seq) && message !== "checkpoint" && message !== "chosen";
   }
@@ -198,4 +200,47 @@ class RepeatFilter {
 function isNew(seen: Set<string>, name: string): boolean {
   const { size } = seen;
   return seen.add(name).size > size;
+}
+
+export interface ReplicaSnapshot extends Omit<ReplicaState, "slots"> {
+  /** The fault of each link, by receiver. */
+  readonly links: ReadonlyMap<number, string>;
+}
+
+export const UNKNOWN: ReplicaSnapshot = {
+  up: null,
+  view: null,
+  viewChange: null,
+  lastExecuted: null,
+  behaviour: null,
+  timersFired: 0,
+  links: new Map(),
+};
+
+/** Charts ignore periodic timers, and the timers of simulated lies. */
+function isBackgroundTimer(timer: string): boolean {
+  return /^(status|heartbeat|tick)$|^lie/.test(timer);
+}
+
+export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): ReplicaSnapshot {
+  // A restart clears link faults. It leaves `behaviour` as it is, because a simulated liar can go on lying.
+  if (event.kind === "started")
+    return { ...before, up: true, view: event.view, viewChange: null, lastExecuted: event.lastExecuted, links: new Map() };
+  if (event.kind === "crashed" || event.kind === "broke") return { ...before, up: false, viewChange: null };
+  if (event.kind === "behaves") return { ...before, behaviour: event.behaviour };
+  if (event.kind === "executed" || event.kind === "state-installed") {
+    // Assume that the replica has reached the view in which the batch was committed.
+    const view = event.kind === "executed" ? Math.max(before.view ?? 0, event.view) : before.view;
+    return { ...before, up: true, view, lastExecuted: Math.max(before.lastExecuted ?? 0, event.seq) };
+  }
+  if (event.kind === "view-change-started") return { ...before, up: true, viewChange: event.view };
+  if (event.kind === "view-entered") return { ...before, up: true, view: event.view, viewChange: null };
+  if (event.kind === "timer-fired" && !isBackgroundTimer(event.timer)) return { ...before, timersFired: before.timersFired + 1 };
+  if (event.kind !== "link-fault") return before;
+  const links = new Map(before.links);
+  for (const id of event.towards) {
+    if (event.fault === null) links.delete(id);
+    else links.set(id, event.fault);
+  }
+  return { ...before, links };
 }

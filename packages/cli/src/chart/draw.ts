@@ -1,48 +1,32 @@
-import type { ProtocolWords, TraceEvent } from "@bft/core";
-import { ascending, groupBy, happeningText, readTraceEvent, truthy, viewName } from "@bft/core";
+import { ascending, happeningText, type ProtocolWords, readTraceEvent, type TraceEvent, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/play";
 import { operationsText, operationText } from "../cluster/operation-text.js";
 import { counted, plural } from "../terminal/text.js";
-import { arrange, type Placed, processOf } from "./arrange.js";
-import { type Collected, collect, EVENTS_MAX } from "./collect.js";
+import { type Arranged, arrange, processOf } from "./arrange.js";
+import { type Collected, collect, EVENTS_MAX, type ReplicaSnapshot } from "./collect.js";
 import { markLies, pairMessages, resultsText, type Transmission } from "./pairing.js";
 import { type ChartFacts, type EventOf, findScope, type Replay, type Scope, type Selection } from "./selection.js";
-import { type ReplicaSnapshot, trackStates } from "./states.js";
+import { trackStates } from "./states.js";
+
+const CLIENT_MAX = 1_000_000;
 
 /** Calls `replay` twice, because long traces do not fit into memory. */
 export function drawChart(facts: ChartFacts, selection: Selection, replay: Replay) {
   const replayValid: Replay = (observe) =>
     replay((event) => {
-      const valid = validEvent(event, facts.replicas);
+      if ("replica" in event && !(event.replica < facts.replicas)) return;
+      if ("client" in event && event.client > CLIENT_MAX) return;
+      const valid = readTraceEvent(event);
       if (valid !== null) observe(valid);
     });
   const { scope, known } = findScope(selection, replayValid);
   if (scope === null) return { ok: false, known } as const;
   const collected = collect(scope, facts.replicas, replayValid);
-  const { placed, bands } = arrange(collected.events, scope.seqs, facts.protocol);
-  const times: number[] = [];
-  for (const { event, row } of placed) times[row] ??= event.at;
-  const start = Math.min(...times);
-  const rows = bands.flatMap(({ name, seq, from, to }) =>
-    times.slice(from, to + 1).map((at) => ({ at: Math.round((at - start) * 1000) / 1000, phase: name, seq })),
-  );
-  const chart = chartOfRows(facts, titleOf(scope, facts.protocol), { ...scope, ...collected, placed, rows, bands });
+  const arranged = { ...scope, ...collected, ...arrange(collected.events, scope.seqs, facts.protocol) };
+  const chart = chartOfRows(facts, titleOf(scope, facts.protocol), arranged);
   return { ok: true, chart: { ...chart, notes: notesOf(scope, collected, chart.messages) } } as const;
 }
-
-const CLIENT_MAX = 1_000_000;
-
-/** Shortens long texts and lists. Returns null for a malformed event. */
-function validEvent(event: TraceEvent, replicas: number): TraceEvent | null {
-  if ("replica" in event && !(event.replica < replicas)) return null;
-  return "client" in event && event.client > CLIENT_MAX ? null : readTraceEvent(event);
-}
-
-type Arranged = Pick<Scope, "seqs" | "requests"> &
-  Pick<Collected, "before" | "batches"> &
-  Pick<Chart, "rows" | "bands"> &
-  Readonly<{ events: readonly TraceEvent[]; placed: readonly Placed[] }>;
 
 /** Builds a chart from events that already have rows. Entries in `own` replace those in `MARKS`. */
 export function chartOfRows(
@@ -55,11 +39,9 @@ export function chartOfRows(
   const lanes = lanesOf(arranged);
   const laneIndexes = new Map(lanes.map(({ name }, index) => [name, index]));
   const { messages, topics } = pairMessages(arranged, protocol, laneIndexes);
-  const missing = groupBy(messages.filter(isMissing), ({ sentRow }) => sentRow);
-  const states = trackStates(arranged, topics, (row, snapshots) => {
-    for (const message of missing.get(row) ?? []) explainLoss(message, lanes, snapshots);
-  });
-  markLies(messages, arranged.events, lanes, arranged.batches);
+  const { states, snapshotsAfterRow } = trackStates(arranged, topics);
+  for (const message of messages.filter(isMissing)) explainLoss(message, lanes, snapshotsAfterRow[message.sentRow] ?? []);
+  markLies(messages, lanes, arranged);
   const table = { ...MARKS, ...own };
   return {
     version: 1,

@@ -10,6 +10,7 @@ export const PAPER = "#ffffff";
 export const ALARM = "#c4122f";
 
 export type Point = Readonly<Record<"x" | "y", number>>;
+export type Segment = Readonly<Record<"start" | "end", Point>>;
 
 /** Browsers show the name when the mouse is over the group. */
 export function group(name: string, ...parts: readonly string[]): string {
@@ -20,20 +21,12 @@ export function textAt(x: number, y: number, text: string, attributes: Attribute
   return tag("text", { x, y, fill: INK, ...attributes }, xmlText(shorten(text, 60)));
 }
 
-function before(from: Point, to: Point, distance: number): Point {
-  const share = distance / (Math.hypot(to.x - from.x, to.y - from.y) || 1);
-  return { x: to.x - (to.x - from.x) * share, y: to.y - (to.y - from.y) * share };
+export function along({ start, end }: Segment, share: number): Point {
+  return { x: start.x + (end.x - start.x) * share, y: start.y + (end.y - start.y) * share };
 }
 
 export function line(from: Point, to: Point, attributes: Attributes): string {
   return tag("line", { x1: from.x, y1: from.y, x2: to.x, y2: to.y, ...attributes });
-}
-
-/** An open arrowhead means that the message had no effect. */
-function arrowHead(from: Point, to: Point, colour: string, full: boolean): string {
-  const turn = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
-  const transform = `${movedTo(to)} rotate(${round(turn)})`;
-  return tag("path", { d: "M-8.4-3.3L0 0L-8.4 3.3", transform, ...(full ? { fill: colour } : drawn(colour, 1.4)) });
 }
 
 function cross(at: Point): string {
@@ -80,19 +73,23 @@ export function symbol(kind: MarkKind, at: Point, own: Attributes = {}): string 
   return tag("g", { transform: movedTo(at) }, ...outlines);
 }
 
-export function arrow(outcome: Outcome, lying: boolean, colour: string, from: Point, to: Point, name = ""): string {
-  const length = Math.hypot(to.x - from.x, to.y - from.y);
+export function arrow(path: Segment & { readonly lying: boolean }, outcome: Outcome, colour: string, name = ""): string {
+  const { start, end, lying } = path;
+  const beforeEnd = (distance: number) => along(path, 1 - distance / (Math.hypot(end.x - start.x, end.y - start.y) || 1));
   // A lost message stops well before its receiver. A question mark needs more room than an arrowhead.
-  const end = before(from, to, outcome === "lost" ? length * 0.35 : outcome === "unknown" ? 14 : 2);
+  const tip = outcome === "lost" ? along(path, 0.65) : beforeEnd(outcome === "unknown" ? 14 : 2);
   const dashes = lying ? "7 3" : outcome === "unknown" ? "3 4" : null;
-  const shaft = line(from, end, { stroke: colour, "stroke-width": lying ? 2.2 : 1.3, "stroke-dasharray": dashes });
+  const shaft = line(start, tip, { stroke: colour, "stroke-width": lying ? 2.2 : 1.3, "stroke-dasharray": dashes });
+  const signs = endSign(outcome, start, tip, colour) + (outcome === "refused" ? cross(beforeEnd(14)) : "");
   // `opacity` would make the PNG renderer fail on large charts.
-  return tag("g", { "stroke-opacity": outcome === "late" ? 0.45 : null }, name, shaft, endSign(outcome, from, end, colour));
+  return tag("g", { "stroke-opacity": outcome === "late" ? 0.45 : null }, name, shaft, signs);
 }
 
-function endSign(outcome: Outcome, from: Point, end: Point, colour: string): string {
-  if (outcome === "lost") return cross(end);
-  if (outcome === "unknown") return textAt(end.x + 2, end.y + 4, "?", { fill: colour, "font-weight": "bold" });
-  const head = arrowHead(from, end, colour, outcome === "received");
-  return outcome === "refused" ? head + cross(before(from, end, 12)) : head;
+function endSign(outcome: Outcome, start: Point, tip: Point, colour: string): string {
+  if (outcome === "lost") return cross(tip);
+  if (outcome === "unknown") return textAt(tip.x + 2, tip.y + 4, "?", { fill: colour, "font-weight": "bold" });
+  const turn = (Math.atan2(tip.y - start.y, tip.x - start.x) * 180) / Math.PI;
+  // An open arrowhead means that the message had no effect.
+  const style = outcome === "received" ? { fill: colour } : drawn(colour, 1.4);
+  return tag("path", { d: "M-8.4-3.3L0 0L-8.4 3.3", transform: `${movedTo(tip)} rotate(${round(turn)})`, ...style });
 }

@@ -1,7 +1,9 @@
 import type { Band, Chart } from "@bft/play";
+import { tag } from "../picture/markup.js";
 import { pointsIn } from "../picture/size.js";
 import { widthOf } from "../terminal/text.js";
 import { rolesOf } from "./chart.js";
+import { INK, PAPER, type Point, type Segment, textAt } from "./drawing.js";
 
 /** One unit of the drawing is 0.6 points in print. */
 const UNITS_PER_POINT = 1 / 0.6;
@@ -10,6 +12,7 @@ export const MARGIN = 10;
 /** Approximate widths of letters. */
 const LETTER = 6.6;
 export const SMALL_LETTER = 5.7;
+export const BOLD_LETTER = 6.3;
 /** A role such as `lies: equivocate` is cut after this many letters. */
 export const ROLE_LETTERS = 22;
 /** A narrower column has no room for two symbols side by side. */
@@ -78,4 +81,64 @@ function rangesOf(bands: readonly Band[], rowCount: number, rowsMax: number) {
   if (before !== undefined && last !== undefined && last.to - last.from <= rowsMax / 5)
     ranges.splice(-2, 2, { from: before.from, to: last.to });
   return ranges;
+}
+
+const SIZE = 11;
+/** A white outline around the letters keeps a label readable where it covers a line. */
+const HALO = { stroke: PAPER, "stroke-width": 3.5, "paint-order": "stroke", "stroke-linejoin": "round" } as const;
+
+export interface Label {
+  readonly row: number;
+  readonly text: string;
+  readonly fill?: string;
+  /** The colour of a rectangle behind the text. */
+  readonly ground?: string;
+  /** Where the middle of the text can be, the best place first. */
+  readonly places: readonly Point[];
+}
+
+type Box = Readonly<Record<"left" | "right" | "top" | "bottom", number>>;
+
+/** Puts each label where it covers the fewest lines, symbols and other labels. */
+export function drawLabels(labels: readonly Label[], lines: readonly Segment[], symbols: readonly Point[], area: Box): string {
+  const taken: Box[] = symbols.map((point) => boxAround(point, 14, 14));
+  const costOf = (box: Box) => {
+    const isOutside = box.top < area.top || box.bottom > area.bottom;
+    const covered = taken.filter((other) => overlap(box, other)).length;
+    return (isOutside ? 50 : 0) + 5 * covered + lines.filter((each) => crosses(each, box)).length;
+  };
+  return labels
+    .map(({ text, fill = INK, ground, places }) => {
+      const width = ground === undefined ? widthOf(text) * SMALL_LETTER : widthOf(text) * BOLD_LETTER + 8;
+      const height = ground === undefined ? SIZE : SIZE + 4;
+      const inside = (x: number) => Math.min(Math.max(x, area.left + width / 2 + 2), area.right - width / 2 - 2);
+      const choices = places.map(({ x, y }) => boxAround({ x: inside(x), y }, width, height));
+      const costs = choices.map(costOf);
+      const best = choices[costs.indexOf(Math.min(...costs))] as Box;
+      taken.push(best);
+      const [x, y] = [(best.left + best.right) / 2, (best.top + best.bottom) / 2 + SIZE * 0.35];
+      const style = { "text-anchor": "middle", "font-size": SIZE, fill };
+      if (ground === undefined) return textAt(x, y, text, { ...style, ...HALO });
+      const frame = { x: best.left, y: best.top, width, height, rx: 3, fill: ground, stroke: PAPER };
+      return tag("rect", frame) + textAt(x, y, text, { ...style, "font-weight": "bold" });
+    })
+    .join("\n");
+}
+
+function boxAround({ x, y }: Point, width: number, height: number): Box {
+  return { left: x - width / 2, right: x + width / 2, top: y - height / 2, bottom: y + height / 2 };
+}
+
+function overlap(a: Box, b: Box): boolean {
+  return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
+}
+
+/** A line that crosses a box has some of the box's corners on each side. */
+function crosses({ start: from, end: to }: Segment, box: Box): boolean {
+  const { left, right, top, bottom } = box;
+  if (Math.max(from.x, to.x) <= left || Math.min(from.x, to.x) >= right) return false;
+  if (Math.max(from.y, to.y) <= top || Math.min(from.y, to.y) >= bottom) return false;
+  const isAbove = (x: number, y: number) => (to.x - from.x) * (y - from.y) < (to.y - from.y) * (x - from.x);
+  const first = isAbove(left, top);
+  return isAbove(right, top) !== first || isAbove(left, bottom) !== first || isAbove(right, bottom) !== first;
 }

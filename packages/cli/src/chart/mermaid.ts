@@ -1,6 +1,6 @@
 import { groupBy } from "@bft/core";
 import type { Chart, ChartMessage, Mark } from "@bft/play";
-import { printable } from "../terminal/text.js";
+import { prefixed, printable } from "../terminal/text.js";
 import { fateText, isConsequence, OUTCOMES, outcomeOf, rolesOf } from "./chart.js";
 
 export function chartMermaid(chart: Chart): string {
@@ -18,7 +18,7 @@ export function chartMermaid(chart: Chart): string {
   const marked = groupBy(marks, ({ row }) => row);
   let last = "";
   for (const [row, { phase, seq }] of rows.entries()) {
-    const heading = seq === null ? phase : `${phase} ${seq}`;
+    const heading = phase + prefixed(" ", seq);
     if (heading !== last) lines.push(`Note over ${all}: ${escaped(heading)}`);
     last = heading;
     const shown = (marked.get(row) ?? []).filter(({ kind }) => kind !== "prepared");

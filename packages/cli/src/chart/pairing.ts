@@ -1,10 +1,9 @@
 import { getOrCreate, groupBy, type OperationResult, type Statement, type TraceEvent } from "@bft/core";
 import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bft/play";
 import { operationsText } from "../cluster/operation-text.js";
-import type { Placed } from "./arrange.js";
+import type { Arranged } from "./arrange.js";
 import { phaseName } from "./chart.js";
-import type { Collected } from "./collect.js";
-import { type EventOf, requestKey, type Scope, type Topic, topicOf } from "./selection.js";
+import { type EventOf, requestIn, requestKey, type Topic, topicOf } from "./selection.js";
 
 /** A message whose fate can still change. `request` names the request that it submits or answers. */
 export type Transmission = { -readonly [Field in keyof ChartMessage]: ChartMessage[Field] } & { readonly request?: string };
@@ -13,7 +12,7 @@ type About = Pick<Transmission, "id" | "phase" | "view" | "seq" | "detail" | "di
 
 /** Finds out when each message arrived, and what happened to it. `lanes` has the index of each lane, by name. */
 export function pairMessages(
-  { placed, seqs: charted, requests }: Pick<Scope, "seqs" | "requests"> & { readonly placed: readonly Placed[] },
+  { placed, seqs: charted, requests }: Arranged,
   protocol: string,
   lanes: ReadonlyMap<string, number>,
 ) {
@@ -25,94 +24,95 @@ export function pairMessages(
   const arrived = new Map<string, Transmission>();
   const invokedRows = new Map<string, number>();
 
-  for (const { event, row } of placed) {
-    if (event.kind === "invoked" || event.kind === "fell-back") invokedRows.set(requestKey(event), row);
-    if (event.kind === "sent") onSent(event, row);
-    if (event.kind === "relayed") onRelayed(event, row);
-    if (event.kind === "replied") onReplied(event, row);
-    if (event.kind === "took") onTook(event, row);
-    if (event.kind === "dropped") onDropped(event, row);
-    if (event.kind === "delivered") arrive(nextCopy(event.id, event.to, row), row, "taken");
-    if (event.kind === "lost") onLost(event, row);
-    if (event.kind === "answered") onAnswered(requestKey(event), row);
-  }
+  const handlers: { readonly [Kind in TraceEvent["kind"]]?: (event: EventOf<Kind>, row: number) => void } = {
+    invoked: (event, row) => invokedRows.set(requestKey(event), row),
+    "fell-back": (event, row) => invokedRows.set(requestKey(event), row),
+    delivered: ({ id, to }, row) => arrive(nextCopy(id, to, row), row, "taken"),
+
+    sent({ id, replica, to, statement }, row) {
+      const topic = topicOf(statement);
+      if (topic === null) return send(replica, "replica", to, row, inOwnWords(id, statement));
+      topics.set(id, topic);
+      const { phase, view, seqs, detail, digest } = topic;
+      const seq = seqs.find((each) => charted.has(each)) ?? seqs[0] ?? null;
+      send(replica, "replica", to, row, { id, phase, view, seq, detail, digest });
+    },
+
+    relayed({ id, replica, to, signer, message }, row) {
+      const phase = message === "request" ? message : phaseOf(message);
+      if (phase === null) return;
+      const { view = null, digest = null, seqs = [] } = topics.get(id) ?? {};
+      send(replica, "replica", to, row, { id, phase, view, seq: seqs[0] ?? null, detail: `relayed for ${signer}`, digest });
+    },
+
+    replied(event, row) {
+      const { id, replica, client, seq, view, results } = event;
+      const detail = resultsText(results);
+      const request = requestKey(event);
+      send(replica, "client", [client], row, { id, phase: "reply", view, seq, detail, digest: detail, request });
+    },
+
+    took(event, row) {
+      const { id, replica, via, signer, message, view, seq } = event;
+      const to = `replica ${replica}`;
+      const from = lanes.get(via);
+      // `dropped` has to guess which sender's copy was dropped. If it chose the copy that arrives now, that copy was taken after all.
+      const guessed = () => copiesBefore(row, id, to).find((each) => each.from === from && each.fate === "dropped");
+      const sent = nextCopy(id, to, row, from) ?? guessed();
+      if (sent !== undefined) return arrive(sent, row, "taken");
+      const request = requestIn(event);
+      if (request !== null && via === signer) return arrive(addRequest(id, request, via, to, row), row, "taken");
+      // No sent copy matches this arrival. Either the message arrives a second time, or the sender's trace lacks it.
+      const before = arrived.get(`${id} ${lanes.get(to)}`);
+      const phase = before?.phase ?? (request === null ? phaseOf(message) : "request");
+      if (phase === null) return;
+      const detail = before === undefined ? "not in the sender's trace" : "repeated";
+      const about = { id, phase, view, seq, detail, digest: before?.digest ?? null };
+      arrive(add(via, to, before?.sentRow ?? Math.max(0, row - 1), about), row, "taken");
+    },
+
+    dropped({ id, replica, from, message, reason }, row) {
+      if (id === null) return;
+      const to = `replica ${replica}`;
+      const next = nextCopy(id, to, row);
+      if (next !== undefined) return arrive(next, row, "dropped", reason);
+      // No copy is under way. So the replica may have dropped a copy that it had taken, after checking the signature.
+      const taken = arrived.get(`${id} ${lanes.get(to)}`);
+      if (taken?.fate === "taken") Object.assign(taken, { fate: "dropped", because: reason });
+      else if (message === "request") {
+        const known = messages.find((each) => each.id === id && each.request !== undefined && each.phase === "request");
+        if (known?.request) arrive(addRequest(id, known.request, from, to, row), row, "dropped", reason);
+      }
+    },
+
+    lost({ id, to, because }, row) {
+      const message = nextCopy(id, to, row + 1);
+      if (message !== undefined) Object.assign(message, { fate: "lost", because });
+    },
+
+    // A client does not record when replies arrive, so the chart shows them arriving with the answer.
+    answered(event, row) {
+      const request = requestKey(event);
+      for (const message of messages)
+        if (message.request === request && message.phase === "reply" && message.sentRow < row) message.arrivedRow ??= row;
+    },
+  };
+  for (const { event, row } of placed) handlers[event.kind]?.(event as never, row);
   return { messages, topics };
 
-  function onReplied(event: EventOf<"replied">, row: number): void {
-    const { id, replica, client, seq, view, results } = event;
-    const detail = resultsText(results);
-    send(replica, `client ${client}`, row, { id, phase: "reply", view, seq, detail, digest: detail, request: requestKey(event) });
-  }
-
-  function onSent({ id, replica, to, statement }: EventOf<"sent">, row: number): void {
-    const topic = topicOf(statement);
-    if (topic !== null) topics.set(id, topic);
-    const about = topic === null ? inOwnWords(id, statement) : aboutTopic(id, topic, charted);
-    for (const receiver of to) send(replica, `replica ${receiver}`, row, about);
-  }
-
-  function onRelayed({ id, replica, to, signer, message }: EventOf<"relayed">, row: number): void {
-    const phase = message === "request" ? message : phaseOf(message);
-    if (phase === null) return;
-    const { view = null, digest = null, seqs = [] } = topics.get(id) ?? {};
-    const about = { id, phase, view, seq: seqs[0] ?? null, detail: `relayed for ${signer}`, digest };
-    for (const receiver of to) send(replica, `replica ${receiver}`, row, about);
-  }
-
-  function onTook({ id, replica, via, signer, timestamp, message, view, seq }: EventOf<"took">, row: number): void {
-    const to = `replica ${replica}`;
-    const from = lanes.get(via);
-    // `onDropped` has to guess which sender's copy was dropped. If it chose the copy that arrives now, that copy was taken after all.
-    const guessed = () => copiesBefore(row, id, to).find((each) => each.from === from && each.fate === "dropped");
-    const sent = nextCopy(id, to, row, from) ?? guessed();
-    if (sent !== undefined) return arrive(sent, row, "taken");
-    if (timestamp !== null && via === signer) return onRequest(id, `${signer}#${timestamp}`, via, to, row, "taken");
-    // No sent copy matches this arrival. Either the message arrives a second time, or the sender's trace lacks it.
-    const before = arrived.get(`${id} ${lanes.get(to)}`);
-    const phase = before?.phase ?? (timestamp === null ? phaseOf(message) : "request");
-    if (phase === null) return;
-    const detail = before === undefined ? "not in the sender's trace" : "repeated";
-    const about = { id, phase, view, seq, detail, digest: before?.digest ?? null };
-    arrive(add(via, to, before?.sentRow ?? Math.max(0, row - 1), about), row, "taken");
-  }
-
-  function onDropped({ id, replica, from, message, reason }: EventOf<"dropped">, row: number): void {
-    if (id === null) return;
-    const to = `replica ${replica}`;
-    const next = nextCopy(id, to, row);
-    if (next !== undefined) return arrive(next, row, "dropped", reason);
-    // No copy is under way. So the replica may have dropped a copy that it had taken, after checking the signature.
-    const taken = arrived.get(`${id} ${lanes.get(to)}`);
-    if (taken?.fate === "taken") Object.assign(taken, { fate: "dropped", because: reason });
-    else if (message === "request") {
-      const known = messages.find((each) => each.id === id && each.request !== undefined && each.phase === "request");
-      if (known?.request) onRequest(id, known.request, from, to, row, "dropped", reason);
-    }
-  }
-
-  function onLost({ id, to, because }: EventOf<"lost">, row: number): void {
-    const message = nextCopy(id, to, row + 1);
-    if (message !== undefined) Object.assign(message, { fate: "lost", because });
-  }
-
   /** A client does not record where it sends a request. So the chart adds the message only when a replica receives it. */
-  function onRequest(id: string, request: string, from: string, to: string, row: number, fate: Fate, because?: string) {
+  function addRequest(id: string, request: string, from: string, to: string, row: number) {
     const rowBefore = Math.max(0, row - 1);
     const detail = operationsText(requests.get(request)?.operations ?? []) || null;
-    const about: About = { id, phase: "request", view: null, seq: null, detail, digest: null, request };
     const sentRow = Math.min(invokedRows.get(request) ?? rowBefore, rowBefore);
-    arrive(add(from, to, sentRow, about), row, fate, because);
+    return add(from, to, sentRow, { id, phase: "request", view: null, seq: null, detail, digest: null, request });
   }
 
-  /** A client does not record when replies arrive, so the chart shows them arriving with the answer. */
-  function onAnswered(request: string, row: number): void {
-    for (const message of messages)
-      if (message.request === request && message.phase === "reply" && message.sentRow < row) message.arrivedRow ??= row;
-  }
-
-  function send(replica: number, to: string, row: number, about: About): void {
-    const message = add(`replica ${replica}`, to, row, about);
-    if (message !== undefined) getOrCreate(copies, `${about.id} ${message.to}`, () => []).push(message);
+  function send(replica: number, role: Lane["role"], receivers: readonly number[], row: number, about: About): void {
+    for (const receiver of receivers) {
+      const message = add(`replica ${replica}`, `${role} ${receiver}`, row, about);
+      if (message !== undefined) getOrCreate(copies, `${about.id} ${message.to}`, () => []).push(message);
+    }
   }
 
   function add(sender: string, receiver: string, sentRow: number, about: About) {
@@ -141,10 +141,6 @@ export function pairMessages(
   }
 }
 
-function aboutTopic(id: string, { phase, view, seqs, digest, detail }: Topic, charted: Scope["seqs"]): About {
-  return { id, phase, view, seq: seqs.find((each) => charted.has(each)) ?? seqs[0] ?? null, detail, digest };
-}
-
 /** Describes a message from a user's program. The first word of the message becomes the label. */
 export function inOwnWords(id: string, statement: Statement): About & { readonly label: string } {
   const [label = "", ...words] = (statement.kind === "other" ? statement.message : statement.kind).split(" ");
@@ -161,12 +157,7 @@ function phaseOf(message: string): Phase | null {
 }
 
 /** Marks each message of a known liar that contradicts the correct replicas, or another message of that liar. */
-export function markLies(
-  messages: readonly Transmission[],
-  events: readonly TraceEvent[],
-  lanes: readonly Lane[],
-  batches: Collected["batches"],
-): void {
+export function markLies(messages: readonly Transmission[], lanes: readonly Lane[], { events, batches }: Arranged): void {
   const liars = new Set(lanes.flatMap(({ role, behaviour, name }) => (role === "replica" && behaviour !== null ? name : [])));
   /** What correct processes have settled on: the digest of each slot in a view, and the result of each request. */
   const agreed = new Map<string | undefined, string>();

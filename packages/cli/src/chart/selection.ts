@@ -23,6 +23,12 @@ export function requestKey({ client, timestamp }: { readonly client: number; rea
   return `client ${client}#${timestamp}`;
 }
 
+/** Returns the key of the request that this event submits, receives or answers. Null for other events. */
+export function requestIn(event: TraceEvent): string | null {
+  if (event.kind === "took") return event.timestamp === null ? null : `${event.signer}#${event.timestamp}`;
+  return "timestamp" in event ? requestKey(event) : null;
+}
+
 export function requestsByKey(requests: readonly Pick<EventOf<"invoked">, "client" | "timestamp" | "operations">[]) {
   return new Map(requests.map((request) => [requestKey(request), request]));
 }
@@ -35,22 +41,30 @@ export function findScope(selection: Selection, replay: Replay) {
   const views = new Set<number>();
   const lying = new Set<number>();
   let [first, last] = [Number.POSITIVE_INFINITY, 0];
+  const view = selection.kind === "view" ? selection.view : null;
   let viewIsTraced = false;
 
-  function onSeq(seq: number, digest: string | null, requests: readonly ExecutedRequest[] | null): void {
+  function onSeq(seq: number, digest: string, requests?: readonly ExecutedRequest[]): void {
     if (seq === 0) return;
     [first, last] = [Math.min(first, seq), Math.max(last, seq)];
     if (selection.kind === "view" || (selection.kind === "seq" && selection.seq !== seq)) return;
     const slot = getOrCreate(slots, seq, () => ({ drawn: [], count: 0, isEmpty: true }));
-    if (requests !== null) Object.assign(slot, { drawn: requests.slice(0, REQUESTS_DRAWN), count: requests.length });
+    if (requests !== undefined) Object.assign(slot, { drawn: requests.slice(0, REQUESTS_DRAWN), count: requests.length });
     if (digest !== EMPTY_DIGEST) slot.isEmpty = false;
     if (selection.kind !== "last" || slots.size <= 2 * selection.count + 16) return;
     for (const old of ascending(slots.keys()).slice(0, -selection.count - EMPTY_MAX)) slots.delete(old);
   }
 
-  function onView(view: number): void {
-    if (views.size < VIEWS_KEPT) views.add(view);
-    if (selection.kind === "view" && selection.view === view) viewIsTraced = true;
+  function onView(traced: number): void {
+    if (views.size < VIEWS_KEPT) views.add(traced);
+    if (traced === view) viewIsTraced = true;
+  }
+
+  function onSent(statement: Statement): void {
+    if (statement.kind === "view-change") onView(statement.newView);
+    if (statement.kind === "candidate") onView(statement.view);
+    if (statement.kind === "accept") for (const { seq, digest } of statement.values) onSeq(seq, digest);
+    if ("digest" in statement) onSeq(statement.seq, statement.digest);
   }
 
   replay((event) => {
@@ -61,26 +75,17 @@ export function findScope(selection: Selection, replay: Replay) {
     // Ignore liars, because they can make up slots and views.
     else if ("replica" in event && lying.has(event.replica)) return;
     else if (event.kind === "executed") onSeq(event.seq, event.digest, event.requests);
-    else if (event.kind === "sent") {
-      const topic = topicOf(event.statement);
-      for (const seq of topic?.seqs ?? []) onSeq(seq, digestAt(event.statement, seq), null);
-      if (topic?.phase === "view-change" || topic?.phase === "candidate") onView(topic.view);
-    }
+    else if (event.kind === "sent") onSent(event.statement);
   });
 
   const known = { seqs: last === 0 ? null : { first, last }, views: ascending(views) };
   const all = [...slots].sort(([a], [b]) => a - b);
   const end = all.findLastIndex(([, { isEmpty }]) => !isEmpty) + 1 || all.length;
   const shown = selection.kind === "last" ? all.slice(Math.max(0, end - selection.count), end) : all;
-  if (selection.kind === "view" ? !viewIsTraced : shown.length === 0) return { known, scope: null };
+  if (!viewIsTraced && shown.length === 0) return { known, scope: null };
   const requests = requestsByKey(shown.flatMap(([, { drawn }]) => drawn));
-  const scope = {
-    seqs: new Set(shown.map(([seq]) => seq)),
-    view: selection.kind === "view" ? selection.view : null,
-    requests,
-    notDrawn: sum(shown, ([, { count }]) => count) - requests.size,
-  };
-  return { known, scope };
+  const notDrawn = sum(shown, ([, { count }]) => count) - requests.size;
+  return { known, scope: { seqs: new Set(shown.map(([seq]) => seq)), view, requests, notDrawn } };
 }
 
 export type TraceContents = ReturnType<typeof findScope>["known"];
@@ -114,11 +119,6 @@ export function topicOf(statement: Statement): Topic | null {
     return { ...topic, seqs: statement.values.map(({ seq }) => seq), digest: statement.values[0]?.digest ?? null };
   if (statement.kind === "chosen") return { ...topic, detail: `up to ${statement.upTo}` };
   return "seq" in statement ? { ...topic, seqs: [statement.seq], digest: statement.digest } : topic;
-}
-
-function digestAt(statement: Statement, seq: number): string | null {
-  if (statement.kind === "accept") return statement.values.find((value) => value.seq === seq)?.digest ?? null;
-  return "digest" in statement ? statement.digest : null;
 }
 
 function seqList(slots: readonly { readonly seq: number }[]): string {

@@ -1,50 +1,8 @@
-import { ascending, type TraceEvent } from "@bft/core";
+import { ascending } from "@bft/core";
 import type { ReplicaState, SlotState, StateChange } from "@bft/play";
-import type { Placed } from "./arrange.js";
-import type { Scope, Topic } from "./selection.js";
-
-export interface ReplicaSnapshot extends Omit<ReplicaState, "slots"> {
-  /** The fault of each link, by receiver. */
-  readonly links: ReadonlyMap<number, string>;
-}
-
-export const UNKNOWN: ReplicaSnapshot = {
-  up: null,
-  view: null,
-  viewChange: null,
-  lastExecuted: null,
-  behaviour: null,
-  timersFired: 0,
-  links: new Map(),
-};
-
-/** Charts ignore periodic timers, and the timers of simulated lies. */
-export function isBackgroundTimer(timer: string): boolean {
-  return /^(status|heartbeat|tick)$|^lie/.test(timer);
-}
-
-export function snapshotAfter(before: ReplicaSnapshot, event: TraceEvent): ReplicaSnapshot {
-  // A restart clears link faults. It leaves `behaviour` as it is, because a simulated liar can go on lying.
-  if (event.kind === "started")
-    return { ...before, up: true, view: event.view, viewChange: null, lastExecuted: event.lastExecuted, links: new Map() };
-  if (event.kind === "crashed" || event.kind === "broke") return { ...before, up: false, viewChange: null };
-  if (event.kind === "behaves") return { ...before, behaviour: event.behaviour };
-  if (event.kind === "executed" || event.kind === "state-installed") {
-    // Assume that the replica has reached the view in which the batch was committed.
-    const view = event.kind === "executed" ? Math.max(before.view ?? 0, event.view) : before.view;
-    return { ...before, up: true, view, lastExecuted: Math.max(before.lastExecuted ?? 0, event.seq) };
-  }
-  if (event.kind === "view-change-started") return { ...before, up: true, viewChange: event.view };
-  if (event.kind === "view-entered") return { ...before, up: true, view: event.view, viewChange: null };
-  if (event.kind === "timer-fired" && !isBackgroundTimer(event.timer)) return { ...before, timersFired: before.timersFired + 1 };
-  if (event.kind !== "link-fault") return before;
-  const links = new Map(before.links);
-  for (const id of event.towards) {
-    if (event.fault === null) links.delete(id);
-    else links.set(id, event.fault);
-  }
-  return { ...before, links };
-}
+import type { Arranged, Placed } from "./arrange.js";
+import { type ReplicaSnapshot, snapshotAfter, UNKNOWN } from "./collect.js";
+import type { Topic } from "./selection.js";
 
 /** What each replica voted for. Null is a vote without a digest, which counts for whichever batch the slot has. */
 type Votes = Map<number, string | null>;
@@ -59,12 +17,9 @@ interface Slot {
 
 const SLOTS_LISTED = 8;
 
-/** `topics` has the content of each message, by id. `afterRow` gets the replicas' states at the end of each row. */
-export function trackStates(
-  { seqs, before, placed }: Readonly<{ seqs: Scope["seqs"]; before: readonly ReplicaSnapshot[]; placed: readonly Placed[] }>,
-  topics: ReadonlyMap<string, Topic>,
-  afterRow: (row: number, snapshots: readonly ReplicaSnapshot[]) => void,
-): readonly StateChange[] {
+/** `topics` has the content of each message, by id. */
+export function trackStates({ seqs, before, placed }: Arranged, topics: ReadonlyMap<string, Topic>) {
+  const snapshotsAfterRow: (readonly ReplicaSnapshot[])[] = [];
   const changes: StateChange[] = [];
   const snapshots = before.map((snapshot) => ({ ...snapshot, timersFired: 0 }));
   const slots = before.map(() => new Map<number, Slot>());
@@ -109,11 +64,11 @@ export function trackStates(
   }
 
   for (const replica of before.keys()) note(-1, replica);
-  for (const [index, each] of placed.entries()) {
+  for (const each of placed) {
     observe(each);
-    if (placed[index + 1]?.row !== each.row) afterRow(each.row, snapshots);
+    snapshotsAfterRow[each.row] = [...snapshots];
   }
-  return changes;
+  return { states: changes, snapshotsAfterRow };
 }
 
 function count(slot: Slot, sender: number, replica: number, { phase, view, digest }: Topic): void {

@@ -1,13 +1,36 @@
-import { distinct, EMPTY_DIGEST, groupBy, runsOf, viewName } from "@bft/core";
+import { clamp, distinct, EMPTY_DIGEST, getOrCreate, groupBy, range, runsOf, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { type Band, type Chart, type ChartMessage, contentsOf, keyOf, type Lane, type Mark } from "@bft/play";
 import { svgImage, tag, title, xmlText } from "../picture/markup.js";
 import { PAGE_MM } from "../picture/size.js";
-import { counted, shorten, wrapped } from "../terminal/text.js";
-import { fateText, isOfView, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, type Uptime, uptimeOf } from "./chart.js";
-import { ALARM, arrow, FAINT, group, INK, line, MARK_LOOKS, PAPER, type Point, symbol, textAt } from "./drawing.js";
-import { BOLD_LETTER, drawLabels, type Label } from "./labels.js";
-import { type Layout, layoutOf, MARGIN, ROLE_LETTERS, SMALL_LETTER, type Strip } from "./layout.js";
+import { counted, prefixed, shorten, wrapped } from "../terminal/text.js";
+import { fateText, isOfView, OUTCOMES, type Outcome, outcomeOf, outcomesOf, rolesOf, uptimeOf } from "./chart.js";
+import {
+  ALARM,
+  along,
+  arrow,
+  FAINT,
+  group,
+  INK,
+  line,
+  MARK_LOOKS,
+  PAPER,
+  type Point,
+  type Segment,
+  symbol,
+  textAt,
+} from "./drawing.js";
+import {
+  BOLD_LETTER,
+  drawLabels,
+  type Label,
+  type Layout,
+  layoutOf,
+  MARGIN,
+  ROLE_LETTERS,
+  SMALL_LETTER,
+  type Strip,
+} from "./layout.js";
 
 /** Draws from left to right, as in the paper's figures. A long chart wraps into strips. Text has the same printed size at any width. */
 export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
@@ -29,47 +52,40 @@ export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
 }
 
 function stripParts(chart: Chart, layout: Layout): readonly string[] {
-  const { left, column, stripHeight, hasSlotNumbers, y } = layout;
+  const { left, column, stripHeight, hasSlotNumbers, x, y } = layout;
   const looks = looksIn(chart);
-  const labelled = labelledOf(chart);
   const uptimes = chart.lanes.map((lane) => uptimeOf(chart, lane));
-  const allMessages = chart.messages.map((message) => ({ message, ...endsOf(message, layout) }));
+  const allMessages = chart.messages.map((message) => {
+    const { from, to, sentRow, arrivedRow } = message;
+    return { ...message, start: { x: x(sentRow), y: y(from) }, end: { x: x(arrivedRow ?? sentRow + 1), y: y(to) } };
+  });
   const allMarks = sideBySide(chart.marks, layout);
+  // Among equal `entered-view` marks, only the first gets a label.
+  const alike = groupBy(allMarks, (mark) => (mark.kind === "entered-view" ? mark.text : mark));
+  const labels = [...messageLabels(chart, allMessages, looks), ...[...alike.values()].flatMap(([first]) => markLabel(first))];
   return layout.strips.flatMap((strip) => {
     const { from, to, top } = strip;
     const width = column * (to - from);
-    const isHere = (row: number) => row >= from && row < to;
+    const isHere = ({ row }: Mark | Label) => row >= from && row < to;
     // An arrow can begin or end in another strip.
-    const messages = allMessages.filter(
-      ({ message: { sentRow, arrivedRow } }) => sentRow < to && (arrivedRow ?? sentRow + 1) >= from,
-    );
-    const marks = allMarks.filter(({ mark }) => isHere(mark.row));
-    const point = (row: number, lane: number) => ({ x: row * column, y: y(lane) });
-    const lanes = chart.lanes.map((_, lane) => [point(from, lane), point(to, lane)] as const);
-    const labels = [
-      ...messages.flatMap(({ message, start, end }) => {
-        const row = message.lying ? (message.arrivedRow ?? message.sentRow) : message.sentRow;
-        return labelled.has(message) && isHere(row) ? messageLabel(message, looks.ofMessage(message), start, end) : [];
-      }),
-      ...marks.flatMap(({ mark, at }) => (labelled.has(mark) ? markLabel(mark, at) : [])),
-    ];
+    const messages = allMessages.filter(({ sentRow, arrivedRow }) => sentRow < to && (arrivedRow ?? sentRow + 1) >= from);
+    const marks = allMarks.filter(isHere);
+    const [x1, x2] = [from * column, to * column];
+    const lanes = chart.lanes.map((_, lane) => ({ start: { x: x1, y: y(lane) }, end: { x: x2, y: y(lane) } }));
     const bands = chart.bands
       .map((band, index) => ({ ...band, index, from: Math.max(band.from, from), to: Math.min(band.to, to - 1) }))
       .filter((band) => band.from <= band.to);
-    const symbols = marks.flatMap(({ mark, at }) => (mark.lane === null ? [] : at));
-    const area = { left: from * column, right: to * column, top: y(0) - 20, bottom: stripHeight };
+    const symbols = marks.filter(({ lane }) => lane !== null);
+    const area = { left: x1, right: x2, top: y(0) - 20, bottom: stripHeight };
     const inside = [
       ...bands.map((band) => bandPart(band, layout)),
       ...(hasSlotNumbers ? slotParts(bands, layout) : []),
       ...chart.lanes.map((lane, index) => lanePart(lane, uptimes[index] ?? [], y(index), layout, strip)),
-      ...messages.map(({ message, start, end }) => {
-        const colour = looks.ofMessage(message).fill;
-        return arrow(outcomeOf(message), message.lying, colour, start, end, title(messageSentence(chart, message)));
-      }),
-      ...marks.map(({ mark, at }) => markPart(chart, mark, at, stripHeight, looks)),
-      drawLabels(labels, [...lanes, ...messages.map(({ start, end }) => [start, end] as const)], symbols, area),
+      ...messages.map((each) => arrow(each, outcomeOf(each), looks.ofMessage(each).fill, title(messageSentence(chart, each)))),
+      ...marks.map((mark) => markPart(chart, mark, stripHeight, looks)),
+      drawLabels(labels.filter(isHere), [...lanes, ...messages], symbols, area),
     ];
-    const viewBox = `${(from * column).toFixed(2)} 0 ${width.toFixed(2)} ${stripHeight}`;
+    const viewBox = `${x1.toFixed(2)} 0 ${width.toFixed(2)} ${stripHeight}`;
     return [
       ...chart.lanes.map((lane, index) => laneName(chart, lane, { x: left - 8, y: top + y(index) })),
       tag("svg", { x: left, y: top, width, height: stripHeight, viewBox }, inside.join("\n")),
@@ -77,38 +93,33 @@ function stripParts(chart: Chart, layout: Layout): readonly string[] {
   });
 }
 
-function endsOf({ from, to, sentRow, arrivedRow }: ChartMessage, { x, y }: Layout) {
-  return { start: { x: x(sentRow), y: y(from) }, end: { x: x(arrivedRow ?? sentRow + 1), y: y(to) } };
-}
-
-/** Chooses what can get a label. Among copies of a request or a lie, and among equal `entered-view` marks, only the first can. */
-function labelledOf({ messages, marks, lanes }: Chart): ReadonlySet<ChartMessage | Mark> {
+/** Among copies of a request or a lie, only the first gets a label. */
+function messageLabels({ lanes }: Chart, messages: readonly (ChartMessage & Segment)[], looks: Looks): readonly Label[] {
   const isAsked = ({ phase, from }: ChartMessage) => phase === "request" && lanes[from]?.role === "client";
   const told = messages.filter((message) => message.detail !== null && (message.lying || isAsked(message)));
   const copies = groupBy(told, ({ from, sentRow, detail }) => `${from} ${sentRow} ${detail}`);
-  const alike = groupBy(marks, (mark) => (mark.kind === "entered-view" ? mark.text : mark));
-  return new Set([...copies.values(), ...alike.values()].map(([first]) => first));
-}
-
-/** A lie's label goes near the arrowhead, where the labels for different receivers do not overlap. */
-function messageLabel({ lying, detail }: ChartMessage, { name, fill, ink }: Look, from: Point, to: Point): Label {
-  const shares = lying ? [0.8, 0.65, 0.5, 0.35] : [0.5, 0.35, 0.65, 0.2, 0.8];
-  const places = shares.map((share) => ({ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }));
-  return { text: shorten(name || (detail ?? ""), 20), ground: fill, fill: ink, places };
+  return [...copies.values()].map(([message]) => {
+    const { lying, detail, sentRow, arrivedRow } = message;
+    const { name, fill, ink } = looks.ofMessage(message);
+    // A lie's label goes near the arrowhead, where the labels for different receivers do not overlap.
+    const row = lying ? (arrivedRow ?? sentRow) : sentRow;
+    const shares = lying ? [0.8, 0.65, 0.5, 0.35] : [0.5, 0.35, 0.65, 0.2, 0.8];
+    const places = shares.map((share) => along(message, share));
+    return { row, text: shorten(name || (detail ?? ""), 20), ground: fill, fill: ink, places };
+  });
 }
 
 function sideBySide(marks: readonly Mark[], { x, y, column }: Layout) {
   const kinds = new Map<string, Set<string>>();
   return marks.map((mark) => {
-    const key = `${mark.row} ${mark.lane}`;
-    const here = kinds.get(key) ?? new Set();
-    kinds.set(key, here.add(mark.kind));
-    const before = [...here].indexOf(mark.kind);
-    return { mark, at: { x: x(mark.row) + before * Math.min(13, column / 2), y: mark.lane === null ? y(0) - 20 : y(mark.lane) } };
+    const { row, lane, kind } = mark;
+    const here = getOrCreate(kinds, `${row} ${lane}`, () => new Set()).add(kind);
+    const before = [...here].indexOf(kind);
+    return { ...mark, x: x(row) + before * Math.min(13, column / 2), y: lane === null ? y(0) - 20 : y(lane) };
   });
 }
 
-function markPart(chart: Chart, { row, lane, kind, text }: Mark, at: Point, bottom: number, looks: Looks): string {
+function markPart(chart: Chart, { row, lane, kind, text, ...at }: Mark & Point, bottom: number, looks: Looks): string {
   const process = chart.lanes[lane ?? -1];
   if (process === undefined) {
     const dots = { stroke: INK, "stroke-width": 1, "stroke-dasharray": "1 4" };
@@ -119,7 +130,7 @@ function markPart(chart: Chart, { row, lane, kind, text }: Mark, at: Point, bott
 }
 
 /** Only a few marks get a label, because more labels would overlap. */
-function markLabel({ kind, text, lane }: Mark, { x, y }: Point): readonly Label[] {
+function markLabel({ row, kind, text, lane, x, y }: Mark & Point): readonly Label[] {
   const words = {
     crashed: "crashes",
     answered: text.replace(/^receives its answer: /, ""),
@@ -128,7 +139,7 @@ function markLabel({ kind, text, lane }: Mark, { x, y }: Point): readonly Label[
   if (words === undefined || lane === null) return [];
   const half = (words.length * SMALL_LETTER) / 2 + 9;
   const aside = [half, -half].flatMap((dx) => [-10, 10].map((dy) => ({ x: x + dx, y: y + dy })));
-  return [{ text: shorten(words, 24), places: [{ x, y: y - 15 }, { x, y: y + 15 }, ...aside] }];
+  return [{ row, text: shorten(words, 24), places: [{ x, y: y - 15 }, { x, y: y + 15 }, ...aside] }];
 }
 
 const LEGEND_ROW = 18;
@@ -153,7 +164,7 @@ const SMALL = { "font-size": 11 } as const;
 const HEADING = { "text-anchor": "middle", "font-weight": "bold", ...SMALL };
 
 function legendItems({ messages, marks }: Chart): readonly (readonly [sign: string, text: string])[] {
-  const sample = (outcome: Outcome, lying = false) => arrow(outcome, lying, INK, { x: 2, y: 0 }, { x: 30, y: 0 });
+  const sample = (outcome: Outcome, lying = false) => arrow({ start: { x: 2, y: 0 }, end: { x: 30, y: 0 }, lying }, outcome, INK);
   return [
     ...outcomesOf(messages).map((outcome) => [sample(outcome), OUTCOMES[outcome].name] as const),
     ...(messages.some(({ lying }) => lying) ? [[sample("received", true), "a lie"] as const] : []),
@@ -167,7 +178,7 @@ function bandPart(band: Band & { readonly index: number }, { column, y, stripHei
   const dots = { stroke: FAINT, "stroke-width": 0.8, "stroke-dasharray": "2 4" };
   const shade = band.index % 2 === 0 ? 0.06 : 0.02;
   return group(
-    band.seq === null ? band.name : `${band.name}, ${band.seq}`,
+    band.name + prefixed(", ", band.seq),
     tag("rect", { x, y: top, width, height: stripHeight - top - 14, fill: INK, "fill-opacity": shade }),
     line({ x, y: top }, { x, y: stripHeight - 14 }, dots),
     name === null ? "" : textAt(x + width / 2, top - 6, name, { fill: FAINT, ...HEADING }),
@@ -204,13 +215,15 @@ function laneName(chart: Chart, lane: Lane, { x, y }: Point): string {
   );
 }
 
-function lanePart({ behaviour }: Lane, uptime: Uptime, y: number, { column, x }: Layout, strip: Strip): string {
+function lanePart({ behaviour }: Lane, uptime: readonly boolean[], y: number, { x }: Layout, { from, to }: Strip): string {
   const stroke = behaviour === null ? INK : ALARM;
-  const periods = uptime.filter(({ from, to }) => from < strip.to && to >= strip.from);
-  const lines = periods.map(({ from, to, isUp }) => {
-    const start = { x: from === 0 ? 0 : x(from), y };
-    const end = { x: to === uptime.at(-1)?.to ? column * (to + 1) : x(to), y };
-    return line(start, end, { stroke, "stroke-width": isUp ? 1.1 : 1, "stroke-dasharray": isUp ? null : "1 5" });
+  const isUp = (row: number) => uptime[clamp(row, 0, uptime.length - 1)] ?? true;
+  // A state begins in the middle of its row, so the previous row reaches into the strip.
+  const periods = runsOf(range(to - from + 1, from - 1), ([first], row) => isUp(first) === isUp(row));
+  const lines = periods.map((rows) => {
+    const [first] = rows;
+    const style = isUp(first) ? { "stroke-width": 1.1 } : { "stroke-dasharray": "1 5" };
+    return line({ x: x(first), y }, { x: x(first + rows.length), y }, { stroke, ...style });
   });
   return lines.join("");
 }
@@ -219,20 +232,19 @@ function lanePart({ behaviour }: Lane, uptime: Uptime, y: number, { column, x }:
 function chartSummary({ lanes, messages, bands, title }: Chart): string {
   const lost = messages.filter(({ fate }) => fate === "lost").length;
   const lies = messages.filter(({ lying }) => lying).length;
-  return [
+  return truthy([
     `${title}: ${counted(messages.length, "message")} between ${lanes.map(({ name }) => name).join(", ")}.`,
     `Phases: ${distinct(bands.map(({ name }) => name)).join(", ")}.`,
-    ...(lost === 0 ? [] : [`${counted(lost, "message")} lost.`]),
-    ...(lies === 0 ? [] : [`${counted(lies, "lie")}.`]),
-    ...lanes.flatMap(({ name, behaviour }) => (behaviour === null ? [] : `${name} lies (${behaviour}).`)),
-  ].join(" ");
+    lost > 0 && `${counted(lost, "message")} lost.`,
+    lies > 0 && `${counted(lies, "lie")}.`,
+    ...lanes.map(({ name, behaviour }) => behaviour !== null && `${name} lies (${behaviour}).`),
+  ]).join(" ");
 }
 
 function messageSentence({ protocol, lanes }: Chart, message: ChartMessage): string {
   const { label, from, to, seq, view, detail, lying } = message;
-  const number = seq === null ? "" : ` ${seq}`;
   const inView = view === null ? "" : ` in ${wordsOf(protocol).view} ${viewName(view)}`;
-  const about = `${label}${number} from ${lanes[from]?.name} to ${lanes[to]?.name}${inView}`;
+  const about = `${label}${prefixed(" ", seq)} from ${lanes[from]?.name} to ${lanes[to]?.name}${inView}`;
   return `${about}${detail === null ? "" : ` (${detail})`}: ${fateText(message)}${lying ? "; a lie" : ""}`;
 }
 
@@ -268,8 +280,7 @@ function looksIn(chart: Chart) {
   return {
     ofMessage(message: ChartMessage): Look {
       const key = keyOf(message);
-      const plain = { name: message.detail ?? "", fill: INK, ink: hex("var(--paper)") };
-      return isOfView(message.phase) || key === null ? plain : lookAt(key);
+      return isOfView(message.phase) || key === null ? { name: "", fill: INK, ink: hex("var(--paper)") } : lookAt(key);
     },
     ofExecution: (row: number, replica: number) => lookAt(batches.get(`${row} ${replica}`) ?? EMPTY_DIGEST),
   };

@@ -1,4 +1,4 @@
-import { clamp, distinct, groupBy, listed, runsOf } from "@bft/core";
+import { clamp, distinct, groupBy, listed, runsOf, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, Mark, Phase, Row } from "@bft/play";
 import { fitLine, type Line, lineWidth, merged, paragraph, type Span, span, type Tone } from "../terminal/line.js";
@@ -12,6 +12,7 @@ const CROSSING = "┼";
 
 /** Widths in columns. The margin contains the names of the phases. */
 const MARGIN = 14;
+const BLANK = span(" ".repeat(MARGIN));
 const LANE_MIN = 5;
 const LANE_MAX = 14;
 /** A narrower lane gets a short name, such as `r0`. */
@@ -27,7 +28,7 @@ export function chartLines(chart: Chart, columns: number): Line[] {
   const body = isDrawn ? drawnLines(chart, width, columns) : listLines(chart, columns);
   const relays = isDrawn && isCrowded(chart) ? chart.messages.filter(isRelayed).length : 0;
   const hidden = `${counted(relays, "relayed message is", "relayed messages are")} not drawn; --output chart.html shows all of them.`;
-  const notes = [...(relays === 0 ? [] : [hidden]), ...chart.notes].flatMap((note) => paragraph(note, columns, "dim"));
+  const notes = truthy([relays > 0 && hidden, ...chart.notes]).flatMap((note) => paragraph(note, columns, "dim"));
   const legend = legendLines(chart, columns, isDrawn && width < LONG_NAME);
   const all: Line[] = [[span(chart.title, "strong")], [], ...body, [], ...legend, ...notes];
   // Operations and results come from clients, so they can contain hostile text.
@@ -45,9 +46,7 @@ function laneWidth(lanes: number, room: number): number {
 function drawnLines(chart: Chart, width: number, columns: number): Line[] {
   const several = new Set(chart.rows.flatMap(({ seq }) => seq ?? [])).size > 1;
   const lines = headLines(chart, width);
-  const isUp = chart.lanes.map((lane) =>
-    uptimeOf(chart, lane).flatMap((period) => Array.from({ length: period.to - period.from }, () => period.isUp)),
-  );
+  const isUp = chart.lanes.map((lane) => uptimeOf(chart, lane));
   const cellsAt = (row: number) =>
     chart.lanes.flatMap(({ behaviour }, index) => {
       const cells = Array.from({ length: width }, () => span(" "));
@@ -58,13 +57,15 @@ function drawnLines(chart: Chart, width: number, columns: number): Line[] {
   for (const item of textItems(chart)) {
     const { phase = "", seq = null } = chart.rows[item.row] ?? {};
     const begins = phase !== last.phase || seq !== last.seq;
-    if (begins && last.phase !== undefined) lines.push([span(" ".repeat(MARGIN)), ...merged(cellsAt(item.row))]);
+    if (begins && last.phase !== undefined) lines.push([BLANK, ...merged(cellsAt(item.row))]);
     if (several && seq !== null && seq !== last.seq) lines.push([span(`${wordsOf(chart.protocol).seq} ${seq}`, "strong")]);
     last = { phase, seq };
     const cells = cellsAt(item.row);
     draw(item, cells, width);
     const line = [label(item, phase, begins), ...merged(cells)];
-    lines.push([...line, ...noteOf(item, columns - lineWidth(line) - 1)]);
+    const room = columns - lineWidth(line) - 1;
+    const { text, tone } = item.kind === "marks" ? markNote(item.group[0], room) : messagesNote(item.group, room);
+    lines.push(room < 4 || text === "" ? line : [...line, span(" "), span(shorten(text, room), tone)]);
   }
   return lines;
 }
@@ -93,10 +94,9 @@ function headLines(chart: Chart, width: number): Line[] {
     if (!lane.primary) return "";
     return isShort ? glyphs.primary : wordsOf(chart.protocol).primary;
   };
-  const blank = span(" ".repeat(MARGIN));
   const names = chart.lanes.map((lane) => centred(isShort ? shortName(lane) : lane.name, lane));
   const roles = chart.lanes.map((lane) => centred(role(lane), lane));
-  return [[blank, ...names], ...(chart.lanes.some((lane) => role(lane) !== "") ? [[blank, ...roles]] : [])];
+  return [[BLANK, ...names], ...(chart.lanes.some(role) ? [[BLANK, ...roles]] : [])];
 }
 
 function shortName({ role, id }: Lane): string {
@@ -134,20 +134,18 @@ function toneOf({ lying }: ChartMessage): Tone {
   return lying ? "lying" : "plain";
 }
 
-function noteOf(item: TextItem, room: number): Line {
-  if (room < 4) return [];
-  if (item.kind === "marks") {
-    const [{ kind, text: whole }] = item.group;
-    const text = printable(whole);
-    return [span(" "), span(shorten(text.length > room ? text.replace(/: .*/s, "") : text, room), MARK_LOOKS[kind].tone)];
-  }
-  const [{ detail, lying }] = item.group;
-  const reasons = new Set(item.group.filter(isBad).map(fateText));
-  const texts = [...reasons, ...(detail === null ? [] : [lying ? `lie: ${detail}` : detail])];
-  while (texts.length > 1 && printable(texts.join("; ")).length > room) texts.pop();
+function markNote({ kind, text }: Mark, room: number): Span {
+  const whole = printable(text);
+  return span(whole.length > room ? whole.replace(/: .*/s, "") : whole, MARK_LOOKS[kind].tone);
+}
+
+function messagesNote(messages: Group<ChartMessage>, room: number): Span {
+  const [{ detail, lying }] = messages;
+  const reasons = distinct(messages.filter(isBad).map(fateText));
+  const texts = truthy([...reasons, lying ? prefixed("lie: ", detail) : detail]).map(printable);
+  while (texts.length > 1 && texts.join("; ").length > room) texts.pop();
   const usual = lying ? "lying" : "dim";
-  const tone = reasons.size > 0 ? "bad" : usual;
-  return texts.length === 0 ? [] : [span(" "), span(shorten(printable(texts.join("; ")), room), tone)];
+  return span(texts.join("; "), reasons.length > 0 ? "bad" : usual);
 }
 
 function listLines(chart: Chart, columns: number): Line[] {
@@ -164,8 +162,8 @@ function listLines(chart: Chart, columns: number): Line[] {
 
 function listedMarks({ lanes }: Chart, marks: Group<Mark>): Span {
   const [{ text, kind }] = marks;
-  const names = listed(marks.flatMap(({ lane }) => (lane === null ? [] : (lanes[lane]?.name ?? []))));
-  return span(`${names === "" ? "" : `${names}: `}${text}`, kind === "crashed" ? "bad" : "plain");
+  const names = listed(marks.flatMap(({ lane }) => lanes[lane ?? -1]?.name ?? []));
+  return span(truthy([names, text]).join(": "), kind === "crashed" ? "bad" : "plain");
 }
 
 /** Returns text such as `r0 → r1, r2 (lost, its link is cut)`. */

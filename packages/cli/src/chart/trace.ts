@@ -94,14 +94,14 @@ export function fileSource(path: string): TraceSource {
     const hint = `save one with: bft trace --events --output ${shellWord(path)}`;
     throw new CliError("bad-trace", `${path} is not a trace: ${read.problem}; ${hint}`, 2);
   }
-  let damage: string | null = null;
+  let damage: readonly string[] = [];
   return {
     header: read.header,
     read: () =>
       read.events((what) => {
-        damage = `${path} ends early, because ${what}`;
+        damage = [`${path} ends early, because ${what}`];
       }),
-    damage: () => (damage === null ? [] : [damage]),
+    damage: () => damage,
     silence: null,
   };
 }

@@ -3,10 +3,10 @@ import type { Chart, Row } from "@bft/play";
 import { type Plan, simulate, type Violation } from "@bft/sim";
 import { judge, type ProgramProtocol, shortStory } from "@bft/sim/program";
 import { type Placed, processOf } from "../chart/arrange.js";
+import { UNKNOWN } from "../chart/collect.js";
 import { chartOfRows } from "../chart/draw.js";
 import { inOwnWords } from "../chart/pairing.js";
-import { type EventOf, requestKey, requestsByKey } from "../chart/selection.js";
-import { UNKNOWN } from "../chart/states.js";
+import { type EventOf, requestIn, requestKey, requestsByKey } from "../chart/selection.js";
 import { operationsText } from "../cluster/operation-text.js";
 import { chartPage } from "../play/page.js";
 import { counted } from "../terminal/text.js";
@@ -76,12 +76,12 @@ function copyIn(event: TraceEvent): string {
 }
 
 /** The trace lacks retries. A client has retried if its request arrives again after `retryMs` without an answer. */
-function withRetries(events: readonly TraceEvent[], retryMs: number): readonly TraceEvent[] {
+function withRetries(events: readonly TraceEvent[], retryMs: number): TraceEvent[] {
   const waiting = new Map<string, { readonly client: number; readonly timestamp: number; due: number }>();
   return events.flatMap((event): TraceEvent[] => {
     if (event.kind === "invoked") waiting.set(requestKey(event), { ...event, due: event.at + retryMs });
     if (event.kind === "answered") waiting.delete(requestKey(event));
-    const request = event.kind === "took" ? waiting.get(`${event.signer}#${event.timestamp}`) : undefined;
+    const request = event.kind === "took" ? waiting.get(requestIn(event) ?? "") : undefined;
     if (request === undefined || event.at < request.due) return [event];
     request.due = event.at + retryMs;
     const { client, timestamp } = request;

@@ -189,6 +189,17 @@ describe("a message chart", () => {
     expect(lost.map(({ fate }) => fate)).to.include("lost");
   });
 
+  it("shows a crash between two slots, however many events follow it", () => {
+    const { facts, events } = simRun();
+    const at = (events.at(-1)?.at ?? 0) + 1;
+    const timers = Array.from({ length: 500 }, (): TraceEvent => ({ at, kind: "timer-fired", replica: 1, timer: "view-change" }));
+    const next: TraceEvent = { at, kind: "executed", replica: 0, seq: 50, view: 0, digest: "d", requests: [] };
+    const run = { facts, events: [...events, { at, kind: "crashed", replica: 2 } as const, ...timers, next] };
+    const chart = chartIn(run, { kind: "last", count: 2 });
+    expect(stateAt(chart, 2, -1)?.up).to.equal(true);
+    expect(stateAt(chart, 2, chart.rows.length - 1)?.up).to.equal(false);
+  });
+
   for (const protocol of ["raft", "multipaxos"] as const)
     it(`uses ${protocol} terminology`, () => {
       const run = simRun({ protocol });
