@@ -26,9 +26,13 @@ export async function svgOf(specification: TopLevelSpec, widthMm: number): Promi
 export const PLOT_FORMATS = ["svg", "png", "json"] as const;
 export type PlotFormat = (typeof PLOT_FORMATS)[number];
 
+/** A plot that is saved as SVG and as PNG is drawn only once. */
+const drawn = new WeakMap<TopLevelSpec, string>();
+
 /** The JSON form of a plot is its specification. For `root`, see `pngOf`. */
 export async function plotFile(specification: TopLevelSpec, format: PlotFormat, widthMm: number, root: string) {
   if (format === "json") return `${JSON.stringify(specification, null, 2)}\n`;
-  const svg = await svgOf(specification, widthMm);
+  const svg = drawn.get(specification) ?? (await svgOf(specification, widthMm));
+  drawn.set(specification, svg);
   return format === "svg" ? svg : pngOf(svg, widthMm, root);
 }

@@ -196,6 +196,7 @@ describe("the gateway's HTTP port", () => {
       "DELETE /operations HTTP/1.1\r\nHost: localhost",
       /^HTTP\/1.1 405 .*allow: POST, OPTIONS\r\n/s,
     ],
+    ["a wrong method for *", "GET * HTTP/1.1\r\nHost: localhost", /^HTTP\/1.1 405 .*use OPTIONS \*/s],
     ["a request with a whole address", "GET http://localhost/health?x HTTP/1.1\r\nHost: evil.example", /^HTTP\/1.1 200 /],
     ["a foreign address", "GET http://evil.example/health HTTP/1.1\r\nHost: localhost", /^HTTP\/1.1 403 /],
     ["two hosts", "GET /health HTTP/1.1\r\nHost: localhost\r\nHost: evil.example", /^HTTP\/1.1 400 /],
