@@ -1,8 +1,8 @@
 import type { ClientEffect, ClientId, ClientInput, ReplicaId, Request, Signed, Timestamp } from "@bft/core";
-import { clamp, clientCodec, clientPrincipal, getOrCreate, range, sameItems, WIRE_LIMITS } from "@bft/core";
+import { clientCodec, clientPrincipal, getOrCreate, sameItems, WIRE_LIMITS } from "@bft/core";
 import { LatestMap } from "../collections.js";
 import { signAs } from "../world/keys.js";
-import { type BehaviourInfo, hasFired, type LiarContext, type Lies, replicaIds } from "./lie.js";
+import { type BehaviourInfo, hasFired, type LiarContext, type Lies, replicaIds, startTimer } from "./lie.js";
 
 type ClientEffects = readonly ClientEffect[];
 
@@ -11,7 +11,6 @@ export type ClientBehaviour = (input: ClientInput, honest: ClientEffects) => Cli
 export interface ClientLiarContext extends Pick<LiarContext, "ports" | "random"> {
   readonly self: ClientId;
   readonly replicas: number;
-  readonly faults: number;
   /** Maximum number of outstanding requests. */
   readonly window: number;
 }
@@ -167,15 +166,13 @@ function accomplice(context: ClientLiarContext): ClientBehaviour {
 
   return (input, honest) => {
     if (input.kind === "message" && input.signed.kind === "reply") outstanding.delete(input.signed.message.timestamp);
-    const others = honest.filter((effect) => !sendsRequest(effect));
+    const effects: ClientEffect[] = honest.filter((effect) => !sendsRequest(effect));
     const isTurn = first === null || hasFired(input, TIMER);
     first ??= honest.find(sendsRequest)?.signed.message ?? null;
-    const model = first;
-    if (model === null || !isTurn) return others;
-    const oldest = Math.min(...outstanding, model.after + sent + 1) - model.after;
-    const last = Math.min(oldest + window - 1, REQUESTS_MAX);
-    const count = clamp(last - sent, 0, floods ? REQUESTS_MAX : 1);
-    const requests = range(count).flatMap(() => next(model));
-    return [...others, ...requests, { kind: "start-timer", timer: TIMER, delayMs }];
+    if (first === null || !isTurn) return effects;
+    const oldest = Math.min(...outstanding, first.after + sent + 1) - first.after;
+    const last = Math.min(oldest + window - 1, REQUESTS_MAX, floods ? REQUESTS_MAX : sent + 1);
+    while (sent < last) effects.push(...next(first));
+    return [...effects, startTimer(TIMER, delayMs)];
   };
 }

@@ -14,6 +14,7 @@ import type {
   Snapshot,
 } from "@bft/core";
 import { range, replicaPrincipal, without } from "@bft/core";
+import { LatestMap } from "../collections.js";
 import type { Random } from "../random.js";
 import { signAs } from "../world/keys.js";
 
@@ -82,8 +83,7 @@ export class Liar<M extends MessageBase = MessageBase> {
 
   /** Returns the liar's own message in the effect. A message that the liar only relays doesn't count. */
   own(effect: Effect<M>): SignedOf<M> | null {
-    if (effect.kind !== "send" && effect.kind !== "broadcast" && effect.kind !== "reply") return null;
-    return isFrom(this.config.self, effect.signed) ? effect.signed : null;
+    return "signed" in effect && isFrom(this.config.self, effect.signed) ? effect.signed : null;
   }
 
   ownIn(effects: Effects<M>): readonly SignedOf<M>[] {
@@ -140,13 +140,24 @@ export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] |
   };
 }
 
+/** The returned function says whether a value is new. It remembers the latest `max` values. */
+export function firstTimeCheck(max: number): (value: unknown) => boolean {
+  const known = new LatestMap<string, true>(max);
+  return (value) => {
+    const text = JSON.stringify(value);
+    if (known.has(text)) return false;
+    known.set(text, true);
+    return true;
+  };
+}
+
 export function inHalves(replicas: Ids): readonly [Ids, Ids] {
   const middle = Math.ceil(replicas.length / 2);
   return [replicas.slice(0, middle), replicas.slice(middle)];
 }
 
-export function isMessage({ kind }: { readonly kind: string }): boolean {
-  return kind === "send" || kind === "broadcast" || kind === "reply";
+export function isMessage(effect: object): boolean {
+  return "signed" in effect;
 }
 
 export function withoutMessages<M extends MessageBase>(effects: Effects<M>): Effects<M> {

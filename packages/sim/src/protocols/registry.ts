@@ -5,25 +5,22 @@ import { type BehaviourInfo, Liar, type LiarContext } from "../byzantine/lie.js"
 import { ownLie } from "../byzantine/own-lie.js";
 import { failed } from "../checkers/state.js";
 import { Random } from "../random.js";
-import { crashBounds } from "./crash/index.js";
+import { crashBounds, SIM_MULTIPAXOS, SIM_RAFT } from "./crash/index.js";
 import { hostedProtocol } from "./hosted/index.js";
-import { SIM_MULTIPAXOS } from "./multipaxos/index.js";
 import { SIM_PBFT } from "./pbft/index.js";
-import { SIM_RAFT } from "./raft/index.js";
 import type { SimProtocol } from "./sim-protocol.js";
 
-const added = new Map<ProtocolName, SimProtocol>();
+const known = new Map([SIM_PBFT as unknown as SimProtocol, SIM_MULTIPAXOS, SIM_RAFT].map((each) => [each.core.name, each]));
 
 /** Adds a protocol that is not a JavaScript module, such as a program in another language. */
 export function addSimProtocol(protocol: SimProtocol): void {
   registerProtocol(protocol.core);
-  added.set(protocol.core.name, protocol);
+  known.set(protocol.core.name, protocol);
 }
 
 /** A user's own protocol gets generic lies and checkers. @throws RangeError if there is no such protocol */
 export function simProtocolNamed(name: ProtocolName): SimProtocol {
-  const known = [SIM_PBFT as unknown as SimProtocol, SIM_MULTIPAXOS, SIM_RAFT].find(({ core }) => core.name === name);
-  const given = known ?? added.get(name);
+  const given = known.get(name);
   if (given !== undefined) return given;
   const core = protocolNamed(name);
   return core.isHosted ? hostedProtocol(core) : { core, lies: LIES_OF_ANY, checkers: [failed], bounds: crashBounds };
@@ -44,8 +41,8 @@ export function behaviourOf(protocol: ProtocolName, name: string) {
   const { core, lies } = simProtocolNamed(protocol);
   const lie = isOwnModule(name) ? ownLie(name) : lies.find((each) => each.name === name);
   if (lie !== undefined) return { ...lie, create: (context: LiarContext) => lie.create(new Liar(core, context)) };
-  const known = lies.map((each) => each.name).join(", ");
-  throw new RangeError(`unknown behaviour "${name.slice(0, 40)}" for ${core.name}; available behaviours: ${known}`);
+  const names = lies.map((each) => each.name).join(", ");
+  throw new RangeError(`unknown behaviour "${name.slice(0, 40)}" for ${core.name}; available behaviours: ${names}`);
 }
 
 /** @throws RangeError if there is no such lie */

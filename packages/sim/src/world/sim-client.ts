@@ -53,8 +53,7 @@ export class SimClient {
   #behaviourNow(): ClientBehaviour | null {
     if (this.#lie === null) return null;
     const random = new Random(this.#world.plan.seed, `lying client ${this.id}`);
-    const { replicas, faults } = this.cluster;
-    const cluster = { replicas, faults, window: this.#config.window };
+    const cluster = { replicas: this.cluster.replicas, window: this.#config.window };
     return createClientBehaviour(this.#lie, { ...cluster, self: this.id, ports: this.#ports, random });
   }
 

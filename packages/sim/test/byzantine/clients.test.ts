@@ -27,7 +27,7 @@ import { meddleAlso, received } from "./received.js";
 import { watched } from "./support.js";
 
 const LIAR = 1;
-const SHAPE = { self: clientId(LIAR), replicas: 4, faults: 1, window: 16 };
+const SHAPE = { self: clientId(LIAR), replicas: 4, window: 16 };
 
 function contextOf(seed = 1): ClientLiarContext {
   return { ...SHAPE, ports: portsOf(clientPrincipal(SHAPE.self)), random: new Random(seed) };

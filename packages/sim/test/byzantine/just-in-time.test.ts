@@ -2,7 +2,7 @@ import type { ReplicaConfig } from "@bft/core";
 import { PBFT } from "@bft/core/pbft";
 import { expect } from "chai";
 import type { Envelope, TestCluster } from "../../../core/test/support/cluster.js";
-import { BackupTimers, delaying, type Tactics } from "../../src/protocols/pbft/lies/just-in-time.js";
+import { backupTimers, delaying, type Tactics } from "../../src/protocols/pbft/lies/just-in-time.js";
 import { PbftLiar } from "../../src/protocols/pbft/lies/tools.js";
 import { survivesAnything } from "./received.js";
 import { clusterWith, contextOf, ofKind, watched } from "./support.js";
@@ -38,7 +38,7 @@ function backupsBySeq(sent: readonly Envelope[]): ReadonlyMap<number, ReadonlySe
 
 describe("the primary's estimate of a backup's timer", () => {
   it("is based on the oldest unanswered request that the backup has relayed", () => {
-    const timers = new BackupTimers(100);
+    const timers = backupTimers(100);
     timers.relayed(1 as never, "0/1", 10);
     timers.relayed(1 as never, "0/2", 20);
     timers.relayed(2 as never, "0/2", 30);

@@ -1,4 +1,4 @@
-import type { MessageBase, Retained } from "@bft/core";
+import type { Retained } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { COMMON_LIES, commonLies } from "../../byzantine/common.js";
 import { inGroup, type Lie } from "../../byzantine/lie.js";
@@ -9,11 +9,14 @@ import type { SimProtocol } from "../sim-protocol.js";
 import { leaderCompleteness, logMatching, majority, oneLeader, oneValue, promises } from "./checkers.js";
 import { ELECTIONS, FOLLOWER } from "./lies/elections.js";
 import { equivocate, leaderLies } from "./lies/leader.js";
-import { CrashLiar, type CrashMessages } from "./lies/messages.js";
+import { CrashLiar, type CrashMessages, MULTIPAXOS, RAFT } from "./lies/messages.js";
 
-export function crashProtocol<M extends MessageBase>(name: string, messages: CrashMessages<M>): SimProtocol {
+export const SIM_MULTIPAXOS = crashProtocol("multipaxos", MULTIPAXOS);
+export const SIM_RAFT = crashProtocol("raft", RAFT);
+
+function crashProtocol(name: string, messages: CrashMessages): SimProtocol {
   const checkers = [oneLeader, lostDisk, promises, oneValue, evidence, logMatching, leaderCompleteness, majority];
-  return { core: protocolNamed(name), lies: liesIn(messages as unknown as CrashMessages), checkers, bounds: crashBounds };
+  return { core: protocolNamed(name), lies: liesIn(messages), checkers, bounds: crashBounds };
 }
 
 export function crashBounds({ replicas, clients, checkpointInterval, clientWindow }: ClusterFacts, leadersMax: number): Retained {
@@ -32,13 +35,6 @@ export function crashBounds({ replicas, clients, checkpointInterval, clientWindo
     snapshots: 2 + replicas,
   };
 }
-
-const EDGES_AND_FUZZ = commonLies({
-  "edge-values": "anything: replicas believe every readable number, though none crashes; PBFT checks what the number stands for",
-  "fuzz-small":
-    "anything: replicas believe a slightly wrong number; in PBFT up to f such replicas cannot make correct ones disagree",
-  "fuzz-any": "anything: replicas refuse only unreadable messages; in PBFT invalid ones do not count",
-});
 
 /** Lies are named as in PBFT; pbft/index.ts says how to add one. `holds` says what each lie breaks, and how PBFT prevents that. */
 function liesIn(messages: CrashMessages): readonly Lie[] {
@@ -64,6 +60,15 @@ function liesIn(messages: CrashMessages): readonly Lie[] {
         occasion: { onlyLeaders: true },
       },
     }),
-    ...inGroup("edges and fuzz", EDGES_AND_FUZZ),
+    ...inGroup(
+      "edges and fuzz",
+      commonLies({
+        "edge-values":
+          "anything: replicas believe every readable number, though none crashes; PBFT checks what the number stands for",
+        "fuzz-small":
+          "anything: replicas believe a slightly wrong number; in PBFT up to f such replicas cannot make correct ones disagree",
+        "fuzz-any": "anything: replicas refuse only unreadable messages; in PBFT invalid ones do not count",
+      }),
+    ),
   ].map((lie) => ({ ...lie, create: (liar) => lie.create(new CrashLiar(liar, messages)) }));
 }

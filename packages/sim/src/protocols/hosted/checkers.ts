@@ -48,9 +48,9 @@ export function contradictions(knowledge: Knowledge): Checker {
       const known = getOrCreate(said, `${replica} ${statement.kind}`, () => new LatestMap<string, string>(1_000));
       return (statement.kind === "accepted" ? [statement] : votesIn(statement)).map((vote) => {
         const before = getOrCreate(known, `${vote.view} ${vote.seq}`, () => vote.digest);
-        const what = is(statement, "accept", "pre-prepare") ? "proposed" : "voted for";
-        const did = () => `${what} both ${short(before)} and ${voteText(knowledge, vote)}`;
-        return before === vote.digest ? null : finding(replica, did(), vote.seq);
+        if (before === vote.digest) return null;
+        const did = is(statement, "accept", "pre-prepare") ? "proposed" : "voted for";
+        return finding(replica, `${did} both ${short(before)} and ${voteText(knowledge, vote)}`, vote.seq);
       });
     },
   });

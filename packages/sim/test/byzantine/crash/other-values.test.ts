@@ -1,7 +1,8 @@
-import { type ClientId, makeValue, type SeqNum, type Timestamp, type Value } from "@bft/core";
+import { type ClientId, makeValue, type Timestamp, type Value } from "@bft/core";
 import { expect } from "chai";
 import { ANY_ORDER } from "../../../../core/test/support/session.js";
-import { OtherValues } from "../../../src/protocols/crash/lies/leader.js";
+import { otherValues } from "../../../src/protocols/crash/lies/leader.js";
+import { placeOf } from "../../../src/protocols/crash/lies/messages.js";
 import { contextOf } from "../support.js";
 import { configOf } from "./config.js";
 
@@ -19,33 +20,33 @@ function ordered(...operations: readonly string[]): Value {
 }
 
 describe("an equivocating leader (Multi-Paxos and Raft)", () => {
-  const instead = (values: OtherValues, seq: number, { digest }: Value) =>
-    values.insteadOf(seq as SeqNum, digest)?.commands.flatMap(({ operations }) => operations) ?? null;
+  const instead = (values: ReturnType<typeof otherValues>, seq: number, { digest }: Value) =>
+    values.insteadOf(placeOf(seq, digest))?.commands.flatMap(({ operations }) => operations) ?? null;
 
   it("swaps two consecutive commands", () => {
-    const values = new OtherValues(ports);
+    const values = otherValues(ports);
     const [alice, bob] = [ordered("alice"), ordered("bob")];
-    values.note(1, alice);
-    expect(values.isOpen(1, alice.digest), "the next command is still unknown").to.equal(true);
-    values.note(2, bob);
-    expect(values.open).to.equal(null);
+    values.note(placeOf(1, alice.digest), alice);
+    expect(values.open(), "the next command is still unknown").to.equal(placeOf(1, alice.digest));
+    values.note(placeOf(2, bob.digest), bob);
+    expect(values.open()).to.equal(null);
     expect([instead(values, 1, alice), instead(values, 2, bob)]).to.deep.equal([["bob"], ["alice"]]);
   });
 
   it("postpones a command if no other command arrives in time to swap places with it", () => {
-    const values = new OtherValues(ports);
+    const values = otherValues(ports);
     const [alice, bob] = [ordered("alice"), ordered("bob")];
-    values.note(1, alice);
+    values.note(placeOf(1, alice.digest), alice);
     values.giveUp();
-    values.note(2, bob);
+    values.note(placeOf(2, bob.digest), bob);
     expect([instead(values, 1, alice), instead(values, 2, bob)]).to.deep.equal([[], ["bob", "alice"]]);
   });
 
   it("reverses the order of the commands within a batch", () => {
-    const values = new OtherValues(ports);
+    const values = otherValues(ports);
     const [both, noOp] = [ordered("alice", "bob"), ordered()];
-    values.note(1, both);
-    values.note(2, noOp);
+    values.note(placeOf(1, both.digest), both);
+    values.note(placeOf(2, noOp.digest), noOp);
     expect([instead(values, 1, both), instead(values, 2, noOp)]).to.deep.equal([["bob", "alice"], null]);
   });
 });

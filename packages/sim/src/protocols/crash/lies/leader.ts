@@ -1,9 +1,10 @@
 import type { Command, Ports, ReplicaId, Reply, Request, SeqNum, Value, View } from "@bft/core";
-import { getOrCreate, makeValue, requestText, without } from "@bft/core";
-import { type Behaviour, type Effects, hasFired, type Liar, withOldRequests, withoutMessages } from "../../../byzantine/lie.js";
+import { getOrCreate, makeValue, requestText, sameItems, without } from "@bft/core";
+import type { Behaviour, Effects } from "../../../byzantine/lie.js";
+import { firstTimeCheck, hasFired, startTimer, withOldRequests, withoutMessages } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import { modelOf } from "../../../linearizability/model.js";
-import { type Content, type CrashInput, type CrashLiar, type CrashLies, replicaMessage } from "./messages.js";
+import { type Content, type CrashInput, type CrashLiar, type CrashLies, placeOf, replicaMessage } from "./messages.js";
 
 const TIMER = "lie: lead on";
 
@@ -13,7 +14,7 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
       summary: "as leader sends heartbeats and nothing else: no value is ever ordered",
       holds: "progress: heartbeats arrive, so nobody replaces it; in PBFT backups wait for known requests, not for heartbeats",
       create(liar) {
-        const leadership = new Leadership(liar);
+        const leadership = leadershipOf(liar);
         const silence = liar.replacing(({ message }, to) => {
           if (!liar.messages.isLeaders(message)) return null;
           const heartbeat = liar.messages.withoutValues(message);
@@ -22,9 +23,9 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         let isTimed = false;
         return (input, honest) => {
           const effects = silence(input, honest);
-          leadership.observe(input, effects);
+          const role = leadership.observe(input, effects);
           isTimed &&= !hasFired(input, TIMER);
-          if (leadership.view === null || leadership.isDeposed || isTimed) return effects;
+          if (role !== "leader" || isTimed) return effects;
           isTimed = true;
           // An honest leader stops its heartbeats if nobody answers its proposals. So the liar must repeat them itself.
           return [...effects, ...leadership.resendPeriodically(input)];
@@ -55,15 +56,15 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
       holds:
         "linearizability: an answered write is lost with the leader; in PBFT a client waits for f+1 replies, and each replica for a quorum of commits",
       create(liar) {
-        const leadership = new Leadership(liar);
+        const leadership = leadershipOf(liar);
         const early = liar.replacing(({ message, attachment }, to) => {
           const declaration = liar.messages.declaringChosen(message);
           return declaration && liar.tell(to, declaration, attachment);
         });
         return (input, honest) => {
-          leadership.observe(input, honest);
+          const role = leadership.observe(input, honest);
           leadership.follow(honest);
-          const given = leadership.isDeposed ? [] : leadership.answer(input);
+          const given = role === "leader" ? leadership.answer(input) : [];
           return [...early(input, honest), ...given];
         };
       },
@@ -74,14 +75,12 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         "linearizability: replicas notice its old number, but a client that believes one answer reads old data; in PBFT it needs f+1 replies",
       occasion: { needs: "view-change" },
       create(liar) {
-        const leadership = new Leadership(liar);
+        const leadership = leadershipOf(liar);
         return (input, honest) => {
-          leadership.observe(input, honest);
-          if (!leadership.isDeposed) {
-            leadership.follow(honest);
-            return honest;
-          }
-          return [...withoutMessages(honest), ...leadership.answer(input), ...leadership.resendPeriodically(input)];
+          if (leadership.observe(input, honest) === "deposed")
+            return [...withoutMessages(honest), ...leadership.answer(input), ...leadership.resendPeriodically(input)];
+          leadership.follow(honest);
+          return honest;
         };
       },
     },
@@ -105,8 +104,8 @@ function replacingCommands(liar: CrashLiar, replacing: (commands: readonly Comma
   const deceived = liar.messages.leaderCompares ? liar.halves[1] : liar.others;
   const replaced = new LatestMap<string, readonly Command[]>(VALUES_MAX);
   return liar.replacing((signed, to) => {
-    const lie = liar.replaceValues(signed, (value, seq) => {
-      const commands = getOrCreate(replaced, placeOf(seq, value.digest), () => replacing(value.commands));
+    const lie = liar.replaceValues(signed, (value, place) => {
+      const commands = getOrCreate(replaced, place, () => replacing(value.commands));
       return commands === value.commands ? value : makeValue(commands, liar.ports);
     });
     return lie && liar.split(to, signed, deceived, liar.sign(lie.message, lie.attachment));
@@ -114,77 +113,65 @@ function replacingCommands(liar: CrashLiar, replacing: (commands: readonly Comma
 }
 
 /** Follows the views that the liar leads. It can answer clients from its own copy of the state, without other replicas. */
-class Leadership {
-  readonly #liar: CrashLiar;
-  readonly #execute: ReturnType<typeof executing>;
-  #lastExecuted = 0;
-  /** The latest ballot or term that the liar has led. */
-  view: View | null = null;
-  #highest = 0;
+function leadershipOf(liar: CrashLiar) {
+  const { messages } = liar;
+  const execute = executing(liar);
   /** The latest message that the liar sent as leader to each replica. */
-  readonly #latest = new LatestMap<ReplicaId, Effects[number]>(256);
+  const latest = new LatestMap<ReplicaId, Effects[number]>(256);
+  /** The latest ballot or term that the liar has led. */
+  let view: View | null = null;
+  let highest = 0;
+  let lastExecuted = 0;
 
-  constructor(liar: CrashLiar) {
-    this.#liar = liar;
-    this.#execute = executing(liar);
-  }
+  return {
+    observe(input: CrashInput, sent: Effects): "follower" | "leader" | "deposed" {
+      const received = replicaMessage(input);
+      if (received !== null) highest = Math.max(highest, messages.viewOf(received.message));
+      for (const effect of sent) {
+        const own = liar.own(effect);
+        if (own === null || !messages.isLeaders(own.message)) continue;
+        for (const to of liar.receivers(effect)) latest.set(to, { kind: "send", to, signed: own });
+        view = Math.max(view ?? 0, messages.viewOf(own.message)) as View;
+      }
+      if (view === null) return "follower";
+      return highest > view ? "deposed" : "leader";
+    },
 
-  get isDeposed(): boolean {
-    return this.view !== null && this.#highest > this.view;
-  }
+    follow(effects: Effects): void {
+      for (const { seq, requests } of effects.filter((each) => each.kind === "executed")) {
+        lastExecuted = Math.max(lastExecuted, seq);
+        for (const request of requests) execute(request, seq);
+      }
+    },
 
-  observe(input: CrashInput, sent: Effects): void {
-    const { messages } = this.#liar;
-    const received = replicaMessage(input);
-    if (received !== null) this.#highest = Math.max(this.#highest, messages.viewOf(received.message));
-    for (const effect of sent) {
-      const own = this.#liar.own(effect);
-      if (own === null || !messages.isLeaders(own.message)) continue;
-      for (const to of this.#liar.receivers(effect)) this.#latest.set(to, { kind: "send", to, signed: own });
-      this.view = Math.max(this.view ?? 0, messages.viewOf(own.message)) as View;
-    }
-  }
+    /** Answers a client as if its request were ordered next. */
+    answer(input: CrashInput): Effects {
+      const request = clientRequest(input);
+      if (request === null || view === null) return [];
+      const seq = Math.min(lastExecuted + 1, Number.MAX_SAFE_INTEGER) as SeqNum;
+      const results = execute(request, seq);
+      if (results === null) return [];
+      const { client, session, timestamp } = request;
+      const reply: Reply = { kind: "reply", view, client, session, timestamp, seq, ordered: true, results };
+      return [{ kind: "reply", to: client, signed: liar.sign(reply) }];
+    },
 
-  follow(effects: Effects): void {
-    for (const { seq, requests } of effects.filter((each) => each.kind === "executed")) {
-      this.#lastExecuted = Math.max(this.#lastExecuted, seq);
-      for (const request of requests) this.#execute(request, seq);
-    }
-  }
-
-  /** Answers a client as if its request were ordered next. */
-  answer(input: CrashInput): Effects {
-    const { view } = this;
-    const request = clientRequest(input);
-    if (request === null || view === null) return [];
-    const seq = Math.min(this.#lastExecuted + 1, Number.MAX_SAFE_INTEGER) as SeqNum;
-    const results = this.#execute(request, seq);
-    if (results === null) return [];
-    const { client, session, timestamp } = request;
-    const reply: Reply = { kind: "reply", view, client, session, timestamp, seq, ordered: true, results };
-    return [{ kind: "reply", to: client, signed: this.#liar.sign(reply) }];
-  }
-
-  resendPeriodically(input: CrashInput): Effects {
-    const again = hasFired(input, TIMER) ? this.#latest.values() : [];
-    return [...again, { kind: "start-timer", timer: TIMER, delayMs: this.#liar.config.statusIntervalMs }];
-  }
+    resendPeriodically(input: CrashInput): Effects {
+      const again = hasFired(input, TIMER) ? latest.values() : [];
+      return [...again, startTimer(TIMER, liar.config.statusIntervalMs)];
+    },
+  };
 }
 
 const REQUESTS_MAX = 4096;
 
-function placeOf(seq: number, digest: string): string {
-  return `${seq}/${digest}`;
-}
-
 /** The returned function executes a request on the liar's own copy of the state. It returns null for a repeated request. */
-function executing({ context }: Liar) {
+function executing({ context }: CrashLiar) {
   const model = modelOf(context.service);
-  const executed = new LatestMap<string, true>(REQUESTS_MAX);
+  const isNew = firstTimeCheck(REQUESTS_MAX);
   let { state } = context;
   return (request: Pick<Request, "client" | "timestamp" | "operations">, seq: SeqNum): Reply["results"] | null => {
-    if (executed.has(requestText(request))) return null;
-    executed.set(requestText(request), true);
+    if (!isNew(requestText(request))) return null;
     const after = model.run(state, { ...request, seq });
     state = after.state;
     return after.results;
@@ -201,7 +188,7 @@ export const equivocate: CrashLies[string] = {
     "agreement: each half forms a majority with the liar and executes its own order; in PBFT two quorums share a correct replica, which votes once",
   create(liar) {
     const { messages } = liar;
-    const values = new OtherValues(liar.ports);
+    const values = otherValues(liar.ports);
     const results = otherResults(liar, values);
     const [, second] = liar.halves;
     /** A message for the second half that waits until its replacement values are known. */
@@ -211,9 +198,9 @@ export const equivocate: CrashLies[string] = {
     /** Returns the message for the second half. Null means the true message. "open" means that a replacement isn't known yet. */
     const otherwise = (content: Content): Content | "open" | null => {
       let isOpen = false;
-      const lie = liar.replaceValues(content, (value, seq) => {
-        isOpen ||= values.isOpen(seq, value.digest);
-        return values.insteadOf(seq, value.digest) ?? value;
+      const lie = liar.replaceValues(content, (value, place) => {
+        isOpen ||= place === values.open();
+        return values.insteadOf(place) ?? value;
       });
       return isOpen ? "open" : lie;
     };
@@ -239,12 +226,12 @@ export const equivocate: CrashLies[string] = {
     };
 
     return (input, honest) => {
-      const before = values.open;
+      const before = values.open();
       if (hasFired(input, SWAP_TIMER)) values.giveUp();
       for (const own of liar.ownIn(honest))
         if (messages.isLeaders(own.message))
-          liar.replaceValues(own, (value, seq) => {
-            values.note(seq, value);
+          liar.replaceValues(own, (value, place) => {
+            values.note(place, value);
             return value;
           });
       results.follow(honest);
@@ -252,83 +239,65 @@ export const equivocate: CrashLies[string] = {
       if (command !== null && !results.hasExecuted(command)) values.offer(command);
       const effects = splitHalves(input, liar.changeReplies(honest, results.favour));
       const first = release();
-      if (values.open === null || values.open === before) return [...first, ...effects];
-      return [...first, ...effects, { kind: "start-timer", timer: SWAP_TIMER, delayMs: liar.config.viewChangeTimeoutMs }];
+      if (values.open() === null || values.open() === before) return [...first, ...effects];
+      return [...first, ...effects, startTimer(SWAP_TIMER, liar.config.viewChangeTimeoutMs)];
     };
   },
 };
 
 /** Makes the "other order", which the deceived half gets, by swapping neighbouring commands. Each real command appears in it once. */
-export class OtherValues {
-  readonly #ports: Ports;
-  /** The replacement of each value. The key is the value's place: its sequence number and digest. */
-  readonly #others = new LatestMap<string, Value>(VALUES_MAX);
+export function otherValues(ports: Ports) {
+  /** The replacement of each value, by the value's place. */
+  const others = new LatestMap<string, Value>(VALUES_MAX);
   /** A value with a single command, which waits to swap places with the next value. */
-  #waiting: { readonly place: string; readonly value: Value } | null = null;
+  let waiting: { readonly place: string; readonly value: Value } | null = null;
   /** `command` was moved forward in the other order. When the true order reaches `command`, the other order gets `instead` there. */
-  #swapped: { readonly command: string; readonly instead: Command } | null = null;
+  let swapped: { readonly command: string; readonly instead: Command } | null = null;
   /** Commands that waited in vain for a swap. The other order appends them to the next value. */
-  #late: readonly Command[] = [];
+  let late: readonly Command[] = [];
+  const replace = (place: string, commands: readonly Command[]) => others.set(place, makeValue(commands, ports));
 
-  constructor(ports: Ports) {
-    this.#ports = ports;
-  }
+  return {
+    open: () => waiting?.place ?? null,
+    insteadOf: (place: string): Value | null => others.get(place) ?? null,
 
-  get open(): string | null {
-    return this.#waiting?.place ?? null;
-  }
+    note(place: string, value: Value): void {
+      const { commands } = value;
+      if (commands.length === 0 || others.has(place) || waiting?.place === place) return;
+      const unswapped = commands.map((command) => (requestText(command) === swapped?.command ? swapped.instead : command));
+      if (!sameItems(unswapped, commands)) {
+        replace(place, unswapped);
+        swapped = null;
+      } else if (waiting !== null) {
+        others.set(waiting.place, value);
+        others.set(place, waiting.value);
+        waiting = null;
+      } else if (commands.length > 1 || late.length > 0) {
+        replace(place, [...commands.toReversed(), ...late]);
+        late = [];
+      } else waiting = { place, value };
+    },
 
-  note(seq: number, value: Value): void {
-    const place = placeOf(seq, value.digest);
-    const [waiting, swapped] = [this.#waiting, this.#swapped];
-    if (value.commands.length === 0 || this.#others.has(place) || waiting?.place === place) return;
-    if (swapped !== null && value.commands.some((command) => requestText(command) === swapped.command)) {
-      const others = value.commands.map((command) => (requestText(command) === swapped.command ? swapped.instead : command));
-      this.#replace(place, others);
-      this.#swapped = null;
-    } else if (waiting !== null) {
-      this.#others.set(waiting.place, value);
-      this.#others.set(place, waiting.value);
-      this.#waiting = null;
-    } else if (value.commands.length > 1 || this.#late.length > 0) {
-      this.#replace(place, [...value.commands.toReversed(), ...this.#late]);
-      this.#late = [];
-    } else this.#waiting = { place, value };
-  }
+    /** A client's new command swaps places with the waiting command. */
+    offer(command: Command): void {
+      const [instead] = waiting?.value.commands ?? [];
+      if (waiting === null || instead === undefined || swapped !== null || requestText(command) === requestText(instead)) return;
+      replace(waiting.place, [command]);
+      swapped = { command: requestText(command), instead };
+      waiting = null;
+    },
 
-  /** A client's new command swaps places with the waiting command. */
-  offer(command: Command): void {
-    const waiting = this.#waiting;
-    const [instead] = waiting?.value.commands ?? [];
-    if (waiting === null || instead === undefined || this.#swapped !== null || requestText(command) === requestText(instead))
-      return;
-    this.#replace(waiting.place, [command]);
-    this.#swapped = { command: requestText(command), instead };
-    this.#waiting = null;
-  }
-
-  isOpen(seq: number, digest: string): boolean {
-    return this.open === placeOf(seq, digest);
-  }
-
-  insteadOf(seq: number, digest: string): Value | null {
-    return this.#others.get(placeOf(seq, digest)) ?? null;
-  }
-
-  /** No second command arrived in time. So the other order gets an empty value here, and gets the waiting command later. */
-  giveUp(): void {
-    if (this.#waiting === null) return;
-    this.#replace(this.#waiting.place, []);
-    this.#late = this.#waiting.value.commands;
-    this.#waiting = null;
-  }
-
-  #replace(place: string, commands: readonly Command[]): void {
-    this.#others.set(place, makeValue(commands, this.#ports));
-  }
+    /** No second command arrived in time. So the other order gets an empty value here, and gets the waiting command later. */
+    giveUp(): void {
+      if (waiting === null) return;
+      replace(waiting.place, []);
+      late = waiting.value.commands;
+      waiting = null;
+    },
+  };
 }
 
-function otherResults(liar: CrashLiar, values: OtherValues) {
+function otherResults(liar: CrashLiar, values: ReturnType<typeof otherValues>) {
   const execute = executing(liar);
   /** The position of each request in the honest replica's order. */
   const ranks = new LatestMap<string, number>(REQUESTS_MAX);
@@ -343,9 +312,9 @@ function otherResults(liar: CrashLiar, values: OtherValues) {
         for (const request of effect.requests) ranks.set(requestText(request), rank++);
         ahead.push(effect);
       }
-      const open = ahead.findIndex(({ seq, digest }) => values.isOpen(seq, digest));
+      const open = ahead.findIndex(({ seq, digest }) => placeOf(seq, digest) === values.open());
       for (const { seq, digest, requests } of ahead.splice(0, open === -1 ? ahead.length : open))
-        for (const command of values.insteadOf(seq, digest)?.commands ?? requests) {
+        for (const command of values.insteadOf(placeOf(seq, digest))?.commands ?? requests) {
           const results = execute(command, seq);
           if (results !== null) others.set(requestText(command), { rank: otherRank++, seq, results });
         }

@@ -1,5 +1,7 @@
-import type { Input, MessageBase, ReplicaConfig, ReplicaId, Signed, Value } from "@bft/core";
+import type { Input, MessageBase, ReplicaConfig, ReplicaId, SeqNum, Signed, Value, View } from "@bft/core";
 import { readValue } from "@bft/core";
+import type { PaxosMessage } from "@bft/core/multipaxos";
+import type { AppendEntries, RaftMessage } from "@bft/core/raft";
 import { type Behaviour, Liar, type Lies } from "../../../byzantine/lie.js";
 
 export type Content<M extends MessageBase = MessageBase> = Pick<Signed<M>, "message" | "attachment">;
@@ -28,6 +30,93 @@ export interface CrashMessages<M extends MessageBase = MessageBase> {
   candidacyAbove(view: number, config: ReplicaConfig): M | null;
 }
 
+export const MULTIPAXOS: CrashMessages<PaxosMessage> = {
+  leaderCompares: true,
+  viewOf(message) {
+    if (message.kind === "refused") return message.promised;
+    // A `chosen` message can name an old ballot: the one in which the sender learned the value.
+    return "ballot" in message && message.kind !== "chosen" ? message.ballot : 0;
+  },
+  isLeaders: ({ kind }) => kind === "accept" || kind === "heartbeat",
+  isCandidacy: ({ kind }) => kind === "prepare",
+  isSnapshot: ({ kind }) => kind === "snapshot",
+  replaceValues({ message, attachment }, change) {
+    if (message.kind === "accept" || message.kind === "chosen") {
+      const other = attachment && change(attachment, message.seq);
+      return other && { message: { ...message, digest: other.digest }, attachment: other.bytes };
+    }
+    if (message.kind !== "promise") return null;
+    const accepted = message.accepted.map((each) => {
+      const other = change(each.bytes, each.seq);
+      return other === null ? each : { ...each, digest: other.digest, bytes: other.bytes };
+    });
+    return { message: { ...message, accepted }, attachment };
+  },
+  declaringChosen: (message) => (message.kind === "accept" ? { ...message, chosen: message.seq } : null),
+  withoutValues(message) {
+    if (message.kind !== "accept" && message.kind !== "heartbeat") return null;
+    return { kind: "heartbeat", ballot: message.ballot, chosen: 0 as SeqNum };
+  },
+  acknowledgements(message) {
+    if (message.kind !== "accept") return [];
+    const { ballot, seq, digest } = message;
+    return [{ kind: "accepted", ballot, seq, digest }];
+  },
+  voteFor(message) {
+    if (message.kind !== "prepare") return null;
+    const nothing = { low: 0 as SeqNum, executed: 0 as SeqNum, accepted: [], complete: true };
+    return { kind: "promise", ballot: message.ballot, from: message.from, ...nothing };
+  },
+  candidacyAbove(view, { self, replicas }) {
+    // Ballot b belongs to replica b mod n.
+    const ballot = view + 1 + ((self - ((view + 1) % replicas) + replicas) % replicas);
+    if (ballot > Number.MAX_SAFE_INTEGER) return null;
+    return { kind: "prepare", ballot: ballot as View, from: 1 as SeqNum };
+  },
+};
+
+export const RAFT: CrashMessages<RaftMessage> = {
+  leaderCompares: false,
+  viewOf: (message) => ("term" in message ? message.term : 0),
+  isLeaders: ({ kind }) => kind === "append-entries" || kind === "install-snapshot",
+  isCandidacy: ({ kind }) => kind === "request-vote",
+  isSnapshot: ({ kind }) => kind === "install-snapshot",
+  replaceValues({ message }, change) {
+    if (message.kind !== "append-entries") return null;
+    const entries = message.entries.map((entry, offset) => {
+      const other = change(entry.value, message.prevLogIndex + 1 + offset);
+      return other === null ? entry : { ...entry, digest: other.digest, value: other.bytes };
+    });
+    return { message: { ...message, entries }, attachment: null };
+  },
+  declaringChosen(message) {
+    if (message.kind !== "append-entries" || message.entries.length === 0) return null;
+    return { ...message, leaderCommit: lastOf(message) };
+  },
+  withoutValues(message) {
+    if (message.kind !== "append-entries") return null;
+    return { ...message, prevLogIndex: 0 as SeqNum, prevLogTerm: 0 as View, entries: [], leaderCommit: 0 as SeqNum };
+  },
+  acknowledgements(message) {
+    if (message.kind === "install-snapshot") {
+      const { term, lastIncludedIndex, pieces } = message;
+      return [{ kind: "snapshot-received", term, lastIncludedIndex, next: pieces }];
+    }
+    if (message.kind !== "append-entries") return [];
+    const digest = message.entries.at(-1)?.digest ?? null;
+    return [{ kind: "appended", term: message.term, success: true, index: lastOf(message), digest, counts: true }];
+  },
+  voteFor: (message) => (message.kind === "request-vote" ? { kind: "vote", term: message.term, granted: true } : null),
+  candidacyAbove(view) {
+    if (view >= Number.MAX_SAFE_INTEGER) return null;
+    return { kind: "request-vote", term: (view + 1) as View, lastLogIndex: 0 as SeqNum, lastLogTerm: 0 as View };
+  },
+};
+
+function lastOf({ prevLogIndex, entries }: AppendEntries): SeqNum {
+  return Math.min(prevLogIndex + entries.length, Number.MAX_SAFE_INTEGER) as SeqNum;
+}
+
 export class CrashLiar extends Liar {
   readonly messages: CrashMessages;
 
@@ -37,16 +126,21 @@ export class CrashLiar extends Liar {
   }
 
   /** Returns null if no value changes. */
-  replaceValues(content: Content, change: (value: Value, seq: number) => Value): Content | null {
+  replaceValues(content: Content, change: (value: Value, place: string) => Value): Content | null {
     let differs = false;
     const replaced = this.messages.replaceValues(content, (bytes, seq) => {
       const value = readValue(bytes, this.ports);
-      const other = value && change(value, seq);
+      const other = value && change(value, placeOf(seq, value.digest));
       differs ||= other !== value;
       return other;
     });
     return differs ? replaced : null;
   }
+}
+
+/** A value's place is its sequence number and its digest. */
+export function placeOf(seq: number, digest: string): string {
+  return `${seq}/${digest}`;
 }
 
 export type CrashLies = Lies<(liar: CrashLiar) => Behaviour>;

@@ -1,10 +1,10 @@
 import { getOrCreate, objectOf, type ReplicaId, range, without } from "@bft/core";
 import { makeBatch } from "@bft/core/pbft";
-import { type Behaviour, inGroup, type Liar, type Lies } from "../../../byzantine/lie.js";
+import { type Behaviour, firstTimeCheck, inGroup, type Liar, type Lies } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import { forgetting, otherProof, proofFor, withPadding } from "./proofs.js";
-import type { Deceit, Said } from "./said.js";
-import { batchOf, Certificate, fieldsWith, isHash, listsIn, numbersIn, say, sayTo, withFields } from "./said.js";
+import type { Certificate, Deceit, Said } from "./said.js";
+import { batchOf, certificatesIn, fieldsWith, isHash, listsIn, numbersIn, say, sayTo, withFields } from "./said.js";
 import { Speaker } from "./speaker.js";
 
 /** If all messages of a liar were false, the other replicas would soon ignore it. */
@@ -27,11 +27,11 @@ const DECEITS: ContentLies = {
       return (truth, toAll) => {
         const leads = speaker.leaders.at(-1) === config.self;
         if (onlyAsLeader && !leads) return null;
-        const { hear, isEarly } = getOrCreate(habits, `${truth.name} ${toAll} ${leads}`, () => {
+        const { hear, isEarly } = getOrCreate(habits, `${truth.kind} ${toAll} ${leads}`, () => {
           return { hear: random.pick([others, rest, [favourite]]), isEarly: random.chance(0.5) };
         });
-        const number = truth.fields[view];
-        const next: readonly Said[] =
+        const number = truth[view];
+        const next =
           isEarly && typeof number === "number" && saysOnlyNumbers(truth) ? [speaker.changed(truth, { [view]: number + 1 })] : [];
         return (to) => (hear.includes(to) ? [truth, ...next] : []);
       };
@@ -74,19 +74,20 @@ const DECEITS: ContentLies = {
       "as leader proposes new requests where it must repeat earlier ones, with an old certificate or none, and votes for them",
     holds: "correct replicas refuse what could replace a decided batch, whoever proposes it",
     create(liar, speaker) {
+      const { random } = liar;
       const divide = twoFaced(liar);
       const leader = hasty(liar, speaker);
       const falsified: Deceit = (truth, toAll) => {
         // The liar often withholds a message with a certificate, so that it can surprise the others with that certificate much later.
-        const hides = speaker.provesVotes(truth) && liar.random.chance(0.7);
-        const claim = speaker.isReport(truth) ? speaker.changed(truth, otherProof(liar, speaker, truth)) : null;
+        const hides = speaker.provesVotes(truth) && random.chance(0.7);
+        const claim = speaker.isReport(truth) ? speaker.changed(truth, otherProof(random, speaker, truth)) : null;
         const said = speaker.supporting(truth) ?? claim;
         if (said !== null) return say(said);
         return hides ? say() : divide(truth, toAll);
       };
       return (truth, toAll) => {
         if (speaker.isProposal(truth, toAll))
-          return say(leader.instead(truth) ?? speaker.withOtherRequests(truth, otherProof(liar, speaker, truth)));
+          return say(leader.instead(truth) ?? speaker.withOtherRequests(truth, otherProof(random, speaker, truth)));
         const proposals = leader.ahead(truth);
         const instead = falsified(truth, toAll);
         return proposals.length === 0 ? instead : (to) => [...proposals, ...(instead?.(to) ?? [truth])];
@@ -123,7 +124,7 @@ const DECEITS: ContentLies = {
       "replaces the certificates in its messages by earlier ones, by those of other replicas or for other batches, or by none",
     holds: "replicas check what a certificate is about, and the latest one wins",
     create: (liar, speaker) => (truth) => {
-      const changes = liar.random.chance(speaker.isReport(truth) ? 0.9 : OFTEN) ? otherProof(liar, speaker, truth) : {};
+      const changes = liar.random.chance(speaker.isReport(truth) ? 0.9 : OFTEN) ? otherProof(liar.random, speaker, truth) : {};
       return Object.keys(changes).length === 0 ? null : say(speaker.changed(truth, changes));
     },
   },
@@ -131,9 +132,9 @@ const DECEITS: ContentLies = {
     summary: "counts votes twice: its certificates repeat votes until they look like a quorum, or it votes under all names",
     holds: "a certificate needs valid votes of different replicas, so the others refuse the message",
     create: (liar) => (truth) => {
-      const names = fieldsWith(truth, (value) => value instanceof Certificate);
+      const names = certificatesIn(truth);
       if (names.length === 0) return null;
-      return say(withFields(truth, names, (name) => withPadding(liar, truth.fields[name] as Certificate)));
+      return say(withFields(truth, names, (name) => withPadding(liar, truth[name] as Certificate)));
     },
   },
   "wrong-requests": {
@@ -144,7 +145,7 @@ const DECEITS: ContentLies = {
         const batch = batchOf(truth);
         if (batch === null) return null;
         const other = { batch: speaker.otherBatch(batch) };
-        const lie = random.chance(0.5) ? speaker.changed(truth, other) : { ...truth, fields: { ...truth.fields, ...other } };
+        const lie = random.chance(0.5) ? speaker.changed(truth, other) : { ...truth, ...other };
         return sayTo(random.sample(others, random.below(others.length + 1)), lie);
       };
     },
@@ -155,7 +156,7 @@ const DECEITS: ContentLies = {
     create({ random, others }, speaker) {
       return (truth) => {
         if (!random.chance(OFTEN)) return null;
-        const same = speaker.heardOf(truth.name);
+        const same = speaker.heardOf(truth.kind);
         const decisions = random.chance(0.3) ? speaker.decisions : [];
         const similar = random.chance(0.7) && same.length > 0 ? same : random.pick([...speaker.heard.values()]);
         const earlier = random.pick(decisions.length > 0 ? decisions : similar);
@@ -179,7 +180,7 @@ const DECEITS: ContentLies = {
         const isAnswer = !toAll && batchOf(truth) !== null;
         if (numbers.length === 0 || !(isAnswer || random.chance(OFTEN))) return null;
         const name = random.pick(numbers);
-        const number = Number(truth.fields[name]);
+        const number = Number(truth[name]);
         const other = random.chance(0.2)
           ? random.pick([`${number + 0.5}`, `${number}`, true, null])
           : number + random.pick([-1, 1]);
@@ -193,11 +194,11 @@ const DECEITS: ContentLies = {
     summary: "votes in all rounds as soon as it knows a proposal, and often only some of the others hear it",
     holds: "replicas count only the votes for one batch in one view and one round",
     create(liar, speaker) {
-      const isNew = firstTimeCheck();
+      const isNew = firstTimeCheck(256);
       const some = someOrAll(liar);
       return (truth) => {
-        const latest = speaker.heardOf(speaker.proposalName).slice(-3);
-        const unseen = latest.filter((proposal) => isNew(numbersIn(proposal).map((name) => proposal.fields[name])));
+        const latest = speaker.proposals.slice(-3);
+        const unseen = latest.filter((proposal) => isNew(numbersIn(proposal).map((name) => proposal[name])));
         const votes = unseen.flatMap((proposal) => speaker.votesFor(proposal));
         return votes.length === 0 ? null : (to) => (some.includes(to) ? [truth, ...votes] : [truth]);
       };
@@ -228,14 +229,14 @@ const DECEITS: ContentLies = {
       const view = speaker.word("view");
       const ahead = random.pick([0, 0, 1, 1, 1, 2, FAR_AHEAD, Number.MAX_SAFE_INTEGER]);
       const [votesForNothing, isSilent] = [random.chance(0.7), random.chance(0.5)];
-      const isNew = firstTimeCheck();
+      const isNew = firstTimeCheck(256);
       return (truth) => {
-        const now = truth.fields[view];
+        const now = truth[view];
         if (typeof now !== "number" || batchOf(truth) !== null) return null;
         const lies = [...speaker.heard.values()].flatMap((same): readonly Said[] => {
           const earlier = same.at(-1);
-          if (earlier === undefined || !(view in earlier.fields)) return [];
-          if (speaker.provesVotes(earlier) || earlier.name === speaker.proposalName) return [];
+          if (earlier === undefined || !(view in earlier)) return [];
+          if (speaker.provesVotes(earlier) || earlier.kind === speaker.proposalName) return [];
           const lie = speaker.changed(earlier, {
             ...presentNumbers(speaker, truth, numbersIn(earlier)),
             ...(votesForNothing && objectOf(fieldsWith(earlier, isHash), () => null)),
@@ -272,11 +273,12 @@ const versatile: ContentLies[string] = {
 /** These lies work with every protocol that declares its certificates. */
 export const CONTENT_LIES = inGroup("leaders, votes and certificates", { ...DECEITS, versatile }).map((each) => ({
   ...each,
-  create: (liar: Liar) => forgetful(liar, Speaker.of(liar), each.create),
+  create: (liar: Liar) => forgetful(liar, each.create),
 }));
 
 /** Most liars also hide what they know from the next leader, which makes their other lies more harmful. */
-function forgetful(liar: Liar, speaker: Speaker, create: ContentLies[string]["create"]): Behaviour {
+function forgetful(liar: Liar, create: ContentLies[string]["create"]): Behaviour {
+  const speaker = Speaker.of(liar);
   const lie = create(liar, speaker);
   let forgets: boolean | null = null;
   return speaker.saying((truth, toAll) => {
@@ -287,19 +289,9 @@ function forgetful(liar: Liar, speaker: Speaker, create: ContentLies[string]["cr
   });
 }
 
-function firstTimeCheck(): (value: unknown) => boolean {
-  const known = new LatestMap<string, true>(256);
-  return (value) => {
-    const text = JSON.stringify(value);
-    if (known.has(text)) return false;
-    known.set(text, true);
-    return true;
-  };
-}
-
 /** Takes each named field from `truth`. If `truth` lacks a field, uses the highest value that the liar has heard for it. */
 function presentNumbers(speaker: Speaker, truth: Said, names: readonly string[]) {
-  return objectOf(names, (name) => truth.fields[name] ?? speaker.highestOfField.get(name));
+  return objectOf(names, (name) => truth[name] ?? speaker.highestOfField.get(name));
 }
 
 function someOrAll({ random, others }: Liar): readonly ReplicaId[] {
@@ -307,23 +299,22 @@ function someOrAll({ random, others }: Liar): readonly ReplicaId[] {
 }
 
 function twoFaced(liar: Liar): Deceit {
-  const isVote = (said: Said) => batchOf(said) === null && Object.values(said.fields).some(isHash);
+  const isVote = (said: Said) => batchOf(said) === null && Object.values(said).some(isHash);
   return (truth) => (isVote(truth) ? sayTo(someOrAll(liar), forNothing(truth)) : null);
 }
 
 const forNothing = (said: Said) => withFields(said, fieldsWith(said, isHash), () => null);
 
 /** True for a message without hashes or proofs, such as one that only gives up on a view. */
-function saysOnlyNumbers({ fields }: Said): boolean {
-  return !Object.values(fields).some((value) => isHash(value) || (typeof value === "object" && value !== null));
+function saysOnlyNumbers(said: Said): boolean {
+  return !Object.values(said).some((value) => isHash(value) || (typeof value === "object" && value !== null));
 }
 
 /**
  * Sends proposals for the next views in advance, and ignores locks. So a proposal arrives in time even if the liar enters its view late.
  * The liar proposes for all of those views. Replicas simply refuse the proposals for views that it doesn't lead.
  */
-function hasty(liar: Liar, speaker: Speaker) {
-  const { random, config } = liar;
+function hasty({ random, config }: Liar, speaker: Speaker) {
   const [view, seq] = [speaker.word("view"), speaker.word("seq")];
   const planned = new LatestMap<string, { readonly proposal: Said; readonly newest: Certificate | undefined }>(256);
   const latest = { view: 0, seq: 0 };
@@ -332,15 +323,15 @@ function hasty(liar: Liar, speaker: Speaker) {
   const keyOf = (number: unknown, inView: unknown) => (areApart ? `${number} ${inView}` : `${inView}`);
 
   function plan(number: number, inView: number): Said {
-    const earlier = speaker.heardOf(speaker.proposalName);
+    const earlier = speaker.proposals;
     // If the liar repeats an old proposal with its certificate, the batch looks as if a replica had locked it.
     const isOld = random.chance(0.4);
-    const moved = (proposal: Said) => ({ ...proposal, fields: { ...proposal.fields, [seq]: number, [view]: inView } });
+    const moved = (proposal: Said) => ({ ...proposal, [seq]: number, [view]: inView });
     if (!isOld) {
       const about = moved(earlier.at(-1) as Said);
-      return speaker.withOtherRequests(about, otherProof(liar, speaker, about));
+      return speaker.withOtherRequests(about, otherProof(random, speaker, about));
     }
-    const rivals = earlier.filter(({ fields }) => fields[seq] === number);
+    const rivals = earlier.filter((proposal) => proposal[seq] === number);
     const old = random.pick(rivals.length > 0 && random.chance(0.6) ? rivals : earlier);
     return speaker.changed(moved(old), proofFor(speaker, old));
   }
@@ -353,9 +344,8 @@ function hasty(liar: Liar, speaker: Speaker) {
   }
 
   return {
-    ahead({ fields }: Said): readonly Said[] {
-      const [now, number] = [fields[view], fields[seq]];
-      if (typeof now !== "number" || typeof number !== "number" || !speaker.heard.has(speaker.proposalName)) return [];
+    ahead({ [view]: now, [seq]: number }: Said): readonly Said[] {
+      if (typeof now !== "number" || typeof number !== "number" || speaker.proposals.length === 0) return [];
       areApart ||= (now < latest.view && number > latest.seq) || (now === latest.view && number !== latest.seq);
       Object.assign(latest, { view: now, seq: number });
       return range(config.replicas, now + 1).flatMap((each) => {
@@ -372,7 +362,7 @@ function hasty(liar: Liar, speaker: Speaker) {
     },
     /** Returns what the liar has proposed in advance for the view of `truth`. From now on, the liar votes for that proposal. */
     instead(truth: Said): Said | null {
-      const { proposal } = planned.get(keyOf(truth.fields[seq], truth.fields[view])) ?? {};
+      const { proposal } = planned.get(keyOf(truth[seq], truth[view])) ?? {};
       return proposal === undefined ? null : speaker.insisting(truth, proposal);
     },
   };

@@ -1,11 +1,11 @@
-import type { Digest, Own, PackedCertificate, Ports, Protocol, ReplicaId } from "@bft/core";
+import type { Digest, MessageBase, Own, PackedCertificate, Ports, Protocol, ReplicaId } from "@bft/core";
 import { isObject, mapFields, objectOf } from "@bft/core";
 import { Batch, readBatch } from "@bft/core/pbft";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** A message as the author of the protocol sees it, with batches and certificates as values. */
-export type Said = Readonly<{ name: string; fields: Fields }>;
+export type Said = Fields & MessageBase;
 
 /** What to say to each replica instead of a message. Undefined stands for the truth. */
 export type Instead = (to: ReplicaId) => readonly Said[] | undefined;
@@ -38,11 +38,7 @@ export class Certificate {
 export const [BATCH, CERTIFICATE] = ["(batch)", "(certificate)"];
 
 export function read(own: Own, { plain, codec }: Protocol, ports: Ports): Said {
-  const batches = new Map<unknown, Batch | null>();
-  for (const bytes of own.batches) {
-    const digest = ports.hash(bytes);
-    batches.set(digest, readBatch(bytes, digest));
-  }
+  const batches = own.batches.map((bytes) => readBatch(bytes, ports.hash(bytes)));
   // A protocol doesn't declare which fields the votes for a checkpoint share. Those votes are identical, so use the first one's fields.
   const checkpointIn = ({ payloads: [payload] }: PackedCertificate): Fields => {
     const vote = payload && codec.decode(payload);
@@ -52,16 +48,15 @@ export function read(own: Own, { plain, codec }: Protocol, ports: Ports): Said {
     if (Array.isArray(value)) return value.map(parts);
     if (!isObject(value)) return value;
     const { [BATCH]: digest, [CERTIFICATE]: index, ...rest } = value;
-    if (digest !== undefined) return batches.get(digest) ?? null;
+    if (digest !== undefined) return batches.find((batch) => batch?.digest === digest) ?? null;
     const proof = own.certificates[Number(index)];
     if (proof === undefined) return mapFields(value, parts);
     return new Certificate(proof, proof.name in (plain?.certificates ?? {}) ? rest : checkpointIn(proof));
   };
-  const { kind: _, ...fields } = plain?.read(own) ?? { kind: own.name };
-  return { name: own.name, fields: parts(fields) as Fields };
+  return { ...mapFields({ ...plain?.read(own) }, parts), kind: own.name };
 }
 
-export function write({ name, fields }: Said, truth: Own): Own {
+export function write({ kind: name, ...fields }: Said, truth: Own): Own {
   const batches = new Map<string, Uint8Array>();
   const certificates: PackedCertificate[] = [];
   const body = JSON.stringify(fields, (_, part: unknown) => {
@@ -78,17 +73,18 @@ export function isHash(value: unknown): value is Digest {
   return typeof value === "string" && /^[0-9a-f]{64}$/.test(value);
 }
 
-export function batchOf({ fields: { batch } }: Said): Batch | null {
+export function batchOf({ batch }: Said): Batch | null {
   return batch instanceof Batch ? batch : null;
 }
 
-export function withFields({ name, fields }: Said, names: readonly string[], change: (name: string) => unknown): Said {
-  return { name, fields: { ...fields, ...objectOf(names, change) } };
+export function withFields(said: Said, names: readonly string[], change: (name: string) => unknown): Said {
+  return { ...said, ...objectOf(names, change) };
 }
 
-export function fieldsWith({ fields }: Said, isWanted: (value: unknown, name: string) => boolean): readonly string[] {
+export function fieldsWith(fields: Fields, isWanted: (value: unknown, name: string) => boolean): readonly string[] {
   return Object.keys(fields).filter((name) => isWanted(fields[name], name));
 }
 
 export const listsIn = (said: Said) => fieldsWith(said, Array.isArray);
 export const numbersIn = (said: Said) => fieldsWith(said, (value) => typeof value === "number");
+export const certificatesIn = (fields: Fields) => fieldsWith(fields, (value) => value instanceof Certificate);

@@ -21,8 +21,12 @@ const SPEAKERS = new WeakMap<Liar["config"], Speaker>();
  * If a message contains a hash of other fields, such as the id of a block, the liar learns to compute that hash for its lies.
  */
 export class Speaker extends Liar {
+  readonly rules = this.protocol.plain?.certificates ?? {};
+  readonly #phases = this.protocol.words.phases.map(({ name }) => name);
+  readonly proposalName = this.#phases[0] ?? "";
   readonly heard = new Map<string, Said[]>();
-  readonly leaders: number[] = [];
+  /** The latest two leaders. */
+  leaders: readonly number[] = [];
   readonly highestOfField = new Map<string, number>();
   /** Known certificates, oldest first. Of several with the same name and common fields (the same `topic`), only the first is kept. */
   readonly certificates: Certificate[] = [];
@@ -53,8 +57,8 @@ export class Speaker extends Liar {
     return word.includes(" ") ? name : word;
   }
 
-  get proposalName(): string {
-    return this.protocol.words.phases[0]?.name ?? "";
+  get proposals(): readonly Said[] {
+    return this.heardOf(this.proposalName);
   }
 
   heardOf(name: string): readonly Said[] {
@@ -63,20 +67,19 @@ export class Speaker extends Liar {
 
   /** Checks the message's name too, because a proposal can lack its batch if the receivers already have that batch. */
   isProposal(said: Said, toAll: boolean): boolean {
-    return toAll && (said.name === this.proposalName || batchOf(said) !== null);
+    return toAll && (said.kind === this.proposalName || batchOf(said) !== null);
   }
 
   /** Guesses whether the message tells the next leader what its sender knows, as PBFT's view-change does. */
   isReport(said: Said): boolean {
-    const hasProofs = Object.values(said.fields).some((value) => Array.isArray(value) || value instanceof Certificate);
+    const hasProofs = Object.values(said).some((value) => Array.isArray(value) || value instanceof Certificate);
     return hasProofs && !this.provesVotes(said);
   }
 
   /** True if the message has a certificate of votes for a proposal. Certificates of checkpoints or reports don't count. */
-  provesVotes({ fields }: Said): boolean {
-    const { phases } = this.protocol.words;
-    const isOfVotes = (name: string) => phases.some((phase) => phase.name === this.#rules[name]?.of);
-    return Object.values(fields).some((value) => value instanceof Certificate && isOfVotes(value.proof.name));
+  provesVotes(said: Said): boolean {
+    const isOfVotes = (name: string) => this.#phases.some((phase) => phase === this.rules[name]?.of);
+    return Object.values(said).some((value) => value instanceof Certificate && isOfVotes(value.proof.name));
   }
 
   /** `lie` is called once for each message, so a retransmission repeats the same lie. */
@@ -94,7 +97,7 @@ export class Speaker extends Liar {
     });
     return (input, honest) => {
       for (const signed of this.seen(input, honest)) this.#note(signed);
-      const isCurious = this.decisions.length === 0 && honest.some((effect) => this.own(effect)?.kind === "status");
+      const isCurious = this.decisions.length === 0 && this.ownIn(honest).some(({ kind }) => kind === "status");
       const asks = isCurious || this.#isBehind;
       this.#isBehind = false;
       return asks ? [...replaceOwn(input, honest), ...this.#ask()] : replaceOwn(input, honest);
@@ -111,7 +114,7 @@ export class Speaker extends Liar {
   /** Messages that prove a decision, and contain its batch. */
   get decisions(): readonly Said[] {
     const all = [...this.heard.values()].flat();
-    return all.filter((said) => said.name !== this.proposalName && batchOf(said) !== null && this.provesVotes(said));
+    return all.filter((said) => said.kind !== this.proposalName && batchOf(said) !== null && this.provesVotes(said));
   }
 
   #signed(said: Said, truth: Own): Signed {
@@ -122,30 +125,31 @@ export class Speaker extends Liar {
   }
 
   #note(signed: Signed): void {
-    const { message } = signed;
+    const { message, signer } = signed;
     if (signed.kind === "request") this.#keep(claimOf(signed as Signed<Request>));
     if (!isOwn(message)) return;
     const said = read(message, this.protocol, this.ports);
-    for (const part of partsOf(said.fields)) {
-      if (part instanceof Certificate) this.#remember(part);
-      if (!(part instanceof Batch)) continue;
-      this.#batches.set(part.digest, part);
-      for (const request of part.requests) this.#keep(request);
-    }
+    this.#collect(said);
     this.#count(said, signed);
-    const isLastVote = said.name === this.protocol.words.phases.at(-1)?.name;
-    this.#isBehind ||= isLastVote && Object.values(said.fields).some((value) => isHash(value) && this.#insisted.has(value));
+    const isLastVote = said.kind === this.#phases.at(-1);
+    this.#isBehind ||= isLastVote && Object.values(said).some((value) => isHash(value) && this.#insisted.has(value));
     const batch = batchOf(said);
     if (batch !== null) for (const field of fieldsWith(said, (value) => value === batch.digest)) this.#digests.add(field);
-    this.#understand(said.fields);
-    for (const [name, value] of Object.entries(said.fields))
+    this.#understand(said);
+    for (const [name, value] of Object.entries(said))
       if (typeof value === "number") this.highestOfField.set(name, Math.max(value, this.highestOfField.get(name) ?? 0));
-    if (said.name === this.proposalName && this.leaders.at(-1) !== signed.signer.id) {
-      this.leaders.push(signed.signer.id);
-      if (this.leaders.length > HEARD_MAX) this.leaders.shift();
-    }
-    const same = getOrCreate(this.heard, said.name, () => []);
+    if (said.kind === this.proposalName && this.leaders.at(-1) !== signer.id)
+      this.leaders = [...this.leaders.slice(-1), signer.id];
+    const same = getOrCreate(this.heard, said.kind, () => []);
     this.#addTo(same, said, HEARD_MAX);
+  }
+
+  #collect(value: unknown): void {
+    if (value instanceof Certificate) this.#remember(value);
+    else if (value instanceof Batch) {
+      this.#batches.set(value.digest, value);
+      for (const request of value.requests) this.#keep(request);
+    } else if (typeof value === "object" && value !== null) for (const part of Object.values(value)) this.#collect(part);
   }
 
   #remember(certificate: Certificate): void {
@@ -160,11 +164,11 @@ export class Speaker extends Liar {
   }
 
   /** Collects a vote, and builds a certificate once enough votes match. The liar adds its own vote by signing a copy of the first one. */
-  #count({ name, fields }: Said, { signer, payload, signature }: Signed): void {
+  #count(said: Said, { signer, payload, signature }: Signed): void {
     const { ports, config } = this;
-    for (const [place, { of, same }] of Object.entries(this.#rules)) {
-      if (of !== name) continue;
-      const common = objectOf(same, (field) => fields[field]);
+    for (const [place, { of, same }] of Object.entries(this.rules)) {
+      if (of !== said.kind) continue;
+      const common = objectOf(same, (field) => said[field]);
       const own = (): Map<number, Vote> => new Map([[config.self, { payload, signature: ports.sign(payload) }]]);
       const votes = getOrCreate(this.#ballots, `${place} ${JSON.stringify(common)}`, own);
       votes.set(signer.id, { payload, signature });
@@ -172,12 +176,8 @@ export class Speaker extends Liar {
     }
   }
 
-  get #rules() {
-    return this.protocol.plain?.certificates ?? {};
-  }
-
   #neededFor(place: string): number {
-    return votesNeeded(this.#rules[place] ?? {}, this.quorums);
+    return votesNeeded(this.rules[place] ?? {}, this.quorums);
   }
 
   /**
@@ -196,28 +196,28 @@ export class Speaker extends Liar {
   }
 
   /** Applies `changes`, and updates the digests and hashes that depend on the changed fields. Certificates stay as they are. */
-  changed({ name, fields }: Said, changes: Fields): Said {
-    const [before, after] = [fields["batch"], changes["batch"]];
+  changed(said: Said, changes: Fields): Said {
+    const [before, after] = [said["batch"], changes["batch"]];
     const renamed = (value: unknown): unknown => {
       if (Array.isArray(value)) return value.map(renamed);
       if (isObject(value)) return value instanceof Certificate || value instanceof Batch ? value : changedParts(value);
       return before instanceof Batch && after instanceof Batch && value === before.digest ? after.digest : value;
     };
     const changedParts = (parts: Fields): Fields => this.#consistent(mapFields(parts, renamed));
-    const digests = before === null && after instanceof Batch ? [...this.#digests].filter((field) => field in fields) : [];
+    const digests = before === null && after instanceof Batch ? [...this.#digests].filter((field) => field in said) : [];
     const named = objectOf(digests, () => (after as Batch).digest);
-    return { name, fields: this.#consistent({ ...changedParts(fields), ...named, ...changes }) };
+    return this.#consistent({ ...changedParts(said), ...named, ...changes }) as Said;
   }
 
   withOtherRequests(truth: Said, changes: Fields = {}): Said {
-    const batch = "batch" in truth.fields && { batch: this.otherBatch(batchOf(truth)) };
+    const batch = "batch" in truth && { batch: this.otherBatch(batchOf(truth)) };
     return this.insisting(truth, this.changed(truth, { ...changes, ...batch }));
   }
 
   /** From now on, `supporting` replaces the hashes of `truth` with those of `lie`. */
   insisting(truth: Said, lie: Said): Said {
-    for (const [name, value] of Object.entries(truth.fields)) {
-      const instead = lie.fields[name];
+    for (const [name, value] of Object.entries(truth)) {
+      const instead = lie[name];
       if (!isHash(value) || !isHash(instead) || value === instead) continue;
       this.#falsified.set(value, instead);
       this.#insisted.set(instead, true);
@@ -228,19 +228,18 @@ export class Speaker extends Liar {
   /** Replaces each true hash in `said` with the false hash that the liar has proposed instead. Null if there is nothing to replace. */
   supporting(said: Said): Said | null {
     // A message with a batch answers a replica that has asked for the true proposal. So that message stays true.
-    if ("batch" in said.fields) return null;
+    if ("batch" in said) return null;
     const names = fieldsWith(said, (value) => isHash(value) && this.#falsified.has(value));
-    return names.length === 0 ? null : withFields(said, names, (name) => this.#falsified.get(String(said.fields[name])));
+    return names.length === 0 ? null : withFields(said, names, (name) => this.#falsified.get(String(said[name])));
   }
 
   /** Turns a vote into one for the latest proposal, whatever the protocol's rules say. Null if that is impossible. */
   agreeing(said: Said): Said | null {
-    const { fields } = said;
     const [view, seq] = [this.word("view"), this.word("seq")];
-    const isAbout = (proposal: Said) => proposal.fields[view] === fields[view] && proposal.fields[seq] === fields[seq];
-    const proposed = fields["batch"] === undefined ? this.heard.get(this.proposalName)?.findLast(isAbout) : undefined;
-    const names = fieldsWith(said, (value, name) => (value === null || isHash(value)) && isHash(proposed?.fields[name]));
-    return names.length === 0 ? null : withFields(said, names, (name) => proposed?.fields[name]);
+    const isAbout = (proposal: Said) => proposal[view] === said[view] && proposal[seq] === said[seq];
+    const proposed = said["batch"] === undefined ? this.proposals.findLast(isAbout) : undefined;
+    const names = fieldsWith(said, (value, name) => (value === null || isHash(value)) && isHash(proposed?.[name]));
+    return names.length === 0 ? null : withFields(said, names, (name) => proposed?.[name]);
   }
 
   /** A batch with another known request, or else with the same requests reversed or repeated. */
@@ -253,27 +252,27 @@ export class Speaker extends Liar {
   }
 
   batchIn({ common }: Certificate): Batch | null {
-    const digest = Object.values(common).find((value) => isHash(value) && this.#batches.has(value));
-    return (isHash(digest) && this.#batches.get(digest)) || null;
+    const hashes = Object.values(common).filter(isHash);
+    return hashes.flatMap((hash) => this.#batches.get(hash) ?? [])[0] ?? null;
   }
 
   /** Makes a vote for this proposal in each phase: the latest vote heard in that phase, with the proposal's numbers and hashes. */
-  votesFor({ fields }: Said): readonly Said[] {
-    return this.protocol.words.phases.slice(1).flatMap(({ name }): readonly Said[] => {
-      const like = this.heard.get(name)?.at(-1);
+  votesFor(proposal: Said): readonly Said[] {
+    return this.#phases.slice(1).flatMap((phase) => {
+      const like = this.heardOf(phase).at(-1);
       if (like === undefined) return [];
-      const about = fieldsWith(like, (_, field) => typeof fields[field] === "number" || isHash(fields[field]));
-      return [withFields(like, about, (field) => fields[field])];
+      const about = fieldsWith(like, (_, field) => typeof proposal[field] === "number" || isHash(proposal[field]));
+      return [withFields(like, about, (field) => proposal[field])];
     });
   }
 
   /** Finds out which fields a hash covers, by trying all combinations. */
-  #understand(fields: Fields): void {
+  #understand({ kind: _, ...fields }: Said): void {
     for (const [hash, value] of Object.entries(fields)) {
       const guesses = this.#guesses.get(hash) ?? 0;
       if (!isHash(value) || this.#covered.has(hash) || guesses >= GUESSES_MAX) continue;
       this.#guesses.set(hash, guesses + 1);
-      const others = Object.keys(fields).filter((name) => name !== hash && !(fields[name] instanceof Batch));
+      const others = fieldsWith(fields, (part, name) => name !== hash && !(part instanceof Batch));
       if (others.length > HASHED_FIELDS_MAX) continue;
       for (let choice = 2 ** others.length - 1; choice > 0; choice--) {
         const covered = others.filter((_, index) => (choice >> index) & 1);
@@ -285,10 +284,10 @@ export class Speaker extends Liar {
   }
 
   #consistent(fields: Fields): Fields {
-    const hashes = [...this.#covered].filter(
-      ([hash, covered]) => isHash(fields[hash]) && covered.every((name) => name in fields),
-    );
-    return { ...fields, ...Object.fromEntries(hashes.map(([hash, covered]) => [hash, this.#hash(fields, covered)])) };
+    return mapFields(fields, (value, hash) => {
+      const covered = this.#covered.get(hash);
+      return isHash(value) && covered?.every((name) => name in fields) ? this.#hash(fields, covered) : value;
+    });
   }
 
   /** Must match `canonical` in core/src/own/host/values.ts. */
@@ -310,11 +309,6 @@ function certificateOf(name: string, common: Fields, votes: readonly (readonly [
     return { signer, payload: known < 0 ? payloads.push(payload) - 1 : known, signature };
   });
   return new Certificate({ name, payloads, votes: signed }, common);
-}
-
-function* partsOf(value: unknown): Iterable<Batch | Certificate> {
-  if (value instanceof Batch || value instanceof Certificate) yield value;
-  else if (typeof value === "object" && value !== null) for (const part of Object.values(value)) yield* partsOf(part);
 }
 
 function isOwn(message: MessageBase): message is Own {

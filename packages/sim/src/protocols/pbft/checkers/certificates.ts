@@ -9,7 +9,20 @@ type Certificate = Readonly<{ view: number; digest: string; signers: readonly nu
 
 /** At most one digest is prepared per view and number. At most one is committed per number (§4.5.1) in each epoch (docs/adr/0024). */
 export function certificates(knowledge: Knowledge): Checker {
-  const judge = (vote: VoteStatement) => (vote.kind === "commit" ? committedTwice : preparedTwice)(knowledge, vote);
+  const judge = ({ kind, view, seq, digest }: VoteStatement): Finding | null => {
+    const phase = kind === "commit" ? "committed" : "prepared";
+    const all = kind === "commit" ? committedAt(knowledge, seq) : preparedAt(knowledge, view, seq);
+    const own = all.find((each) => each.view === view && each.digest === digest);
+    const other = all.find((each) => each.digest !== digest && epochOf(each.view) === epochOf(view));
+    if (own === undefined || other === undefined) return null;
+    const [first, second] = [other, own].map(
+      (each) => `${short(each.digest)} with the votes of ${setOf(each.signers)} in view ${each.view}`,
+    );
+    const meet = intersection(knowledge, other.signers, own.signers);
+    const what = `Two digests ${phase} at sequence number ${seq}: ${first}, and ${second}. These quorums ${meet}`;
+    const replicas = other.signers.filter((id) => own.signers.includes(id) && !knowledge.lies(id));
+    return { what, replicas, seq };
+  };
   return deferred(knowledge, "certificates", { sent: ({ statement }) => votesIn(statement).map(judge) });
 }
 
@@ -44,8 +57,8 @@ function contraryLaterVote(knowledge: Knowledge, certificate: Certificate, seq: 
 }
 
 function notKept({ digest, view, signers }: Certificate, vote: VoteStatement, replica: number): Finding {
-  const did = `sent a ${vote.kind} for ${short(vote.digest)} in view ${vote.view} at sequence number ${vote.seq}, but ${short(digest)} had been committed in view ${view} by ${setOf(signers)}: the new view did not carry it over`;
-  return finding(replica, did, vote.seq);
+  const committed = `${short(digest)} had been committed in view ${view} by ${setOf(signers)}`;
+  return sentBut(replica, vote, `${committed}: the new view did not carry it over`);
 }
 
 /** A view-change includes each batch that its sender voted to commit, until a checkpoint or a later batch replaces it (§4.4). */
@@ -66,40 +79,29 @@ export function carryOverInViewChanges(knowledge: Knowledge): Checker {
       if (statement.kind !== "view-change") return null;
       const { newView, stableSeq, prepared } = statement;
       const carried = new Map(prepared.map((each) => [each.seq, each]));
-      for (const { seq, view, digest } of commits.get(replica)?.values() ?? []) {
+      for (const commit of commits.get(replica)?.values() ?? []) {
+        const { seq, view, digest } = commit;
         const entry = carried.get(seq);
         const isCarried = entry !== undefined && (entry.view > view || (entry.view === view && entry.digest === digest));
         if (isCarried || seq <= stableSeq || epochOf(view) !== epochOf(newView)) continue;
         const instead = entry === undefined ? "nothing" : `${short(entry.digest)} of view ${entry.view}`;
-        const did = `sent a commit for ${short(digest)} in view ${view} at sequence number ${seq}, but its view-change for view ${newView}, with the stable checkpoint ${stableSeq}, carries ${instead} there`;
-        return finding(replica, did, seq);
+        const but = `its view-change for view ${newView}, with the stable checkpoint ${stableSeq}, carries ${instead} there`;
+        return sentBut(replica, commit, but);
       }
       return null;
     },
   });
 }
 
-function preparedTwice(knowledge: Knowledge, { view, seq, digest }: VoteStatement): Finding | null {
+/** Skips a slot with prepares for only one digest, because such a slot has no conflict. */
+function preparedAt(knowledge: Knowledge, view: number, seq: number): readonly Certificate[] {
   const ballots = knowledge.votes.ballots("prepare", view, seq);
-  const prepared = ballots.length < 2 ? [] : ballots.flatMap((ballot) => preparedBy(knowledge, view, seq, ballot.digest) ?? []);
-  const own = prepared.find((each) => each.digest === digest);
-  const other = prepared.find((each) => each.digest !== digest);
-  return own && other ? conflict(knowledge, "prepared", other, own, seq) : null;
-}
-
-function preparedBy(knowledge: Knowledge, view: number, seq: number, digest: string): Certificate | null {
-  const { votes } = knowledge;
-  const primary = votes.ballot("pre-prepare", view, seq, digest)?.signers ?? [];
-  const backups = votes.ballot("prepare", view, seq, digest)?.signers ?? [];
-  if (primary.length === 0 || 1 + backups.length < knowledge.clusterIn(view).quorum) return null;
-  return { view, digest, signers: [...primary, ...backups] };
-}
-
-function committedTwice(knowledge: Knowledge, { view, seq, digest }: VoteStatement): Finding | null {
-  const committed = committedAt(knowledge, seq);
-  const own = committed.find((each) => each.view === view && each.digest === digest);
-  const other = committed.find((each) => each.digest !== digest && epochOf(each.view) === epochOf(view));
-  return own && other ? conflict(knowledge, "committed", other, own, seq) : null;
+  if (ballots.length < 2) return [];
+  return ballots.flatMap(({ digest, signers }) => {
+    const proposal = knowledge.votes.ballot("pre-prepare", view, seq, digest);
+    if (proposal === null || 1 + signers.length < knowledge.clusterIn(view).quorum) return [];
+    return { view, digest, signers: [...proposal.signers, ...signers] };
+  });
 }
 
 function committedAt(knowledge: Knowledge, seq: number): readonly Certificate[] {
@@ -107,16 +109,6 @@ function committedAt(knowledge: Knowledge, seq: number): readonly Certificate[] 
     const { quorum } = knowledge.clusterIn(view);
     return commit.filter(({ signers }) => signers.length >= quorum).map(({ digest, signers }) => ({ view, digest, signers }));
   });
-}
-
-function conflict(knowledge: Knowledge, phase: string, one: Certificate, other: Certificate, seq: number): Finding {
-  const [first, second] = [one, other].map(
-    ({ digest, view, signers }) => `${short(digest)} with the votes of ${setOf(signers)} in view ${view}`,
-  );
-  const meet = intersection(knowledge, one.signers, other.signers);
-  const what = `Two digests ${phase} at sequence number ${seq}: ${first}, and ${second}. These quorums ${meet}`;
-  const replicas = one.signers.filter((id) => other.signers.includes(id) && !knowledge.lies(id));
-  return { what, replicas, seq };
 }
 
 /**
@@ -175,7 +167,8 @@ export function proof(knowledge: Knowledge): Checker {
 }
 
 /** A replica needs a quorum of votes before its commit: the primary's pre-prepare and matching prepares from backups (§4.2). */
-function commitUnproven(knowledge: Knowledge, { view, seq, digest }: VoteStatement, replica: number) {
+function commitUnproven(knowledge: Knowledge, commit: VoteStatement, replica: number) {
+  const { view, seq, digest } = commit;
   const { votes } = knowledge;
   const { quorum } = knowledge.clusterIn(view);
   if (votes.crowded) return null;
@@ -187,6 +180,9 @@ function commitUnproven(knowledge: Knowledge, { view, seq, digest }: VoteStateme
   if (proposed) signers.push(primary);
   if (proposed && signers.length >= quorum) return null;
   const lack = proposed ? "" : ` and no pre-prepare from replica ${primary}`;
-  const did = `sent a commit for ${short(digest)} in view ${view} at sequence number ${seq}, but it had only the votes of ${setOf(signers)}${lack}, and a quorum is ${quorum}`;
-  return finding(replica, did, seq);
+  return sentBut(replica, commit, `it had only the votes of ${setOf(signers)}${lack}, and a quorum is ${quorum}`);
+}
+
+function sentBut(replica: number, { kind, view, seq, digest }: VoteStatement, but: string): Finding {
+  return finding(replica, `sent a ${kind} for ${short(digest)} in view ${view} at sequence number ${seq}, but ${but}`, seq);
 }

@@ -1,11 +1,10 @@
 import { getOrCreate, type SeqNum, type Signed } from "@bft/core";
 import { type Claimed, type Commit, claimOf, makeBatch, type PbftMessage, type PbftSigned, type Vote } from "@bft/core/pbft";
 import { commonLies } from "../../../byzantine/common.js";
+import { firstTimeCheck } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import { SecondBatches } from "./equivocate.js";
 import { batchOf, later, otherDigest, type PbftLies, slotName } from "./tools.js";
-
-const AFTER_PREPARE = ["commit", "reply", "checkpoint", "committed"];
 
 export const BACKUP: PbftLies = {
   "double-vote": {
@@ -48,7 +47,7 @@ export const BACKUP: PbftLies = {
   "mute-after-prepare": {
     summary: "proposes and prepares, but sends no commits, replies or checkpoints",
     holds: "a quorum of the others commits, answers and takes checkpoints without it",
-    create: (liar) => (_input, honest) => honest.filter((effect) => !AFTER_PREPARE.includes(liar.own(effect)?.kind ?? "")),
+    create: (liar) => liar.omitting(["commit", "reply", "checkpoint", "committed"]),
   },
   ...commonLies({
     "stale-replay":
@@ -97,7 +96,7 @@ export const BACKUP: PbftLies = {
     summary: "as backup proposes batches in the current view, for the same or the next sequence number",
     holds: "only the primary of the view may propose, so the others refuse its pre-prepares",
     create(liar) {
-      const answered = new LatestMap<string, true>(64);
+      const isNew = firstTimeCheck(64);
       const second = new SecondBatches();
       return (input, honest) => {
         const proposal = liar.received(input, "pre-prepare");
@@ -105,8 +104,7 @@ export const BACKUP: PbftLies = {
         if (proposal === null || !liar.isFromPrimary(proposal) || liar.leads(proposal.message.view)) return honest;
         const { message } = proposal;
         const batch = batchOf(proposal);
-        if (batch === null || answered.has(slotName(message))) return honest;
-        answered.set(slotName(message), true);
+        if (batch === null || !isNew(slotName(message))) return honest;
         const { digest, bytes } = makeBatch(second.of(batch), liar.ports);
         const lie = { ...message, seq: later(message.seq, liar.random.below(2)), digest };
         return [...honest, ...liar.tell(liar.others, lie, bytes)];

@@ -73,7 +73,7 @@ export const CHECKPOINT: PbftLies = {
   "stalled-chunks": {
     summary: "never answers a state transfer, and is honest otherwise",
     holds: "the next request goes to another replica, so the transfer takes only one status interval longer",
-    create: (liar) => liar.rewriting({ "state-nodes": () => [] }),
+    create: (liar) => liar.omitting(["state-nodes"]),
   },
 };
 

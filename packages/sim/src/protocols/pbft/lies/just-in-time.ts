@@ -1,6 +1,6 @@
 import { getOrCreate, type ReplicaId, requestText, type SeqNum, type Signed, type View } from "@bft/core";
 import { type Checkpoint, type Claimed, claimOf, makeBatch, type PrePrepare, type Request } from "@bft/core/pbft";
-import { hasFired } from "../../../byzantine/lie.js";
+import { hasFired, startTimer } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import type { Random } from "../../../random.js";
 import { batchOf, type PbftBehaviour, type PbftEffects, type PbftInput, type PbftLiar, type PbftLie } from "./tools.js";
@@ -36,42 +36,38 @@ function drawTactics(random: Random) {
 }
 
 /** Estimates when backups will give up on the primary. A backup's timer runs for the oldest request that it relayed (§4.4). */
-export class BackupTimers {
-  readonly #timeoutMs: number;
+export function backupTimers(timeoutMs: number) {
   /** The requests that each backup waits for, oldest first, and when its timer started. */
-  readonly #waiting = new Map<ReplicaId, { readonly requests: Set<string>; since: number }>();
+  const timers = new Map<ReplicaId, { readonly requests: Set<string>; since: number }>();
+  return {
+    relayed(backup: ReplicaId, request: string, now: number): void {
+      getOrCreate(timers, backup, () => ({ requests: new Set<string>(), since: now })).requests.add(request);
+    },
 
-  constructor(timeoutMs: number) {
-    this.#timeoutMs = timeoutMs;
-  }
+    /** If a backup's timer runs for this request, the timer restarts for the next one. */
+    served(request: string, now: number): void {
+      for (const [backup, timer] of timers) {
+        const [oldest] = timer.requests;
+        if (oldest === request) timer.since = now;
+        timer.requests.delete(request);
+        if (timer.requests.size === 0) timers.delete(backup);
+      }
+    },
 
-  relayed(backup: ReplicaId, request: string, now: number): void {
-    getOrCreate(this.#waiting, backup, () => ({ requests: new Set<string>(), since: now })).requests.add(request);
-  }
+    /** Call this if a backup's timer has fired without a view change. The backup then starts its timer again. */
+    restarted(backup: ReplicaId, now: number): void {
+      const timer = timers.get(backup);
+      if (timer !== undefined) timer.since = now;
+    },
 
-  /** If a backup's timer runs for this request, the timer restarts for the next one. */
-  served(request: string, now: number): void {
-    for (const [backup, waiting] of this.#waiting) {
-      const [oldest] = waiting.requests;
-      if (oldest === request) waiting.since = now;
-      waiting.requests.delete(request);
-      if (waiting.requests.size === 0) this.#waiting.delete(backup);
-    }
-  }
-
-  /** Call this if a backup's timer has fired without a view change. The backup then starts its timer again. */
-  restarted(backup: ReplicaId, now: number): void {
-    const waiting = this.#waiting.get(backup);
-    if (waiting !== undefined) waiting.since = now;
-  }
-
-  dueBy(time: number) {
-    return [...this.#waiting].flatMap(([backup, { requests, since }]) => {
-      const at = since + this.#timeoutMs;
-      const [request] = requests;
-      return request === undefined || at > time ? [] : [{ backup, request, at }];
-    });
-  }
+    dueBy(time: number) {
+      return [...timers].flatMap(([backup, { requests, since }]) => {
+        const at = since + timeoutMs;
+        const [request] = requests;
+        return request === undefined || at > time ? [] : [{ backup, request, at }];
+      });
+    },
+  };
 }
 
 /** The primary of one view. It can order anything at any time, but sends only what a correct primary could also send. */
@@ -129,7 +125,7 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   let ticking = false;
   /** Null until the liar's honest replica makes its first proposal in the current view. */
   let primary: ReturnType<typeof steeredPrimary> | null = null;
-  let timers = new BackupTimers(viewChangeTimeoutMs);
+  let timers = backupTimers(viewChangeTimeoutMs);
   /** Requests that the liar has not ordered yet, oldest first. */
   const held = new LatestMap<string, Claimed<Request>>(REQUESTS_MAX);
   const ordered = new LatestMap<string, Claimed<Request>>(REQUESTS_MAX);
@@ -143,21 +139,29 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   const present = (replicas: readonly ReplicaId[]) => replicas.filter((replica) => !leftOut.has(replica));
   const propose = (requests: readonly Claimed<Request>[]) => primary?.order(requests, present(liar.others)) ?? [];
 
+  const replaceOwn = liar.replacing((signed, to, toAll) => {
+    if (signed.kind !== "pre-prepare" || signed.message.view !== primary?.view)
+      return leftOut.size > 0 && NEWS.has(signed.kind) ? liar.send(present(to), signed) : null;
+    // Drop the honest proposals. If the honest replica resends one, resend the liar's own proposal instead.
+    const proposal = toAll ? undefined : primary.proposals.get(signed.message.seq);
+    return proposal === undefined ? [] : liar.send(present(to), proposal);
+  });
+
   return (input, honest) => {
     for (const effect of honest) follow(effect);
-    const effects = [...honest, ...onMessage(input)].flatMap(replace);
+    const effects = replaceOwn(input, [...honest, ...onMessage(input)]);
     const isTick = hasFired(input, TICK);
     if (isTick) now += tickMs;
     if (!isTick && ticking && input.kind !== "start") return effects;
     ticking = true;
-    return [...effects, { kind: "start-timer", timer: TICK, delayMs: tickMs }, ...onTick()];
+    return [...effects, startTimer(TICK, tickMs), ...onTick()];
   };
 
   function follow(effect: PbftEffects[number]): void {
     if (effect.kind === "view-entered" || effect.kind === "view-change-started") {
       primary = null;
       leftOut.clear();
-      timers = new BackupTimers(viewChangeTimeoutMs);
+      timers = backupTimers(viewChangeTimeoutMs);
       return;
     }
     const own = effect.kind === "broadcast" ? liar.own(effect) : null;
@@ -186,17 +190,6 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
   function hold(request: Claimed<Request>): void {
     const name = requestText(request.message);
     if (!held.has(name) && !ordered.has(name)) held.set(name, request);
-  }
-
-  function replace(effect: PbftEffects[number]): PbftEffects {
-    const signed = liar.own(effect);
-    if (signed === null) return [effect];
-    const receivers = present(liar.receivers(effect));
-    if (signed.kind !== "pre-prepare" || primary === null || signed.message.view !== primary.view)
-      return leftOut.size === 0 || !NEWS.has(signed.kind) ? [effect] : liar.send(receivers, signed);
-    // Drop the honest proposals. If the honest replica resends one, resend the liar's own proposal instead.
-    const proposal = effect.kind === "send" ? primary.proposals.get(signed.message.seq) : undefined;
-    return proposal === undefined ? [] : liar.send(receivers, proposal);
   }
 
   function onTick(): PbftEffects {

@@ -132,11 +132,8 @@ export const misplacedVotes: PbftLie = {
 
     /** Adds a false certificate to P, or claims a later stable checkpoint with a false proof C (§4.4). */
     function falseViewChange(truth: ViewChange): ViewChange | null {
-      if (truth.checkpoints.length > 0 && random.chance(0.3)) {
-        const stableSeq = (truth.stableSeq + checkpointInterval) as SeqNum;
-        const prepared = truth.prepared.filter(({ prePrepare }) => prePrepare.message.seq > stableSeq);
-        return { ...truth, stableSeq, checkpoints: falseCheckpoints(truth.stableSeq) ?? truth.checkpoints, prepared };
-      }
+      if (truth.checkpoints.length > 0 && random.chance(0.3))
+        return { ...liar.oneCheckpointLater(truth), checkpoints: falseCheckpoints(truth.stableSeq) ?? truth.checkpoints };
       // If the liar proposed a prepared batch itself, it can sign a null request for that slot, and show the true prepares with it.
       const own = truth.prepared
         .map(({ prePrepare }) => prePrepare.message)

@@ -25,7 +25,7 @@ export const PRIMARY: PbftLies = {
   "silent-primary": {
     summary: "as primary sends no pre-prepares and no new-views; votes like the others as backup",
     holds: "requests that wait too long make the others change the view; nothing is lost",
-    create: (liar) => liar.rewriting({ "pre-prepare": () => [], "new-view": () => [] }),
+    create: (liar) => liar.omitting(["pre-prepare", "new-view"]),
   },
   "wrong-batch": {
     summary: "as primary sends each pre-prepare with a batch that does not match its digest",
@@ -41,7 +41,7 @@ export const PRIMARY: PbftLies = {
   "seq-gap": {
     summary: "as primary skips one sequence number",
     holds: "nothing after the gap is executed until a new view fills it with a null request",
-    create: (liar) => renumbering(liar, (message) => ({ ...message, seq: later(message.seq, 1) })),
+    create: (liar) => renumbering(liar, ({ seq }) => ({ seq: later(seq, 1) })),
   },
   "seq-jump": {
     summary: "as primary jumps far ahead: inside the window, beyond it, or to the largest possible sequence number",
@@ -49,7 +49,7 @@ export const PRIMARY: PbftLies = {
     create(liar) {
       const { checkpointInterval } = liar.config;
       const jumps = [checkpointInterval, 3 * checkpointInterval, 1_000_000, INTEGER_MAX];
-      return renumbering(liar, (message) => ({ ...message, seq: later(message.seq, liar.random.pick(jumps)) }));
+      return renumbering(liar, ({ seq }) => ({ seq: later(seq, liar.random.pick(jumps)) }));
     },
   },
   "seq-off-by-one": {
@@ -67,9 +67,9 @@ export const PRIMARY: PbftLies = {
     summary: "as primary signs its pre-prepares for the view before or after the present one",
     holds: "backups accept pre-prepares of their own view only, from its primary; the view changes",
     create: (liar) =>
-      renumbering(liar, (message) => {
-        const step = message.view > 0 && liar.random.chance(0.5) ? -1 : 1;
-        return { ...message, view: (message.view + step) as View };
+      renumbering(liar, ({ view }) => {
+        const step = view > 0 && liar.random.chance(0.5) ? -1 : 1;
+        return { view: (view + step) as View };
       }),
   },
   "too-few": {
@@ -90,8 +90,7 @@ export const PRIMARY: PbftLies = {
         const receivers = liar.random.chance(0.5) ? enough : [];
         return (to) => (receivers.includes(to) ? truth : { ...truth, attachment: null });
       });
-      const answer = liar.rewriting({ batch: () => [], committed: () => [] });
-      return (input, honest) => answer(input, propose(input, honest));
+      return liar.omitting(["batch", "committed"], propose);
     },
   },
   "invent-operation": {
@@ -195,8 +194,8 @@ function proposing(liar: PbftLiar, lie: (truth: Signed<PrePrepare>) => Proposal 
   });
 }
 
-function renumbering(liar: PbftLiar, number: (message: PrePrepare) => PrePrepare) {
-  return proposing(liar, ({ message, attachment }) => liar.sign(number(message), attachment));
+function renumbering(liar: PbftLiar, change: (truth: PrePrepare) => Partial<PrePrepare>) {
+  return proposing(liar, ({ message, attachment }) => liar.sign({ ...message, ...change(message) }, attachment));
 }
 
 /** The changed request has the liar's signature, or the client's signature of the original. */

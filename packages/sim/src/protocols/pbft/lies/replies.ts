@@ -45,7 +45,7 @@ export const REPLIES: PbftLies = {
             if (stale !== null) staleResults.set(requestText(read), stale);
           }
         }
-        const effects = liar.changeReplies(staggered.hold(honest), (reply) => {
+        const effects = liar.changeReplies(staggered.hold(input, honest), (reply) => {
           const { client, timestamp } = reply;
           const isFast = fastRead?.client === client && fastRead.timestamp === timestamp;
           // The harm comes when one read returns the new value and the next read the old one. So half of the answers are true.
@@ -73,20 +73,18 @@ function staggering(liar: PbftLiar) {
   const middle = heldFrom(correct.slice(0, faults));
   const lower = heldFrom(correct.slice(-faults));
   return {
-    hold: (effects: PbftEffects): PbftEffects =>
-      effects.flatMap((effect) => {
-        const signed = liar.own(effect);
-        if (signed?.kind !== "pre-prepare" && signed?.kind !== "commit") return [effect];
-        return liar.receivers(effect).flatMap((replica) => {
-          const steps = lower.get(replica) ?? (signed.kind === "commit" ? middle.get(replica) : undefined);
-          const message = liar.send([replica], signed);
-          if (steps === undefined) return message;
-          const { seq } = signed.message;
-          if (steps.at(-1)?.seq !== seq) steps.push({ seq, effects: [] });
-          steps.at(-1)?.effects.push(...message);
-          return [];
-        });
-      }),
+    hold: liar.replacing((signed, to) => {
+      if (signed.kind !== "pre-prepare" && signed.kind !== "commit") return null;
+      return to.flatMap((replica) => {
+        const steps = lower.get(replica) ?? (signed.kind === "commit" ? middle.get(replica) : undefined);
+        const message = liar.send([replica], signed);
+        if (steps === undefined) return message;
+        const { seq } = signed.message;
+        if (steps.at(-1)?.seq !== seq) steps.push({ seq, effects: [] });
+        steps.at(-1)?.effects.push(...message);
+        return [];
+      });
+    }),
     /** Sometimes lets one group catch up by one batch: `lower` if it is more than one batch behind, or else `middle`. */
     catchUp(): PbftEffects {
       if (!liar.random.chance(STEP_CHANCE)) return [];

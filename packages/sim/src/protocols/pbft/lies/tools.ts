@@ -41,6 +41,11 @@ export class PbftLiar extends Liar<PbftMessage> {
     });
   }
 
+  /** Never sends messages of these kinds. The other messages come from `lie`, or are true. */
+  omitting(kinds: readonly PbftMessage["kind"][], lie: PbftBehaviour = (_input, honest) => honest): PbftBehaviour {
+    return (input, honest) => lie(input, honest).filter((effect) => kinds.every((kind) => kind !== this.own(effect)?.kind));
+  }
+
   rebatched({ message }: Signed<PrePrepare>, requests: readonly Claimed<Request>[]): Signed<PrePrepare> {
     const { digest, bytes } = makeBatch(requests, this.ports);
     return this.sign<PrePrepare>({ ...message, digest }, bytes);
@@ -61,6 +66,12 @@ export class PbftLiar extends Liar<PbftMessage> {
       this.proposal(view, seq as SeqNum, digest),
     );
     return { kind: "new-view", view, viewChanges, prePrepares };
+  }
+
+  /** Claims that the next checkpoint is stable. The caller must add a false proof C (§4.4). */
+  oneCheckpointLater(truth: ViewChange): ViewChange {
+    const stableSeq = later(truth.stableSeq, this.config.checkpointInterval);
+    return { ...truth, stableSeq, prepared: truth.prepared.filter(({ prePrepare }) => prePrepare.message.seq > stableSeq) };
   }
 
   /** Replaces the liar's own view-change in V. Null if V has none, or if `falsify` returns null. */

@@ -1,6 +1,5 @@
 import { epochOf, range, type SeqNum, VIEWS_PER_EPOCH, type View } from "@bft/core";
 import { type Claimed, claimOf, type NewView, type PrePrepare, type ViewChange } from "@bft/core/pbft";
-import { replicaIds } from "../../../byzantine/lie.js";
 import { LatestMap } from "../../../collections.js";
 import { misplacedVotes } from "./misplaced-votes.js";
 import { later, otherDigest, type PbftBehaviour, type PbftLiar, type PbftLies } from "./tools.js";
@@ -45,19 +44,17 @@ export const VIEW_CHANGE: PbftLies = {
           );
           return { ...truth, prepared };
         }
-        const lie = withLaterCheckpoint(liar, truth, replicaIds(quorum));
-        return { ...lie, prepared: truth.prepared.filter((each) => each.prePrepare.message.seq > lie.stableSeq) };
+        return withLaterCheckpoint(liar, truth, range(quorum));
       }),
   },
   "duplicate-signer": {
     summary: "sends view-changes whose certificates repeat its own vote until they look like a quorum",
     holds: "a certificate needs distinct signers, so the others refuse the view-change and continue without it",
     create: (liar) =>
-      claimingPrepared(liar, (truth, own, proposals) => {
+      claimingPrepared(liar, (truth, proposals, areOwn) => {
         const quorum = new Array<number>(liar.quorums.quorum).fill(liar.config.self);
-        const claimed = own.length > 0 ? own : proposals;
-        if (claimed.length > 0 && (own.length > 0 || liar.random.chance(0.5)))
-          return { ...truth, prepared: claimed.map((each) => certificate(liar, each, quorum.slice(1))) };
+        if (areOwn || (proposals.length > 0 && liar.random.chance(0.5)))
+          return { ...truth, prepared: proposals.map((each) => certificate(liar, each, quorum.slice(1))) };
         return withoutPrepared(withLaterCheckpoint(liar, truth, quorum));
       }),
   },
@@ -66,9 +63,9 @@ export const VIEW_CHANGE: PbftLies = {
     holds: "a certificate needs a quorum, so the others refuse the view-change and continue without it",
     /** A false certificate has only the liar's vote: its prepare, or its pre-prepare if it led that view (§4.4). */
     create: (liar) =>
-      claimingPrepared(liar, (truth, own, proposals) => {
-        if (own.length > 0) return { ...truth, prepared: own.map((each) => certificate(liar, each, [])) };
-        return { ...truth, prepared: proposals.map((each) => certificate(liar, each, [liar.config.self])) };
+      claimingPrepared(liar, (truth, proposals, areOwn) => {
+        const signers = areOwn ? [] : [liar.config.self];
+        return { ...truth, prepared: proposals.map((each) => certificate(liar, each, signers)) };
       }),
   },
   "huge-view": {
@@ -81,7 +78,7 @@ export const VIEW_CHANGE: PbftLies = {
       const lastOfEpoch = (view: View) => (epochOf(view) + 1) * VIEWS_PER_EPOCH - 1;
       const huge = (view: View) => (liar.random.chance(0.5) ? lastOfEpoch(view) : liar.random.pick(ENORMOUS));
       const ask = askingFor(liar, (view) => Math.max(view, huge(view)));
-      return withoutNewViews(liar, ask);
+      return liar.omitting(["new-view"], ask);
     },
   },
   "endless-view-changes": {
@@ -206,38 +203,32 @@ function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour
 }
 
 /** Falsifies the liar's view-changes, also inside its new-views (V in §4.4). `falsify` returns null to tell the truth. */
-function falsifying(liar: PbftLiar, falsify: (truth: ViewChange, proposals: Proposals) => ViewChange | null): PbftBehaviour {
-  const received = new LatestMap<number, Claimed<PrePrepare>>(2 * liar.config.checkpointInterval);
-  const lieAbout = (truth: ViewChange): ViewChange | null => {
-    const proposals = [...received.values()]
-      .filter(({ message: { view, seq } }) => view < truth.newView && seq > truth.stableSeq)
-      .sort((a, b) => a.message.seq - b.message.seq);
-    return falsify(truth, proposals);
-  };
-  const replaceOwn = liar.rewriting({
-    "view-change": lieAbout,
-    "new-view": (truth) => liar.withFalseViewChange(truth, lieAbout),
-  });
-  return (input, honest) => {
-    const proposal = liar.received(input, "pre-prepare");
-    if (proposal !== null) received.set(proposal.message.seq, claimOf(proposal));
-    return replaceOwn(input, honest);
-  };
+function falsifying(liar: PbftLiar, falsify: (truth: ViewChange) => ViewChange | null): PbftBehaviour {
+  return liar.rewriting({ "view-change": falsify, "new-view": (truth) => liar.withFalseViewChange(truth, falsify) });
 }
 
 /**
  * In half of the runs, the liar never starts the views that it leads. Then no correct replica has certificates from those views.
  * So a false certificate from such a view would be the latest one, and would determine O if it were accepted (§4.4, case 1).
  */
-function claimingPrepared(liar: PbftLiar, claim: (truth: ViewChange, own: Proposals, received: Proposals) => ViewChange) {
-  const lie = falsifying(liar, (truth, received) =>
-    claim(truth, liar.random.chance(0.5) ? ownProposals(liar, truth) : [], received),
-  );
-  return liar.random.chance(0.5) ? lie : withoutNewViews(liar, lie);
-}
-
-function withoutNewViews(liar: PbftLiar, behaviour: PbftBehaviour): PbftBehaviour {
-  return (input, honest) => behaviour(input, honest).filter((effect) => liar.own(effect)?.kind !== "new-view");
+function claimingPrepared(
+  liar: PbftLiar,
+  claim: (truth: ViewChange, proposals: Proposals, areOwn: boolean) => ViewChange,
+): PbftBehaviour {
+  const received = new LatestMap<number, Claimed<PrePrepare>>(2 * liar.config.checkpointInterval);
+  const replaceOwn = falsifying(liar, (truth) => {
+    const own = liar.random.chance(0.5) ? ownProposals(liar, truth) : [];
+    if (own.length > 0) return claim(truth, own, true);
+    const open = [...received.values()].filter(({ message: { view, seq } }) => view < truth.newView && seq > truth.stableSeq);
+    open.sort((a, b) => a.message.seq - b.message.seq);
+    return claim(truth, open, false);
+  });
+  const lie = liar.random.chance(0.5) ? replaceOwn : liar.omitting(["new-view"], replaceOwn);
+  return (input, honest) => {
+    const proposal = liar.received(input, "pre-prepare");
+    if (proposal !== null) received.set(proposal.message.seq, claimOf(proposal));
+    return lie(input, honest);
+  };
 }
 
 /** Null requests that the liar could have proposed in the latest earlier view that it led. */
@@ -259,11 +250,11 @@ function certificate(liar: PbftLiar, prePrepare: Claimed<PrePrepare>, signers: r
   return { prePrepare, prepares: signers.map((signerId) => ({ ...own, signerId })) };
 }
 
-/** Claims that the next checkpoint is stable, with a copy of the liar's own vote under the name of each signer. */
+/** The proof of the checkpoint has a copy of the liar's own vote under the name of each signer. */
 function withLaterCheckpoint(liar: PbftLiar, truth: ViewChange, signers: readonly number[]): ViewChange {
-  const stableSeq = (truth.stableSeq + liar.config.checkpointInterval) as SeqNum;
-  const own = claimOf(liar.sign({ kind: "checkpoint", seq: stableSeq, stateDigest: liar.nullDigest }));
-  return { ...truth, stableSeq, checkpoints: signers.map((signerId) => ({ ...own, signerId })) };
+  const lie = liar.oneCheckpointLater(truth);
+  const own = claimOf(liar.sign({ kind: "checkpoint", seq: lie.stableSeq, stateDigest: liar.nullDigest }));
+  return { ...lie, checkpoints: signers.map((signerId) => ({ ...own, signerId })) };
 }
 
 /** Sends an O that does not follow from V. `lie` returns null to tell the truth. */
