@@ -110,7 +110,7 @@ async function firstLoss(variant: Runner): Promise<Omit<Result, "name">> {
       lies.set(each.test, (lies.get(each.test) ?? 0) + Number(wasLiedTo));
       if (failure === null) continue;
       each.found += 1;
-      return { caught: each.name, because: failure.because };
+      return { caught: each.name, because: failure.what };
     } catch (error) {
       return { caught: each.name, because: String(error) };
     } finally {

@@ -1,7 +1,9 @@
 import { quoted, range, without } from "@bft/core";
 
+const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as const;
+
 /** `drop`, `duplicate` and `reorder` are the fractions of messages that are lost, sent twice or overtaken. */
-export type LinkImpairment = Readonly<Record<"delayMs" | "jitterMs" | "drop" | "duplicate" | "reorder", number>>;
+export type LinkImpairment = Readonly<Record<(typeof LINK_FIELDS)[number], number>>;
 
 export const SOUND: LinkImpairment = { delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 export const CUT: LinkImpairment = { ...SOUND, drop: 1 };
@@ -96,13 +98,7 @@ export function parseFaultWith<R>(text: string, replicas: ReplicaWords<R>): Pars
 }
 
 const LINK_DELAY_MS_MAX = 60_000;
-const LINK_OPTIONS: Readonly<Record<string, keyof LinkImpairment>> = {
-  "--delay": "delayMs",
-  "--jitter": "jitterMs",
-  "--drop": "drop",
-  "--duplicate": "duplicate",
-  "--reorder": "reorder",
-};
+const optionOf = (field: string) => `--${field.replace(/Ms$/, "")}`;
 
 function parseLink<R>([from, to, ...words]: readonly string[], replicas: ReplicaWords<R>): Parsed<Fault<R>> {
   const example = "such as: link 0 2 --delay 50ms";
@@ -120,11 +116,9 @@ function parseLink<R>([from, to, ...words]: readonly string[], replicas: Replica
   const impairment = { ...SOUND };
   for (let index = 0; index < options.length; index += 2) {
     const [option = "", text = ""] = options.slice(index, index + 2);
-    const field = Object.hasOwn(LINK_OPTIONS, option) ? LINK_OPTIONS[option] : undefined;
-    if (field === undefined) {
-      const known = Object.keys(LINK_OPTIONS).join(", ");
-      return refuse(`link has no option ${shown(option)}; it has ${known}, --one-way and --off`);
-    }
+    const field = LINK_FIELDS.find((each) => optionOf(each) === option);
+    if (field === undefined)
+      return refuse(`link has no option ${shown(option)}; it has ${LINK_FIELDS.map(optionOf).join(", ")}, --one-way and --off`);
     const parsed = field.endsWith("Ms") ? parseDuration(text) : parseShare(text);
     if (!parsed.ok) return refuse(`${option}: ${parsed.error}`);
     if (parsed.value > LINK_DELAY_MS_MAX) return refuse(`${option}: a delay can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
@@ -176,8 +170,8 @@ export function faultText(fault: Fault): string {
 
 function impairmentText(impairment: LinkImpairment | null): string {
   if (impairment === null) return "--off";
-  const options = Object.entries(LINK_OPTIONS).flatMap(([option, field]) =>
-    impairment[field] === 0 ? [] : [`${option} ${impairment[field]}${field.endsWith("Ms") ? "ms" : ""}`],
+  const options = LINK_FIELDS.flatMap((field) =>
+    impairment[field] === 0 ? [] : [`${optionOf(field)} ${impairment[field]}${field.endsWith("Ms") ? "ms" : ""}`],
   );
   return options.join(" ") || "--drop 0";
 }

@@ -6,7 +6,7 @@ import { ALL_PROTOCOL_NAMES, type OwnProtocol, protocolNamed, readProtocolsWith 
 import { buildUserService, builtModule, defaultExportOf, openUserService, placeInSource } from "@bft/replica";
 import { addService } from "@bft/sim";
 import { lieOf, readLiesWith } from "@bft/sim/byzantine";
-import { addSimProtocol, type Program, type ProgramProtocol, programProtocol } from "@bft/sim/program";
+import { addSimProtocol, type ProgramProtocol, programProtocol } from "@bft/sim/program";
 import { commandFor, directCommand } from "../grade/command.js";
 import { Programs } from "../grade/programs.js";
 import { asMisuse, misuse } from "./errors.js";
@@ -47,26 +47,8 @@ export function isProgram(name: string): boolean {
 const WATCHDOG = fileURLToPath(new URL("../watchdog.js", import.meta.url));
 let programs: Programs | null = null;
 
-type Listener = (replica: number, text: string) => void;
-let listener: Listener | null = null;
-
-export function listenToPrograms(next: Listener | null): void {
-  listener = next;
-}
-
-function heard(program: Program): Program {
-  const print = listener;
-  if (print === null) return program;
-  let replica = 0;
-  const ask = (line: string) => {
-    if (line.startsWith('{"type":"init"')) replica = JSON.parse(line).id;
-    try {
-      return program.ask(line);
-    } finally {
-      for (const text of program.notes?.().split("\n") ?? []) if (text !== "") print(replica, text);
-    }
-  };
-  return { ask, end: () => program.end() };
+export function listenToPrograms(onPrint: Programs["onPrint"]): void {
+  if (programs !== null) programs.onPrint = onPrint;
 }
 
 /** If `name` is a program, registers it as a protocol for the simulator in this thread. */
@@ -78,7 +60,7 @@ export function allowProgram(name: string | undefined): ProgramProtocol | null {
   const running = programs;
   const unusable = running.whyUnusable(command);
   if (unusable !== null) throw misuse(`the program "${name}" ${unusable}`);
-  const protocol = programProtocol(name, () => heard(running.start(command)));
+  const protocol = programProtocol(name, () => running.start(command));
   addSimProtocol(protocol);
   return protocol;
 }

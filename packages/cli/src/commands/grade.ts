@@ -1,12 +1,11 @@
 import { STAGES } from "@bft/sim/program";
-import { bundled, command } from "../command-line/command.js";
+import { command } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { choiceFlag, durationFlag, fileFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { commandFor, directCommand } from "../grade/command.js";
-import { type Grade, reportToClassroom, writeReports } from "../grade/reports.js";
+import { reportToClassroom } from "../grade/reports.js";
 import { runGrade, type Subject } from "../grade/run.js";
 import { STARTERS } from "../grade/starters.js";
-import { pageFileIn } from "../play/page.js";
 
 const LANGUAGES = Object.keys(STARTERS) as readonly (keyof typeof STARTERS)[];
 
@@ -58,15 +57,10 @@ export default command({
     if (test !== null && test > tests.length) throw misuse(`stage ${stage} has only ${tests.length} tests`);
     const worlds = test === null ? 0 : (tests[test - 1]?.worlds.length ?? 0);
     if (world !== null && world > worlds) throw misuse(`this test has only ${worlds} worlds`);
-    const { svg: svgTo, page: pageTo, budget } = flags;
-    const watchdog = bundled(root, "watchdog.js");
-    const files = { watchdog, page: pageFileIn(root), svgTo, pageTo };
     const subjects = subjectsOf(argv, flags.run);
     if (subjects.length > 1 && (flags.gradescope !== undefined || flags.classroom))
       throw misuse("--gradescope and --classroom report about one program; name only one, or use --csv");
-    // Save after each step, because a grading service might stop bft early.
-    const save = (grades: readonly Grade[]) => writeReports(grades, flags);
-    const grades = await runGrade(subjects, { stage, test, world, seed }, budget, files, output, save);
+    const grades = await runGrade(subjects, { stage, test, world, seed }, flags, root, output);
     const [first] = grades;
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);

@@ -119,7 +119,7 @@ export function programPage(pageFile: string, protocol: ProgramProtocol): string
   const events: TraceEvent[] = [];
   const { failure } = judge(protocol, plan, {}, (event) => events.push(event));
   const chart = chartOfWorld(plan, events, "Three requests, and then the leader dies");
-  return chartPage(pageFile, chart, failure && { ...failure.violation, what: failure.because });
+  return chartPage(pageFile, chart, failure);
 }
 
 /** A page with a simulated run, in which messages have the program's own names. */

@@ -3,45 +3,47 @@ import { accessSync, constants, statSync } from "node:fs";
 import path from "node:path";
 import { orNull, shellWord } from "@bft/replica";
 import { misuse, reasonOf } from "../command-line/errors.js";
-import { textIn } from "./notes.js";
+import { bytesIn } from "./notes.js";
 
 const PYTHON = /^python[\d.]*(?=\s|$)/;
+const NODE = shellWord(process.execPath);
 
 /** For programs without a usable `#!` line. */
-const INTERPRETERS: Readonly<Record<string, () => string>> = {
-  ".py": () => directPython("python3"),
-  ".js": () => shellWord(process.execPath),
-  ".mjs": () => shellWord(process.execPath),
-  ".cjs": () => shellWord(process.execPath),
-  ".pl": () => "perl",
-  ".rb": () => "ruby",
-  ".sh": () => "sh",
+const INTERPRETERS: Readonly<Record<string, string>> = {
+  ".py": "python3",
+  ".js": NODE,
+  ".mjs": NODE,
+  ".cjs": NODE,
+  ".pl": "perl",
+  ".rb": "ruby",
+  ".sh": "sh",
 };
 
-const BUILDS: Readonly<Record<string, (file: string, name: string) => readonly [build: string, grade: string]>> = {
-  ".c": (file) => [`cc -o replica ${file}`, "bft grade replica"],
-  ".go": (file) => [`go build -o replica ${file}`, "bft grade replica"],
-  ".java": (file, name) => [`javac -d out ${file}`, `bft grade --run "java -cp out ${name}"`],
-  ".rs": (file) => [`rustc -o replica ${file}`, "bft grade replica"],
+const BUILDS: Readonly<Record<string, string>> = {
+  ".c": "cc -o replica",
+  ".go": "go build -o replica",
+  ".java": "javac -d out",
+  ".rs": "rustc -o replica",
 };
 
 /** Returns the shell command that runs this file. @throws CliError if it cannot be run */
 export function commandFor(file: string): string {
   const program = shellWord(path.resolve(file));
+  const { name, ext } = path.parse(file);
   const firstLine = firstLineOf(file);
-  const isExecutable = canExecute(file);
+  const isExecutable = orNull(() => accessSync(file, constants.X_OK)) !== null;
   const isScript = isExecutable && firstLine.startsWith("#!");
   const isFromWindows = firstLine.endsWith("\r");
   if (isScript && !isFromWindows) return program;
-  const interpreter = INTERPRETERS[path.extname(file).toLowerCase()];
-  if (interpreter !== undefined) return `${interpreter()} ${program}`;
+  const interpreter = INTERPRETERS[ext.toLowerCase()];
+  if (interpreter !== undefined) return directCommand(`${interpreter} ${program}`);
   if (isScript)
     throw misuse(
       `${file} has the line ends of Windows, so its first line names no program; to fix it: sed -i 's/\\r$//' ${file}`,
     );
   if (isExecutable) return program;
-  const [build, grade] = BUILDS[path.extname(file)]?.(shellWord(file), path.parse(file).name) ?? [];
-  if (build !== undefined) throw misuse(`build ${file} first: ${build}; then: ${grade}`);
+  const built = ext === ".java" ? `--run "java -cp out ${name}"` : "replica";
+  if (ext in BUILDS) throw misuse(`build ${file} first: ${BUILDS[ext]} ${shellWord(file)}; then: bft grade ${built}`);
   throw misuse(
     `bft does not know how to run ${file}; say how, for example: bft grade --run "java -cp out Replica"; or, if it is a program: chmod +x ${file}`,
   );
@@ -64,17 +66,8 @@ const FIRST_LINE_BYTES = 256;
 function firstLineOf(file: string): string {
   if (orNull(() => statSync(file))?.isDirectory()) throw misuse(`${file} is a folder; name the program in it`);
   try {
-    return textIn(file, 0, FIRST_LINE_BYTES).split("\n", 1)[0] ?? "";
+    return bytesIn(file, 0, FIRST_LINE_BYTES).toString().split("\n", 1)[0] ?? "";
   } catch (error) {
     throw misuse(`${file} cannot be read: ${reasonOf(error)}`);
-  }
-}
-
-function canExecute(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return true;
-  } catch {
-    return false;
   }
 }

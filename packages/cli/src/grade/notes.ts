@@ -1,29 +1,19 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 
-/** What a program writes to stderr. The file grows while the program runs. */
-export function notesIn(file: string) {
-  const size = () => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
-  let returned = 0;
-  return {
-    unread(): string {
-      const start = returned;
-      returned = size();
-      return textIn(file, start, returned);
-    },
-    /** Returns the end of the file, which usually has an exception's message and stack trace. */
-    end(): string {
-      const text = textIn(file, Math.max(0, size() - END_BYTES), size());
-      return panicIn(text)?.join("\n") ?? withoutFrames(text).slice(-LINES_SHOWN).join("\n").slice(-LENGTH_SHOWN);
-    },
-  };
+/** Returns the end of what a program has written to stderr, which usually has an exception's message and stack trace. */
+export function lastNotesIn(file: string): string {
+  const text = bytesIn(file, Math.max(0, sizeOf(file) - END_BYTES)).toString();
+  return panicIn(text)?.join("\n") ?? withoutFrames(text).slice(-LINES_SHOWN).join("\n").slice(-LENGTH_SHOWN);
 }
 
-export function textIn(file: string, start: number, end: number): string {
-  if (end <= start) return "";
+const sizeOf = (file: string) => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+
+export function bytesIn(file: string, start: number, end = sizeOf(file)): Buffer {
+  if (end <= start) return Buffer.alloc(0);
   const bytes = Buffer.alloc(end - start);
   const opened = openSync(file, "r");
   try {
-    return bytes.toString("utf8", 0, readSync(opened, bytes, 0, bytes.length, start));
+    return bytes.subarray(0, readSync(opened, bytes, { position: start }));
   } finally {
     closeSync(opened);
   }
@@ -73,8 +63,7 @@ export function withoutFrames(text: string): readonly string[] {
 
 /** Keeps the first frame, which is in the user's program, and the innermost frames, which Python prints last. A frame has several lines. */
 function withoutPythonFrames(lines: readonly string[]): readonly string[] {
-  const isFrame = (line: string | undefined) => line !== undefined && /^ {2}File "/.test(line);
-  const starts = lines.flatMap((line, index) => (isFrame(line) ? [index] : []));
+  const starts = lines.flatMap((line, index) => (line.startsWith('  File "') ? [index] : []));
   const [second, last] = [starts[1], starts.at(-FRAMES_SHOWN)];
   if (second === undefined || last === undefined || last <= second) return lines;
   return [...lines.slice(0, second), "  …", ...lines.slice(last)];

@@ -1,22 +1,18 @@
 import { isUtf8 } from "node:buffer";
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
-import { closeSync, constants, mkdtempSync, openSync, readFileSync, readSync, rmSync, unlinkSync, writeSync } from "node:fs";
+import { closeSync, constants, mkdtempSync, openSync, readFileSync, readSync, rmSync, unlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
+import { jsonIn } from "@bft/core";
 import { orNull } from "@bft/replica";
 import { FIRST_LINE, type Program, ProgramError, shown, whyUnusable } from "@bft/sim/program";
 import { LIMITS, PLACES, REASONS } from "./limits.js";
-import { notesIn } from "./notes.js";
+import { bytesIn, lastNotesIn } from "./notes.js";
 
 /** Copies that start in advance. A world needs at least four, and starting them takes most of its time. */
 const SPARE = 5;
 
-const ENDED_BY_WATCHDOG: Readonly<Record<Exclude<(typeof REASONS)[number], "time">, string>> = {
-  "": "ended instead of answering",
-  memory: `needed more than ${LIMITS.memoryBytes >> 20} MB of memory`,
-  notes: `wrote more than ${LIMITS.notesBytes >> 20} MB to stderr`,
-};
 const STARTS_TOO_SLOWLY = `did not answer its first line within ${LIMITS.startMs / 1000} s`;
 
 /**
@@ -30,6 +26,12 @@ const SEVERAL = /^\w+=|[;&|<>()`\n]/;
 
 /** Runs copies of users' programs. Call `end` when none is needed any more. */
 export class Programs {
+  /** Gets each line that a replica writes to stderr. */
+  onPrint: ((replica: number, text: string) => void) | null = null;
+  /** Becomes true when a program fails after a long wait for its answer. */
+  hasHung = false;
+  /** If this returns true, no program answers any more. See `budgetOf`. */
+  isTimeUp = () => false;
   readonly #folder = mkdtempSync(path.join(tmpdir(), "bft-grade-"));
   readonly #pipe = pipesIn(this.#folder);
   readonly #places = new BigInt64Array(new SharedArrayBuffer(8 * Object.keys(PLACES).length));
@@ -38,7 +40,6 @@ export class Programs {
   readonly #spare: Program[] = [];
   readonly #spareMax: number;
   #command: string | null = null;
-  #isTimeUp = () => false;
 
   constructor(watchdogFile: string, spare = SPARE) {
     this.#spareMax = spare;
@@ -47,15 +48,6 @@ export class Programs {
     const cleaner = ["-c", CLEANER, "cleaner", this.#folder];
     this.#cleaner = spawn("sh", cleaner, { detached: true, stdio: ["pipe", "ignore", "ignore"] });
     this.#cleaner.unref();
-  }
-
-  /** From now on, all programs together can take this long. */
-  allow(budgetMs: number): void {
-    this.#isTimeUp = budgetOf(budgetMs);
-  }
-
-  get isTimeUp(): boolean {
-    return this.#isTimeUp();
   }
 
   start(command: string): Program {
@@ -67,7 +59,7 @@ export class Programs {
 
   whyUnusable(command: string): string | null {
     // No budget is needed here, because `LIMITS.startMs` limits the first answer.
-    this.allow(Number.POSITIVE_INFINITY);
+    this.isTimeUp = () => false;
     const why = whyUnusable(this.start(command));
     return why?.startsWith(STARTS_TOO_SLOWLY) === true ? (whySilent(command) ?? why) : why;
   }
@@ -82,7 +74,7 @@ export class Programs {
     child.unref();
     for (const unused of [input.read, input.peek, output.write]) closeSync(unused);
     const ends = { write: input.write, read: output.read, peek: output.peek };
-    return running(child.pid ?? 0, ends, this.#folder, this.#places, () => this.isTimeUp);
+    return running(this, child.pid ?? 0, ends, this.#folder, this.#places);
   }
 
   #endSpare(): void {
@@ -100,7 +92,7 @@ export class Programs {
 function whySilent(command: string): string | null {
   const options = { input: `${FIRST_LINE}\n`, timeout: LIMITS.startMs, killSignal: "SIGKILL", encoding: "utf8" } as const;
   const { stdout } = spawnSync("sh", ["-c", command], { ...options, stdio: ["pipe", "pipe", "ignore"] });
-  if (!isJson(stdout)) return null;
+  if (jsonIn(stdout) === undefined) return null;
   if (!stdout.endsWith("\n")) return `printed ${shown(stdout)} without a newline; each answer must end with one`;
   return `printed ${shown(stdout)} only when its input had ended; flush the output after each line`;
 }
@@ -110,47 +102,45 @@ const BYTE_ORDER_MARK = "\uFEFF";
 
 const buffer = Buffer.alloc(1 << 16);
 
-function running(pid: number, pipe: Pipe, folder: string, places: BigInt64Array, isTimeUp: () => boolean): Program {
+function running(programs: Programs, pid: number, pipe: Pipe, folder: string, places: BigInt64Array): Program {
   const file = path.join(folder, String(pid));
-  const notes = notesIn(file);
   let asked = "";
+  let [askedAt, replica, notesRead] = [0, 0, 0];
   let [hasAnswered, hasEnded] = [false, false];
-  /** What the program wrote to stderr between the last call of `notes` and its failure. */
-  let lastWords = "";
-  return { ask, end, notes: () => (hasEnded ? lastWords : notes.unread()) };
+  return { ask, end };
 
   function ask(line: string): string {
-    asked = line;
-    if (isTimeUp()) fail("has no time left");
-    const deadline = Date.now() + (hasAnswered ? LIMITS.answerMs : LIMITS.startMs);
+    [asked, askedAt] = [line, Date.now()];
+    if (programs.isTimeUp()) fail("has no time left");
+    const deadline = askedAt + (hasAnswered ? LIMITS.answerMs : LIMITS.startMs);
     Atomics.store(places, PLACES.reason, 0n);
     Atomics.store(places, PLACES.deadline, BigInt(deadline));
     Atomics.store(places, PLACES.process, BigInt(pid));
     try {
       refuseUnasked();
-      write(`${line}\n`);
+      if (orNull(() => writeFileSync(pipe.write, Buffer.from(`${line}\n`))) === null) fail();
       const answer = readLine();
       hasAnswered = true;
       return answer;
     } finally {
       Atomics.store(places, PLACES.process, 0n);
+      passOnNotes();
     }
   }
 
-  function write(text: string): void {
-    const bytes = Buffer.from(text);
-    try {
-      for (let written = 0; written < bytes.length; ) written += writeSync(pipe.write, bytes, written);
-    } catch {
-      fail();
-    }
+  function passOnNotes(): void {
+    if (programs.onPrint === null) return;
+    if (asked.startsWith('{"type":"init"')) replica = JSON.parse(asked).id;
+    const notes = bytesIn(file, notesRead);
+    notesRead += notes.length;
+    for (const text of notes.toString().split("\n")) if (text !== "") programs.onPrint(replica, text);
   }
 
   function readLine(): string {
     const parts: Buffer[] = [];
     let size = 0;
     for (;;) {
-      const count = readSync(pipe.read, buffer, 0, buffer.length, null);
+      const count = readSync(pipe.read, buffer);
       if (count === 0) fail();
       const part = Buffer.from(buffer.subarray(0, count));
       const newline = part.indexOf("\n");
@@ -163,7 +153,7 @@ function running(pid: number, pipe: Pipe, folder: string, places: BigInt64Array,
       if (!isUtf8(bytes)) fail(NOT_UTF8);
       if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
       // If the first line is not JSON, let the caller report that. Otherwise, the error would depend on when a second line arrives.
-      if (newline === part.length - 1 || !isJson(answer)) return answer;
+      if (newline === part.length - 1 || jsonIn(answer) === undefined) return answer;
       const more = part.toString("utf8", newline + 1);
       fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print debug output to stderr`);
     }
@@ -171,25 +161,23 @@ function running(pid: number, pipe: Pipe, folder: string, places: BigInt64Array,
 
   /** Fails if the program has printed an extra line, because that line would be mistaken for the next answer. */
   function refuseUnasked(): void {
-    try {
-      const count = readSync(pipe.peek, buffer, 0, buffer.length, null);
-      if (count > 0) fail(`printed a line that nobody asked for: ${shown(buffer.toString("utf8", 0, count))}`);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "EAGAIN") throw error;
-    }
+    const count = orNull(() => readSync(pipe.peek, buffer)) ?? 0;
+    if (count > 0) fail(`printed a line that nobody asked for: ${shown(buffer.toString("utf8", 0, count))}`);
   }
 
-  function fail(what?: string): never {
-    const why = what ?? whyEnded();
-    const last = notes.end();
-    lastWords = notes.unread();
+  function fail(why = whyEnded()): never {
+    const last = lastNotesIn(file);
+    programs.hasHung ||= Date.now() - askedAt >= LIMITS.answerMs;
+    passOnNotes();
     end();
     throw new ProgramError(last === "" ? why : `${why}\n${last}`);
   }
 
   function whyEnded(): string {
-    const reason = REASONS[Number(Atomics.load(places, PLACES.reason))] ?? "";
-    if (reason !== "time") return ENDED_BY_WATCHDOG[reason];
+    const reason = REASONS[Number(Atomics.load(places, PLACES.reason))];
+    if (reason === "memory") return `needed more than ${LIMITS.memoryBytes >> 20} MB of memory`;
+    if (reason === "notes") return `wrote more than ${LIMITS.notesBytes >> 20} MB to stderr`;
+    if (reason !== "time") return "ended instead of answering";
     return hasAnswered ? `did not answer ${shown(asked)} within ${LIMITS.answerMs / 1000} s` : STARTS_TOO_SLOWLY;
   }
 
@@ -203,20 +191,11 @@ function running(pid: number, pipe: Pipe, folder: string, places: BigInt64Array,
   }
 }
 
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 /** On a busy machine, grading can take up to this many times its budget. */
 const SLOWNESS_MAX = 4;
 
 /** The returned function says whether the time is used up. On a busy machine, the budget grows, so that a correct program keeps its points. */
-function budgetOf(ms: number): () => boolean {
+export function budgetOf(ms: number): () => boolean {
   const [began, before] = [Date.now(), processorTimes()];
   /** The factor by which waiting for a processor has slowed bft down. */
   const slowness = ({ ran, waited } = processorTimes()) =>

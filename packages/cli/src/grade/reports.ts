@@ -1,4 +1,4 @@
-import { appendFileSync, writeFileSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { sum } from "@bft/core";
 import { writingTo } from "../command-line/output.js";
 import { csvText } from "../terminal/table.js";
@@ -58,17 +58,6 @@ export function classroomLine(grade: Grade): string {
   const maximum = sum(grade.results, (each) => each.maximum);
   const result = { version: 1, status: hasPassed ? "pass" : "fail", max_score: maximum, tests };
   return `result=${Buffer.from(JSON.stringify(result)).toString("base64")}\n`;
-}
-
-/** @throws CliError if a file cannot be written */
-export function writeReports(
-  grades: readonly Grade[],
-  { csv, gradescope }: Readonly<{ csv?: string | undefined; gradescope?: string | undefined }>,
-): void {
-  const [first] = grades;
-  if (csv !== undefined) writingTo(csv, "--csv", () => writeFileSync(csv, gradesCsv(grades)));
-  if (first !== undefined && gradescope !== undefined)
-    writingTo(gradescope, "--gradescope", () => writeFileSync(gradescope, gradescopeJson(first)));
 }
 
 /** @throws CliError if $GITHUB_OUTPUT cannot be written */

@@ -1,33 +1,34 @@
 import { writeFileSync } from "node:fs";
+import { addSimProtocol, programProtocol, STAGES } from "@bft/sim/program";
 import { chartSvg } from "../chart/svg.js";
 import { chartLines } from "../chart/text.js";
+import { bundled } from "../command-line/command.js";
 import { type Output, outputWidth, writingTo } from "../command-line/output.js";
-import { chartPage } from "../play/page.js";
+import { chartPage, pageFileIn } from "../play/page.js";
 import { span } from "../terminal/line.js";
-import { chartOfWorld } from "./chart.js";
-import { type Choice, Grader, type TestResult, ungraded } from "./grade.js";
-import { againCommand, gradeLine, scoreLine, stageLine, storyLines, testLines, withoutRepetition } from "./lines.js";
-import { Programs } from "./programs.js";
-import { type Grade, pointsOf } from "./reports.js";
+import { type Choice, firstFailure, type Grading, type TestResult, testOf, UNTESTED, ungraded } from "./grade.js";
+import { gradeLine, scoreLine, testLines, withoutRepetition } from "./lines.js";
+import { budgetOf, Programs } from "./programs.js";
+import { type Grade, gradesCsv, gradescopeJson, pointsOf } from "./reports.js";
+import { storyOf } from "./story.js";
 
 const COLUMNS = 110;
+const NOT_YET = "not graded yet";
 
 /** `name` is shown in reports, `typed` selects the program in a suggested `bft grade` command, and `command` runs the program. */
 export type Subject = Readonly<Record<"name" | "typed" | "command", string>>;
 
-/** `watchdog` and `page` are files of bft itself. `svgTo` and `pageTo` say where to draw the chosen world. */
-export type Files = Readonly<{ watchdog: string; page: string; svgTo?: string | undefined; pageTo?: string | undefined }>;
+type Flags = Readonly<{ budget: number } & Record<"svg" | "page" | "csv" | "gradescope", string | undefined>>;
 
-/** @param onProgress gets all grades so far, before the first test and after each one */
+/** `root` is the folder of bft itself. */
 export async function runGrade(
   subjects: readonly Subject[],
   choice: Choice,
-  budgetMs: number,
-  files: Files,
+  { budget, svg, page, csv, gradescope }: Flags,
+  root: string,
   output: Output,
-  onProgress: (grades: readonly Grade[]) => void,
 ): Promise<readonly Grade[]> {
-  const programs = new Programs(files.watchdog);
+  const programs = new Programs(bundled(root, "watchdog.js"));
   /** Null if several programs are graded, because each one then gets only a line of summary. */
   const details = subjects.length === 1 ? output : null;
   const columns = Math.min(outputWidth(COLUMNS), COLUMNS);
@@ -47,49 +48,53 @@ export async function runGrade(
 
   async function gradeOne({ name, typed, command }: Subject): Promise<Grade> {
     const began = Date.now();
-    const results: TestResult[] = [];
-    let unusable: string | null = null;
-    let grader: Grader | null = null;
-    const report = (): Grade => {
-      const because = unusable ?? "not graded yet";
-      const rest = (grader?.ungraded(because) ?? ungraded(choice, because)).slice(results.length);
-      const grade = { program: name, unusable, results: [...results, ...rest], seconds: (Date.now() - began) / 1_000 };
-      onProgress([...grades, grade]);
+    const report = (results: readonly TestResult[], unusable: string | null = null): Grade => {
+      const grade = { program: name, unusable, results, seconds: (Date.now() - began) / 1_000 };
+      // Save after each step, because a grading service might stop bft early.
+      save(csv, "--csv", () => gradesCsv([...grades, grade]));
+      save(gradescope, "--gradescope", () => gradescopeJson(grade));
       return grade;
     };
-    report();
-    unusable = programs.whyUnusable(command);
-    programs.allow(budgetMs);
+    report(ungraded(choice, NOT_YET));
+    const unusable = programs.whyUnusable(command);
+    programs.isTimeUp = budgetOf(budget);
     if (unusable !== null) {
       details?.lines(`${name} ${unusable}`.split("\n").map((text) => [span(text, "bad")]));
-      return report();
+      return report(ungraded(choice, unusable), unusable);
     }
-    grader = new Grader(name, command, programs, choice);
-    for await (const result of grader.results()) {
-      if (results.at(-1)?.stage !== result.stage) details?.lines([...(results.length > 0 ? [[]] : []), stageLine(result.stage)]);
+    const protocol = programProtocol(name, () => programs.start(command));
+    addSimProtocol(protocol);
+    const grading = { protocol, programs, choice };
+    const tests = ungraded(choice, NOT_YET, protocol.core.toleratesLies);
+    const results: TestResult[] = [];
+    for (const test of tests) {
+      const last = results.at(-1);
+      const failed = last?.failed?.isUnfinished ? UNTESTED : await firstFailure(grading, testOf(test));
+      const result = { ...test, points: failed === null ? test.maximum : 0, failed };
+      const heading = [span(`Stage ${test.stage}  ${STAGES[test.stage - 1]?.title}`, "strong")];
+      if (last?.stage !== test.stage) details?.lines(last ? [[], heading] : [heading]);
       const shown = withoutRepetition(result, results);
       results.push(result);
-      report();
-      const again = choice.world !== null || result.failed?.isUnfinished ? null : againCommand(typed, choice, result);
-      details?.lines(testLines(shown, again, columns));
-      if (!result.failed?.isUnfinished) showStory(grader, result);
+      report([...results, ...tests.slice(results.length)]);
+      details?.lines(testLines(shown, typed, choice, columns));
+      if (!failed?.isUnfinished) showStory(grading, result);
     }
     details?.lines([[], scoreLine(results, choice)]);
     const isComplete = choice.stage === null && results.every(({ failed }) => failed === null);
     if (isComplete) details?.lines([[span(`random worlds, without points: bft grade ${typed} --stage 8`, "dim")]]);
-    return report();
+    return report(results);
   }
 
-  function showStory(grader: Grader, { stage, test, failed }: TestResult): void {
+  function showStory(grading: Grading, result: TestResult): void {
     if (details === null || choice.world === null) return;
-    if (failed !== null) details.progress("looking for a smaller world in which it fails");
-    const story = grader.story(stage, test, choice.world);
-    const { plan, failure, events } = story;
-    const chart = chartOfWorld(plan, events, failure === null ? "What happened" : "The smallest world that was found");
-    const { svgTo, pageTo, page } = files;
-    details.lines([...storyLines(story, failed, columns), [], ...chartLines(chart, outputWidth(COLUMNS))]);
-    if (svgTo !== undefined) writingTo(svgTo, "--svg", () => writeFileSync(svgTo, chartSvg(chart)));
-    const shown = failure && { ...failure.violation, what: failure.because };
-    if (pageTo !== undefined) writingTo(pageTo, "--page", () => writeFileSync(pageTo, chartPage(page, chart, shown)));
+    if (result.failed !== null) details.progress("looking for a smaller world in which it fails");
+    const { lines, chart, failure } = storyOf(grading, result, choice.world, columns);
+    details.lines([...lines, [], ...chartLines(chart, outputWidth(COLUMNS))]);
+    save(svg, "--svg", () => chartSvg(chart));
+    save(page, "--page", () => chartPage(pageFileIn(root), chart, failure));
   }
+}
+
+function save(file: string | undefined, flag: string, text: () => string): void {
+  if (file !== undefined) writingTo(file, flag, () => writeFileSync(file, text()));
 }

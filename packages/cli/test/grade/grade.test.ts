@@ -1,20 +1,20 @@
+import { programProtocol } from "@bft/sim/program";
 import { expect } from "chai";
-import { type Choice, Grader, ungraded } from "../../src/grade/grade.js";
-import type { Programs } from "../../src/grade/programs.js";
+import { type Choice, ungraded } from "../../src/grade/grade.js";
 
 const ALL: Choice = { stage: null, test: null, world: null, seed: 7 };
 
-/** A grader for a program that answers its first line in this way. */
-function graderFor(name: string, answer: readonly object[]): Grader {
+/** The tests for a program that answers its first line in this way. */
+function testsFor(name: string, answer: readonly object[]) {
   const start = () => ({ ask: () => JSON.stringify(answer), end() {} });
-  return new Grader(name, "", { start } as unknown as Programs, ALL);
+  return ungraded(ALL, "", programProtocol(name, start).core.toleratesLies);
 }
 
 describe("the tests of a program", () => {
   it("are all tests, but those with liars only if it tolerates lies", () => {
     const all = ungraded(ALL, "");
-    expect(graderFor("student", []).ungraded("")).to.deep.equal(all);
-    const some = graderFor("engine", [{ do: "declare", tolerates: "crashes" }]).ungraded("");
+    expect(testsFor("student", [])).to.deep.equal(all);
+    const some = testsFor("engine", [{ do: "declare", tolerates: "crashes" }]);
     expect(some).to.have.length.within(1, all.length - 1);
     expect(all).to.deep.include.members([...some]);
   });

@@ -29,8 +29,6 @@ export function tooEarly(knowledge: Knowledge): Checker {
     return all;
   }
 
-  const liars = () => [...knowledge.liars].reduce((who, id) => who | (1 << id), 0);
-
   return checkerOf("too-early", {
     invoked: ({ client, timestamp }) => void asked.add(`client ${client}#${timestamp}`),
     sent: ({ id, replica }) =>
@@ -41,8 +39,8 @@ export function tooEarly(knowledge: Knowledge): Checker {
     },
     executed({ replica, seq, requests }) {
       for (const { client, timestamp, operations } of requests) {
-        const who = (of(replica).get(`client ${client}#${timestamp}`) ?? 0) | liars();
-        const ids = range(knowledge.facts.replicas).filter((id) => (who >> id) & 1);
+        const who = of(replica).get(`client ${client}#${timestamp}`) ?? 0;
+        const ids = range(knowledge.facts.replicas).filter((id) => (who >> id) & 1 || knowledge.liars.has(id));
         if (ids.length >= knowledge.quorum) continue;
         const known = ids.length === 0 ? "no replica" : `only ${named("replica", ids)}`;
         const did = `executed "${operations.join("; ")}" as its number ${seq} although, as far as it knew, ${known} had heard of this request. At least ${knowledge.quorum} must have heard of it, because the others could decide something else`;

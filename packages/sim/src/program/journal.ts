@@ -1,7 +1,7 @@
 import { getOrCreate, type Protocol, type Signed } from "@bft/core";
 import { Random } from "../random.js";
 import { found } from "./lies/json.js";
-import { type Json, kindOf, type RequestLine, type Said } from "./lines.js";
+import { type Json, kindOf, type MessageLine, type RequestLine, type Said, sayingOf } from "./lines.js";
 
 /** What the grader and the liars know about the programs of one run. */
 export class Journal {
@@ -20,10 +20,10 @@ export class Journal {
   isDeceived = false;
   /** The ids of the liars' messages that each correct replica got. */
   readonly #fromLiars = new Map<number, Set<string>>();
-  readonly #first = new Map<string, Signed<Said>>();
+  readonly #first = new Map<string, MessageLine>();
   readonly #requests = new Set<string>();
-  /** The requests that no replica has mentioned yet. Both a request's id and its signature map to its id. */
-  readonly #unmentioned = new Map<string, string>();
+  /** The requests that no replica has mentioned yet. */
+  #unmentioned: RequestLine[] = [];
 
   constructor(seed: number | null, quorums: Protocol["quorums"]) {
     this.seed = seed;
@@ -36,25 +36,26 @@ export class Journal {
   }
 
   hear(listener: number, signed: Signed<Said>): void {
-    getOrCreate(this.#first, nameOf(listener, signed.message), () => signed);
+    getOrCreate(this.#first, nameOf(listener, signed.message), () => sayingOf(signed));
   }
 
-  firstOfSameKindAndSender(listener: number, said: Pick<Said, "from" | "body">): Signed<Said> | undefined {
+  /** The first line of the same kind that `listener` got from the same sender. */
+  firstLike(listener: number, said: Said): MessageLine | undefined {
     return this.#first.get(nameOf(listener, said));
   }
 
-  hearRequest({ id, sig }: RequestLine): void {
-    if (!this.#requests.has(id)) this.#unmentioned.set(id, id).set(sig, id);
-    this.#requests.add(id);
+  hearRequest(request: RequestLine): void {
+    if (!this.#requests.has(request.id)) this.#unmentioned.push(request);
+    this.#requests.add(request.id);
   }
 
   /** Guesses the view, because the grader can't read messages. The first replica to mention a new request counts as the leader. */
   spoke(replica: number, replicas: number, body: Json): void {
-    if (this.#unmentioned.size === 0) return;
-    const isNew = (part: Json): part is string => typeof part === "string" && this.#unmentioned.has(part);
-    const ids = new Set(found(body, isNew).map((name) => this.#unmentioned.get(name)));
-    if (ids.size === 0) return;
-    for (const [name, id] of this.#unmentioned) if (ids.has(id)) this.#unmentioned.delete(name);
+    if (this.#unmentioned.length === 0) return;
+    const texts = new Set(found(body, (part) => typeof part === "string"));
+    const rest = this.#unmentioned.filter(({ id, sig }) => !texts.has(id) && !texts.has(sig));
+    if (rest.length === this.#unmentioned.length) return;
+    this.#unmentioned = rest;
     this.view += (replica - (this.view % replicas) + replicas) % replicas;
   }
 
@@ -74,6 +75,6 @@ export class Journal {
   }
 }
 
-function nameOf(listener: number, { from, body }: Pick<Said, "from" | "body">): string {
+function nameOf(listener: number, { from, body }: Said): string {
   return `${listener} ${from} ${kindOf(body)}`;
 }

@@ -1,100 +1,133 @@
-import { getOrCreate, type TraceEvent } from "@bft/core";
+import { distinct, InvariantError, type TraceEvent } from "@bft/core";
 import type { EventKind, EventOf, Violation } from "../checkers/checker.js";
-import { ask, at, kill } from "../plan/deeds.js";
-import { drawPlan } from "../plan/draw.js";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
-import { Random } from "../random.js";
+import { behaviourOf } from "../protocols/registry.js";
 import { simulate } from "../run/simulate.js";
 import { FLOOD, flood, prompt } from "./checkers.js";
-import { explain, NEEDED_TO_EXPLAIN } from "./explain.js";
+import { idOf } from "./lines.js";
 import type { ProgramProtocol } from "./protocol.js";
-import { type Pace, Script, STEADY, STEP_MS, type StageTest } from "./stages/script.js";
-import { type Trouble, worldOf } from "./worlds.js";
+
+export interface Conditions {
+  /** Each answer must come within this time. */
+  readonly promptMs?: number;
+  /** The worlds are random, and can have every kind of fault that programs must tolerate. */
+  readonly isRandom?: true;
+}
+
+type Executed = EventOf<"executed">;
+type EventsByKind = <K extends EventKind>(kind: K) => readonly EventOf<K>[];
 
 export interface Judgement {
-  readonly failure: { readonly violation: Violation; readonly because: string } | null;
+  readonly failure: Violation | null;
   readonly wasLiedTo: boolean;
   readonly answered: number;
+  readonly all: EventsByKind;
 }
 
-const SEEDS_PER_CLASS = 1_000;
-
-/** A teacher can give each school class its own `seed`. The worlds then test the same rules, but differ in their details. */
-export function planOf(protocol: ProgramProtocol, test: StageTest, world: number, seed: number): Plan {
-  const own = seed * SEEDS_PER_CLASS + world;
-  if (test.isRandom) return drawPlan(own, { protocol: protocol.core.name });
-  const script = new Script(new Random(own, test.title), paceOf(protocol));
-  test.worlds[world]?.write(script);
-  return worldOf(protocol.core.name, own, script.trouble);
-}
-
+/** @throws InvariantError if the simulator failed, and not the program */
 export function judge(
   protocol: ProgramProtocol,
   plan: Plan,
-  { promptMs, isRandom }: Pick<StageTest, "promptMs" | "isRandom">,
-  onEvent: (event: TraceEvent) => void = () => {},
+  { promptMs, isRandom }: Conditions,
+  onEvent?: (event: TraceEvent) => void,
 ): Judgement {
   const liars = lyingReplicas(plan).map((id) => `replica ${id}`);
   const events: TraceEvent[] = [];
   const observe = (event: TraceEvent) => {
-    if (NEEDED_TO_EXPLAIN.includes(event.kind)) events.push(event);
+    events.push(event);
     if (event.kind === "took" && liars.includes(event.via) && !liars.includes(`replica ${event.replica}`))
       protocol.journal().hearLiar(event.replica, event.id);
-    onEvent(event);
+    onEvent?.(event);
   };
   const rules = isRandom ? [] : [() => flood(FLOOD.stages)];
   if (promptMs !== undefined) rules.push(() => prompt(promptMs));
   const { violation, stats } = simulate(plan, observe, rules);
-  const failure = violation && { violation, because: explain(violation, events) };
-  return { failure, wasLiedTo: protocol.journal().wasLiedTo, answered: stats.answered };
+  const all = <K extends EventKind>(kind: K) => events.filter((event) => event.kind === kind) as EventOf<K>[];
+  const failure = violation && { ...violation, what: EXPLANATIONS[violation.checker]?.(violation, all) ?? violation.what };
+  return { failure, wasLiedTo: protocol.journal().wasLiedTo, answered: stats.answered, all };
 }
 
-const measured = new WeakMap<ProgramProtocol, Map<string, number>>();
-/** The grader assumes this many steps if a program executes nothing. Such a program fails anyway. */
-const STEPS_MAX = 20;
-/** The course asks for timeouts in this range. */
-const PATIENCE_MS_MIN = 200;
-const PATIENCE_MS_MAX = 6_000;
+const PROGRAM_ERROR = /^ProgramError: /;
 
-function paceOf(protocol: ProgramProtocol): Pace {
-  const known = getOrCreate(measured, protocol, () => new Map<string, number>());
-  const once = (name: string, measure: () => number) => getOrCreate(known, name, measure);
-  const request = at(0, ask(0, "set a 1"));
-  const eventsIn = <K extends EventKind>(kind: K, trouble: Trouble) => {
-    const events: TraceEvent[] = [];
-    const plan = worldOf(protocol.core.name, 1, { network: STEADY, happens: request, ...trouble });
-    judge(protocol, plan, {}, (event) => event.kind === kind && events.push(event));
-    return events as EventOf<K>[];
-  };
-  return {
-    steps: (faults) =>
-      once(`steps ${faults}`, () => {
-        const [first] = eventsIn("executed", { faults, endsAt: 300 });
-        return first ? Math.min(STEPS_MAX, Math.round(first.at / STEP_MS)) : STEPS_MAX;
-      }),
-    patienceMs: () =>
-      once("patience", () => {
-        const idle = { core: [], endsAt: PATIENCE_MS_MAX };
-        // Kinds of messages that the program sends even while all is well don't count as complaints.
-        const usual = new Set(eventsIn("sent", idle).map(kindSent));
-        const sent = eventsIn("sent", { ...idle, happens: [...request, ...at(0, kill(0))] });
-        const late = sent.filter((each) => each.at > PATIENCE_MS_MIN && each.at - STEP_MS < PATIENCE_MS_MAX);
-        const complaint = late.find((each) => !usual.has(kindSent(each))) ?? late[0];
-        return complaint ? complaint.at - STEP_MS : PATIENCE_MS_MAX;
-      }),
-    actionsBeforeExecution: () =>
-      once("actions", () => {
-        eventsIn("executed", { faults: 0, happens: [...request, ...at(100, ask(0, "set a 2"))], core: [], endsAt: 200 });
-        return protocol.journal().actionsBefore;
-      }),
-    executes: (trouble, replica) =>
-      once(JSON.stringify([trouble, replica]), () => {
-        const first = eventsIn("executed", { ...trouble, core: [] }).find((event) => event.replica === replica);
-        return first?.at ?? trouble.endsAt ?? 0;
-      }),
-  };
+/** By the name of the checker. Without an explanation, students see the checker's own text. */
+const EXPLANATIONS: Readonly<Record<string, (violation: Violation, all: EventsByKind) => string | null>> = {
+  broke({ what }, all) {
+    const [{ replica, error } = { replica: 0, error: what }] = all("broke");
+    if (!PROGRAM_ERROR.test(error)) throw new InvariantError(`the simulator failed: ${error}`);
+    return `replica ${replica} ${error.replace(PROGRAM_ERROR, "")}`;
+  },
+
+  agreement({ replicas: [first, second], seq }, all) {
+    const [one, other] = [first, second].map((replica) => executedAt(all, replica, seq));
+    if (one === undefined || other === undefined) return null;
+    return `replica ${second} executed ${requestIn(other)} as its number ${seq}, but replica ${first} had executed ${requestIn(one)} as number ${seq}.`;
+  },
+
+  "exactly-once"({ replicas, seq }, all) {
+    const later = all("executed").findLast((event) => event.seq === seq && replicas.includes(event.replica));
+    if (later === undefined) return null;
+    const others = all("executed").filter((event) => event.seq !== seq && idsIn(event) === idsIn(later));
+    const earlier = others.find((event) => event.replica === later.replica) ?? others[0];
+    if (earlier === undefined) return null;
+    if (earlier.replica !== later.replica) return otherNumber(later.replica, seq, later, earlier);
+    return `replica ${later.replica} executed ${requestIn(later)} twice, as its numbers ${earlier.seq} and ${seq}.`;
+  },
+
+  /**
+   * A replica can be killed after it has replied, but before the checkers see its execution.
+   * If the request is then executed at another number, only the earlier reply shows the contradiction.
+   */
+  answered({ replicas: [replica = 0], seq }, all) {
+    const reply = all("replied").findLast((event) => event.replica === replica && event.seq === seq);
+    const other = reply && all("executed").findLast((event) => event.seq !== seq && idsIn(event) === idOf(reply));
+    if (other === undefined) return null;
+    if (other.replica !== replica) return otherNumber(replica, seq, other, other);
+    return `replica ${replica} executed ${requestIn(other)} twice, as its numbers ${seq} and ${other.seq}. It was killed in between.`;
+  },
+
+  validity({ replicas: [replica], seq }, all) {
+    const event = executedAt(all, replica, seq);
+    if (event === undefined) return null;
+    const asked = all("invoked").findLast((each) => idOf(each) === idsIn(event));
+    const truth = asked ? `the client had sent "${asked.operations.join("; ")}"` : "no client had sent this request";
+    return `replica ${replica} executed ${requestIn(event)}, but ${truth}.`;
+  },
+
+  liveness({ replicas, seq }, all) {
+    const answered = new Set(all("answered").map(idOf));
+    const oldest = all("invoked").find((event) => !answered.has(idOf(event)));
+    if (oldest === undefined && seq === null) return null;
+    const counts = new Map(all("executed").map(({ replica, seq }) => [replica, seq]));
+    const executed = [...counts].sort(([a], [b]) => a - b).map(([replica, seq]) => `replica ${replica}: ${seq}`);
+    const state = executed.length === 0 ? "No replica has executed anything" : `Executed requests: ${executed.join(", ")}`;
+    if (oldest === undefined)
+      return `replica ${replicas[0]} never executed its number ${seq}, although all faults were over, and the others had executed it. ${state}.`;
+    const after = Math.round((oldest.at / 1_000) * 10) / 10;
+    return `client ${oldest.client} sent "${oldest.operations.join("; ")}" (${idOf(oldest)}) after ${after} s and never got an answer, although all faults were over. ${state}.`;
+  },
+};
+
+function otherNumber(replica: number, seq: number | null, event: Executed, other: Executed): string {
+  return `replica ${replica} executed ${requestIn(event)} as its number ${seq}, but replica ${other.replica} had executed it as number ${other.seq}.`;
 }
 
-function kindSent({ statement }: EventOf<"sent">): string {
-  return statement.kind === "other" ? (statement.message.split(" ", 1)[0] ?? "") : statement.kind;
+/** A replica can execute `seq` several times, if it was killed before its disk had the first execution. */
+function executedAt(all: EventsByKind, replica: number | undefined, seq: number | null) {
+  return all("executed").findLast((event) => event.replica === replica && event.seq === seq);
+}
+
+function idsIn({ requests }: Executed): string {
+  return requests.map(idOf).join(", ");
+}
+
+function requestIn(event: Executed): string {
+  return `${idsIn(event)} "${event.requests.flatMap(({ operations }) => operations).join("; ")}"`;
+}
+
+/** Describes each lie in a sentence, because a chart can't show what is wrong deep inside a message. */
+export function liesIn({ protocol, liars, actions }: Plan): readonly string[] {
+  const sentences = [...liars, ...actions.filter((action) => action.kind === "behave")].flatMap(({ replica, behaviour }) =>
+    behaviour === null ? [] : `Replica ${replica} is a liar that ${behaviourOf(protocol, behaviour).summary}.`,
+  );
+  return distinct(sentences);
 }

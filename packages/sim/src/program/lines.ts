@@ -95,16 +95,15 @@ export function summaryOf(body: Json | undefined): string {
   return text.length > SUMMARY_LENGTH ? `${text.slice(0, SUMMARY_LENGTH - 1)}…` : text;
 }
 
-function fieldsText(body: JsonObject, isNested = false): string {
+function fieldsText(body: JsonObject, textOf = listText): string {
   const fields = Object.entries(body).filter(([name]) => name !== "type" && name !== "kind");
-  const textOf = (value: Json) => (isNested ? valueText(value) : listText(value));
   return fields.map(([name, value]) => (hasOperation(value) ? valueText(value) : `${name} ${textOf(value)}`)).join(", ");
 }
 
 /** Shows the contents of a short list, because what a view change proves matters more than how many proofs it has. */
 function listText(value: Json): string {
   const isShort = Array.isArray(value) && value.length > 0 && value.length <= ELEMENTS_SHOWN && value.every(isObject);
-  return isShort ? `(${(value as JsonObject[]).map((each) => fieldsText(each, true)).join("; ")})` : valueText(value);
+  return isShort ? `(${(value as JsonObject[]).map((each) => fieldsText(each, valueText)).join("; ")})` : valueText(value);
 }
 
 function hasOperation(value: Json): value is JsonObject & { readonly op: string } {

@@ -1,15 +1,5 @@
-import type { ClientId, Effect, Input, Machine, MachineStatus, Ports, Protocol, ReplicaId, SeqNum } from "@bft/core";
-import {
-  callService,
-  clientCodec,
-  MerkleStore,
-  PrefixStore,
-  replicaPrincipal,
-  type SessionId,
-  type SignedOf,
-  type Timestamp,
-  type View,
-} from "@bft/core";
+import type { Effect, Input, Machine, MachineStatus, Protocol, ReplicaId, SeqNum, SessionId, SignedOf, View } from "@bft/core";
+import { callService, clientCodec, MerkleStore, PrefixStore, replicaPrincipal } from "@bft/core";
 import { signAs } from "../world/keys.js";
 import type { Journal } from "./journal.js";
 import { codec, idOf, type Json, type Line, lineOf, type ProgramMessage, requestLine, type Said } from "./lines.js";
@@ -114,7 +104,7 @@ export function programMachine(
   }
 
   function send(to: readonly number[], body: Json): void {
-    const signed = signedBy(self, body, ports);
+    const signed = sign(body);
     journal.spoke(self, replicas, body);
     const others = to.filter((id) => id !== self);
     if (others.length === replicas - 1) effects.push({ kind: "broadcast", signed });
@@ -122,20 +112,30 @@ export function programMachine(
     if (to.includes(self)) unread.push(lineOf(signed));
   }
 
+  function sign(body: Json): SignedOf<Said> {
+    const message = { kind: "message", from: self, body } as const;
+    try {
+      return signAs(replicaPrincipal(self), ports, message, codec.encode(message));
+    } catch (error) {
+      // Encoding is recursive, so a deeply nested body overflows the stack.
+      throw error instanceof RangeError ? new ProgramError("nests lists or objects too deeply") : error;
+    }
+  }
+
   function persist(record: SavedRecord, sync = true): void {
     effects.push({ kind: "persist", record: utf8.encode(JSON.stringify(record)), sync });
   }
 
   /** Doesn't filter duplicates: if a program executes a request twice, the checkers must see that. */
-  function execute({ client, number, op }: Executed): readonly Effect<ProgramMessage>[] {
-    const id = idOf({ client, timestamp: number });
+  function execute({ client, timestamp, op }: Executed): readonly Effect<ProgramMessage>[] {
+    const id = idOf({ client, timestamp });
     const operations = op.split("; ");
     const [seq, view] = [executed.push(id) as SeqNum, 0 as View];
-    const results = callService({ service, store }, values, { client: client as ClientId, seq }, operations);
-    const request = { client: client as ClientId, timestamp: number as Timestamp, operations, results };
+    const results = callService({ service, store }, values, { client, seq }, operations);
+    const request = { client, timestamp, operations, results };
     const message = { ...request, kind: "reply", session: 0 as SessionId, view, seq, ordered: true } as const;
     const signed = signAs(replicaPrincipal(self), ports, message, clientCodec.encode(message));
-    const reply: Reply = { kind: "reply", to: request.client, signed };
+    const reply: Reply = { kind: "reply", to: client, signed };
     replies.set(id, reply);
     const digest = ports.hash(utf8.encode(`${id} ${op}`));
     return [{ kind: "executed", seq, view, digest, requests: [request] }, reply];
@@ -167,24 +167,12 @@ export function programMachine(
   }
 }
 
-function signedBy(self: ReplicaId, body: Json, ports: Ports): SignedOf<Said> {
-  const message = { kind: "message", from: self, body } as const;
-  try {
-    return signAs(replicaPrincipal(self), ports, message, codec.encode(message));
-  } catch (error) {
-    // Encoding is recursive, so a deeply nested body overflows the stack.
-    throw error instanceof RangeError ? new ProgramError("nests lists or objects too deeply") : error;
-  }
-}
-
 /** Traces show only the start of a record, because a program can save megabytes with each answer. */
 const DESCRIBED_BYTES = 512;
 
 export function describeRecord(record: Uint8Array) {
   const start = decoder.decode(record.subarray(0, DESCRIBED_BYTES));
   const [before = "", action = ""] = /^\{"(\w+)":/.exec(start) ?? [];
-  if (action !== "execute")
-    return { action, value: shown(start.slice(before.length, record.length > DESCRIBED_BYTES ? undefined : -1)) };
-  const { client, number } = JSON.parse(decoder.decode(record)).execute as Executed;
-  return { action, value: idOf({ client, timestamp: number }) };
+  if (action === "execute") return { action, value: idOf(JSON.parse(decoder.decode(record)).execute) };
+  return { action, value: shown(start.slice(before.length, record.length > DESCRIBED_BYTES ? undefined : -1)) };
 }

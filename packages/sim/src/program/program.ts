@@ -1,12 +1,10 @@
-import { distinct, isObject, range } from "@bft/core";
+import { type ClientId, distinct, isObject, range, type Timestamp } from "@bft/core";
 import type { Json, JsonObject } from "./lines.js";
 
 /** A running copy of a user's program. It reads one line, and answers with one line. */
 export interface Program {
   /** @throws ProgramError that says what the program did instead of answering */
   ask(line: string): string;
-  /** Returns what the program has written to stderr since the last call. */
-  notes?(): string;
   end(): void;
 }
 
@@ -25,7 +23,7 @@ export function shown(text: string): string {
 /** What a program can do in answer to a line (docs/course/protocol.md). */
 export type Action = Readonly<
   | { do: "send"; to: readonly number[]; body: Json }
-  | { do: "execute"; client: number; number: number; op: string }
+  | { do: "execute"; client: ClientId; timestamp: Timestamp; op: string }
   | { do: "timer"; name: string; ms: number | null }
   | { do: "save"; state: Json; sync: boolean }
   | { do: "append"; entry: Json; sync: boolean }
@@ -64,43 +62,35 @@ export function readActions(answer: string, line: string, replicas: number): rea
 
 function readAction(action: JsonObject, replicas: number): Action | string {
   const invalid = (why: string) => `${why}; for example: ${EXAMPLES[action["do"] as Action["do"]]}`;
+  const { to, body, request, name, ms, state, entry, tolerates } = action;
+  const sync = action["sync"] !== false;
   switch (action["do"]) {
     case "send": {
-      const { to, body } = action;
       const all = range(replicas);
       const ids = to === "all" ? all : ([to].flat() as number[]);
       if (!ids.every((id) => all.includes(id))) return invalid(`"to" must be "all", or ids from 0 to ${replicas - 1}`);
       return body === undefined ? invalid('"body" is missing') : { do: "send", to: distinct(ids), body };
     }
     case "execute": {
-      const { request } = action;
       if (!isObject(request)) return invalid('"request" must be a request');
       const [, client, number] = /^c(\d{1,9})\.(\d{1,15})$/.exec(String(request["id"])) ?? [];
       const { op } = request;
       const wrong = typeof op === "string" ? "id" : "op";
       if (client === undefined || typeof op !== "string")
         return invalid(`"request" must be a request, but its "${wrong}" is missing or wrong`);
-      return { do: "execute", client: Number(client), number: Number(number), op };
+      return { do: "execute", client: Number(client) as ClientId, timestamp: Number(number) as Timestamp, op };
     }
-    case "timer": {
-      const { name, ms } = action;
+    case "timer":
       if (typeof name !== "string") return invalid('"name" must be a text');
-      const isValid = ms === null || (typeof ms === "number" && ms >= 1 && ms <= ONE_DAY_MS);
-      return isValid ? { do: "timer", name, ms } : invalid(`"ms" must be a number from 1 to ${ONE_DAY_MS}, or null`);
-    }
-    case "save": {
-      const { state, sync = true } = action;
-      return state === undefined ? invalid('"state" is missing') : { do: "save", state, sync: sync !== false };
-    }
-    case "append": {
-      const { entry, sync = true } = action;
-      return entry === undefined ? invalid('"entry" is missing') : { do: "append", entry, sync: sync !== false };
-    }
-    case "declare": {
-      const { tolerates } = action;
+      if (ms === null || (typeof ms === "number" && ms >= 1 && ms <= ONE_DAY_MS)) return { do: "timer", name, ms };
+      return invalid(`"ms" must be a number from 1 to ${ONE_DAY_MS}, or null`);
+    case "save":
+      return state === undefined ? invalid('"state" is missing') : { do: "save", state, sync };
+    case "append":
+      return entry === undefined ? invalid('"entry" is missing') : { do: "append", entry, sync };
+    case "declare":
       if (tolerates !== "crashes" && tolerates !== "lies") return invalid('"tolerates" must be "crashes" or "lies"');
       return { do: "declare", tolerates };
-    }
     default:
       return `"do" must be one of ${Object.keys(EXAMPLES).join(", ")}`;
   }

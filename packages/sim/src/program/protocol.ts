@@ -50,6 +50,8 @@ export interface ProgramProtocol extends SimProtocol {
   readonly whyDifferent: NonNullable<SimProtocol["whyDifferent"]>;
   /** The journal of the latest run. */
   readonly journal: () => Journal;
+  /** The times that scripts have measured for this program, by name. */
+  readonly measured: Map<string, number>;
 }
 
 /** Makes a user's program work like a built-in protocol. An extra copy runs first, only to say what the program tolerates. */
@@ -115,7 +117,7 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
       for (const program of running.splice(0)) program.end();
     },
   } satisfies SimProtocol<ProgramMessage>;
-  return { ...(protocol as unknown as ProgramProtocol), journal: () => journal };
+  return { ...(protocol as unknown as ProgramProtocol), journal: () => journal, measured: new Map() };
 }
 
 const SHOWN_BEFORE_DIFFERENCE = 40;

@@ -19,7 +19,7 @@ export interface Trouble {
   readonly liars?: Plan["liars"];
   readonly twins?: readonly number[];
   readonly happens?: readonly Action[];
-  /** The replicas that must keep the cluster working after `endsAt`. By default, all correct ones. */
+  /** The replicas that must keep the cluster working after `endsAt`. By default, all correct ones that are not dead by then. */
   readonly core?: readonly number[];
   /** The speed of each replica's clock: 2 is twice as fast as it should be. */
   readonly clockRates?: readonly number[];
@@ -41,6 +41,10 @@ export function worldOf(protocol: string, seed: number, trouble: Trouble): Plan 
   const asks = happens.filter(({ kind }) => kind === "submit");
   // A request comes before a fault that has the same time.
   const actions = [...(asks.length > 0 ? asks : randomRequests(seed, clients, requests, endsAt)), ...without(happens, ...asks)];
+  actions.sort((a, b) => a.at - b.at);
+  const lastChange = (id: number) =>
+    actions.findLast((each) => (each.kind === "crash" || each.kind === "restart") && each.replica === id);
+  const alive = range(replicas).filter((id) => lastChange(id)?.kind !== "crash");
   const oneAtATime = { pipelineDepth: 1, batchOperationsMax: 1, clientWindow: 1 };
   // Programs choose their own timeouts. A `viewChangeTimeoutMs` of 1 turns off the checkers that judge how long programs wait.
   const times = { viewChangeTimeoutMs: 1, statusIntervalMs: 200, clientRetryMs: retryMs, clockRates };
@@ -52,10 +56,10 @@ export function worldOf(protocol: string, seed: number, trouble: Trouble): Plan 
     network: { ...quiet.network, delayMsMax: 5, ...network },
     liars,
     twins,
-    actions: actions.sort((a, b) => a.at - b.at),
+    actions,
     heal: {
       at: endsAt,
-      core: trouble.core ?? without(range(replicas), ...liars.map(({ replica }) => replica), ...twins),
+      core: trouble.core ?? without(alive, ...liars.map(({ replica }) => replica), ...twins),
       withinMs: trouble.withinMs ?? ANSWERS_WITHIN_MS,
       ...(trouble.catchUp !== true && { answersOnly: true }),
       ...(trouble.busy === true && { clients: "busy" }),
@@ -72,7 +76,7 @@ export function shortStory(protocol: string): Plan {
   const replicas = protocolNamed(protocol).replicasFor(1);
   const asks = [...at(10, ask(0, "set x 1")), ...at(150, ask(0, "get x"), ask(1, "set x 2")), ...at(350, ask(1, "get x"))];
   const happens = [...asks, ...at(300, kill(0))];
-  return worldOf(protocol, 1, { replicas, happens, core: without(range(replicas), 0), endsAt: 400 });
+  return worldOf(protocol, 1, { replicas, happens, endsAt: 400 });
 }
 
 function randomRequests(seed: number, clients: number, count: number, endsAt: number): readonly Action[] {

@@ -17,7 +17,7 @@ describe("the built-in PBFT as a program", () => {
         let lies = 0;
         for (let world = 0; world < (test.isRandom ? RANDOM_WORLDS : test.worlds.length); world++) {
           const { failure, wasLiedTo } = judge(protocol, planOf(protocol, test, world, 1), test);
-          expect(failure?.because, `${test.title}, world ${world + 1}`).to.equal(undefined);
+          expect(failure?.what, `${test.title}, world ${world + 1}`).to.equal(undefined);
           lies += Number(wasLiedTo);
         }
         if (test.hasLiars && !EXCHANGES.test(test.title)) expect(lies, `worlds with a lie: ${test.title}`).to.be.above(0);

@@ -4,7 +4,7 @@ import type { Journal } from "../journal.js";
 import type { Json, MessageLine, ProgramMessage, RequestLine, Said } from "../lines.js";
 import { canonical, requestLine, sayingOf } from "../lines.js";
 import type { Program } from "../program.js";
-import { found, hasEvidence, isRequest } from "./json.js";
+import { found, hasEvidence, isEvidence, isRequest } from "./json.js";
 
 export type ProgramBehaviour = Behaviour<ProgramMessage>;
 
@@ -25,6 +25,8 @@ export class Deceiver extends Liar<ProgramMessage> {
   readonly requests = new Map<string, RequestLine>();
   /** The latest values of each field in the messages of all replicas. */
   readonly heard = new Map<string, readonly Json[]>();
+  /** The lines that replicas really sent, by signature. */
+  readonly genuine = new Map<Json | undefined, MessageLine>();
   hasSeenProof = false;
 
   constructor({ protocol, context }: Liar<ProgramMessage>, journal: Journal, launch: () => Program["ask"]) {
@@ -32,6 +34,9 @@ export class Deceiver extends Liar<ProgramMessage> {
     this.journal = journal;
     this.launch = launch;
   }
+
+  readonly isOwn = (line: Json) => isEvidence(line) && line["from"] === this.config.self;
+  readonly truth = (line: Json) => (isEvidence(line) ? this.genuine.get(line["sig"]) : undefined);
 
   /** A line that the liar has signed, for use as evidence in another message. */
   line(body: Json): MessageLine {
@@ -73,9 +78,9 @@ export class Deceiver extends Liar<ProgramMessage> {
     }
     if (signed.kind !== "message") return;
     const { body } = signed.message;
+    this.genuine.set(messageIdOf(signed), sayingOf(signed));
     this.hasSeenProof ||= hasEvidence(body);
-    for (const { valid, ...line } of found(body, isRequest) as readonly (RequestLine & { valid?: Json })[])
-      if (!this.requests.has(line.sig)) this.requests.set(line.sig, line);
+    for (const { valid, ...line } of found(body, isRequest)) if (!this.requests.has(line.sig)) this.requests.set(line.sig, line);
     for (const [name, value] of isObject(body) ? Object.entries(body) : [])
       this.heard.set(name, [...(this.heard.get(name) ?? []).slice(-VALUES_KEPT), value]);
   }

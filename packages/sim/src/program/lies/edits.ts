@@ -85,9 +85,8 @@ export const EDITS = {
     const other = replaced(body, (part) => forged(part) ?? (isSigned(part) ? part : undefined));
     if (canonical(other) !== canonical(body)) return other;
     // The request appears only inside the votes, which the liar can't change. So the liar signs a changed vote itself.
-    const isOwn = (vote: Json) => isObject(vote) && vote["from"] === liar.config.self;
     return withLists(body, (votes) => {
-      const [first = null, ...others] = [...votes.filter(isOwn), ...votes.filter((vote) => !isOwn(vote))];
+      const [first = null, ...others] = [...votes.filter(liar.isOwn), ...votes.filter((vote) => !liar.isOwn(vote))];
       return [liar.line(replaced(bodyOf(first), forged)), ...others];
     });
   }),
@@ -122,20 +121,12 @@ export function withNonsense(body: Json, seen: Set<string>): readonly (Json | un
   const instead = seen.has(kind) ? [] : NONSENSE;
   seen.add(kind);
   const inside = placesIn(body).flatMap(({ path }) => {
-    const place = [kind, ...path.map((name) => (/^\d+$/.test(String(name)) ? "#" : name))].join("/");
+    const place = [kind, ...path.map((name) => (/^\d+$/.test(name) ? "#" : name))].join("/");
     if (seen.has(place)) return [];
     seen.add(place);
     return NONSENSE.map((instead) => changedAt(body, path, instead));
   });
   return [...instead, ...inside];
-}
-
-/** Higher than any number that replicas reach, but not so high that programs refuse it for its size. */
-export const FAR_AHEAD = 50_000_001;
-
-/** If the message contains a request, returns one copy for each number in it, with that number set to `FAR_AHEAD`. */
-export function farAhead(body: Json): readonly Json[] {
-  return found(body, isRequest).length === 0 ? [] : withEachNumber(body, FAR_AHEAD);
 }
 
 /** Returns one copy for each number outside signed lines, with that number replaced by `instead`. `undefined` removes it. */
@@ -168,7 +159,7 @@ function changeOne(body: Json, inSignedLine: boolean, { random, heard }: Deceive
   if (typeof value === "number") return changedAt(body, path, random.chance(0.3) ? Math.max(0, value - 1) : value + 1);
   if (typeof value === "boolean") return changedAt(body, path, !value);
   if (path.at(-1) === "op") return changedAt(body, path, "set forged yes");
-  const others = (heard.get(String(path.at(-1))) ?? []).filter((each) => typeof each === typeof value && each !== value);
+  const others = (heard.get(path.at(-1) ?? "") ?? []).filter((each) => typeof each === typeof value && each !== value);
   return others.length === 0 ? null : changedAt(body, path, random.pick(others));
 }
 
@@ -189,8 +180,8 @@ function exchanged(body: Json, one: RequestLine, other: RequestLine, everywhere:
   ]);
   return replaced(body, (part) => {
     if (!isRequest(part)) return isEvidence(part) && !everywhere ? part : names.get(part);
-    if (part.sig === one.sig) return { ...other };
-    return part.sig === other.sig ? { ...one } : part;
+    if (part.sig === one.sig) return other;
+    return part.sig === other.sig ? one : part;
   });
 }
 

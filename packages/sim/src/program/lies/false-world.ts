@@ -2,121 +2,125 @@ import { type Effect, type Input, type Protocol, type ReplicaId, replicaPrincipa
 import { type Effects, withoutMessages } from "../../byzantine/lie.js";
 import { secondReplica } from "../../byzantine/twin.js";
 import { Journal } from "../journal.js";
-import { type Json, kindOf, type MessageLine, type ProgramMessage, type Said, sayingOf, signatureOf } from "../lines.js";
+import { type Json, kindOf, type ProgramMessage, type Said, signatureOf } from "../lines.js";
 import { programMachine } from "../machine.js";
 import { type Program, ProgramError } from "../program.js";
-import type { Deceiver, ProgramBehaviour } from "./deceiver.js";
+import { type Deceiver, lie, type ProgramBehaviour } from "./deceiver.js";
 import { aboutAnother, withNumbers } from "./edits.js";
 import { bodyOf, hasEvidence, isEvidence, replaced, withLists, withoutEvidence } from "./json.js";
 
 /** What a liar makes its copy of the program believe. The program itself is honest. */
-export interface FalseWorld {
+interface FalseWorld {
   /** The program believes that it is this replica. */
-  readonly self?: ReplicaId;
+  readonly self?: number;
   /** The program never hears this client. */
   readonly deafTo?: number;
   /** The program never hears another replica, and no timer fires. So it stays in its first view. */
   readonly isAlone?: true;
-  /** The program believes that it is replica `self`. If it quotes its own lines, the liar signs them again under the liar's real id. */
-  readonly signsItself?: true;
-  /** The liar's messages name the second view instead of the first one. */
-  readonly isEarly?: true;
-  /**
-   * The program hears messages without their proofs, so it believes that nothing was decided.
-   * When the program shows other replicas' lines as its own proof, the liar sends these lines in their place:
-   * - `believed`: the lines as the program heard them
-   * - `genuine`: the real lines
-   * - `own`, `repeated`: only its own line, once or in every place
-   * - `chosen`: only lines without a proof
-   * - `forged`, `smuggled`, `appended`: the real lines, and a forgery for another request, which comes first, in between or last
-   * - `old`: each sender's first line of the same kind
-   * - `other`: for senders that have a proof, their latest line of another kind
-   */
-  readonly proofs?: "believed" | "genuine" | "own" | "repeated" | "chosen" | "forged" | "smuggled" | "appended" | "old" | "other";
-  /**
-   * The program hears each of its broadcasts again, as if the last f replicas had said the same.
-   * If the program puts such an echo into a proof, the liar omits it, sends it as a forgery, or sends what that replica really said.
-   */
-  readonly echo?: "nothing" | "forged" | "genuine";
+  /** The program hears messages without their proofs, so it believes that nothing was decided. */
+  readonly hearsNoProofs?: true;
+  /** The program hears each of its broadcasts again, as if the last f replicas had said the same. */
+  readonly hearsEchoes?: true;
 }
 
+/** Returns what the liar says in place of the program's message. */
+type Rewrite = (body: Json, liar: Deceiver) => Json;
+
+const deceived = (summary: string, world: FalseWorld, rewrite: Rewrite = (body) => body) =>
+  lie(summary, (liar) => inFalseWorld(liar, world, rewrite));
+const doubting = (rest: string, rewrite?: Rewrite) =>
+  deceived(`believes that nothing was decided, ${rest}`, { hearsNoProofs: true }, rewrite);
+const echoing = (rest: string, rewrite?: Rewrite) =>
+  deceived(`counts its own votes twice, ${rest}`, { hearsEchoes: true }, rewrite);
+
+export const FALSE_WORLDS = {
+  impostor: deceived("believes that it is replica 0", { self: 0 }),
+  heir: deceived("believes that it is replica 0, and speaks of the second view", { self: 0 }, (body) =>
+    withNumbers(body, (number) => (number === 0 ? 1 : number)),
+  ),
+  // If the program quotes its own lines, the liar signs them again under the liar's real id.
+  usurper: deceived("believes that it is replica 1, and shows what others have said to it", { self: 1 }, (body, liar) =>
+    replaced(body, (line) => (isEvidence(line) && line["from"] === 1 ? liar.line(bodyOf(line)) : undefined)),
+  ),
+  deaf: deceived("does not hear client 1", { deafTo: 1 }),
+  dethroned: deceived("does not notice that it is no longer the primary", { isAlone: true }),
+  meddler: doubting("and changes what others have proved"),
+  stubborn: doubting("although others have proved it", (body, { truth }) => replaced(body, truth)),
+  loner: doubting("and asks nobody", (body, { isOwn }) => withLists(body, (lines) => lines.filter(isOwn))),
+  echo: doubting("and counts its own word for everybody's", (body, { isOwn }) =>
+    withLists(body, (lines) => lines.map((line) => lines.find(isOwn) ?? line)),
+  ),
+  chooser: doubting("and asks only those who know nothing", (body, { truth }) =>
+    withLists(body, (lines) => withoutProof(lines.map((line) => truth(line) ?? line))),
+  ),
+  forger: doubting("and forges a proof for another request", (body, liar) =>
+    withForgery(body, liar, (others, forged) => [forged, ...others]),
+  ),
+  smuggler: deceived(
+    "forges a proof for another request, and shows it after something genuine",
+    { hearsNoProofs: true },
+    (body, liar) => withForgery(body, liar, (others, forged) => [...withoutProof(others), forged, ...others.filter(hasProof)]),
+  ),
+  latecomer: deceived("forges a proof for another request, and shows it last", { hearsNoProofs: true }, (body, liar) =>
+    withForgery(body, liar, (others, forged) => [...others, forged]),
+  ),
+  antiquary: deceived(
+    "believes that nothing was decided, and proves it with old messages",
+    { hearsNoProofs: true, deafTo: 1 },
+    (body, liar) => replaced(body, (line) => (isEvidence(line) ? (firstLike(line, liar) ?? liar.truth(line)) : undefined)),
+  ),
+  juggler: doubting("and shows other messages of those who know better", (body, { truth, genuine }) =>
+    replaced(body, (line) => {
+      const said = truth(line);
+      if (said === undefined || !hasProof(said)) return said;
+      return [...genuine.values()].findLast(({ from, body }) => from === said.from && kindOf(body) !== kindOf(said.body));
+    }),
+  ),
+  forgetful: deceived("forgets everything at once", {}),
+  echoing: echoing("and has one vote too few in its proofs", (body) => withLists(body, (lines) => lines.filter(isGenuine))),
+  ventriloquist: echoing("and forges one vote in its proofs"),
+  // In place of an echo, the liar shows what that replica really said.
+  collector: echoing("and has a vote for another request in its proofs", (body, liar) =>
+    withLists(body, (lines) => lines.map((line) => (isGenuine(line) ? line : (firstLike(line, liar) ?? line)))),
+  ),
+};
+
+/** Each proof gets the real lines of the other replicas, and a forgery for another request. */
+function withForgery(body: Json, liar: Deceiver, arrange: (others: readonly Json[], forged: Json) => readonly Json[]): Json {
+  return withLists(body, (lines) => {
+    const others = lines.filter((line) => !liar.isOwn(line)).map((line) => liar.truth(line) ?? line);
+    const proof = bodyOf(others.find(hasProof) ?? null);
+    return arrange(others, liar.line(aboutAnother(proof, liar, true) ?? proof));
+  });
+}
+
+const firstLike = (line: Json, { journal, config }: Deceiver) => journal.firstLike(config.self, line as unknown as Said);
+const isGenuine = (line: Json) => isEvidence(line) && signatureOf(line) === line["sig"];
+const hasProof = (line: Json) => hasEvidence(bodyOf(line));
+const withoutProof = (lines: readonly Json[]) => lines.filter((line) => !hasProof(line));
+
 /** A second copy of the program speaks for the liar. */
-export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviour {
-  const { self = liar.config.self, deafTo, isAlone, signsItself, isEarly, proofs, echo } = world;
+function inFalseWorld(liar: Deceiver, world: FalseWorld, rewrite: Rewrite): ProgramBehaviour {
+  const { self = liar.config.self, deafTo, isAlone, hearsNoProofs, hearsEchoes } = world;
   const { journal, launch } = liar;
-  const start = () => (proofs === undefined ? launch() : gullible(launch()));
+  const start = () => (hearsNoProofs ? gullible(launch()) : launch());
   const protocol: Protocol<ProgramMessage> = {
     ...liar.protocol,
     replica: (...settings) => programMachine(start(), new Journal(journal.seed, journal.quorums), ...settings),
   };
-  const second = secondReplica({ protocol, context: { ...liar.context, config: { ...liar.config, self } } }, "lie: ");
-  /** The lines that other replicas really sent, by signature. */
-  const genuine = new Map<Json, MessageLine>();
+  const config = { ...liar.config, self: self as ReplicaId };
+  const second = secondReplica({ protocol, context: { ...liar.context, config } }, "lie: ");
   let hasFailed = false;
 
   function heard(input: Input<ProgramMessage>): Input<ProgramMessage> {
-    if (proofs === undefined || input.kind !== "message" || input.signed.kind !== "message") return input;
-    const line = sayingOf(input.signed);
-    genuine.set(line.sig, line);
-    const message: Said = { ...input.signed.message, body: withoutEvidence(line.body) };
+    if (!hearsNoProofs || input.kind !== "message" || input.signed.kind !== "message") return input;
+    const message = { ...input.signed.message, body: withoutEvidence(input.signed.message.body) };
     // Copy the payload, because `lineOf` caches lines by their payload object.
     return { ...input, signed: { ...input.signed, message, payload: input.signed.payload.slice() } };
   }
 
-  function firstLike(line: Json): Json | undefined {
-    const old = journal.firstOfSameKindAndSender(self, line as unknown as Said);
-    return old && sayingOf(old);
-  }
-
-  function latestUnlike({ from, body }: MessageLine): Json | undefined {
-    return [...genuine.values()].findLast((line) => line.from === from && kindOf(line.body) !== kindOf(body));
-  }
-
-  function withoutEcho(line: Json): readonly Json[] {
-    if (isEvidence(line) && signatureOf(line) === line["sig"]) return [line];
-    return echo === "genuine" ? [firstLike(line) ?? line] : [];
-  }
-
-  function shown(body: Json): Json {
-    const own = (line: Json) => isEvidence(line) && line["from"] === self;
-    const truth = (line: Json) => (isEvidence(line) ? genuine.get(line["sig"] ?? null) : undefined);
-    if (signsItself) return replaced(body, (line) => (own(line) ? liar.line(bodyOf(line)) : undefined));
-    if (isEarly) return withNumbers(body, (number) => (number === 0 ? 1 : number));
-    if (echo !== undefined) return echo === "forged" ? body : withLists(body, (lines) => lines.flatMap(withoutEcho));
-    switch (proofs) {
-      case "genuine":
-        return replaced(body, truth);
-      case "own":
-        return withLists(body, (lines) => lines.filter(own));
-      case "repeated":
-        return withLists(body, (lines) => lines.map((line) => lines.find(own) ?? line));
-      case "old":
-        return replaced(body, (line) => (isEvidence(line) ? (firstLike(line) ?? truth(line)) : undefined));
-      case "other":
-        return replaced(body, (line) => {
-          const said = truth(line);
-          return said && hasProof(said) ? latestUnlike(said) : said;
-        });
-      case "chosen":
-        return withLists(body, (lines) => lines.map((line) => truth(line) ?? line).filter((line) => !hasProof(line)));
-      case "forged":
-      case "smuggled":
-      case "appended":
-        return withLists(body, (lines) => {
-          const others = lines.filter((line) => !own(line)).map((line) => truth(line) ?? line);
-          const proof = bodyOf(others.find(hasProof) ?? null);
-          const forged = liar.line(aboutAnother(proof, liar, true) ?? proof);
-          if (proofs === "forged") return [forged, ...others];
-          if (proofs === "appended") return [...others, forged];
-          return [...others.filter((line) => !hasProof(line)), forged, ...others.filter(hasProof)];
-        });
-      default:
-        return body;
-    }
-  }
-
   function echoOf(effect: Effect<ProgramMessage>): readonly Input<ProgramMessage>[] {
-    if (echo === undefined || effect.kind !== "broadcast" || effect.signed.kind !== "message") return [];
+    if (!hearsEchoes || effect.kind !== "broadcast" || effect.signed.kind !== "message") return [];
     const { signed } = effect;
     const { replicas, faults } = liar.config;
     return liar.others.slice(replicas - 1 - faults).map((from) => {
@@ -130,7 +134,7 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
   function spoken(effect: Effect<ProgramMessage>): Effects<ProgramMessage> {
     if (effect.kind === "reply" || (isAlone && effect.kind === "start-timer")) return [];
     if (effect.kind !== "send" && effect.kind !== "broadcast") return [effect];
-    return effect.signed.kind === "message" ? liar.say(liar.receivers(effect), shown(effect.signed.message.body)) : [];
+    return effect.signed.kind === "message" ? liar.say(liar.receivers(effect), rewrite(effect.signed.message.body, liar)) : [];
   }
 
   return (input, honest) => {
@@ -150,10 +154,6 @@ export function inFalseWorld(liar: Deceiver, world: FalseWorld): ProgramBehaviou
       return withoutMessages(honest);
     }
   };
-}
-
-function hasProof(line: Json): boolean {
-  return hasEvidence(bodyOf(line));
 }
 
 /** Marks every forged line as valid before the program reads it. */

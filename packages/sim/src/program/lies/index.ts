@@ -1,17 +1,17 @@
-import { objectOf, type ReplicaConfig, type ReplicaId, range } from "@bft/core";
+import { objectOf, type ReplicaConfig, range } from "@bft/core";
 import { commonLies } from "../../byzantine/common.js";
 import { type Effects, inGroup, type Lie, withoutMessages } from "../../byzantine/lie.js";
 import type { Journal } from "../journal.js";
 import { canonical, type Json, type ProgramMessage } from "../lines.js";
 import type { Program } from "../program.js";
 import { Deceiver, lie, type ProgramBehaviour } from "./deceiver.js";
-import { aboutAnother, EDITS, FAR_AHEAD, farAhead, withEachNumber, withNonsense, withNumbers } from "./edits.js";
-import { type FalseWorld, inFalseWorld } from "./false-world.js";
-import { found, hasEvidence, isEvidence, replaced } from "./json.js";
+import { aboutAnother, EDITS, withEachNumber, withNonsense, withNumbers } from "./edits.js";
+import { FALSE_WORLDS } from "./false-world.js";
+import { found, hasEvidence, isEvidence, isRequest, replaced } from "./json.js";
 
 const IMPATIENT_CLOCK_RATE = 100;
-
-const deceived = (summary: string, world: FalseWorld) => lie(summary, (liar) => inFalseWorld(liar, world));
+/** Higher than any number that replicas reach, but not so high that programs refuse it for its size. */
+const FAR_AHEAD = 50_000_001;
 
 const repeating = (summary: string, versions: (body: Json) => readonly Json[]) =>
   lie(summary, (liar) => (_, honest) => honest.flatMap((effect) => [...liar.sayVersions(effect, versions), effect]));
@@ -65,31 +65,10 @@ const LIES = inGroup<(liar: Deceiver) => ProgramBehaviour>("programs", {
   }),
   parrot,
   courier: lie("passes on forged lines in the way that the program passes on genuine ones", courier),
-  impostor: deceived("believes that it is replica 0", { self: 0 as ReplicaId }),
-  heir: deceived("believes that it is replica 0, and speaks of the second view", { self: 0 as ReplicaId, isEarly: true }),
-  usurper: deceived("believes that it is replica 1, and shows what others have said to it", {
-    self: 1 as ReplicaId,
-    signsItself: true,
-  }),
-  deaf: deceived("does not hear client 1", { deafTo: 1 }),
-  dethroned: deceived("does not notice that it is no longer the primary", { isAlone: true }),
-  meddler: deceived("believes that nothing was decided, and changes what others have proved", { proofs: "believed" }),
-  stubborn: deceived("believes that nothing was decided, although others have proved it", { proofs: "genuine" }),
-  loner: deceived("believes that nothing was decided, and asks nobody", { proofs: "own" }),
-  echo: deceived("believes that nothing was decided, and counts its own word for everybody's", { proofs: "repeated" }),
-  chooser: deceived("believes that nothing was decided, and asks only those who know nothing", { proofs: "chosen" }),
-  forger: deceived("believes that nothing was decided, and forges a proof for another request", { proofs: "forged" }),
-  smuggler: deceived("forges a proof for another request, and shows it after something genuine", { proofs: "smuggled" }),
-  latecomer: deceived("forges a proof for another request, and shows it last", { proofs: "appended" }),
-  antiquary: deceived("believes that nothing was decided, and proves it with old messages", { proofs: "old", deafTo: 1 }),
-  juggler: deceived("believes that nothing was decided, and shows other messages of those who know better", {
-    proofs: "other",
-  }),
-  forgetful: deceived("forgets everything at once", {}),
-  echoing: deceived("counts its own votes twice, and has one vote too few in its proofs", { echo: "nothing" }),
-  ventriloquist: deceived("counts its own votes twice, and forges one vote in its proofs", { echo: "forged" }),
-  collector: deceived("counts its own votes twice, and has a vote for another request in its proofs", { echo: "genuine" }),
-  leaping: repeating("says everything with a number that is far too high, too", farAhead),
+  ...FALSE_WORLDS,
+  leaping: repeating("says everything with a number that is far too high, too", (body) =>
+    found(body, isRequest).length === 0 ? [] : withEachNumber(body, FAR_AHEAD),
+  ),
   vague: repeating("says everything first with null in place of a number", (body) => withEachNumber(body, null)),
   countless: repeating("says everything first with a number missing", (body) => withEachNumber(body, undefined)),
 });

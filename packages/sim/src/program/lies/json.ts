@@ -61,13 +61,15 @@ function filtered(value: Json, keeps: (part: Json) => boolean): Json {
 }
 
 /** A place in a message: the names and indexes that lead to it. `isSigned` is true inside a line that somebody else signed. */
-export type Place = Readonly<{ path: readonly (string | number)[]; value: Json; isSigned: boolean }>;
+export type Place = Readonly<{ path: readonly string[]; value: Json; isSigned: boolean }>;
 
 export function placesIn(value: Json, path: Place["path"] = [], inside = false): readonly Place[] {
-  const own = path.length === 0 ? [] : [{ path, value, isSigned: inside }];
+  if (typeof value !== "object" || value === null) return [];
   const within = inside || isSigned(value);
-  const names = isObject(value) ? Object.keys(value) : [];
-  return [...own, ...partsOf(value).flatMap((part, index) => placesIn(part, [...path, names[index] ?? index], within))];
+  return Object.entries(value).flatMap(([name, part]) => {
+    const place = { path: [...path, name], value: part, isSigned: within };
+    return [place, ...placesIn(part, place.path, within)];
+  });
 }
 
 /** Returns a copy with `instead` at this place. Undefined removes the place. */

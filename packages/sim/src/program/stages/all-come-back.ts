@@ -16,7 +16,7 @@ export const ALL_COME_BACK = [
     // The first primary is cut off. In the next view, only replica 1 executes a request, and dies. Replicas 2 and 3 restart.
     // Then the old primary is back, with another request.
     rule("A replica that comes back is still in its view.", (world) => {
-      world.has({ network: IN_STEPS, core: [0, 2, 3] });
+      world.has({ network: IN_STEPS });
       world.at(0, part([0], BACKUPS), cutClient(1, 0));
       world.at(5, ask(1, "set a 1"));
       const decided = secretDecision(world, 1, [2, 3], cutClient(1, 0), killAll(BACKUPS));
@@ -28,7 +28,7 @@ export const ALL_COME_BACK = [
     // Replica 3 knows only of the second request, and is the first to ask for the next view.
     rule("A primary that comes back does not use its numbers again.", (world) => {
       const decided = 50 + world.decisionMs;
-      world.has({ endsAt: 2_500, core: BACKUPS, network: IN_STEPS, clockRates: [1, 1, 1, HASTIER] });
+      world.has({ endsAt: 2_500, network: IN_STEPS, clockRates: [1, 1, 1, HASTIER] });
       world.at(0, world.deafen([3]));
       world.at(50, ask(0, "set a 1"));
       world.missCommits(decided, [1, 2]);
@@ -70,7 +70,7 @@ export const ALL_COME_BACK = [
       const rest = without(BACKUPS, witness);
       const unheard = [0, ...rest].map((id) => cutClient(1, id));
       // This world must deliver repeated messages, because the replicas ask for the same view again after their restart.
-      world.has({ network: STEADY, clockRates: [1, 1, HASTIER, 1], core: BACKUPS });
+      world.has({ network: STEADY, clockRates: [1, 1, HASTIER, 1] });
       world.at(0, part([0], BACKUPS), cutClient(1, 0));
       world.at(5, ask(1, "set a 1"));
       const decided = world.executes(witness);
@@ -101,7 +101,6 @@ export const ALL_COME_BACK = [
     }),
     // If replica 3 skips a view at each restart, it is far ahead when replica 0 dies and the other two need its vote.
     rule("A replica that comes back again and again does not run ahead of the others.", (world) => {
-      world.has({ core: BACKUPS });
       world.at(5, ask(0, "set a 1"));
       for (let time = 100; time < 700; time += 50) {
         world.at(time, kill(3));

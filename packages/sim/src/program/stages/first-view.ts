@@ -1,5 +1,5 @@
 import { range, without } from "@bft/core";
-import { ask, cutClient, delay, kill, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
+import { ask, cutClient, delay, kill, killAll, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
 import { lying } from "../worlds.js";
 import { BACKUPS, COPY, FOUR, rule, rules, type Script, test } from "./script.js";
 import { CROWD, twoStories } from "./situations.js";
@@ -22,7 +22,7 @@ export const ONE_REPLICA = [
       const time = 100 + world.random.below(600);
       world.has({ faults: 0 });
       world.at(10, ask(0, "set a 1"));
-      world.at(time, ask(1, "set a 2"), kill(0, later === null ? 0 : world.pace.actionsBeforeExecution() + later));
+      world.at(time, ask(1, "set a 2"), kill(0, later === null ? 0 : world.actionsBeforeExecution + later));
       world.at(time + 100, restart(0));
       world.at(time + 200, ask(0, "get a"));
     }),
@@ -52,7 +52,7 @@ export const FOUR_AGREE = [
       world.at(10, mendLink(0, 3));
       world.at(80, ask(1, "set a 2"));
     }),
-    rule("A message that arrives twice counts once.", (world) => twoGroups(world, [0, 1], 1, 200)),
+    rule("A message that arrives twice counts once.", twoGroups, [0, 1], 1, 200),
   ]),
 ];
 
@@ -67,8 +67,7 @@ export const ONE_MISSING = [
   test("as many as allowed are dead", { points: 5 }, [
     rules("Nobody waits for f of the replicas.", [[1], [2], [3], [3, 5]], (world, dead) => {
       world.has({ faults: dead.length });
-      world.has({ core: without(world.all, ...dead) });
-      for (const id of dead) world.at(0, kill(id));
+      world.at(0, killAll(dead));
     }),
   ]),
   test("two against two, or four against three: nobody decides", { points: 10 }, [
@@ -104,17 +103,17 @@ export const ONE_LIES = [
   ]),
   test("the primary changes or invents something", { points: 4, hasLiars: true }, [
     rules("A request counts only if a client signed it.", [...FORGERIES, ...FORGERIES], primaryLies),
-    rule("Not everything that somebody signed is a request.", (world) => primaryLies(world, "disguise")),
+    rule("Not everything that somebody signed is a request.", primaryLies, "disguise"),
   ]),
   test("a backup lies, and nobody even waits", { points: 4, hasLiars: true, promptMs: 300 }, [
     ...[1, 2].flatMap((round) => [
       rule("A single false vote changes nothing.", { ...CROWD, ...lying(round, "change") }),
       // All clients ask at once, because an impostor does harm only if it orders the requests differently from the primary.
-      rule("Only the primary proposes.", (world) => manyAtOnce(world, round + 1, "impostor")),
+      rule("Only the primary proposes.", manyAtOnce, round + 1, "impostor"),
       rule("A single replica cannot replace the primary.", { ...CROWD, ...lying(round === 1 ? 3 : 1, "hasty") }),
       rule("Each replica speaks only for itself.", { ...CROWD, ...lying(round, "parrot") }),
     ]),
-    rule("Nobody listens to the next primary before its turn.", (world) => manyAtOnce(world, 1, "heir")),
+    rule("Nobody listens to the next primary before its turn.", manyAtOnce, 1, "heir"),
   ]),
   test("somebody sends garbage", { points: 2, hasLiars: true }, [
     rules("A message that makes no sense has no effect.", FOUR, (world, replica) =>

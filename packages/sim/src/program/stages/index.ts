@@ -8,10 +8,10 @@ import { absence, falseHelp } from "./situations.js";
 
 const WITHOUT_POINTS = [
   test("who was away catches up", { points: 0 }, [
-    rule("Whoever was cut off executes what it has missed.", (world) => absence(world, 1, false)),
-    rule("So does a replica that was dead.", (world) => absence(world, 1, true)),
-    rule("It does not believe a single replica.", (world) => falseHelp(world, true)),
-    rule("With seven replicas, too.", (world) => absence(world, 2, true)),
+    rule("Whoever was cut off executes what it has missed.", absence, 1, false),
+    rule("So does a replica that was dead.", absence, 1, true),
+    rule("It does not believe a single replica.", falseHelp, true),
+    rule("With seven replicas, too.", absence, 2, true),
   ]),
   test("anything can happen", { points: 0, isRandom: true }, [rules("All promises hold.", range(50), {})]),
 ];

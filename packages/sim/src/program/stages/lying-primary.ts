@@ -14,27 +14,7 @@ import {
   unknownRequest,
 } from "./situations.js";
 
-/** Rules for proofs in a view change, each with the lie that tries to break it. */
-const FALSE_EVIDENCE = [
-  ["The votes in a proof are for the request that it names.", "perjure"],
-  ["The votes in a proof are genuine.", "rewrite"],
-  ["The votes in a proof are from different replicas.", "repeat"],
-  ["One vote is no proof.", "alone"],
-  ["The votes in a proof are for the number that it names.", "renumber"],
-  ["Anything can be missing in a proof.", "nonsense"],
-  ["The request in a proof is genuine, too.", "reword"],
-] as const;
-const FALSE_PROOFS = FALSE_EVIDENCE.map(([, lie]) => lie).filter((lie) => lie !== "nonsense");
-
-/** Rules for the start of a view, each with the lie by which a new primary tries to break it. */
-const FALSE_STARTS = [
-  ["A new primary shows what others have said, word for word.", "meddler"],
-  ["The others check what follows from that.", "stubborn"],
-  ["They count who has said it.", "echo"],
-  ["A new primary cannot leave out what it does not like.", "chooser"],
-  ["The others also check the proofs inside.", "forger"],
-  ["Anything can be missing when a view begins.", "nonsense"],
-] as const;
+const FALSE_PROOFS = ["perjure", "rewrite", "repeat", "alone", "renumber", "reword"];
 
 /** Replica 1 leads the second view, and runs twice. */
 const TWICE = { twins: [1], core: [], network: { ...IN_STEPS, reorder: true } } as const;
@@ -79,7 +59,7 @@ export const LYING_PRIMARY = [
     }),
     rule("A liar does not choose the view that a patient replica joins.", { ...lying(0, "ambitious"), clockRates: [1, 1, 1, 2] }),
     rule("A view is a whole number.", (world) => {
-      world.has({ ...lying(0, "halfway"), clockRates: [4, 1, 1, 1], endsAt: world.viewChanged });
+      world.has({ ...lying(0, "halfway"), clockRates: [4, 1, 1, 1], endsAt: world.viewChanged, core: BACKUPS });
       world.at(0, kill(3));
     }),
   ]),
@@ -88,15 +68,26 @@ export const LYING_PRIMARY = [
       twoStories(world, 1, [primary + 1], primary),
     ),
     rules("With seven replicas, too.", [BACKUPS, [3, 4, 5, 6]], (world, first) => twoStories(world, 2, first)),
-    rule("A number that is far too high is not accepted.", (world) => wrongNumbers(world, "leaping")),
-    rule("Neither is a proposal without a number.", (world) => wrongNumbers(world, "countless")),
+    rule("A number that is far too high is not accepted.", wrongNumbers, "leaping"),
+    rule("Neither is a proposal without a number.", wrongNumbers, "countless"),
   ]),
   test("somebody lies about what was decided", { points: 3, hasLiars: true }, [
-    ...FALSE_EVIDENCE.map(([text, lie]) => rule(text, (world) => falseEvidence(world, lie))),
-    ...FALSE_STARTS.map(([text, lie]) => rule(text, (world) => falseStart(world, lie))),
+    rule("The votes in a proof are for the request that it names.", falseEvidence, "perjure"),
+    rule("The votes in a proof are genuine.", falseEvidence, "rewrite"),
+    rule("The votes in a proof are from different replicas.", falseEvidence, "repeat"),
+    rule("One vote is no proof.", falseEvidence, "alone"),
+    rule("The votes in a proof are for the number that it names.", falseEvidence, "renumber"),
+    rule("Anything can be missing in a proof.", falseEvidence, "nonsense"),
+    rule("The request in a proof is genuine, too.", falseEvidence, "reword"),
+    rule("A new primary shows what others have said, word for word.", falseStart, "meddler"),
+    rule("The others check what follows from that.", falseStart, "stubborn"),
+    rule("They count who has said it.", falseStart, "echo"),
+    rule("A new primary cannot leave out what it does not like.", falseStart, "chooser"),
+    rule("The others also check the proofs inside.", falseStart, "forger"),
+    rule("Anything can be missing when a view begins.", falseStart, "nonsense"),
     // A liar sends false votes. Then the primary dies, and the others must build their proofs from valid votes only.
     rules("A vote that makes no sense is no part of a proof.", ["vague", "change"], (world, behaviour) => {
-      world.has({ ...lying(6, behaviour), faults: 2, clients: 3, requests: 9, endsAt: 400, core: without(SEVEN, 0, 6) });
+      world.has({ ...lying(6, behaviour), faults: 2, clients: 3, requests: 9, endsAt: 400 });
       world.at(300, kill(0));
     }),
     // Only replica 6 gets a proof in view 0. View 1 decides another request while replicas 5 and 6 are away.
@@ -121,7 +112,7 @@ export const LYING_PRIMARY = [
       world.missPrepares(decided, [2, 3]);
       world.at(decided + 5, MEND, part([0], BACKUPS), lie(1, "forgetful"));
     }),
-    rule("A proof with one vote too few proves nothing.", (world) => twoVotes(world, "echoing")),
+    rule("A proof with one vote too few proves nothing.", twoVotes, "echoing"),
     // Only replica 0 executes the request of view 1, and is cut off. The liar 2 begins view 2 with the messages that asked for view 1.
     rule("What a replica said when it asked for an earlier view does not count when this one begins.", (world) => {
       rivals(world);
@@ -140,7 +131,7 @@ export const LYING_PRIMARY = [
       world.at(third + world.viewChanged, MEND, part([1], [0, 2, 3]));
       world.has({ endsAt: third + world.viewChanged + 8_000, core: [] });
     }),
-    rule("A view begins only once.", (world) => twoBeginnings(world, 1)),
+    rule("A view begins only once.", twoBeginnings, 1),
     // In view 1, only replica 2 executes a request, and is cut off. The liar 3 asks for a view far ahead, and then forgets everything.
     // Replica 0 has a slow clock, so it asks for view 1 after that view has begun. Replica 1 must not begin that view a second time.
     rule("A primary does not begin its view again.", (world) => {
@@ -151,18 +142,18 @@ export const LYING_PRIMARY = [
       world.at(decided + 0.4 * world.patience, lie(3, "forgetful"));
       world.has({ endsAt: decided + world.viewChanged });
     }),
-    rule("A replica that comes back votes for no other request with the same number.", (world) => forgottenVote(world, HASTIER)),
-    rule("All votes in a proof are genuine, not only the first ones.", (world) => twoVotes(world, "ventriloquist")),
-    rule("All votes in a proof are for the same request, not only the first ones.", (world) => twoVotes(world, "collector")),
-    rule("All proofs of a replica are checked, not only the first one.", (world) => falseEvidence(world, "smuggle")),
-    rule("The proofs of all replicas are checked, not only those of the first one.", (world) => falseStart(world, "smuggler")),
-    rule("If a replica asks what it has missed, it does not believe a single other one.", (world) => falseHelp(world, false)),
+    rule("A replica that comes back votes for no other request with the same number.", forgottenVote, HASTIER),
+    rule("All votes in a proof are genuine, not only the first ones.", twoVotes, "ventriloquist"),
+    rule("All votes in a proof are for the same request, not only the first ones.", twoVotes, "collector"),
+    rule("All proofs of a replica are checked, not only the first one.", falseEvidence, "smuggle"),
+    rule("The proofs of all replicas are checked, not only those of the first one.", falseStart, "smuggler"),
+    rule("If a replica asks what it has missed, it does not believe a single other one.", falseHelp, false),
     rules("A false proof does not count if it comes after the true one, either.", FALSE_PROOFS, (world, behaviour) =>
       falseEvidence(world, behaviour, 3),
     ),
-    rule("The others check the last proof that a new primary shows, too.", (world) => falseStart(world, "latecomer")),
-    rule("A view begins only once, whoever speaks first in the next one.", (world) => twoBeginnings(world, HASTIER)),
-    rule("A vote survives a restart, whoever speaks first in the next view.", (world) => forgottenVote(world, 1 / HASTIER)),
+    rule("The others check the last proof that a new primary shows, too.", falseStart, "latecomer"),
+    rule("A view begins only once, whoever speaks first in the next one.", twoBeginnings, HASTIER),
+    rule("A vote survives a restart, whoever speaks first in the next view.", forgottenVote, 1 / HASTIER),
     // Only replica 3 learns that a request was prepared. It is always the first to ask for the next view, and shows its proof only to some.
     rule("All begin a view with what its primary has heard.", (world) => {
       const decided = unknownRequest(world);

@@ -10,7 +10,7 @@ const MUCH_TOO_LONG = 14_000;
 
 export const PRIMARY_DIES = [
   test("the others go on without it", { points: 6, promptMs: WAIT_MS_MAX }, [
-    rules("If a request waits too long, the next primary takes over.", range(2), (world) => dies(world)),
+    rules("If a request waits too long, the next primary takes over.", range(2), dies),
     rule("Each view gets more time than the last one.", (world) => {
       world.has({ requests: 2, network: { delayMsMin: 8, delayMsMax: 8 }, clockRates: FOUR.map(() => 40) });
       dies(world);
@@ -32,13 +32,13 @@ export const PRIMARY_DIES = [
     rule("Votes for a view count even if they come before it begins.", (world) => {
       world.has({ endsAt: 24_000, network: { reorder: true } });
       world.at(5, ask(0, "set a 1"));
-      dies(world, 50);
+      world.at(50, kill(0));
       world.at(50, lag([1], [3], 60), lag([2], [1], 60), lag([3], [2], 60));
       world.at(100, ask(1, "set a 2"));
     }),
     rules("A client that asks again and again does not wait longer for the next primary.", [true, false], (world, isAlone) => {
       world.has({ endsAt: 20_000, retryMs: 30 });
-      dies(world, 100);
+      world.at(100, kill(0));
       world.at(150, ask(0, "set a 1"), isAlone ? [] : ask(1, "set b 2"));
     }),
     // After a view change, replica 3 is cut off, and its clock is much too fast. With a wrong program, replica 3 keeps changing views.
@@ -46,7 +46,7 @@ export const PRIMARY_DIES = [
     rule("A replica that nobody answers does not go from view to view alone.", (world) => {
       const alone = world.patience + 200;
       const back = alone + Math.max(3_000, 2 * world.patience);
-      world.has({ endsAt: back + 100, core: BACKUPS, clockRates: [1, 1, 1, 60] });
+      world.has({ endsAt: back + 100, clockRates: [1, 1, 1, 60] });
       world.at(0, world.deafen([0, 1, 2], [0, 3]));
       world.at(5, ask(0, "set a 1"));
       world.at(alone - 150, MEND);
@@ -57,7 +57,7 @@ export const PRIMARY_DIES = [
     }),
     rule("The next primary gives each waiting request a number of its own.", (world) => {
       world.has({ ...CROWD, clients: 8 });
-      dies(world, 0);
+      world.at(0, kill(0));
     }),
     // Several proposals are lost, with quiet times in between. If a program only ever doubles its timeout, clients finally wait too long.
     rule("When all is well again, the timeout becomes short again.", (world) => {
@@ -71,7 +71,7 @@ export const PRIMARY_DIES = [
   ]),
   test("it dies in the middle of a sentence, or is not heard", { points: 4 }, [
     rules("It does not matter how many have heard the last words of a primary.", range(4), (world) => {
-      world.has({ clients: 3, requests: 9, network: { delayMsMax: 20, reorder: true }, core: BACKUPS });
+      world.has({ clients: 3, requests: 9, network: { delayMsMax: 20, reorder: true } });
       world.at(world.random.below(800), kill(0, 1 + world.random.below(12)));
     }),
     // Nobody hears the primary's first proposal, but everybody hears the second one. So nobody can execute anything in this view.
@@ -98,7 +98,7 @@ export const PRIMARY_DIES = [
     rule("Nobody goes back to an earlier view.", (world) => {
       const begins = world.patience + 20;
       world.has({ endsAt: 4 * world.viewChanged, network: { ...STEADY, reorder: true } });
-      dies(world, 0);
+      world.at(0, kill(0));
       world.at(5, ask(0, "set a 1"));
       world.at(begins + STEP_MS, MEND);
       const decided = world.executes(2, at(begins, cut([1], [2, 3])));
@@ -108,15 +108,14 @@ export const PRIMARY_DIES = [
     }),
   ]),
   test("what one has executed, all must execute", { points: 7 }, [
-    rule("Before a replica executes, enough others know that it can.", (world) => lastWords(world, 1, [])),
+    rule("Before a replica executes, enough others know that it can.", lastWords, 1, []),
     rule("The next primary asks so many that one of them knows.", (world) => {
       lastWords(world, 2, [5, 6]);
       world.at(0, kill(1));
-      world.has({ core: without(SEVEN, 0, 1) });
     }),
     // Replica 1 has heard nothing of what the other replicas have executed. Then the primary dies, and replica 1 must lead.
     rule("What was executed in earlier views stays in its place.", (world) => {
-      world.has({ endsAt: 300, core: BACKUPS });
+      world.has({ endsAt: 300 });
       world.at(0, cutClient(0, 1), world.deafen([1]));
       world.at(5, ask(0, "set a 1"));
       world.at(200, MEND, kill(0));
@@ -130,7 +129,7 @@ export const PRIMARY_DIES = [
       world.at(decided, MEND, part([3], [0, 1, 2]), pause(3));
       world.at(world.viewChanged, MEND, resume(3), kill(1));
       world.at(world.viewChanged + 100, ask(0, "get a"));
-      world.has({ endsAt: world.viewChanged + 200, core: [0, 2, 3] });
+      world.has({ endsAt: world.viewChanged + 200 });
     }),
     // The votes of view 0 arrive only after the backups have asked for view 1.
     // If a replica still counts these votes, it helps to decide a request that the new primary does not know.
@@ -145,11 +144,11 @@ export const PRIMARY_DIES = [
     }),
     // The primary of view 1 proposes the prepared request again, but dies before the other replicas hear each other's votes.
     rule("A replica remembers what was prepared until the next view has prepared it again.", (world) => {
-      const core = without(SEVEN, 0, 1);
+      const others = without(SEVEN, 0, 1);
       const decided = lastWords(world, 2, [5, 6]);
-      world.at(decided + 6, world.deafen(core, core));
+      world.at(decided + 6, world.deafen(others, others));
       world.at(world.viewChanged, MEND, kill(1));
-      world.has({ endsAt: world.viewChanged + 100, core });
+      world.has({ endsAt: world.viewChanged + 100 });
     }),
     // Clocks run much too fast, so replicas often lose patience while their votes are still under way.
     rule("All of this holds if views change all the time.", (world) => {
@@ -160,13 +159,13 @@ export const PRIMARY_DIES = [
     rules("The later view wins, whoever speaks first.", [HASTIER, 1 / HASTIER], (world, clockRate) => {
       rivals(world, clockRate);
       const decided = secretDecision(world, 0, [1, 2], kill(0));
-      world.has({ endsAt: decided + 6_000, core: BACKUPS });
+      world.has({ endsAt: decided + 6_000 });
     }),
     // Only replica 1 executes the request of view 1, and dies. Replica 0 comes back with its proof for another request from view 0.
     rule("It also wins if the first primary remembers something else.", (world) => {
       lonelyPrimary(world);
       const decided = secretDecision(world, 1, [2, 3], kill(1));
-      world.has({ endsAt: decided + 6_000, core: [0, 2, 3] });
+      world.has({ endsAt: decided + 6_000 });
     }),
     // In view 0, only replica 6 learns that a request was prepared. Replicas 0 and 6 are then cut off.
     // In view 1, only replica 1 executes another request, and dies. Then replica 6 comes back with its outdated proof.
@@ -189,20 +188,19 @@ export const PRIMARY_DIES = [
       thirdView(world);
       const decided = secretDecision(world, 1, [2, 3], kill(1));
       world.at(sent, lag([1], [2, 3], decided - sent));
-      world.has({ endsAt: decided + 6_000, core: [0, 2, 3] });
+      world.has({ endsAt: decided + 6_000 });
     }),
   ]),
   test("two die, one after the other, of seven", { points: 3 }, [
     rules("If the next primary is dead, too, it is the turn of the one after it.", range(2), (world) => {
-      world.has({ faults: 2, requests: 4, core: without(SEVEN, 0, 1) });
+      world.has({ faults: 2, requests: 4 });
       world.at(world.random.below(800), kill(0), kill(1));
     }),
   ]),
 ];
 
-function dies(world: Script, time = world.random.below(800)): void {
-  world.has({ core: BACKUPS });
-  world.at(time, kill(0));
+function dies(world: Script): void {
+  world.at(world.random.below(800), kill(0));
 }
 
 /** For a moment, no replica hears another one. So the proposal for `request` is lost, whichever replica leads. */

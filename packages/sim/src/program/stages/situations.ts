@@ -1,5 +1,5 @@
 import { without } from "@bft/core";
-import { ask, cut, cutClient, type Deeds, kill, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
+import { ask, cut, cutClient, type Deeds, kill, killAll, lag, lie, MEND, mendLink, part, restart } from "../../plan/deeds.js";
 import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
 
 /** A delay that makes one replica's messages arrive after those of the other replicas. */
@@ -31,10 +31,9 @@ export function secretDecision(world: Script, replica: number, deaf: readonly nu
  */
 export function lastWords(world: Script, faults: number, deaf: readonly number[], then: Deeds = [kill(0)]): number {
   world.has({ faults, endsAt: 2_500 });
-  const [decided, others] = [unknownRequest(world), without(world.all, 0)];
-  world.has({ core: others });
+  const decided = unknownRequest(world);
   for (const time of [0, 42]) world.at(time, world.deafen(deaf));
-  world.missCommits(decided, others);
+  world.missCommits(decided, without(world.all, 0));
   world.at(decided + 5, MEND, ...then);
   return decided;
 }
@@ -85,7 +84,7 @@ export function twoStories(world: Script, faults: number, first: readonly number
 export function absence(world: Script, faults: number, isDead: boolean): void {
   world.has({ faults, clients: 4, catchUp: true, requests: 24 });
   const away = world.all.slice(-faults);
-  world.at(100, isDead ? away.map((id) => kill(id)) : part(away, without(world.all, ...away)));
+  world.at(100, isDead ? killAll(away) : part(away, without(world.all, ...away)));
   world.at(900, isDead ? away.map(restart) : MEND);
 }
 
