@@ -51,14 +51,12 @@ export function commandFor(file: string): string {
 
 /** Bypasses the Python shims of pyenv and asdf, which take much longer to start than Python itself. */
 export function directCommand(command: string): string {
-  return command.replace(PYTHON, directPython);
-}
-
-function directPython(name: string): string {
-  const options = { encoding: "utf8", stdio: "pipe" } as const;
-  const found = orNull(() => execFileSync(name, ["-c", "import sys; print(sys.executable)"], options).trim());
-  // If the lookup fails, keep the name. Starting the program then fails too, and the shell reports why.
-  return found ? shellWord(found) : name;
+  return command.replace(PYTHON, (name) => {
+    const options = { encoding: "utf8", stdio: "pipe" } as const;
+    const found = orNull(() => execFileSync(name, ["-c", "import sys; print(sys.executable)"], options).trim());
+    // If the lookup fails, keep the name. Starting the program then fails too, and the shell reports why.
+    return found ? shellWord(found) : name;
+  });
 }
 
 const FIRST_LINE_BYTES = 256;

@@ -11,8 +11,8 @@ export const ALL_COME_BACK = [
     }),
   ]),
   test("written down before it is said", { points: 3 }, [
-    rules("A replica saves what was prepared before it says so.", [1, 2, 3], (world, effects) => cutShort(world, 1, [], effects)),
-    rules("With seven replicas, too.", [1, 2, 3], (world, effects) => cutShort(world, 2, [1, 2], effects)),
+    rules("A replica saves what was prepared before it says so.", [1, 2, 3], cutShort),
+    rules("With seven replicas, too.", [1, 2, 3], (world, effects) => cutShort(world, effects, 2, [1, 2])),
     // The first primary is cut off. In the next view, only replica 1 executes a request, and dies. Replicas 2 and 3 restart.
     // Then the old primary is back, with another request.
     rule("A replica that comes back is still in its view.", (world) => {
@@ -126,7 +126,7 @@ function killedAndBack(world: Script, replica: number, time: number, back: numbe
 }
 
 /** Like `lastWords`, but each voter is killed while it votes, after `effects` more actions, and starts again. */
-function cutShort(world: Script, faults: number, deaf: readonly number[], effects: number): void {
+function cutShort(world: Script, effects: number, faults = 1, deaf: readonly number[] = []): void {
   const decided = lastWords(world, faults, deaf);
   for (const voter of without(world.all, 0, ...deaf)) {
     world.at(decided - 15, kill(voter, effects));
