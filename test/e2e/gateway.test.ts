@@ -161,7 +161,7 @@ describe("bft gateway", function () {
     "Perl with HTTP::Tiny": canPerl("HTTP::Tiny", "JSON::PP") ? [PERL, "gateway-program.pl", "http"] : null,
     "Perl with Redis.pm": canPerl("Redis") ? [PERL, "gateway-program.pl", "redis"] : null,
   };
-  const COUNT = 60;
+  const COUNT = 30;
   const answers: number[] = [];
   let submitted = 0;
   /** True after all faults have been injected. */

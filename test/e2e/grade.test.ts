@@ -82,7 +82,7 @@ describe("bft grade", function () {
       "fay.sh": [reading('echo "got a request"; echo "[]"'), 0],
       "twice.sh": [reading("printf '[]\\n[]\\n'"), 0],
       "ends.sh": [reading('echo "no idea" >&2; exit 3'), 0],
-      "loops.sh": [reading("while :; do :; done"), 0],
+      "hangs.sh": [reading("sleep 98765"), 0],
       "latin.sh": [reading("printf '[\"\\351\"]\\n'"), 0],
       "mark.sh": [reading("printf '\\357\\273\\277[]\\n'"), 0],
     } as const;
@@ -97,7 +97,7 @@ describe("bft grade", function () {
     expect(table).to.match(/^fay.sh,.* with got a request, which is not JSON; print/m);
     expect(table).to.match(/^twice.sh,.*replica 0 printed more than one line for one input: \[\], then \[\]/m);
     expect(table).to.match(/^ends.sh,.*ended instead of answering\nno idea"$/m);
-    expect(table).to.match(/^loops.sh,.* did not answer .* within 2 s/m);
+    expect(table).to.match(/^hangs.sh,.* did not answer .* within 2 s/m);
     expect(table).to.match(/^latin.sh,.* is not UTF-8, but perhaps Latin-1; in Python: sys\.stdout/m);
     expect(table).to.match(/^mark.sh,.* printed a byte-order mark before its answer/m);
     await until("nothing is left running", () => !isRunning("sleep 98765"));
