@@ -13,7 +13,7 @@ import { takeLock } from "../processes/lock.js";
 import { keepLostRecords, moveIfAsked } from "../succession/earlier-clusters.js";
 import { namesIn, sizeOfFile } from "../text.js";
 import { isPacked } from "../trace/packing.js";
-import { keepClock, type MeasuredClock, wallClockMs } from "../trace/replica-clock.js";
+import { keepClock, wallClockMs } from "../trace/replica-clock.js";
 import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "./offered-files.js";
 
 /** `events` means only the uncompressed segments of a trace. `trace` means all of its files. */
@@ -99,7 +99,10 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   const overwrites = wanted.some((each) => each === "events" || each === "trace" || each === "recording");
   if (overwrites && (await hasBegunAnew())) keepLostRecords(paths, config, replica);
   mkdirSync(paths.replica(replica), { recursive: true, mode: 0o700 });
-  keepClock(paths, replica, await measureClock(admin));
+  const askedAt = wallClockMs();
+  const { clock } = await admin.ask("clock", {});
+  // Assume that the replica read its clock halfway through the round trip.
+  keepClock(paths, replica, { boot: clock.boot, aheadMs: clock.nowMs - (askedAt + wallClockMs()) / 2 });
   for (const each of wanted) await copyAll(each);
 
   /** True if the replica's trace does not continue our copy, which means that the replica has lost its disk. */
@@ -146,12 +149,15 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     }
   }
 
+  /** Newest first. The file `state-N` belongs before segment N. */
   async function listed(place: PlaceName): Promise<readonly Remote[]> {
     const { names, bytesMax } = PLACES[place];
     const valid = (await admin.ask("files", { place })).files.filter(({ name }) => names.test(name));
+    const numberOf = ({ name }: OfferedFile) => Number(/\d+/.exec(name)?.[0]);
+    valid.sort((a, b) => numberOf(b) - numberOf(a));
     const within: Remote[] = [];
     let bytes = 0;
-    for (const file of newestFirst(valid).slice(0, FILES_MAX)) {
+    for (const file of valid.slice(0, FILES_MAX)) {
       bytes += file.bytes;
       if (bytes <= bytesMax) within.push({ ...file, place });
     }
@@ -172,15 +178,16 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     const names = new Set(offered.map(({ name }) => name));
     for (const name of namesIn(folder)) if (!names.has(name.replace(PART, ""))) rmSync(join(folder, name), { force: true });
     const needed = offered.filter(({ name }) => wanted !== "events" || (!isPacked(name) && !name.startsWith("state")));
-    const isNew = (file: Remote) => !isSame(join(folder, file.name), file);
     const newest = needed.find(({ name }) => /^\d+\.(?:jsonl|rec)$/.test(name));
-    for (const { name } of needed.filter((file) => file !== newest && isNew(file)))
-      if (existsSync(join(folder, name))) renameSync(join(folder, name), join(folder, name + PART));
-    for (const file of needed.filter(isNew)) {
+    const changed = needed.filter((file) => !isSame(join(folder, file.name), file));
+    for (const file of changed) {
       const path = join(folder, file.name);
-      const isOpen = file === newest;
-      await copy(file, isOpen ? path : path + PART);
-      if (!isOpen) renameSync(path + PART, path);
+      if (file !== newest && existsSync(path)) renameSync(path, path + PART);
+    }
+    for (const file of changed) {
+      const path = join(folder, file.name);
+      await copy(file, file === newest ? path : path + PART);
+      if (file !== newest) renameSync(path + PART, path);
     }
   }
 
@@ -254,20 +261,7 @@ async function pieceOf(admin: AdminClient, file: Remote, at: number, length: num
   return bytes;
 }
 
-/** The file `state-N` belongs before segment N. */
-function newestFirst(files: readonly OfferedFile[]): readonly OfferedFile[] {
-  const numberOf = ({ name }: OfferedFile) => Number(/\d+/.exec(name)?.[0]);
-  return files.toSorted((a, b) => numberOf(b) - numberOf(a));
-}
-
 function isSame(path: string, { bytes, modifiedMs }: OfferedFile): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   return found?.size === bytes && Math.abs(found.mtimeMs - modifiedMs) < 1;
-}
-
-async function measureClock(admin: AdminClient): Promise<MeasuredClock> {
-  const asked = wallClockMs();
-  const { clock } = await admin.ask("clock", {});
-  // Assume that the replica read its clock halfway through the round trip.
-  return { boot: clock.boot, aheadMs: clock.nowMs - (asked + wallClockMs()) / 2 };
 }

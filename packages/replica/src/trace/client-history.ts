@@ -1,10 +1,9 @@
-import { appendFileSync, closeSync, existsSync, fstatSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
+import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import type { ClientHappening, OperationResult } from "@bft/core";
 import { bootId, traceNow } from "../disk/machine-clock.js";
 import { orNull } from "../errors.js";
-import { openFile, readJson } from "../text.js";
-import { type HistoryHeader, historyHeaderSchema, lineOf, TRACE_VERSION } from "./format.js";
+import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.js";
 import { beginningOf, bytesIn, packParts } from "./packing.js";
 
 /** Limit on the total size of the files in which a cluster's clients record their requests and answers. */
@@ -51,11 +50,11 @@ export class ClientHistory {
     this.#header = { version: TRACE_VERSION, clusterId, boot: bootId(), client, part: 0 };
     this.#trying(() => {
       mkdirSync(folder, { recursive: true, mode: 0o700 });
-      const { part, isFinished } = stateOf(this.#path);
-      this.#header.part = part;
-      this.#fd = openSync(this.#path, "a", 0o600);
+      const [firstLine = ""] = beginningOf(this.#path, HEADER_BYTES_MAX).split("\n");
+      this.#header.part = historyHeaderOf(firstLine)?.part ?? 0;
+      this.#fd = openSync(this.#path, "a+", 0o600);
       // A killed process can leave an unfinished line.
-      if (!isFinished) appendFileSync(this.#fd, "\n");
+      if (!isFinished(this.#fd)) appendFileSync(this.#fd, "\n");
       appendFileSync(this.#fd, lineOf(this.#header));
       if (behaviour === null) return;
       this.#put({ kind: "client-behaves", client, behaviour });
@@ -100,16 +99,14 @@ export class ClientHistory {
   #write(text: string): void {
     if (this.#fd === null) return;
     const bytes = Buffer.byteLength(text);
-    const allowance = allowances.get(this.#folder) ?? 0;
-    allowances.set(this.#folder, bytes > allowance ? this.#measure(this.#fd, bytes) : allowance - bytes);
+    let allowance = (allowances.get(this.#folder) ?? 0) - bytes;
+    if (allowance < 0) {
+      const free = this.#bytesMax - bytesIn(this.#folder) - bytes;
+      if (free < 0 && !this.#isPacking) this.#beginFile(this.#fd);
+      allowance = Math.max(FILE_PART_MIN * this.#bytesMax, FREE_PART * free);
+    }
+    allowances.set(this.#folder, allowance);
     appendFileSync(this.#fd, text);
-  }
-
-  /** Makes room for `bytes`, and returns the allowance that is left after them. */
-  #measure(fd: number, bytes: number): number {
-    const free = this.#bytesMax - bytesIn(this.#folder) - bytes;
-    if (free < 0 && !this.#isPacking) this.#beginFile(fd);
-    return Math.max(FILE_PART_MIN * this.#bytesMax, FREE_PART * free);
   }
 
   #beginFile(full: number): void {
@@ -133,15 +130,11 @@ export class ClientHistory {
   #end(): void {
     if (this.#fd !== null) closeSync(this.#fd);
     this.#fd = null;
-    this.#waiting = "";
   }
 }
 
-function stateOf(path: string): { readonly part: number; readonly isFinished: boolean } {
-  if (!existsSync(path)) return { part: 0, isFinished: true };
-  const [header = ""] = beginningOf(path, HEADER_BYTES_MAX).split("\n");
-  using file = openFile(path);
+function isFinished(fd: number): boolean {
   const last = Buffer.of(NEWLINE);
-  readSync(file.fd, last, 0, 1, Math.max(0, fstatSync(file.fd).size - 1));
-  return { part: readJson(historyHeaderSchema, header)?.part ?? 0, isFinished: last[0] === NEWLINE };
+  readSync(fd, last, 0, 1, Math.max(0, fstatSync(fd).size - 1));
+  return last[0] === NEWLINE;
 }

@@ -1,4 +1,4 @@
-import { groupBy, NO_OPERATION, requestText, rootDigest, type Snapshot, type TraceEvent } from "@bft/core";
+import { groupBy, NO_OPERATION, requestText, rootDigest, type TraceEvent } from "@bft/core";
 import { sha256 } from "@bft/net";
 import { clientsElsewhere } from "../client/home.js";
 import type { ClusterConfig } from "../cluster/config.js";
@@ -6,12 +6,10 @@ import { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/machine-clock.js";
 import { historiesSince, OPEN_MS_MAX, type ReadHistories, readHistories, requestOf } from "./history-reader.js";
 import { mergedByTime, mergedCausally } from "./merge.js";
-import { clockOf, type TraceClock } from "./replica-clock.js";
-import { keptState } from "./segment-packer.js";
-import { segmentsOf, type TraceWindow, traceSegments } from "./segments.js";
+import { measuredClock, shiftOf } from "./replica-clock.js";
+import { type KeptState, keptState } from "./segment-packer.js";
+import { segmentsOf, type TracePlace, type TraceWindow, traceSegments } from "./segments.js";
 import { TraceReader, type TraceSummary } from "./trace-reader.js";
-
-type JudgedCluster = Pick<ClusterConfig, "clusterId" | "replicas" | "faults" | "start" | "earlier">;
 
 /**
  * The replicas' traces and the clients' histories. Reading the events updates counts, so a second pass would count twice.
@@ -27,28 +25,27 @@ export class ClusterTrace {
   readonly hasOneClock: boolean;
   /** Returns the same trace, but as if `replicas` had lied and recorded nothing. */
   readonly without: (replicas: readonly number[]) => ClusterTrace;
-  readonly #cluster: JudgedCluster;
-  readonly #traces: readonly TraceFolder[];
+  readonly #cluster: ClusterConfig;
+  readonly #paths: ClusterPaths;
   readonly #readers: readonly TraceReader[];
-  readonly #clientsElsewhere: ReadonlySet<number>;
   readonly #isOfThisBoot: boolean;
   readonly #omitted: readonly number[];
 
   /** Omits the events after `end`, a time on the clock of this machine. */
   constructor(
     dir: string,
-    cluster: JudgedCluster,
+    cluster: ClusterConfig,
     end: number,
     window: TraceWindow = { kind: "all" },
     histories: ReadHistories | null = null,
     omitted: readonly number[] = [],
   ) {
-    const { clusterId, earlier: before } = cluster;
+    const { clusterId, faults, earlier: before } = cluster;
     const paths = new ClusterPaths(dir);
     const traces = tracesOf(paths, cluster);
     this.without = (ids) => new ClusterTrace(dir, cluster, end, window, this.histories, ids);
     this.#cluster = cluster;
-    this.#traces = traces;
+    this.#paths = paths;
     this.#omitted = omitted;
     this.hasOneClock = traces.every(({ boot, shiftMs }) => boot === traces[0]?.boot && shiftMs === 0);
     const boot = this.hasOneClock ? (traces[0]?.boot ?? null) : bootId();
@@ -56,11 +53,10 @@ export class ClusterTrace {
     // Times from an earlier boot can't be compared with `end`. All events of that boot happened before `end`, so omit none.
     const until = this.#isOfThisBoot ? end : Number.POSITIVE_INFINITY;
     const options = { folder: paths.history, clusterId, boot, until, before };
-    const from = window.kind === "judged" ? judgedFrom(cluster, traces, historiesSince(options)) : beginningOf(cluster, traces);
+    const from = window.kind === "judged" ? judgedFrom(traces, faults, historiesSince(options)) : beginningOf(traces);
     this.histories = histories ?? readHistories({ ...options, from });
-    this.#clientsElsewhere = new Set(clientsElsewhere(dir).values());
     const part = window.kind === "judged" ? { ...window, from } : window;
-    this.#readers = traces.map((trace, replica) => new TraceReader({ ...trace, clusterId, replica, until }, part));
+    this.#readers = traces.map((trace, replica) => new TraceReader({ ...trace, replica, until }, part));
   }
 
   get liars(): readonly number[] {
@@ -95,10 +91,10 @@ export class ClusterTrace {
   }
 
   /** Looks through the states that correct replicas have kept. Returns the oldest one that includes batch `seq`. */
-  stateAfter(seq: number): { readonly seq: number; readonly root: Snapshot } | null {
-    const { start } = this.#cluster;
-    const correct = this.#traces.filter((_, replica) => !this.liars.includes(replica));
-    const states = correct.flatMap(({ folder }) => keptState(folder, seq) ?? []);
+  stateAfter(seq: number): KeptState | null {
+    const { start, replicas } = this.#cluster;
+    const correct = replicas.filter(({ id }) => !this.liars.includes(id));
+    const states = correct.flatMap(({ id }) => keptState(this.#paths.trace(id), seq) ?? []);
     const ours = states.filter((state) => start?.seq !== state.seq || rootDigest(state.root, sha256) === start.stateDigest);
     return ours.sort((a, b) => a.seq - b.seq)[0] ?? null;
   }
@@ -109,7 +105,7 @@ export class ClusterTrace {
     const streams = [this.histories.events, ...readers.map((reader) => reader.events())];
     // Without a common clock, the times are estimates. In the order of these times, a message could arrive before it was sent.
     const merged = this.hasOneClock ? mergedByTime(streams) : mergedCausally(streams);
-    return withUnknown(merged, this.histories, this.#clientsElsewhere, this);
+    return withUnknown(merged, this.histories, new Set(clientsElsewhere(this.#paths.dir).values()), this);
   }
 
   /** In this order, each message is sent before it is received. The events of each replica in `down` end with a crash. */
@@ -129,7 +125,7 @@ export class ClusterTrace {
   }
 
   summaries(): readonly TraceSummary[] {
-    return this.#readers.map((reader) => reader.summary());
+    return this.#readers.map((reader) => reader.summary);
   }
 
   get otherEngine(): string | null {
@@ -147,34 +143,30 @@ function* withEnds(events: Iterable<TraceEvent>, replica: number, down: boolean)
   if (at !== null && down) yield { at, kind: "crashed", replica };
 }
 
-type TraceFolder = TraceClock & { readonly folder: string };
-
-function tracesOf(paths: ClusterPaths, { replicas }: JudgedCluster): readonly TraceFolder[] {
-  const traces = replicas.map(({ id }) => ({ folder: paths.trace(id), clock: clockOf(paths, id) }));
+function tracesOf(paths: ClusterPaths, { clusterId, replicas }: ClusterConfig): readonly TracePlace[] {
+  const traces = replicas.map(({ id }) => ({ folder: paths.trace(id), clock: measuredClock(paths, id) }));
   const local = traces.filter(({ clock }) => clock === null);
   const boots = local.flatMap(({ folder }) => traceSegments(folder).findLast(({ header }) => header)?.header?.boot ?? []);
   const present = bootId();
   const boot = present === null || boots.includes(present) ? present : (boots[0] ?? present);
-  return traces.map(({ folder, clock }) => ({ folder, ...(clock ?? { boot, shiftMs: 0 }) }));
+  return traces.map(({ folder, clock }) =>
+    clock === null ? { folder, clusterId, boot, shiftMs: 0 } : { folder, clusterId, boot: clock.boot, shiftMs: shiftOf(clock) },
+  );
 }
 
-function beginningOf({ clusterId }: JudgedCluster, traces: readonly TraceFolder[]): number {
-  const times = traces.flatMap((trace) => startOf(clusterId, trace, false).at ?? []);
+function beginningOf(traces: readonly TracePlace[]): number {
+  const times = traces.flatMap((trace) => segmentsOf(trace, false).present[0]?.beginsAt ?? []);
   return times.length === 0 ? Number.NEGATIVE_INFINITY : Math.min(...times);
 }
 
 /** Traces begin at different times. Returns the earliest time that the histories and all but f traces cover. */
-function judgedFrom({ clusterId, faults }: JudgedCluster, traces: readonly TraceFolder[], histories: number | null): number {
-  const starts = traces.map((trace) => startOf(clusterId, trace, true));
-  const cuts = starts.filter(({ isWhole }) => !isWhole).flatMap(({ at }) => at ?? []);
+function judgedFrom(traces: readonly TracePlace[], faults: number, histories: number | null): number {
+  const cuts = traces.flatMap((trace) => {
+    const { all, present, isWhole } = segmentsOf(trace, true);
+    return isWhole && present[0] === all[0] ? [] : (present[0]?.beginsAt ?? []);
+  });
   cuts.sort((a, b) => b - a);
   return Math.max(histories ?? Number.NEGATIVE_INFINITY, cuts[faults] ?? Number.NEGATIVE_INFINITY);
-}
-
-function startOf(clusterId: string, { folder, boot, shiftMs }: TraceFolder, includesPacked: boolean) {
-  const { segments, isWhole } = segmentsOf(clusterId, traceSegments(folder, includesPacked, shiftMs));
-  const first = segments.find(({ header }) => header?.boot === boot);
-  return { at: first?.beginsAt, isWhole: isWhole && first === segments[0] };
 }
 
 type Counts = Pick<ClusterTrace, "unknownRequests" | "requestsElsewhere">;

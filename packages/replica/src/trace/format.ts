@@ -8,8 +8,6 @@ export const TRACE_VERSION = 2;
 
 /** Enough for about 30 minutes with 200 batches per second. */
 export const TRACE_BOUNDS: RingBounds = { segmentBytesMax: 8 << 20, totalBytesMax: 128 << 20, segmentsMax: 2048 };
-/** The newest segments stay unpacked, up to this total size. */
-export const UNPACKED_BYTES_MAX = 24 << 20;
 
 /** Matches the lines that no checker needs. They are almost half of a trace. */
 export const UNJUDGED = /^\{"at":[\d.]+,"kind":"(?:took|relayed|timer-fired)"/;
@@ -49,13 +47,17 @@ export function headerIn(text: string): SegmentHeader | null {
 }
 
 /** Several processes can act as the same client, one after another. Each writes this line before its events. */
-export const historyHeaderSchema = v.object({
+const historyHeaderSchema = v.object({
   ...common,
   client: natural,
   /** The number of earlier files of this history, including deleted ones. */
   part: v.optional(natural, 0),
 });
 export type HistoryHeader = v.InferOutput<typeof historyHeaderSchema>;
+
+export function historyHeaderOf(line: string): HistoryHeader | null {
+  return line.startsWith('{"version":') ? readJson(historyHeaderSchema, line) : null;
+}
 
 /** A line that is not an event. It counts the dropped messages since the process started, by reason. */
 export const droppedSchema = v.object({ dropped: v.record(v.string(), natural) });

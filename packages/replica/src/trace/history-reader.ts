@@ -1,8 +1,8 @@
 import { basename, join } from "node:path";
 import { requestText, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
-import { jsonOf, namesIn, readJson } from "../text.js";
-import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderSchema } from "./format.js";
+import { jsonOf, namesIn } from "../text.js";
+import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderOf } from "./format.js";
 import { beginningOf, textOf } from "./packing.js";
 import type { TraceReaderOptions } from "./trace-reader.js";
 
@@ -12,11 +12,6 @@ interface Section {
   readonly events: TraceEvent[];
   ended: number | null;
   damage: string | null;
-}
-
-/** Returns the time from which all histories are complete, or null if no file was deleted. */
-export function historiesSince(options: HistoryOptions): number | null {
-  return completeSince(historyFiles(options.folder), options);
 }
 
 type HistoryFile = ReturnType<typeof historyFiles>[number];
@@ -30,7 +25,7 @@ function historyFiles(folder: string) {
     .map((name) => {
       const path = join(folder, name);
       const text = beginningOf(path, BEGINNING_BYTES);
-      const headers = text.split("\n").map(headerOf);
+      const headers = text.split("\n").map(historyHeaderOf);
       return { path, header: headers.find((header) => header !== null) ?? null, beginsAt: firstTimeIn(text) };
     });
 }
@@ -67,8 +62,7 @@ export function readHistories(options: HistoryOptions) {
       .sort((a, b) => a.at - b.at || rank(a) - rank(b)),
     /** True if a history of an earlier release stopped at its size limit. */
     ended: ends.length > 0,
-    /** The time from which all histories are complete. Null if no file was deleted or left out. */
-    since: completeSince(needed, options),
+    since: historiesSince(options, needed),
     /** Requests from before this machine last started. */
     earlier: new Set(sections.filter(({ header }) => header.boot !== boot).flatMap(({ events }) => events.flatMap(requestOf))),
     covered: present.flatMap(coverage),
@@ -80,7 +74,8 @@ function partOf(files: readonly HistoryFile[], client: number, part: number): Hi
   return files.find(({ header }) => header?.client === client && header.part === part);
 }
 
-function completeSince(files: readonly HistoryFile[], { boot, before = [] }: HistoryOptions): number | null {
+/** Returns the time from which all histories are complete, or null if no file was deleted or left out. */
+export function historiesSince({ folder, boot, before = [] }: HistoryOptions, files = historyFiles(folder)): number | null {
   const isCut = ({ header }: HistoryFile) =>
     header !== null &&
     header.boot === boot &&
@@ -105,7 +100,7 @@ function sectionsIn(path: string): readonly Section[] {
   const lines = (textOf(path) ?? "").split("\n").slice(0, -1);
   const sections: Section[] = [];
   for (const [index, line] of lines.entries()) {
-    const header = headerOf(line);
+    const header = historyHeaderOf(line);
     if (header !== null) sections.push({ header, events: [], ended: null, damage: null });
     const section = sections.at(-1);
     if (header !== null || section === undefined || section.ended !== null || section.damage !== null) continue;
@@ -114,14 +109,10 @@ function sectionsIn(path: string): readonly Section[] {
     if (event !== null) section.events.push(event);
     else if (v.is(endedSchema, value)) section.ended = value.ended;
     // An unfinished line before the next process's header is normal after a kill.
-    else if (value !== undefined || headerOf(lines[index + 1] ?? "") === null)
+    else if (value !== undefined || historyHeaderOf(lines[index + 1] ?? "") === null)
       section.damage = `line ${index + 1} of ${basename(path)} cannot be read`;
   }
   return sections;
-}
-
-function headerOf(line: string): HistoryHeader | null {
-  return line.startsWith('{"version":') ? readJson(historyHeaderSchema, line) : null;
 }
 
 /** The range of timestamps in which the section has every request of its client. This relies on timestamps that always increase. */

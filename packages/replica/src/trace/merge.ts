@@ -16,38 +16,36 @@ export function* mergedByTime<Item extends { readonly at: number }>(streams: rea
 }
 
 const AHEAD = 4096;
+/** The merge remembers at least this many sent messages. */
 const REMEMBERED = 1 << 16;
 
 /** Merges by time, but puts a `sent` event before the message's arrival, if it is among the next `ahead` events of its stream. */
 export function* mergedCausally(streams: readonly Iterable<TraceEvent>[], ahead = AHEAD): Generator<TraceEvent> {
   const processes = streams.map((stream) => new Process(stream, ahead));
-  const sent = new RecentNames();
+  let sent = new Set<string>();
+  let sentBefore = new Set<string>();
   for (;;) {
     const waiting = processes.filter(({ head }) => head !== null);
-    if (waiting.length === 0) return;
+    if (waiting[0] === undefined) return;
     const free = waiting.filter((process) => blockerOf(process) === null);
-    const earliest = (free.length > 0 ? free : cycleOf(waiting)).reduce((best, each) => (each.at < best.at ? each : best));
+    const earliest = (free.length > 0 ? free : cycleFrom(waiting[0])).reduce((best, each) => (each.at < best.at ? each : best));
     const event = earliest.take();
     for (const name of sentBy(event)) sent.add(name);
+    if (sent.size >= REMEMBERED) [sentBefore, sent] = [sent, new Set()];
     yield event;
   }
 
   /** Returns the process that has yet to send the message that `process` needs next. */
   function blockerOf(process: Process): Process | null {
     const name = process.head === null ? null : neededBy(process.head);
-    if (name === null || sent.has(name)) return null;
+    if (name === null || sent.has(name) || sentBefore.has(name)) return null;
     return processes.find((other) => other !== process && other.willSend(name)) ?? null;
   }
 
-  /** Returns processes that wait for each other. Only a liar's trace can cause such a cycle. */
-  function cycleOf(waiting: readonly Process[]): readonly Process[] {
-    const path: Process[] = [];
-    let process = waiting[0] ?? null;
-    while (process !== null && !path.includes(process)) {
-      path.push(process);
-      process = blockerOf(process);
-    }
-    return process === null ? waiting : path.slice(path.indexOf(process));
+  /** Follows the blockers to processes that wait for each other. Only a liar's trace can cause such a cycle. */
+  function cycleFrom(process: Process, path: readonly Process[] = []): readonly Process[] {
+    if (path.includes(process)) return path.slice(path.indexOf(process));
+    return cycleFrom(blockerOf(process) ?? process, [...path, process]);
   }
 }
 
@@ -68,11 +66,9 @@ class Process {
   readonly #events: Iterator<TraceEvent>;
   readonly #ahead: number;
   readonly #read: TraceEvent[] = [];
-  /** For each message: how many events in `#read` send it. */
-  readonly #sends = new Map<string, number>();
+  /** For each message: the last event in `#read` that sends it. */
+  readonly #sends = new Map<string, TraceEvent>();
   #hasCrashed = false;
-  /** The event in `#read` that restarts the process after a crash. */
-  #restart: TraceEvent | null = null;
 
   constructor(events: Iterable<TraceEvent>, ahead: number) {
     this.#events = events[Symbol.iterator]();
@@ -95,8 +91,7 @@ class Process {
   /** The process must have a `head`. */
   take(): TraceEvent {
     const event = this.#read.shift() as TraceEvent;
-    if (event === this.#restart) this.#restart = null;
-    for (const name of sentBy(event)) this.#count(name, -1);
+    for (const name of sentBy(event)) if (this.#sends.get(name) === event) this.#sends.delete(name);
     this.#readOn();
     return event;
   }
@@ -106,36 +101,13 @@ class Process {
    * If the second `sent` event were visible, a receiver of the first copy would wrongly wait for it.
    */
   #readOn(): void {
-    while (this.#read.length < this.#ahead && this.#restart === null) {
+    while (this.#read.length < this.#ahead) {
+      if (this.#hasCrashed && this.#read.at(-1)?.kind === "started") return;
       const next = this.#events.next();
       if (next.done === true) return;
       this.#read.push(next.value);
       if (next.value.kind === "crashed") this.#hasCrashed = true;
-      if (next.value.kind === "started" && this.#hasCrashed) this.#restart = next.value;
-      for (const name of sentBy(next.value)) this.#count(name, 1);
+      for (const name of sentBy(next.value)) this.#sends.set(name, next.value);
     }
-  }
-
-  #count(name: string, change: 1 | -1): void {
-    const count = (this.#sends.get(name) ?? 0) + change;
-    if (count > 0) this.#sends.set(name, count);
-    else this.#sends.delete(name);
-  }
-}
-
-/** Keeps at least the latest `REMEMBERED` names, and at most twice as many. */
-class RecentNames {
-  #now = new Set<string>();
-  #before: ReadonlySet<string> = new Set();
-
-  add(name: string): void {
-    this.#now.add(name);
-    if (this.#now.size < REMEMBERED) return;
-    this.#before = this.#now;
-    this.#now = new Set();
-  }
-
-  has(name: string): boolean {
-    return this.#now.has(name) || this.#before.has(name);
   }
 }

@@ -5,19 +5,12 @@ import type { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/machine-clock.js";
 import { readJson, textIfThere } from "../text.js";
 
-export interface TraceClock {
-  /** Events from another boot are left out. */
-  readonly boot: string | null;
-  /** Add this to a time in the trace to get a time on the clock of this machine. */
-  readonly shiftMs: number;
-}
-
 const measuredSchema = v.object({
   boot: v.nullable(v.string()),
   /** How far the trace's clock is ahead of this machine's wall clock. Unlike `traceNow`, the wall clock survives a reboot. */
   aheadMs: v.pipe(v.number(), v.finite()),
 });
-export type MeasuredClock = v.InferOutput<typeof measuredSchema>;
+type MeasuredClock = v.InferOutput<typeof measuredSchema>;
 
 export function wallClockMs(): number {
   return performance.timeOrigin + performance.now();
@@ -36,12 +29,8 @@ export function measuredClock(paths: ClusterPaths, replica: number): MeasuredClo
   return readJson(measuredSchema, textIfThere(join(folder, basename(paths.clock(replica)))) ?? "");
 }
 
-/** Returns null if the replica runs on this machine. */
-export function clockOf(paths: ClusterPaths, replica: number): TraceClock | null {
-  const measured = measuredClock(paths, replica);
-  if (measured === null) return null;
-  const { boot, aheadMs } = measured;
+/** Add the result to a time in the replica's trace to get a time on the clock of this machine. */
+export function shiftOf({ boot, aheadMs }: MeasuredClock): number {
   // A replica with our boot id runs in a container or a test, and shares our clock.
-  const isOurs = boot !== null && boot === bootId();
-  return { boot, shiftMs: isOurs ? 0 : traceNow() - wallClockMs() - aheadMs };
+  return boot !== null && boot === bootId() ? 0 : traceNow() - wallClockMs() - aheadMs;
 }

@@ -1,7 +1,7 @@
 import { linkSync, rmSync, statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { type SavedState, type Snapshot, sum } from "@bft/core";
+import { type Snapshot, sum } from "@bft/core";
 import { ringSegments } from "../disk/ring.js";
 import { isLonger, readState, writeState } from "../disk/state-file.js";
 import { orNull } from "../errors.js";
@@ -9,68 +9,39 @@ import { namesIn, numbersIn } from "../text.js";
 import { UNJUDGED } from "./format.js";
 import { isPacked, pack, removeUnfinished } from "./packing.js";
 
+/** The newest segments stay unpacked, up to this total size. */
+const UNPACKED_BYTES_MAX = 24 << 20;
 /** After each segment, the packer rests this many times as long as it has worked. This saves processor time. */
 const REST = 10;
 /** If the kept states together exceed this limit, every second state is deleted. */
 export const STATES_BYTES_MAX = 32 << 20;
 const BETWEEN_STATES_MS = 300_000;
 
-/**
- * Packs old segments in the background. They lose the events that no checker needs, and shrink to a tenth.
- * Also keeps the replica's state every few minutes. When old segments are gone, `bft check` needs a state from which to judge answers.
- */
-export class SegmentPacker {
-  readonly #folder: string;
-  readonly #unpackedBytesMax: number;
-  readonly #state: string;
-  #isBusy = false;
-  #isClosed = false;
+export type KeptState = Readonly<{ seq: number; root: Snapshot }>;
 
-  /** `state` is the file with the replica's latest saved state. */
-  constructor(folder: string, unpackedBytesMax: number, state = join(dirname(folder), "state")) {
-    this.#state = state;
-    this.#folder = folder;
-    this.#unpackedBytesMax = unpackedBytesMax;
-  }
-
-  /** Call this whenever a segment begins. Never fails. */
-  async run(): Promise<void> {
-    if (this.#isBusy) return;
-    this.#isBusy = true;
-    // Ignore errors, because some file systems have no hard links.
-    orNull(() => keepState(this.#folder, this.#state));
-    try {
-      await removeUnfinished(this.#folder);
-      for (const path of this.#old()) {
-        if (this.#isClosed) return;
-        const began = performance.now();
-        await pack(path, UNJUDGED);
-        await setTimeout(REST * (performance.now() - began), null, { ref: false });
-      }
-    } catch {
-      // The disk might be full, or the segment has just been deleted to make room.
-    } finally {
-      this.#isBusy = false;
+/** Packs old segments. They lose the events that no checker needs, and shrink to a tenth. Never fails. */
+export async function packSegments(folder: string, signal?: AbortSignal, unpackedBytesMax = UNPACKED_BYTES_MAX): Promise<void> {
+  try {
+    await removeUnfinished(folder);
+    const unpacked = ringSegments(folder).filter(({ path }) => !isPacked(path));
+    let bytes = sum(unpacked, ({ path }) => statSync(path).size);
+    for (const { path } of unpacked) {
+      if (bytes <= unpackedBytesMax || signal?.aborted) return;
+      bytes -= statSync(path).size;
+      const began = performance.now();
+      await pack(path, UNJUDGED);
+      await setTimeout(REST * (performance.now() - began), null, { ref: false });
     }
-  }
-
-  close(): void {
-    this.#isClosed = true;
-  }
-
-  #old(): readonly string[] {
-    const unpacked = ringSegments(this.#folder).filter(({ path }) => !isPacked(path));
-    let bytes = 0;
-    const newest = unpacked.findLastIndex(({ path }) => {
-      bytes += statSync(path).size;
-      return bytes > this.#unpackedBytesMax;
-    });
-    return unpacked.slice(0, newest + 1).map(({ path }) => path);
+  } catch {
+    // The disk might be full, or the segment has just been deleted to make room.
   }
 }
 
-/** Keeps the state at `path` as a hard link. The link's name has the number of the segment that begins now. */
-function keepState(folder: string, path: string): void {
+/**
+ * Keeps the replica's state every few minutes. When old segments are gone, `bft check` needs a state from which to judge answers.
+ * The copy is a hard link to `path`. The link's name has the number of the segment that begins now.
+ */
+export function keepState(folder: string, path: string): void {
   const segments = ringSegments(folder);
   const first = segments[0]?.number ?? 0;
   for (const old of statesIn(folder)) if (old.number < first) rmSync(old.path);
@@ -84,7 +55,7 @@ function keepState(folder: string, path: string): void {
 }
 
 /** Keeps the state with which the cluster began, unless it is large. */
-export async function keepBeginning(folder: string, state: NonNullable<SavedState["state"]>): Promise<void> {
+export async function keepBeginning(folder: string, state: KeptState): Promise<void> {
   if (isLonger(state.root, STATES_BYTES_MAX / 4) || keptState(folder, state.seq)?.seq === state.seq) return;
   await writeState(nextState(folder), state);
 }
@@ -95,7 +66,7 @@ function nextState(folder: string): string {
 }
 
 /** Returns the oldest undamaged state that includes everything up to `seq`. */
-export function keptState(folder: string, seq: number): { readonly seq: number; readonly root: Snapshot } | null {
+export function keptState(folder: string, seq: number): KeptState | null {
   for (const { path } of statesIn(folder)) {
     const state = orNull(() => readState(path));
     if (state !== null && state.seq >= seq) return state;
@@ -104,7 +75,7 @@ export function keptState(folder: string, seq: number): { readonly seq: number; 
 }
 
 /** Oldest first. */
-function statesIn(folder: string): readonly { readonly number: number; readonly path: string }[] {
+function statesIn(folder: string) {
   const numbers = numbersIn(namesIn(folder), /^state-(\d+)$/);
   return numbers.map((number) => ({ number, path: join(folder, `state-${number}`) }));
 }

@@ -31,17 +31,28 @@ export function traceSegments(folder: string, includesPacked = false, shiftMs = 
   return segments.map((segment) => ({ ...segment, ...(orNull(() => read(segment.path)) ?? JUST_DELETED) }));
 }
 
+export interface TracePlace {
+  readonly folder: string;
+  readonly clusterId: string;
+  /** Segments from other boots are omitted, because their times can't be compared. */
+  readonly boot: string | null;
+  /** Added to all times, if the trace comes from another machine. */
+  readonly shiftMs?: number;
+}
+
 /**
- * Returns the segments of one cluster, and whether none is missing.
+ * Returns `all` segments of one cluster, the `present` ones from `boot`, and whether none is missing.
  * The folder can also contain segments from before and after a change of the members (docs/adr/0077).
  */
-export function segmentsOf(clusterId: string, all: readonly Segment[]): { segments: readonly Segment[]; isWhole: boolean } {
+export function segmentsOf({ folder, clusterId, boot, shiftMs }: TracePlace, includesPacked: boolean) {
+  const found = traceSegments(folder, includesPacked, shiftMs);
   const isOwn = ({ header }: Segment) => header?.clusterId === clusterId;
-  const first = all.findIndex(isOwn);
+  const first = found.findIndex(isOwn);
   // A segment without a header is empty, because its process was killed early.
-  const segments = all.slice(Math.max(0, first)).filter((segment) => segment.header === null || isOwn(segment));
-  const from = first > 0 ? (all[first]?.number ?? 0) : 0;
-  return { segments, isWhole: first >= 0 && segments.every(({ number }, i) => number === from + i) };
+  const all = found.slice(Math.max(0, first)).filter((segment) => segment.header === null || isOwn(segment));
+  const from = first > 0 ? (found[first]?.number ?? 0) : 0;
+  const isWhole = first >= 0 && all.every(({ number }, i) => number === from + i);
+  return { all, present: all.filter(({ header }) => header?.boot === boot), isWhole };
 }
 
 function positionIn(text: string, header: SegmentHeader | null): Position | null {

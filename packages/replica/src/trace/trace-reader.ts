@@ -5,72 +5,61 @@ import { ENGINE } from "../processes/process-file.js";
 import { jsonOf, textIfThere } from "../text.js";
 import { droppedSchema, eventOf, type SegmentHeader, TRACE_BOUNDS, UNJUDGED } from "./format.js";
 import { isPacked, textOf } from "./packing.js";
-import { linesIn, type Segment, segmentsIn, segmentsOf, type TraceWindow, traceSegments } from "./segments.js";
+import { linesIn, type Segment, segmentsIn, segmentsOf, type TracePlace, type TraceWindow } from "./segments.js";
 
-export interface TraceReaderOptions {
-  readonly folder: string;
-  readonly clusterId: string;
+export interface TraceReaderOptions extends TracePlace {
   readonly replica: number;
-  /** Segments from other boots are omitted, because their times can't be compared. */
-  readonly boot: string | null;
   readonly until: number;
-  /** Added to all times, if the trace comes from another machine. */
-  readonly shiftMs?: number;
 }
 
-export type TraceSummary = Readonly<ReturnType<typeof emptySummary>>;
-
-function emptySummary(replica: number, segments: readonly Segment[], fromTheBeginning: boolean, lied: boolean) {
-  return {
-    replica,
-    events: 0,
-    firstSeq: null as number | null,
-    /** The time since which no segment is missing. */
-    since: null as number | null,
-    fromTheBeginning,
-    /** False if one of the replica's processes ran with `--trace off`. */
-    traced: segments.every(({ header }) => header?.traced !== false),
-    /** Set if the user's code ran on another JavaScript engine than ours, which can give other results. Names the latest such engine. */
-    otherEngine: segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
-    lastExecuted: 0,
-    lied,
-    damage: null as string | null,
-  };
-}
+export type TraceSummary = Readonly<TraceReader["summary"]>;
 
 /** Limits a whole trace, because another machine can send segments that unpack to a huge size. */
 const LENGTH_MAX = 32 * TRACE_BOUNDS.totalBytesMax;
 
 export class TraceReader {
-  #length = 0;
+  /** Covers only the window, and is complete only after `events` has ended. */
+  readonly summary;
   readonly #options: TraceReaderOptions;
   readonly #window: TraceWindow;
   readonly #segments: readonly Segment[];
-  readonly #summary: ReturnType<typeof emptySummary>;
 
   constructor(options: TraceReaderOptions, window: TraceWindow = { kind: "all" }) {
-    const { folder, clusterId, boot, replica, shiftMs = 0 } = options;
-    const { segments: all, isWhole } = segmentsOf(clusterId, traceSegments(folder, window.kind === "judged", shiftMs));
-    const present = all.filter(({ header }) => header?.boot === boot);
+    const { boot, replica } = options;
+    const { all, present, isWhole } = segmentsOf(options, window.kind === "judged");
+    const segments = segmentsIn(window, present);
+    const isCut = window.kind === "judged" && segments.length < present.length;
+    const isTraced = all.every(({ header }) => header === null || (header.boot === boot && header.traced));
     this.#options = options;
     this.#window = window;
-    this.#segments = segmentsIn(window, present);
-    const isCut = window.kind === "judged" && this.#segments.length < present.length;
-    const isTraced = all.every(({ header }) => header === null || (header.boot === boot && header.traced));
-    const lied = all.some(({ header }) => header?.standing.lied === true);
-    this.#summary = emptySummary(replica, this.#segments, !isCut && isWhole && isTraced, lied);
+    this.#segments = segments;
+    this.summary = {
+      replica,
+      events: 0,
+      firstSeq: null as number | null,
+      /** The time since which no segment is missing. */
+      since: null as number | null,
+      fromTheBeginning: !isCut && isWhole && isTraced,
+      /** False if one of the replica's processes ran with `--trace off`. */
+      traced: segments.every(({ header }) => header?.traced !== false),
+      /** Set if the user's code ran on another JavaScript engine than ours, which can give other results. Names the latest such engine. */
+      otherEngine: segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
+      lastExecuted: 0,
+      lied: all.some(({ header }) => header?.standing.lied === true),
+      damage: null as string | null,
+    };
   }
 
   /** Where segments are missing, adds a `started` event. Before every start except the first, adds a `crashed` event. */
   *events(): Generator<TraceEvent> {
-    const { clusterId, replica } = this.#options;
     let before: SegmentHeader | null = null;
+    let length = 0;
     for (const { path, header } of this.#segments) {
       const text = this.#textOf(path);
-      this.#length += text?.length ?? 0;
-      if (this.#length > LENGTH_MAX) this.#summary.damage = "it is longer than a trace can be";
-      if (this.#summary.damage !== null) return;
-      if (text === null || header === null || header.clusterId !== clusterId || header.replica !== replica) continue;
+      length += text?.length ?? 0;
+      if (length > LENGTH_MAX) this.summary.damage = "it is longer than a trace can be";
+      if (this.summary.damage !== null) return;
+      if (text === null || header?.replica !== this.#options.replica) continue;
       let isGap = header.begins || before?.segment !== header.segment - 1;
       for (const event of this.#eventsIn(basename(path), linesIn(this.#window, text))) {
         if (isGap) yield* this.#transition(event, before, header);
@@ -78,13 +67,8 @@ export class TraceReader {
         yield this.#counted(event);
       }
       before = header;
-      if (this.#summary.damage !== null) return;
+      if (this.summary.damage !== null) return;
     }
-  }
-
-  /** Covers only the window, and is complete only after `events` has ended. */
-  summary(): TraceSummary {
-    return this.#summary;
   }
 
   *#eventsIn(file: string, lines: readonly string[]): Generator<TraceEvent> {
@@ -100,7 +84,7 @@ export class TraceReader {
       } else if (!v.is(droppedSchema, value)) {
         const isWhole = (this.#window.kind === "all" || isJudged) && !isPacked(file);
         const place = isWhole ? `line ${index + 2}` : "a line";
-        this.#summary.damage = `${place} of ${file} cannot be read`;
+        this.summary.damage = `${place} of ${file} cannot be read`;
         return;
       }
     }
@@ -110,7 +94,7 @@ export class TraceReader {
     try {
       return this.#window.kind === "judged" ? textOf(path) : textIfThere(path);
     } catch (error) {
-      this.#summary.damage = `${basename(path)} cannot be read: ${(error as Error).message}`;
+      this.summary.damage = `${basename(path)} cannot be read: ${(error as Error).message}`;
       return null;
     }
   }
@@ -118,16 +102,16 @@ export class TraceReader {
   *#transition({ at }: TraceEvent, before: SegmentHeader | null, header: SegmentHeader): Generator<TraceEvent> {
     const { replica } = this.#options;
     const { begins, standing, segment } = header;
-    if (before?.segment !== segment - 1) this.#summary.since = at;
+    if (before?.segment !== segment - 1) this.summary.since = at;
     if (before !== null) yield { at, kind: "crashed", replica };
     if (begins) return;
     const { lied: _, ...state } = standing;
-    this.#summary.lastExecuted = state.lastExecuted;
+    this.summary.lastExecuted = state.lastExecuted;
     yield { at, kind: "started", replica, ...state };
   }
 
   #counted(event: TraceEvent): TraceEvent {
-    const summary = this.#summary;
+    const { summary } = this;
     summary.events += 1;
     if (event.kind === "executed") summary.firstSeq ??= event.seq;
     if (event.kind === "behaves" && event.behaviour !== null) summary.lied = true;

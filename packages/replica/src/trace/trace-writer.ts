@@ -2,9 +2,9 @@ import type { ReplicaHappening } from "@bft/core";
 import { traceNow } from "../disk/machine-clock.js";
 import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";
 import { orNull } from "../errors.js";
-import { headerIn, lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION, UNPACKED_BYTES_MAX } from "./format.js";
+import { headerIn, lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION } from "./format.js";
 import { textOf } from "./packing.js";
-import { SegmentPacker } from "./segment-packer.js";
+import { keepState, packSegments } from "./segment-packer.js";
 
 export interface TraceWriterOptions {
   readonly folder: string;
@@ -13,24 +13,23 @@ export interface TraceWriterOptions {
   /** The ids of earlier clusters that had this replica as a member. In the folder's other clusters, another replica had its id. */
   readonly before?: readonly string[];
   /** The file with the replica's latest saved state. */
-  readonly state?: string;
+  readonly state: string;
   readonly traced: boolean;
   readonly engine?: string;
   readonly boot: string | null;
   readonly bounds?: RingBounds;
-  readonly unpackedBytesMax?: number;
   readonly onStopped: (error: unknown) => void;
 }
 
 /** Writes an event only after all earlier log records are durable, so a crash can't undo what a trace shows. */
 export class TraceWriter extends RingWriter {
   readonly #standing: SegmentHeader["standing"];
-  readonly #packer: SegmentPacker;
+  readonly #closing: AbortController;
 
   constructor(options: TraceWriterOptions) {
-    const { folder, clusterId, replica, traced, engine, boot, onStopped } = options;
-    const { bounds = TRACE_BOUNDS, unpackedBytesMax = UNPACKED_BYTES_MAX, before = [], state } = options;
-    const packer = new SegmentPacker(folder, unpackedBytesMax, state);
+    const { folder, clusterId, replica, traced, engine, boot, state, onStopped, bounds = TRACE_BOUNDS, before = [] } = options;
+    const closing = new AbortController();
+    let packing = Promise.resolve();
     const standing = { view: 0, lastExecuted: 0, lowWaterMark: 0, abstaining: false, lied: false };
     super({
       folder,
@@ -38,7 +37,9 @@ export class TraceWriter extends RingWriter {
       bounds,
       header: (segment, begins) => {
         if (begins) standing.lied = everLied(folder, [clusterId, ...before]);
-        void packer.run();
+        // Ignore errors, because some file systems have no hard links.
+        orNull(() => keepState(folder, state));
+        packing = packing.then(() => packSegments(folder, closing.signal));
         const process = { clusterId, boot, replica, traced, ...(engine && { engine }) };
         const header: SegmentHeader = { version: TRACE_VERSION, ...process, segment, begins, standing };
         return [Buffer.from(lineOf(header))];
@@ -46,11 +47,11 @@ export class TraceWriter extends RingWriter {
       onStopped,
     });
     this.#standing = standing;
-    this.#packer = packer;
+    this.#closing = closing;
   }
 
   override close(): Promise<void> {
-    this.#packer.close();
+    this.#closing.abort();
     return super.close();
   }
 

@@ -46,6 +46,7 @@ describe("a replica's trace", () => {
     const folder = folders.make();
     const trace = new ReplicaTrace({
       folder,
+      state: `${folder}/state`,
       clusterId: CLUSTER,
       config: { self: 1 as ReplicaId, replicas: 3 },
       protocol: protocolNamed(name),

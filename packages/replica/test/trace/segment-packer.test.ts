@@ -5,7 +5,7 @@ import { expect } from "chai";
 import { writeState } from "../../src/disk/state-file.js";
 import { UNJUDGED } from "../../src/trace/format.js";
 import { pack, textOf } from "../../src/trace/packing.js";
-import { keptState, SegmentPacker } from "../../src/trace/segment-packer.js";
+import { keptState, packSegments } from "../../src/trace/segment-packer.js";
 import { type TraceWindow, traceSegments } from "../../src/trace/segments.js";
 import { TraceReader } from "../../src/trace/trace-reader.js";
 import { Folders } from "../support/folders.js";
@@ -29,14 +29,14 @@ describe("the old segments of a trace", () => {
       writer.add(executed(seq));
     }
     await writer.close();
-    await new SegmentPacker(folder, UNPACKED_BYTES_MAX).run();
+    await packSegments(folder, undefined, UNPACKED_BYTES_MAX);
     return folder;
   }
 
   function read(folder: string, window: TraceWindow) {
     const options = { folder, clusterId: CLUSTER, replica: 1, boot: "boot-1", until: Number.POSITIVE_INFINITY };
     const reader = new TraceReader(options, window);
-    return { events: inShort([...reader.events()]), summary: reader.summary() };
+    return { events: inShort([...reader.events()]), summary: reader.summary };
   }
 
   it("are packed, and rules still see all that they are about", async () => {

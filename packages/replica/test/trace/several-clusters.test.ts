@@ -32,7 +32,7 @@ describe("the traces of clusters that follow each other", () => {
   function read(folder: string, clusterId: string) {
     const reader = new TraceReader({ folder, clusterId, replica: 1, boot: "boot-1", until: Number.POSITIVE_INFINITY });
     const events = inShort([...reader.events()]);
-    const { lied, fromTheBeginning } = reader.summary();
+    const { lied, fromTheBeginning } = reader.summary;
     return { events, lied, fromTheBeginning };
   }
 

@@ -11,7 +11,8 @@ export function writerIn(folder: string, other: Partial<TraceWriterOptions> = {}
   const onStopped = (error: unknown) => {
     throw error;
   };
-  return new TraceWriter({ folder, clusterId: CLUSTER, replica: 1, boot: BOOT, traced: true, onStopped, ...other });
+  const state = join(folder, "..", "state");
+  return new TraceWriter({ folder, state, clusterId: CLUSTER, replica: 1, boot: BOOT, traced: true, onStopped, ...other });
 }
 
 export function started(lastExecuted = 0): ReplicaHappening {
@@ -28,7 +29,7 @@ export function readAll(
 ): { readonly events: readonly TraceEvent[]; readonly summary: TraceSummary } {
   const reader = new TraceReader({ folder, clusterId: CLUSTER, replica: 1, boot: BOOT, until });
   const events = [...reader.events()];
-  return { events, summary: reader.summary() };
+  return { events, summary: reader.summary };
 }
 
 /** Describes events briefly: `started 3`, `executed 4`, `crashed`. */

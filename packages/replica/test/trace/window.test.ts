@@ -64,7 +64,7 @@ describe("a part of a trace", () => {
       const events = [...reader.events()];
       expect(events.slice(0, 2).map(({ kind }) => kind)).to.deep.equal(["started", "behaves"]);
       expect(events.length).to.be.below(6000);
-      expect(reader.summary().damage).to.equal(null);
+      expect(reader.summary.damage).to.equal(null);
       const seqs = events.flatMap((event) => (event.kind === "executed" ? event.seq : []));
       expect(seqs).to.deep.equal(Array.from(seqs, (_, index) => (seqs[0] ?? 0) + index));
     }
