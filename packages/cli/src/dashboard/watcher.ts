@@ -72,9 +72,10 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     if (admin === null) return void admins.delete(id);
     if (stopped) return admin.close();
     admins.set(id, admin);
-    admin.watch(
-      TICK_MS,
-      (status, events) => {
+    admin.stream(
+      "watch",
+      { intervalMs: TICK_MS },
+      ({ status, events }) => {
         heardAtMs.set(id, Date.now());
         onAction({ kind: "status", id, atMs: Date.now(), status, events });
       },

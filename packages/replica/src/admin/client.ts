@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { dialAsOperator, OPERATOR, type PeerAddress } from "@bft/net";
+import { dialAsOperator, OPERATOR } from "@bft/net";
 import { type ClusterConfig, openKeyring, peersOf } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { accessTo, ClusterPaths, isRemote } from "../cluster/paths.js";
@@ -10,7 +10,6 @@ import { withResolvers } from "../promises.js";
 import { earlierClustersOf } from "../succession/earlier-clusters.js";
 import { readAs } from "../text.js";
 import { type Answer, type Asked, REQUESTS, type RequestName, readJsonLines, writeJsonLine } from "./protocol.js";
-import type { ReplicaEvent, ReplicaStatus } from "./status.js";
 
 const ANSWER_MS = 2_000;
 /** A connection over the network needs five round trips before the first answer. */
@@ -26,34 +25,34 @@ export class AdminClient {
   readonly #socket: Socket;
   readonly #noAnswer: () => ClusterError;
   readonly #timeoutMs: number;
-  readonly #requests = new Map<number, { onAnswer(answer: Line): void; onClose(): void }>();
+  /** Null means that the connection has closed. */
+  readonly #requests = new Map<number, (answer: Line | null) => void>();
   #count = 0;
 
-  private constructor(socket: Socket, noAnswer: () => ClusterError, timeoutMs: number) {
+  constructor(socket: Socket, noAnswer: () => ClusterError, timeoutMs: number) {
     this.#socket = socket;
     this.#noAnswer = noAnswer;
     this.#timeoutMs = timeoutMs;
     readJsonLines(socket, (value) => {
       const answer = Object(value) as Line;
-      this.#requests.get(answer.request)?.onAnswer(answer);
+      this.#requests.get(answer.request)?.(answer);
     });
     socket.on("error", () => socket.destroy());
     socket.on("close", () => {
-      for (const { onClose } of this.#requests.values()) onClose();
+      for (const listener of this.#requests.values()) listener(null);
     });
   }
 
   /** `timeoutMs` also applies to each answer. @throws ClusterError with the reason why the replica does not answer */
   static async connect(dir: string, id: number, timeoutMs = ANSWER_MS): Promise<AdminClient> {
-    const overNetwork = () => AdminClient.#connectOver(dir, id, Math.max(timeoutMs, ANSWER_OVER_NETWORK_MS));
-    if (isRemote(dir, id)) return overNetwork();
+    if (isRemote(dir, id)) return connectOverNetwork(dir, id, timeoutMs);
     const socket = await connected({ path: new ClusterPaths(dir).adminSocket(id) }, AbortSignal.timeout(timeoutMs));
     const error = () => noAnswer(dir, id, timeoutMs);
     if (socket !== null) return new AdminClient(socket, error, timeoutMs);
     const config = await loadCluster(dir).catch(() => null);
     const access = config === null ? "here" : accessTo(dir, config, id);
     // The replica runs on another machine. This folder belongs to a different replica, but somebody has added the operator's key.
-    if (access === "network") return overNetwork();
+    if (access === "network") return connectOverNetwork(dir, id, timeoutMs);
     throw access === "none" ? new NotOperatorError(id) : error();
   }
 
@@ -62,37 +61,11 @@ export class AdminClient {
     return await work(admin);
   }
 
-  static async #connectOver(dir: string, id: number, timeoutMs: number): Promise<AdminClient> {
-    const config = await loadCluster(dir);
-    const replica = peersOf(config)[id];
-    if (replica === undefined) throw new ClusterError("no-such-replica", `replica ${id} does not exist`);
-    const error = (reason = "handshake-timeout") => new UnreachableError(id, addressText(replica), reason);
-    const socket = await dial(dir, config, replica, timeoutMs);
-    if (typeof socket !== "string") return new AdminClient(socket, error, timeoutMs);
-    if (socket === "told-handshake-cluster") await AdminClient.#tellSuccessor(dir, config, replica, timeoutMs);
-    throw error(socket);
-  }
-
-  /**
-   * Tells `replica` that the members changed while it was down. If all other members have been replaced, the replica knows nobody
-   * to ask. But it still knows the operator's key, and the operator has the proofs of all changes.
-   */
-  static async #tellSuccessor(dir: string, now: ClusterConfig, replica: PeerAddress, timeoutMs: number): Promise<void> {
-    for (const { config, proof } of earlierClustersOf(dir, now, replica.id)) {
-      const socket = await dial(dir, config, replica, timeoutMs);
-      if (typeof socket === "string") continue;
-      using admin = new AdminClient(socket, invalidAnswer, timeoutMs);
-      // Earlier releases don't know this request.
-      await admin.ask("succeed", { proof: Buffer.from(proof).toString("base64") }).catch(() => undefined);
-      return;
-    }
-  }
-
   /** @throws ClusterError `refused` with the replica's reason, or `no-answer` */
   async ask<Name extends RequestName>(command: Name, asked: Asked<Name>, timeoutMs = this.#timeoutMs): Promise<Answer<Name>> {
     const { promise, resolve } = withResolvers<Line | null>();
     const timer = setTimeout(resolve, timeoutMs, null).unref();
-    const request = this.#send({ command, ...asked }, resolve, () => resolve(null));
+    const request = this.#send({ command, ...asked }, resolve);
     const line = await promise;
     clearTimeout(timer);
     this.#requests.delete(request);
@@ -107,10 +80,6 @@ export class AdminClient {
     return this.ask("status", {});
   }
 
-  watch(intervalMs: number, onUpdate: (status: ReplicaStatus, events: readonly ReplicaEvent[]) => void, onClose: () => void) {
-    this.stream("watch", { intervalMs }, ({ status, events }) => onUpdate(status, events), onClose);
-  }
-
   /** For requests with many answers. Ignores invalid answers. */
   stream<Name extends RequestName>(
     command: Name,
@@ -118,11 +87,11 @@ export class AdminClient {
     onAnswer: (answer: Answer<Name>) => void,
     onClose: () => void,
   ) {
-    const onLine = (line: Line) => {
+    this.#send({ command, ...asked }, (line) => {
+      if (line === null) return onClose();
       const answer = readAs(REQUESTS[command].answer, line);
       if (answer !== null) onAnswer(answer);
-    };
-    this.#send({ command, ...asked }, onLine, onClose);
+    });
   }
 
   async kill(): Promise<void> {
@@ -137,18 +106,40 @@ export class AdminClient {
 
   readonly [Symbol.dispose] = this.close;
 
-  #send(command: object, onAnswer: (answer: Line) => void, onClose: () => void): number {
+  #send(command: object, listener: (answer: Line | null) => void): number {
     const request = this.#count++;
-    this.#requests.set(request, { onAnswer, onClose });
-    if (this.#socket.closed) queueMicrotask(onClose);
+    this.#requests.set(request, listener);
+    if (this.#socket.closed) queueMicrotask(() => listener(null));
     else writeJsonLine(this.#socket, { request, ...command });
     return request;
   }
 }
 
-function dial(dir: string, config: ClusterConfig, replica: PeerAddress, timeoutMs: number): Promise<Socket | string> {
-  const keyring = openKeyring(config, OPERATOR, new ClusterPaths(dir).operatorKey);
-  return dialAsOperator({ keyring, encryption: config.encryption, replica, timeoutMs });
+async function connectOverNetwork(dir: string, id: number, wantedMs: number): Promise<AdminClient> {
+  const timeoutMs = Math.max(wantedMs, ANSWER_OVER_NETWORK_MS);
+  const present = await loadCluster(dir);
+  const replica = peersOf(present)[id];
+  if (replica === undefined) throw new ClusterError("no-such-replica", `replica ${id} does not exist`);
+  const error = (reason = "handshake-timeout") => new UnreachableError(id, addressText(replica), reason);
+  const dial = async (config: ClusterConfig) => {
+    const keyring = openKeyring(config, OPERATOR, new ClusterPaths(dir).operatorKey);
+    const socket = await dialAsOperator({ keyring, encryption: config.encryption, replica, timeoutMs });
+    return typeof socket === "string" ? socket : new AdminClient(socket, error, timeoutMs);
+  };
+  const dialled = await dial(present);
+  if (typeof dialled !== "string") return dialled;
+  if (dialled !== "told-handshake-cluster") throw error(dialled);
+  // Tell the replica that the members changed while it was down. If all other members have been replaced, the replica knows nobody
+  // to ask. But it still knows the operator's key, and the operator has the proofs of all changes.
+  for (const { config, proof } of earlierClustersOf(dir, present, id)) {
+    const admin = await dial(config);
+    if (typeof admin === "string") continue;
+    // Earlier releases don't know this request.
+    await admin.ask("succeed", { proof: Buffer.from(proof).toString("base64") }).catch(() => undefined);
+    admin.close();
+    break;
+  }
+  throw error(dialled);
 }
 
 function noAnswer(dir: string, id: number, timeoutMs: number): ClusterError {
@@ -171,17 +162,18 @@ function plainText(said: unknown): string {
     .replaceAll(/\p{Cc}/gu, " ");
 }
 
+const CLOSED = "the connection was closed: it ends or restarts, or a firewall is in the way";
 /** The keys are results of `dialAsOperator`, or values of `LinkStatus.problem`. */
 const REASONS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connection refused: nothing listens at this port",
-  ECONNRESET: "the connection was closed: it ends or restarts, or a firewall is in the way",
+  ECONNRESET: CLOSED,
   ETIMEDOUT: "timeout: its host is down, or a firewall discards the messages",
   ENOTFOUND: "name not found: no name server knows its host",
   EAI_AGAIN: "name not found: no name server answers",
   EHOSTUNREACH: "no way to its host",
   ENETUNREACH: "no way to its network",
   "peer-silent": "it no longer answers: its host is down or has another address, or a firewall discards the messages",
-  "closed-by-peer": "the connection was closed: it ends or restarts, or a firewall is in the way",
+  "closed-by-peer": CLOSED,
   "handshake-timeout": "it accepts connections, but does not answer: it is busy or paused",
   "handshake-signature": "the program at this address cannot prove that it is this replica",
   "told-handshake-version": "it uses another version of the protocol",

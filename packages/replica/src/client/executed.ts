@@ -88,8 +88,8 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
     while (!ended.aborted && !order.isReplaced && config.replicas[id] !== undefined) {
       using admin = await AdminClient.connect(dir, id).catch(() => null);
       const present = admin && (await loadCluster(dir).catch(() => null));
-      if (present !== null && !isSame(present)) return order.replaced();
       if (admin !== null && present !== null) {
+        if (!isSame(present)) return order.replaced();
         using _ = addAbortListener(ended, () => admin.close());
         await new Promise<void>((resolve) => admin.stream("follow", { since }, onAnswer, resolve));
         order.ends(id);

@@ -36,9 +36,7 @@ export function mightTakeEffect(error: unknown): boolean {
  * confirmed changes. To warn the program, all open calls then throw ReplacedError. If no call is open, the next call throws. After that,
  * calls use the new cluster.
  */
-export class FolderClient
-  implements Pick<ClusterClient, "submit" | "check" | "close" | "window" | "reachable" | "config" | "timesAhead">
-{
+export class FolderClient {
   readonly #dir: string;
   #client: ClusterClient;
   #version: string | null;
@@ -115,19 +113,20 @@ export class FolderClient
   async #read(version: string): Promise<void> {
     const { clusterId, earlier } = await loadCluster(this.#dir);
     // After a change of the members, `earlier` has our cluster, and `ClusterClient` moves to the new one by itself.
-    if (clusterId !== this.config.clusterId && !earlier.includes(this.config.clusterId)) {
-      try {
-        const next = await ClusterClient.open(this.#dir);
-        void this.#client.close();
-        this.#client = next;
-        this.#version = version;
-      } finally {
-        // The old cluster won't answer, even if we can't connect to the new one.
-        for (const fail of this.#open) fail(new ReplacedError(this.#dir, clusterId, true));
-      }
-      throw new ReplacedError(this.#dir, clusterId, false);
+    if ([clusterId, ...earlier].includes(this.config.clusterId)) {
+      this.#version = version;
+      return;
     }
-    this.#version = version;
+    try {
+      const next = await ClusterClient.open(this.#dir);
+      void this.#client.close();
+      this.#client = next;
+      this.#version = version;
+    } finally {
+      // The old cluster won't answer, even if we can't connect to the new one.
+      for (const fail of this.#open) fail(new ReplacedError(this.#dir, clusterId, true));
+    }
+    throw new ReplacedError(this.#dir, clusterId, false);
   }
 }
 

@@ -10,7 +10,7 @@ import { ClusterPaths } from "../cluster/paths.js";
 import { serviceInUse } from "../cluster/service.js";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
 import { type Lock, takeLock } from "../processes/lock.js";
-import { decodeText, jsonOf, namesIn, natural, numbersIn, openFile, readJson, textIfThere } from "../text.js";
+import { decodeText, jsonOf, namesIn, natural, numbersIn, openFile, readAs, readJson, textIfThere } from "../text.js";
 
 /** Where a client gets its identity from. */
 export interface ClientHome {
@@ -130,8 +130,8 @@ export function homeInFile(path: string): ClientHome & { readonly usage: string 
   if (file === null) throw bad(path, "is not a client file; make one in the operator's folder with: bft client add <name>");
   if (isPublic) throw bad(path, `contains a secret key, but all users can read it; run: chmod 600 ${shellWord(path)}`);
   const { name, id, cluster, key, usage, protocol } = file;
-  const parsed = v.safeParse(v.object({ protocol: v.string() }), cluster);
-  if (protocol !== null && parsed.success) addProtocol(parsed.output.protocol, defaultExportOf(protocol, path) as OwnProtocol);
+  const named = readAs(v.object({ protocol: v.string() }), cluster);
+  if (protocol !== null && named !== null) addProtocol(named.protocol, defaultExportOf(protocol, path) as OwnProtocol);
   const config = parseClusterConfig(cluster);
   if ("problem" in config) throw bad(path, `does not fit this release of bft (${config.problem})`);
   const secret = parseKeyFile(path, JSON.stringify(key));

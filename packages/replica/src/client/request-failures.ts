@@ -2,7 +2,7 @@ import { listed, requestText, sum, utf8Length } from "@bft/core";
 import { type ClusterConfig, rulesForClients } from "../cluster/config.js";
 import { isRemote } from "../cluster/paths.js";
 import { ClusterError, dirFlag } from "../errors.js";
-import { type RunningReplica, replicaProcess } from "../processes/process-file.js";
+import { replicaProcess } from "../processes/process-file.js";
 
 /** A request must fit into one batch. */
 export function whyTooLarge(operations: readonly string[], limits: ClusterConfig["limits"]): string | null {
@@ -18,16 +18,15 @@ export function whyTooLarge(operations: readonly string[], limits: ClusterConfig
   return null;
 }
 
-type State = RunningReplica["state"] | "down" | "elsewhere" | "remote";
-
-const WORDS: Readonly<Record<State, string>> = {
+const WORDS = {
   down: "down",
   paused: "paused",
   starting: "still starting",
   elsewhere: "in another container",
   running: "busy",
   remote: "out of reach",
-};
+} as const;
+type State = keyof typeof WORDS;
 
 interface Unanswered {
   readonly dir: string | null;

@@ -1,4 +1,4 @@
-import { ascending, type MessageBase, type ReplicaId, replicaPrincipal } from "@bft/core";
+import { ascending, type ReplicaId, replicaPrincipal } from "@bft/core";
 import { bindingOf, claimsIn, EvidenceBook } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
@@ -23,12 +23,6 @@ export function crossExamine(dir: string, config: ClusterConfig) {
   const witnesses = new Set<number>();
   /** This count includes messages that are quoted in other messages. */
   let messages = 0;
-  const add = (signer: number, message: MessageBase, payload: Uint8Array, signature: Uint8Array): void => {
-    messages += 1;
-    const binding = bindingOf(message, signer, protocol, replicas);
-    const finding = book.add({ signer, ...binding, payload, tag: { kind: message.kind, payload, signature } });
-    if (finding !== null) proofs.push(finding);
-  };
   const recordings = config.replicas.map(function* ({ id }) {
     const recording = { folder: paths.recording(id), clusterId: config.clusterId, replica: id };
     for (const message of recordedMessages(recording)) yield { ...message, witness: id };
@@ -38,9 +32,14 @@ export function crossExamine(dir: string, config: ClusterConfig) {
     if (signer.role !== "replica" || signer.id >= replicas) continue;
     const decoded = protocol.codec.decode(payload);
     if (!decoded.ok) continue;
-    add(signer.id, decoded.message, payload, signature);
-    for (const claim of claimsIn(decoded.message))
-      if (claim.signerId < replicas) add(claim.signerId, claim.message, claim.payload, claim.signature);
+    const received = { signerId: signer.id, message: decoded.message, payload, signature };
+    for (const { signerId, message, payload, signature } of [received, ...claimsIn(decoded.message)]) {
+      if (signerId >= replicas) continue;
+      messages += 1;
+      const binding = bindingOf(message, signerId, protocol, replicas);
+      const finding = book.add({ signer: signerId, ...binding, payload, tag: { kind: message.kind, payload, signature } });
+      if (finding !== null) proofs.push(finding);
+    }
   }
   return { messages, witnesses: ascending(witnesses), proofs };
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { type ClientMessage, type Ports, type SignedOf, toHex } from "@bft/core";
-import { type ProofRefusal, type ProofVerdict, type SignedBytes, verifyProof } from "@bft/core/evidence";
+import { type ProofRefusal, type ProofVerdict, verifyProof } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
 import { type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
@@ -17,7 +17,7 @@ export const PROOF_BYTES_MAX = 24 << 20;
 const base64 = v.pipe(
   v.string(),
   v.check((text) => Buffer.from(text, "base64").toString("base64") === text, "expected base64"),
-  v.transform((text) => new Uint8Array(Buffer.from(text, "base64"))),
+  v.transform((text): Uint8Array => new Uint8Array(Buffer.from(text, "base64"))),
 );
 const signedBytes = v.object({ kind: v.string(), payload: base64, signature: base64 });
 
@@ -36,12 +36,7 @@ export type ProofFileVerdict =
   | Extract<ProofVerdict, { ok: true }>
   | { readonly ok: false; readonly reason: ProofRefusal | "too-large" | "not-a-proof-file" | "other-cluster" };
 
-export interface FoundProof {
-  readonly accused: number;
-  readonly rule: string;
-  readonly first: SignedBytes & { readonly kind: string };
-  readonly second: SignedBytes & { readonly kind: string };
-}
+export type FoundProof = Readonly<Omit<v.InferOutput<typeof proofFileSchema>, "version" | "clusterId" | "protocol">>;
 
 export function proofText({ accused, rule, first, second }: FoundProof, { clusterId, protocol }: ClusterConfig): string {
   const part = ({ kind, payload, signature }: FoundProof["first"]) => ({

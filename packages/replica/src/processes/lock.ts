@@ -25,7 +25,7 @@ export type ProcessIdentity = v.InferOutput<typeof identitySchema>;
 
 const CONTAINER = containerOfSelf();
 
-type FoundProcess = Readonly<{ started: ProcessIdentity["started"]; paused: boolean }>;
+type FoundProcess = Readonly<{ started: string; paused: boolean }>;
 
 export interface Lock extends Disposable {
   /** If you rewrite the lock file, include these fields. */
@@ -115,15 +115,16 @@ export function takeLock(path: string, more: object = {}): Lock | null {
   return null;
 }
 
-export function lockHolder(path: string): ProcessIdentity | null {
-  return livingHolder(path, textIfThere(path) ?? "");
+export function lockHolder(path: string, text = textIfThere(path) ?? ""): ProcessIdentity | null {
+  const holder = readJson(identitySchema, text);
+  return holder !== null && lookUpWriter(path, holder) !== null ? holder : null;
 }
 
 function take(path: string, own: string): boolean {
   if (create(path, own)) return true;
   const found = textIfThere(path);
   if (found === null) return create(path, own);
-  if (livingHolder(path, found) !== null) return false;
+  if (lockHolder(path, found) !== null) return false;
   const { socket } = readJson(identitySchema, found) ?? {};
   // Several processes might try to replace the abandoned lock. A second lock lets only one do so at a time.
   const removal = `${path}.${sha256(Buffer.from(found)).slice(0, 16)}`;
@@ -142,11 +143,6 @@ function create(path: string, text: string): boolean {
   using unfinished = unfinishedFor(path);
   writeFileSync(unfinished.path, text, { mode: 0o600 });
   return ignoring(["EEXIST"], () => linkSync(unfinished.path, path)) !== null;
-}
-
-function livingHolder(path: string, text: string): ProcessIdentity | null {
-  const holder = readJson(identitySchema, text);
-  return holder !== null && lookUpWriter(path, holder) !== null ? holder : null;
 }
 
 /** The system accepts connections to this socket even while this process is paused or busy. */

@@ -142,17 +142,16 @@ export async function stopReplica(dir: string, id: number, others: "go-on" | "st
   return true;
 }
 
-export function signalReplica(dir: string, id: number, name: NodeJS.Signals): boolean {
+export function signalReplica(dir: string, id: number, name: NodeJS.Signals): RunningReplica | null {
   const running = replicaHere(dir, id);
   if (running !== null) process.kill(running.pid, name);
-  return running !== null;
+  return running;
 }
 
 /** Waits until the process is gone, so that its port is free and its files no longer change. */
 async function signalAndWait(dir: string, id: number, name: NodeJS.Signals, timeoutMs: number): Promise<boolean> {
-  const running = replicaHere(dir, id);
+  const running = signalReplica(dir, id, name);
   if (running === null) return false;
-  process.kill(running.pid, name);
   const deadline = performance.now() + timeoutMs;
   while (lookUpProcess(running.pid)?.started === running.started) {
     if (performance.now() > deadline)
