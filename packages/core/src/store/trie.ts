@@ -138,6 +138,7 @@ export function trieDelete(node: Snapshot, key: string): Snapshot {
   return filled.length === 1 ? (filled[0] as TrieNode) : branch(node.depth, node.sample, slots, node.size - 1);
 }
 
+/** Returns up to `limit` entries with `from <= key < to`, sorted by key. */
 export function trieScan(root: Snapshot, from: string, to: string | null, limit: number): readonly Entry[] {
   const found: Entry[] = [];
 

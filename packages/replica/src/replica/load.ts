@@ -1,15 +1,22 @@
 import { constants, PerformanceObserver } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
-import type { Service } from "@bft/core";
+import { getOrCreate, type Service } from "@bft/core";
 import type { ReplicaStatus } from "../admin/status.js";
 
 export function timedService(service: Service, onExecuted: (ms: number) => void): Service {
   const { builder } = service;
+  const versions = new WeakMap<Service, Service>();
   return {
     name: service.name,
     usage: service.usage,
     migrate: (store, steps) => service.migrate?.(store, steps),
-    builder: builder && { ...builder, serviceOf: (version, code) => timedService(builder.serviceOf(version, code), onExecuted) },
+    builder: builder && {
+      ...builder,
+      serviceOf: (version, code) => {
+        const built = builder.serviceOf(version, code);
+        return getOrCreate(versions, built, () => timedService(built, onExecuted));
+      },
+    },
     execute: (store, operation, context) => {
       const began = performance.now();
       try {

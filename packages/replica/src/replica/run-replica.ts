@@ -192,6 +192,7 @@ class RunningReplica {
     const { id, paths, own, disk, identity } = this.#parts;
     switch (decision.role) {
       case "outdated": {
+        // Somebody has restored an old cluster.json.
         const next = clusterAfter(paths.dir, cluster);
         if (next !== null) return this.enter(next, null);
         const why = `${paths.config} is older than the data of the replicas; restore a newer copy of it`;

@@ -27,6 +27,7 @@ export class ClusterTrace {
   readonly without: (replicas: readonly number[]) => ClusterTrace;
   readonly #cluster: ClusterConfig;
   readonly #paths: ClusterPaths;
+  readonly #traces: readonly TracePlace[];
   readonly #readers: readonly TraceReader[];
   readonly #isOfThisBoot: boolean;
   readonly #omitted: readonly number[];
@@ -46,6 +47,7 @@ export class ClusterTrace {
     this.without = (ids) => new ClusterTrace(dir, cluster, end, window, this.histories, ids);
     this.#cluster = cluster;
     this.#paths = paths;
+    this.#traces = traces;
     this.#omitted = omitted;
     this.hasOneClock = traces.every(({ boot, shiftMs }) => boot === traces[0]?.boot && shiftMs === 0);
     const boot = this.hasOneClock ? (traces[0]?.boot ?? null) : bootId();
@@ -119,7 +121,7 @@ export class ClusterTrace {
   #earlyCrashes(down: ReadonlySet<number>): readonly TraceEvent[] {
     return this.#traces.flatMap(({ folder }, replica) => {
       if (!down.has(replica) || traceSegments(folder, true).length > 0) return [];
-      const at = beginningOf(this.#cluster, this.#traces);
+      const at = beginningOf(this.#traces);
       return Number.isFinite(at) ? { at, kind: "crashed", replica } : [];
     });
   }

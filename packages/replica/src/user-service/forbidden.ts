@@ -24,7 +24,10 @@ export const ALLOWED_IN_REALM: ReadonlySet<string> = new Set(
   ),
 );
 
-/** The build also looks for globals that aren't part of JavaScript, because they deserve a better message than "not defined". */
+/**
+ * The build also looks for globals that aren't part of JavaScript, because they deserve a better message than "not defined".
+ * The bundler handles `require` itself.
+ */
 const FORBIDDEN_IN_SOURCE = [
   ...FORBIDDEN_IN_REALM,
   ...because(DISAGREE, "Math.random crypto performance"),

@@ -10,6 +10,7 @@ const LINE_BYTES_MAX = 65_536;
 /** As in Redis, a program can send only short commands until it has sent the token. */
 const UNTRUSTED = { words: 10, wordBytes: 16_384 } as const;
 
+const PIECES_MAX = 64;
 const [CR, LF, STAR, DOLLAR] = [0x0d, 0x0a, 0x2a, 0x24];
 
 /** After this error, the parser cannot tell where the next command begins. So the connection must end. */
@@ -20,21 +21,20 @@ export class ProtocolError extends Error {
 export type Words = readonly Buffer[] | "too-large";
 
 export class CommandParser {
-  #unparsed: Buffer = Buffer.alloc(0);
+  /** The data that has not been parsed yet. It stays in pieces, because joining them on each arrival would copy it again and again. */
+  #pieces: readonly Buffer[] = [];
+  bytes = 0;
   #hasBegun = false;
   readonly #commands = this.#read();
   isTrusted = false;
-
-  get bytes(): number {
-    return this.#unparsed.length;
-  }
 
   get isInside(): boolean {
     return this.#hasBegun || this.bytes > 0;
   }
 
   push(chunk: Buffer): void {
-    this.#unparsed = this.bytes === 0 ? chunk : Buffer.concat([this.#unparsed, chunk]);
+    this.#pieces = [...(this.#pieces.length < PIECES_MAX ? this.#pieces : [this.#joined()]), chunk];
+    this.bytes += chunk.length;
   }
 
   next(): Words | null {
@@ -88,9 +88,12 @@ export class CommandParser {
   }
 
   *#line(): Generator<null, Buffer> {
+    let end = this.#joined().indexOf(LF);
     // Allow one more byte, because the line can end with CR and LF.
-    while (!this.#unparsed.includes(LF) && this.bytes <= LINE_BYTES_MAX + 1) yield null;
-    const end = this.#unparsed.indexOf(LF);
+    while (end < 0 && this.bytes <= LINE_BYTES_MAX + 1) {
+      yield null;
+      end = this.#joined().indexOf(LF);
+    }
     const line = this.#take(end + 1);
     const length = line[end - 1] === CR ? end - 1 : end;
     if (end < 0 || length > LINE_BYTES_MAX) throw new ProtocolError("too big inline request");
@@ -98,9 +101,17 @@ export class CommandParser {
   }
 
   #take(length: number): Buffer {
-    const taken = this.#unparsed.subarray(0, length);
-    this.#unparsed = this.#unparsed.subarray(length);
-    return taken;
+    const all = this.#joined();
+    this.#pieces = [all.subarray(length)];
+    this.bytes = Math.max(0, this.bytes - length);
+    return all.subarray(0, length);
+  }
+
+  #joined(): Buffer {
+    const [first = Buffer.alloc(0), ...others] = this.#pieces;
+    const all = others.length === 0 ? first : Buffer.concat(this.#pieces);
+    this.#pieces = [all];
+    return all;
   }
 }
 

@@ -56,6 +56,7 @@ type Decimal = bigint | OperationResult;
 function adding(read: (text: string) => Decimal) {
   return (store: Store, key: string, by: string) => {
     const [before, amount] = [read(store.get(key) ?? "0"), read(by)];
+    // As in Redis, this refusal comes before the others.
     if (amount === NO_FLOAT) return amount;
     if (typeof before !== "bigint") return before;
     if (typeof amount !== "bigint") return amount;
