@@ -1,10 +1,7 @@
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 
-const NOT_A_DIGIT = 255;
-const DIGITS = Uint8Array.from({ length: 128 }, (_, code) => {
-  const value = "0123456789abcdef".indexOf(String.fromCharCode(code).toLowerCase());
-  return value < 0 ? NOT_A_DIGIT : value;
-});
+/** The value of each ASCII character as a hexadecimal digit, or -1. */
+const DIGITS = Int8Array.from({ length: 128 }, (_, code) => "0123456789abcdef".indexOf(String.fromCharCode(code).toLowerCase()));
 
 export function toHex(bytes: Uint8Array): string {
   let hex = "";
@@ -22,9 +19,9 @@ export function fromHex(hex: string): Uint8Array {
 export function writeHex(target: Uint8Array, at: number, hex: string): void {
   let valid = hex.length % 2 === 0;
   for (let i = 0; i + 1 < hex.length; i += 2) {
-    const high = DIGITS[hex.charCodeAt(i)] ?? NOT_A_DIGIT;
-    const low = DIGITS[hex.charCodeAt(i + 1)] ?? NOT_A_DIGIT;
-    if (high === NOT_A_DIGIT || low === NOT_A_DIGIT) valid = false;
+    const high = DIGITS[hex.charCodeAt(i)] ?? -1;
+    const low = DIGITS[hex.charCodeAt(i + 1)] ?? -1;
+    if (high < 0 || low < 0) valid = false;
     target[at + (i >> 1)] = (high << 4) | low;
   }
   if (!valid) throw new RangeError(`expected hexadecimal digits, got "${hex.slice(0, 80)}"`);

@@ -25,13 +25,7 @@ export const CHECKPOINT = mutantsOf("pbft", [
     name: "log-kept",
     section: "§4.3",
     what: "keeps the log below a stable checkpoint",
-    breaks: {
-      Log: {
-        advance: () => (log, low) => {
-          log.low = low;
-        },
-      },
-    },
+    breaks: { Log: { discard: () => () => undefined } },
   },
   {
     name: "checkpoint-votes-without-window",
@@ -56,9 +50,9 @@ export const CHECKPOINT = mutantsOf("pbft", [
     section: "§4.3 (we differ)",
     what: "computes the digest of a checkpoint from a later state",
     breaks: {
-      digestCheckpoints: (digestCheckpoints) => (r, most) => {
+      digestCheckpoints: (digestCheckpoints) => (r) => {
         r.undigested = r.undigested.map(({ seq }) => ({ seq, root: r.state.snapshot() }));
-        return digestCheckpoints(r, most);
+        return digestCheckpoints(r);
       },
     },
   },

@@ -165,12 +165,14 @@ export const INDEPENDENT_PBFT = mutantsOf("pbft", [
       "A lying primary leaves out one client and serves the others without a pause, and no backup ever times out: fairness breaks.",
     breaks: {
       executeNext: (executeNext) => (r) => {
-        const { batchesWithWork } = r;
+        const { hasWorked } = r.patience;
+        r.patience.hasWorked = false;
         const hasExecuted = executeNext(r);
-        if (r.batchesWithWork > batchesWithWork) {
+        if (r.patience.hasWorked) {
           r.patience.timedFor = null;
           r.pool.clearProposed();
         }
+        r.patience.hasWorked ||= hasWorked;
         return hasExecuted;
       },
     },

@@ -113,7 +113,7 @@ export const NORMAL_CASE = mutantsOf("pbft", [
     name: "no-high-water-mark",
     section: "§4.2",
     what: "accepts sequence numbers above the window",
-    breaks: { Log: { high: () => () => Number.MAX_SAFE_INTEGER } },
+    breaks: { ReplicaState: { high: () => () => Number.MAX_SAFE_INTEGER } },
   },
   {
     name: "gaps-jumped",

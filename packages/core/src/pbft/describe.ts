@@ -4,7 +4,7 @@ import { carriedBatch, readBatch, slotOf } from "../replication/batch.js";
 import type { CarriedBatch } from "../replication/protocol.js";
 import type { Statement, ViewChangeClaim } from "../trace/statements.js";
 import { tellingOf } from "../trace/telling.js";
-import { batchOf, matching, type Slot } from "./log.js";
+import { matching, type Slot } from "./log.js";
 import type { Claimed, PbftMessage, ViewChange, Vote } from "./messages.js";
 import type { ReplicaState } from "./state.js";
 
@@ -16,7 +16,6 @@ export function inspect(r: ReplicaState): MachineStatus {
   return {
     ...status,
     viewChange: r.inView ? null : { view: r.view, votes: wants.flatMap((each) => (each.view === r.view ? each.replica : [])) },
-    highWaterMark: r.log.high,
     wants,
     checkpointVotes: [...r.checkpointVotes]
       .sort(([a], [b]) => a - b)
@@ -52,11 +51,11 @@ export function memory(r: ReplicaState): unknown {
 function slotStatus(r: ReplicaState, slot: Slot): SlotStatus {
   const { committed } = slot;
   // Prefer the committed batch. A lying primary might have proposed another one to this replica.
-  const digest = committed?.batch.digest ?? slot.prePrepare?.message.digest ?? null;
-  const batch = { digest, summary: digest === null ? undefined : batchOf(slot, digest)?.summary };
+  const digest = committed?.batch.digest ?? slot.digest ?? null;
+  const batch = { digest, summary: digest === null ? undefined : slot.batchWith(digest)?.summary };
   // Show the votes from the view in which the batch committed. Later views can contain new votes for it (§4.4).
   const isEarlier = committed !== null && committed.view !== r.view;
-  const proposal = isEarlier || slot.prePrepare?.message.digest !== digest ? null : slot.prePrepare;
+  const proposal = isEarlier || slot.digest !== digest ? null : slot.prePrepare;
   // After a restart, only the certificate contains the other replicas' votes.
   const current = proposal !== null && slot.phase.name === "prepared" ? slot.certificate : null;
   const certificate = isEarlier ? committed.prepared : current;
@@ -83,7 +82,7 @@ function signersOf(votes: readonly (Signed<Vote> | null)[]): number[] {
   return votes.flatMap((vote) => vote?.signer.id ?? []);
 }
 
-export function statementOf(message: PbftMessage): Statement {
+function statementOf(message: PbftMessage): Statement {
   switch (message.kind) {
     case "pre-prepare":
     case "prepare":

@@ -1,5 +1,4 @@
 export { Batch, makeBatch, readBatch } from "../replication/batch.js";
-export { statementOf } from "./describe.js";
 export type { DropReason } from "./drop-reasons.js";
 export * from "./messages.js";
 export { PBFT } from "./protocol.js";

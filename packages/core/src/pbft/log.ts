@@ -1,12 +1,13 @@
 import type { Digest, ReplicaId, SeqNum, View } from "../ids.js";
 import type { Signed } from "../machine.js";
+import type { Checkpointing } from "../recovery/replica.js";
 import type { Batch } from "../replication/batch.js";
 import { type Claimed, type ClaimedCertificate, type Commit, claimOf, type PrePrepare, type Prepare } from "./messages.js";
 
 /** The progress of a sequence number in the current view (§4.2). */
 export type Phase =
   | { readonly name: "empty" }
-  /** The batch is missing, or waits in `unproven` until its clients' signatures are trusted (hardening/vouching.ts). */
+  /** The batch is missing, or waits in `unproven` until its clients' signatures are trusted (hardening/pre-prepares.ts). */
   | { readonly name: "proposed"; readonly prePrepare: Signed<PrePrepare>; readonly unproven: Batch | null }
   /** The pre-prepare and its batch are accepted. A backup has sent its prepare, if it may vote (`enterPrePrepared`). */
   | { readonly name: "pre-prepared"; readonly prePrepare: Signed<PrePrepare> }
@@ -35,7 +36,7 @@ export class Slot {
   readonly batches = new Map<Digest, Batch>();
   /** For each missing batch: the number of status intervals in which this replica has asked for it in this view. */
   readonly asked = new Map<Digest, number>();
-  /** Replicas that voted for another digest, and were shown the pre-prepare (hardening/cross-check.ts). */
+  /** Replicas that voted for another digest, and were shown the pre-prepare (`showPrePrepare`). */
   readonly shown = new Set<ReplicaId>();
   /** Replicas that contradicted themselves in this slot. Each is reported once. */
   readonly accused = new Set<ReplicaId>();
@@ -50,6 +51,19 @@ export class Slot {
 
   get unproven(): Batch | null {
     return this.phase.name === "proposed" ? this.phase.unproven : null;
+  }
+
+  /** `digest` and `batch` are those of the pre-prepare. */
+  get digest(): Digest | undefined {
+    return this.prePrepare?.message.digest;
+  }
+
+  get batch(): Batch | undefined {
+    return this.digest === undefined ? undefined : this.batchWith(this.digest);
+  }
+
+  batchWith(digest: Digest): Batch | undefined {
+    return this.batches.get(digest) ?? (this.committed?.batch.digest === digest ? this.committed.batch : undefined);
   }
 }
 
@@ -72,26 +86,21 @@ export function committedBy({ commits }: Slot, digest: Digest, quorum: number): 
   return votes.length >= quorum ? votes.map(claimOf) : null;
 }
 
+type WaterMarks = Pick<Checkpointing, "stable" | "high">;
+
 /** The slots between the water marks h and H (§4.3). */
 export class Log {
   readonly #slots = new Map<SeqNum, Slot>();
-  readonly #window: number;
-  /** h: the latest stable checkpoint. */
-  low = 0 as SeqNum;
+  readonly #marks: WaterMarks;
 
-  constructor(window: number) {
-    this.#window = window;
-  }
-
-  /** H = h + L. */
-  get high(): SeqNum {
-    return (this.low + this.#window) as SeqNum;
+  constructor(marks: WaterMarks) {
+    this.#marks = marks;
   }
 
   slot(seq: SeqNum): Slot | null {
     const known = this.#slots.get(seq);
     if (known !== undefined) return known;
-    if (seq <= this.low || seq > this.high) return null;
+    if (seq <= this.#marks.stable.seq || seq > this.#marks.high) return null;
     const slot = new Slot(seq);
     this.#slots.set(seq, slot);
     return slot;
@@ -111,7 +120,7 @@ export class Log {
    */
   clearVotes(): void {
     for (const slot of this.#slots.values()) {
-      const needed = [slot.certificate?.prePrepare.message.digest, slot.prePrepare?.message.digest];
+      const needed = [slot.certificate?.prePrepare.message.digest, slot.digest];
       for (const digest of slot.batches.keys()) if (!needed.includes(digest)) slot.batches.delete(digest);
       slot.phase = { name: "empty" };
       slot.asked.clear();
@@ -132,12 +141,7 @@ export class Log {
     }
   }
 
-  advance(low: SeqNum): void {
-    this.low = low;
+  discard(low: SeqNum): void {
     for (const seq of this.#slots.keys()) if (seq <= low) this.#slots.delete(seq);
   }
-}
-
-export function batchOf(slot: Slot, digest: Digest): Batch | undefined {
-  return slot.batches.get(digest) ?? (slot.committed?.batch.digest === digest ? slot.committed.batch : undefined);
 }

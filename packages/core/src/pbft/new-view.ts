@@ -5,9 +5,8 @@ import { startOf } from "../replication/config.js";
 import { epochOf } from "../replication/epochs.js";
 import { isCopy } from "../replication/messages.js";
 import { requestKey } from "../replication/request-pool.js";
-import { isPrepared, trust } from "./certificates.js";
+import { isPrepared, isVoteFor, trust } from "./certificates.js";
 import type { DropReason } from "./drop-reasons.js";
-import { batchOf } from "./log.js";
 import type { Claimed, NewView, PrePrepare, ViewChange } from "./messages.js";
 import type { ReplicaState } from "./state.js";
 
@@ -19,10 +18,7 @@ export function proofOfMin(V: ViewChanges): ViewChange {
   return V.map(({ message }) => message).reduce((best, each) => (each.stableSeq > best.stableSeq ? each : best));
 }
 
-/**
- * min-s of §4.4. Unlike in the paper, it is at least the start of the epoch, because all earlier numbers are decided.
- * An epoch starts when a replica that lost its disk joins again (replication/epochs.ts).
- */
+/** min-s of §4.4. Unlike in the paper, it is at least the start of the epoch (replication/epochs.ts): earlier numbers are decided. */
 export function minSeq(r: ReplicaState, V: ViewChanges): SeqNum {
   return Math.max(proofOfMin(V).stableSeq, r.state.epoch.start) as SeqNum;
 }
@@ -68,17 +64,18 @@ export function whyNotValid(r: ReplicaState, message: ViewChange): DropReason | 
 export function checkNewView(r: ReplicaState, { view, viewChanges, prePrepares }: NewView): DropReason | null {
   const signers = new Set(viewChanges.map(({ signerId }) => signerId));
   if (signers.size !== viewChanges.length || signers.size < r.system.quorum) return "new-view-not-a-quorum";
-  if (!viewChanges.every((claim) => claim.message.newView === view)) return "new-view-bad-view-change";
   const unknown = viewChanges.filter((claim) => !isCopy(claim, r.viewChanges.get(claim.signerId as ReplicaId)));
   // Check the signatures of the view-changes before their content, which can contain hundreds of signatures.
-  if (!unknown.every((claim) => isProven(r, claim))) return "new-view-bad-view-change";
-  if (unknown.some(({ message }) => whyNotValid(r, message) !== null)) return "new-view-bad-view-change";
+  const areValid =
+    viewChanges.every(({ message }) => message.newView === view) &&
+    unknown.every((claim) => isProven(r, claim)) &&
+    unknown.every(({ message }) => whyNotValid(r, message) === null);
+  if (!areValid) return "new-view-bad-view-change";
   const O = computeO(r, view, viewChanges);
   const primary = primaryOf(view, r.system);
-  const isRight = ({ signerId, message }: Claimed<PrePrepare>, i: number) =>
-    signerId === primary && message.view === view && message.seq === O[i]?.seq && message.digest === O[i]?.digest;
-  const follows = prePrepares.length === O.length && prePrepares.every((claim, i) => isRight(claim, i) && isProven(r, claim));
-  return follows ? null : "new-view-wrong-pre-prepares";
+  const isRight = (claim: Claimed<PrePrepare>, i: number) =>
+    claim.signerId === primary && isVoteFor(claim, O[i] as PrePrepare) && isProven(r, claim);
+  return prePrepares.length === O.length && prePrepares.every(isRight) ? null : "new-view-wrong-pre-prepares";
 }
 
 /** Accepts the pre-prepares in O that are inside the window (§4.4). Higher ones must wait until the window moves. */
@@ -92,6 +89,6 @@ export function acceptProposals(r: ReplicaState): void {
     if (digest === r.nullBatch.digest) slot.batches.set(digest, r.nullBatch);
     // This replica will not execute this number again. So if requests of this batch still wait, they must stay free for another batch.
     if (seq <= r.lastExecuted) continue;
-    for (const request of batchOf(slot, digest)?.commands ?? []) r.pool.markProposed(requestKey(request));
+    for (const request of slot.batch?.commands ?? []) r.pool.markProposed(requestKey(request));
   }
 }

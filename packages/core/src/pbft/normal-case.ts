@@ -3,14 +3,18 @@ import { invariant } from "../invariant.js";
 import type { Signed } from "../machine.js";
 import { requestsAreProven, waitForVouchers } from "../recovery/vouching.js";
 import { type Batch, makeBatch } from "../replication/batch.js";
+import { executeRequests, repliedTo, reply } from "../replication/requests.js";
+import { endsEpoch } from "../replication/succession.js";
 import { readableBatch, trust } from "./certificates.js";
 import type { DropReason } from "./drop-reasons.js";
 import { hasRoom } from "./hardening/budget.js";
-import { showPrePrepare } from "./hardening/cross-check.js";
+import { enterEpoch, mayEndEpoch } from "./hardening/catch-up.js";
+import { lateRequests, noteWork } from "./hardening/patience.js";
+import { refuseUnsigned, showPrePrepare, takeVouched } from "./hardening/pre-prepares.js";
 import { fetchCommittedElsewhere } from "./hardening/retransmission.js";
-import { refuseUnsigned, takeVouched } from "./hardening/vouching.js";
-import { batchOf, committedBy, prepared, type Slot } from "./log.js";
-import { type ClaimedCertificate, type Commit, claimOf, type PrePrepare, type Prepare, type Vote } from "./messages.js";
+import { type CommittedBatch, committedBy, prepared, type Slot } from "./log.js";
+import type { ClaimedCertificate, Commit, PbftRecord, PrePrepare, Prepare, Request, Vote } from "./messages.js";
+import { claimOf } from "./messages.js";
 import type { ReplicaState } from "./state.js";
 
 /** Votes count only in the current view and between the water marks. The primary pre-prepares, and backups prepare (§4.2). */
@@ -18,8 +22,8 @@ export function reasonToDropVote(r: ReplicaState, vote: Vote, from: ReplicaId): 
   if (vote.view < r.view) return "view-old";
   if (vote.view > r.view) return "view-ahead";
   // Unlike in the paper (§4.4), h moves to min-s only once this replica has the state at min-s. So h can be lower than min-s.
-  if (vote.seq <= Math.max(r.log.low, r.minSeq)) return "below-window";
-  if (vote.seq > r.log.high) return "above-window";
+  if (vote.seq <= Math.max(r.stable.seq, r.minSeq)) return "below-window";
+  if (vote.seq > r.high) return "above-window";
   if (vote.kind === "pre-prepare") {
     if (from !== r.primary) return "pre-prepare-not-from-primary";
     if (!r.inView) return "view-change-in-progress";
@@ -31,14 +35,14 @@ export function reasonToDropVote(r: ReplicaState, vote: Vote, from: ReplicaId): 
 
 /** Drops repeated and needless votes. A replica's first contradictory vote passes, because it proves a lie. */
 function reasonToDropLateVote(slot: Slot, from: ReplicaId, vote: Vote): DropReason | null {
-  const { phase, prePrepare, committed } = slot;
+  const { phase, digest, committed } = slot;
   const earlier = earlierVote(slot, from, vote);
   if (earlier !== null) {
     if (earlier.message.digest !== vote.digest) return slot.accused.has(from) ? "conflicting-vote" : null;
     // If the first pre-prepare came without its batch, this copy might bring the batch.
     return vote.kind === "pre-prepare" && phase.name === "proposed" && phase.unproven === null ? null : "duplicate";
   }
-  if (phase.name !== "prepared" || vote.digest !== prePrepare?.message.digest) return null;
+  if (phase.name !== "prepared" || vote.digest !== digest) return null;
   if (committed !== null) return "already-committed";
   return vote.kind === "prepare" ? "already-prepared" : null;
 }
@@ -53,10 +57,8 @@ export function onPrePrepare(r: ReplicaState, signed: Signed<PrePrepare>, from: 
   const { message, attachment } = signed;
   const slot = r.log.slot(message.seq);
   if (slot === null || provesLie(r, slot, from, signed)) return;
-  const known = batchOf(slot, message.digest);
-  if (known !== undefined) slot.batches.set(known.digest, known);
   // A resent pre-prepare omits a large batch, which this replica then fetches (hardening/retransmission.ts).
-  if (known !== undefined || attachment === null) return acceptPrePrepare(r, slot, signed, null);
+  if (attachment === null || slot.batchWith(message.digest)) return acceptPrePrepare(r, slot, signed, null);
   if (!hasRoom(r, message.seq, attachment)) return r.drop(signed.signer, "pre-prepare", "no-room");
   const batch = readableBatch(r, message.digest, attachment);
   if (typeof batch === "string") return r.drop(signed.signer, "pre-prepare", batch);
@@ -94,7 +96,7 @@ function provesLie(r: ReplicaState, slot: Slot, from: ReplicaId, signed: Signed<
 /** The primary assigns the next sequence number to waiting requests, if the pipeline and the window have room (§4.2). */
 export function propose(r: ReplicaState): void {
   if (!r.isPrimary || !r.inView || r.abstaining) return;
-  while (r.lastAssigned - r.lastExecuted < r.config.pipelineDepth && r.lastAssigned < r.log.high) {
+  while (r.lastAssigned - r.lastExecuted < r.config.pipelineDepth && r.lastAssigned < r.high) {
     const requests = r.pool.take(r.lastAssigned > r.lastExecuted);
     if (requests.length === 0) return;
     const batch = makeBatch(requests.map(claimOf), r.ports);
@@ -111,9 +113,9 @@ export function propose(r: ReplicaState): void {
 
 /** Enters each phase whose condition now holds, in order (§4.2). */
 export function advanceSlot(r: ReplicaState, slot: Slot): void {
-  if (!r.inView || slot.prePrepare === null) return;
+  if (!r.inView) return;
   takeVouched(r, slot);
-  const batch = batchOf(slot, slot.prePrepare.message.digest);
+  const { batch } = slot;
   if (batch === undefined) return;
   if (slot.phase.name === "proposed") enterPrePrepared(r, slot, slot.phase.prePrepare, batch);
   const certificate = slot.phase.name === "pre-prepared" ? prepared(slot, r.system.quorum) : null;
@@ -128,16 +130,21 @@ export function advanceSlot(r: ReplicaState, slot: Slot): void {
 export function enterPrePrepared(r: ReplicaState, slot: Slot, prePrepare: Signed<PrePrepare>, batch: Batch): void {
   const { view, seq, digest } = prePrepare.message;
   invariant(r.inView && view === r.view, "a replica accepts pre-prepares only in their own view");
-  invariant(r.log.low < seq && seq <= r.log.high, "a replica accepts pre-prepares only between the water marks");
+  invariant(r.stable.seq < seq && seq <= r.high, "a replica accepts pre-prepares only between the water marks");
   slot.phase = { name: "pre-prepared", prePrepare };
   // Store the batch in `batches` even if `slot.committed` has it, because a later view can propose it again.
   slot.batches.set(digest, batch);
   r.save({ kind: "accepted", prePrepare: claimOf(prePrepare), batch: batch.bytes }, { sync: r.isPrimary });
-  if (r.abstaining || r.isPrimary || mightHavePrepared(r, seq)) return;
-  invariant((slot.prepares.get(r.self)?.message.digest ?? digest) === digest, "a backup prepares one batch per view and number");
-  const prepare = r.sign<Prepare>({ ...prePrepare.message, kind: "prepare" });
-  slot.prepares.set(r.self, prepare);
-  r.broadcast(prepare);
+  if (!r.isPrimary && !mightHavePrepared(r, seq)) castVote(r, slot.prepares, { ...prePrepare.message, kind: "prepare" });
+}
+
+function castVote<V extends Prepare | Commit>(r: ReplicaState, votes: Map<ReplicaId, Signed<V>>, vote: V): void {
+  if (r.abstaining) return;
+  const earlier = votes.get(r.self)?.message ?? vote;
+  invariant(earlier.digest === vote.digest, "a replica votes for one batch per view and number");
+  const signed = r.sign(vote);
+  votes.set(r.self, signed);
+  r.broadcast(signed);
 }
 
 function mightHavePrepared({ forgotten, view }: ReplicaState, seq: SeqNum): boolean {
@@ -152,16 +159,57 @@ export function enterPrepared(r: ReplicaState, slot: Slot, certificate: ClaimedC
   slot.phase = { name: "prepared", prePrepare };
   slot.certificate = certificate;
   r.save({ kind: "prepared", ...certificate });
-  if (r.abstaining) return;
-  const { digest } = prePrepare.message;
-  invariant((slot.commits.get(r.self)?.message.digest ?? digest) === digest, "a replica commits one batch per view and number");
-  const commit = r.sign<Commit>({ ...prePrepare.message, kind: "commit" });
-  slot.commits.set(r.self, commit);
-  r.broadcast(commit);
+  castVote(r, slot.commits, { ...prePrepare.message, kind: "commit" });
 }
 
 /** `committed-local` holds once a prepared slot has a quorum of commits (§4.2). */
 function enterCommitted(r: ReplicaState, slot: Slot, batch: Batch): void {
   const commits = committedBy(slot, batch.digest, r.system.quorum);
   if (commits !== null) slot.committed = { batch, view: r.view, commits, prepared: slot.certificate };
+}
+
+/** §4.2: executes the next batch. Returns false if it has not committed. */
+export function executeNext(r: ReplicaState): boolean {
+  const seq = r.nextToExecute;
+  const slot = r.log.peek(seq);
+  if (slot === null || slot.committed === null || r.state.end !== null) return false;
+  const { batch, view, commits } = slot.committed;
+  const isLast = endsEpoch(r, batch);
+  if (isLast && !mayEndEpoch(r, seq, batch)) return false;
+  const isConfirmed = r.config.macs === true && commits.length === 0;
+  invariant(isConfirmed || commits.length >= r.system.quorum, "only batches that a quorum committed are executed");
+  // If the batch prepared here, an earlier record on this disk contains it, so this record can omit it.
+  // The record then needs no sync either: a quorum has the committed batch on disk, so it would commit again after a power failure.
+  // But replicas discard their votes at a checkpoint and at the end of an epoch (`isLast`). So the records of those batches are synced.
+  const hasPrepared = slot.certificate?.prePrepare.message.digest === batch.digest && !isConfirmed;
+  const sync = !hasPrepared || seq % r.config.checkpointInterval === 0 || isLast;
+  r.save(executedRecord(seq, slot.committed, hasPrepared), { sync });
+  // Count the late requests first, because the execution removes them from the pool.
+  const late = lateRequests(r, batch);
+  const requests = executeBatch(r, seq, batch, repliedTo(r, batch));
+  // Judge the primary's pace only by batches that it proposed in this view.
+  if (hasPrepared && view === r.view) {
+    r.patience.executed += requests.length;
+    r.patience.late += late;
+  }
+  r.emit({ kind: "executed", seq, view, digest: batch.digest, requests });
+  enterEpoch(r);
+  return true;
+}
+
+/** Replies only to the requests in `answered`. A restart repeats executions without any replies. */
+export function executeBatch(r: ReplicaState, seq: SeqNum, batch: Batch, answered: ReadonlySet<Request> = new Set()) {
+  invariant(seq === r.nextToExecute, "batches are executed in the order of their sequence numbers");
+  const executed = executeRequests(r, seq, batch.commands, (request, result) => {
+    if (answered.has(request)) reply(r, r.view, request, result);
+  });
+  r.lastExecuted = seq;
+  batch.pack();
+  if (executed.length > 0) noteWork(r);
+  return executed;
+}
+
+export function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
+  // If the record omits the batch, a restart looks it up by the digest in `commits`. With MACs, `commits` can be empty, so keep the batch.
+  return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

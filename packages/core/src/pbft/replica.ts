@@ -1,4 +1,4 @@
-import type { Principal, ReplicaId, View } from "../ids.js";
+import type { Principal, ReplicaId } from "../ids.js";
 import { invariant } from "../invariant.js";
 import { HAND_OVER_TIMER, type Machine, type Ports } from "../machine.js";
 import { measureDelays } from "../recovery/asking.js";
@@ -17,17 +17,14 @@ import { onFetchSession, refusalOf } from "../replication/requests.js";
 import type { Service } from "../service.js";
 import { inspect, memory } from "./describe.js";
 import type { DropReason } from "./drop-reasons.js";
-import { executeNext } from "./execution.js";
 import { COSTS, payloadBytesMax } from "./hardening/budget.js";
 import * as catchUp from "./hardening/catch-up.js";
-import { mayBeRelayed } from "./hardening/cross-check.js";
-import { enterEpoch } from "./hardening/joining.js";
 import { adjustTimer, onInterval, onViewChangeTimer, VIEW_CHANGE_TIMER } from "./hardening/patience.js";
+import { mayBeRelayed, onVouchTimer, VOUCH_TIMER } from "./hardening/pre-prepares.js";
 import * as retransmission from "./hardening/retransmission.js";
-import { onVouchTimer, VOUCH_TIMER } from "./hardening/vouching.js";
 import { type PbftMessage, type PbftSigned, pbftCodec } from "./messages.js";
 import { acceptProposals } from "./new-view.js";
-import { advanceSlot, onPrePrepare, onVote, propose, reasonToDropVote } from "./normal-case.js";
+import { advanceSlot, executeNext, onPrePrepare, onVote, propose, reasonToDropVote } from "./normal-case.js";
 import { onRequest } from "./request.js";
 import { ReplicaState } from "./state.js";
 import { recover, restate } from "./storage.js";
@@ -63,9 +60,10 @@ export function pbftReplica(
   const r: ReplicaState = new ReplicaState(config, ports, service, {
     timers: { digest: "checkpoint", vouch: VOUCH_TIMER },
     costs: COSTS,
-    status: () => r.sign(retransmission.statusOf(r)),
+    status: () =>
+      r.sign({ kind: "status", view: r.view, inView: r.inView, lastExecuted: r.lastExecuted, stableSeq: r.stable.seq }),
     discard: (stable) => discard(r, stable),
-    enterEpoch: () => enterEpoch(r),
+    enterEpoch: () => catchUp.enterEpoch(r),
     ask: (source) => catchUp.askForCommitted(r, source),
   });
   recover(r, saved);
@@ -82,7 +80,7 @@ export function pbftReplica(
     },
     reasonToDrop: (from, message) => reasonToDrop(r, from, message),
     step(input) {
-      if (input.kind === "start") onStart(r);
+      if (input.kind === "start") onStatusTimer(r, true);
       else if (input.kind === "message") onMessage(r, input.signed, input.via);
       else onTimer(r, input.timer);
       advance(r);
@@ -129,39 +127,30 @@ function onMessage(r: ReplicaState, received: PbftSigned, via: Principal): void 
 /** Discards the log up to a stable checkpoint (§4.3). */
 function discard(r: ReplicaState, checkpoint: StableCheckpoint): void {
   catchUp.keepBatches(r, checkpoint);
-  r.log.advance(checkpoint.seq);
+  r.log.discard(checkpoint.seq);
   // Some pre-prepares in O might have been beyond the window until now (§4.4).
   acceptProposals(r);
   if (r.lastAssigned < r.lastExecuted) r.lastAssigned = r.lastExecuted;
 }
 
 function onTimer(r: ReplicaState, timer: string): void {
-  if (timer === VIEW_CHANGE_TIMER) giveUp(r, onViewChangeTimer(r));
+  if (timer === VIEW_CHANGE_TIMER) viewChange.giveUp(r, onViewChangeTimer(r));
   if (timer === VOUCH_TIMER) onVouchTimer(r);
   if (timer === HAND_OVER_TIMER) viewChange.handOver(r);
-  if (timer === retransmission.STATUS_TIMER) {
-    onStatusTimer(r);
-    giveUp(r, onInterval(r));
-    driveCatchUp(r);
-    driveTransfer(r);
-    measureDelays(r, retransmission.lastUsed(r));
-  }
+  if (timer === retransmission.STATUS_TIMER) onStatusTimer(r, false);
 }
 
-function onStart(r: ReplicaState): void {
-  onStatusTimer(r);
-  measureDelays(r, retransmission.lastUsed(r));
-}
-
-function onStatusTimer(r: ReplicaState): void {
+function onStatusTimer(r: ReplicaState, isStart: boolean): void {
   retransmission.onStatusTimer(r);
   viewChange.prepareNewView(r);
   askToJoin(r);
   catchUp.tellEndOfEpoch(r);
-}
-
-function giveUp(r: ReplicaState, because: string | null): void {
-  if (because !== null) viewChange.startViewChange(r, (r.view + 1) as View, because);
+  if (!isStart) {
+    viewChange.giveUp(r, onInterval(r));
+    driveCatchUp(r);
+    driveTransfer(r);
+  }
+  measureDelays(r, retransmission.lastUsed(r));
 }
 
 function advance(r: ReplicaState): void {
@@ -189,9 +178,8 @@ function advanceSlots(r: ReplicaState): void {
 
 /** A failed invariant stops the replica. So no message may break these invariants, even if more than f replicas lie. */
 function checkInvariants(r: ReplicaState): void {
-  invariant(r.log.low === r.stable.seq, "h is the last stable checkpoint");
-  invariant(r.lastExecuted >= r.log.low, "the state at the stable checkpoint was executed or fetched");
-  invariant(r.lastExecuted <= r.log.high, "nothing above H was executed");
+  invariant(r.lastExecuted >= r.stable.seq, "the state at the stable checkpoint was executed or fetched");
+  invariant(r.lastExecuted <= r.high, "nothing above H was executed");
   const isSigned = r.stable.certificate.length >= r.system.quorum;
   invariant(isSigned || r.stable.seq === 0 || r.stable.seq === startOf(r.config), "a quorum signed the stable checkpoint");
   const { number } = r.state.epoch;

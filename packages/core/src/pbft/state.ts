@@ -19,7 +19,7 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   view = 0 as View;
   /** False from this replica's view-change until it accepts the new-view (§4.4). */
   inView = true;
-  readonly log = new Log(this.window);
+  readonly log: Log = new Log(this);
   lastAssigned = 0 as SeqNum;
 
   readonly viewChanges = new Map<ReplicaId, Signed<ViewChange>>();
@@ -37,8 +37,6 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   override readonly catchUp = new CatchUp();
   /** The service steps that fast reads have used in this status interval (hardening/budget.ts). */
   reads = { steps: 0, byClient: new Map<ClientId, number>() };
-  /** The number of executed batches with at least one new request. */
-  batchesWithWork = 0;
   /** The highest number that prepared before a restart. Until this replica has executed it, a fast read could return old data. */
   preparedBefore = 0 as SeqNum;
   /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
@@ -71,11 +69,10 @@ export class Patience {
   timedIn = 0 as View;
   failedViews = 0;
   calmIntervals = 0;
-  /** `ReplicaState.batchesWithWork` when this view began. */
-  batchesBeforeView = 0;
   wasUpToDate = true;
-  /** `ReplicaState.batchesWithWork` at the last call of `isIdle`. */
-  batchesWithWork = 0;
+  /** Whether a request was executed in this view, and since the last call of `isIdle`. */
+  hasViewWorked = false;
+  hasWorked = false;
   /** The requests that were executed since the primary was last judged, and how many of them were late. */
   executed = 0;
   late = 0;

@@ -5,11 +5,10 @@ import { type Batch, readBatch } from "../replication/batch.js";
 import { epochOf } from "../replication/epochs.js";
 import { INTERVAL_TOO_SMALL, RecoveryError, type SavedState } from "../replication/replica-base.js";
 import { trust } from "./certificates.js";
-import { executeBatch } from "./execution.js";
-import { enterEpoch } from "./hardening/joining.js";
-import { batchOf, type CommittedBatch, type Slot } from "./log.js";
+import { enterEpoch } from "./hardening/catch-up.js";
+import type { Slot } from "./log.js";
 import { claimOf, type PbftRecord, recordCodec } from "./messages.js";
-import { enterPrePrepared, enterPrepared } from "./normal-case.js";
+import { enterPrePrepared, enterPrepared, executeBatch, executedRecord } from "./normal-case.js";
 import type { ReplicaState } from "./state.js";
 import { installNewView, leaveView } from "./view-change.js";
 
@@ -30,7 +29,7 @@ export function recover(r: ReplicaState, saved: SavedState): void {
   r.noteLoss(saved, AMNESIA);
   if (saved.powerFailed === true && r.inView) {
     // No forgotten prepare is above H, because the replica syncs each stable checkpoint before H moves.
-    r.forgotten = { view: r.view, seq: r.log.high };
+    r.forgotten = { view: r.view, seq: r.high };
     r.save({ kind: "prepares-forgotten", ...r.forgotten });
   }
   endRecovery(r);
@@ -38,11 +37,11 @@ export function recover(r: ReplicaState, saved: SavedState): void {
 
 /** A restarted primary continues after this number, because it must not assign a number twice in a view (§4.2). */
 function lastProposed(slots: readonly Slot[]): SeqNum {
-  return Math.max(0, ...slots.map(({ seq, prePrepare }) => (prePrepare === null ? 0 : seq))) as SeqNum;
+  return slots.findLast(({ prePrepare }) => prePrepare !== null)?.seq ?? (0 as SeqNum);
 }
 
 function lastPrepared(slots: readonly Slot[]): SeqNum {
-  return Math.max(0, ...slots.map(({ seq, certificate }) => (certificate === null ? 0 : seq))) as SeqNum;
+  return slots.findLast(({ certificate }) => certificate !== null)?.seq ?? (0 as SeqNum);
 }
 
 function replay(r: ReplicaState, record: PbftRecord): void {
@@ -54,7 +53,7 @@ function replay(r: ReplicaState, record: PbftRecord): void {
       return executeAgain(r, record);
     case "batch": {
       const digest = r.ports.hash(record.batch);
-      slotAgain(r, record.seq)?.batches.set(digest, batchIn(record.batch, record.seq, digest));
+      slotAgain(r, record.seq)?.batches.set(digest, batchIn(r, record, digest));
       return;
     }
     case "stable":
@@ -72,8 +71,7 @@ function replay(r: ReplicaState, record: PbftRecord): void {
       return;
     case "decided": {
       const slot = slotAgain(r, record.seq);
-      const batch = batchIn(record.batch, record.seq, r.ports.hash(record.batch));
-      if (slot !== null) slot.committed = { batch, view: record.view, commits: [], prepared: null };
+      if (slot !== null) slot.committed = { batch: batchIn(r, record), view: record.view, commits: [], prepared: null };
       r.catchUp.writtenEnd = record.seq;
     }
   }
@@ -84,7 +82,7 @@ function replay(r: ReplicaState, record: PbftRecord): void {
  * @throws RangeError if `seq` is above the window. Somebody has then reduced the checkpoint interval, and votes would be lost.
  */
 function slotAgain(r: ReplicaState, seq: SeqNum): Slot | null {
-  if (seq > r.log.high) throw new RangeError(INTERVAL_TOO_SMALL);
+  if (seq > r.high) throw new RangeError(INTERVAL_TOO_SMALL);
   return r.log.slot(seq);
 }
 
@@ -95,7 +93,7 @@ function voteAgain(r: ReplicaState, record: PbftRecord & { kind: "accepted" | "p
   if (slot === null || epochOf(view) < r.state.epoch.number) return;
   const isCurrent = view === r.view && r.inView;
   if (record.kind === "accepted") {
-    const batch = slot.batches.get(digest) ?? batchIn(record.batch, seq, digest);
+    const batch = slot.batches.get(digest) ?? batchIn(r, { ...record, seq }, digest);
     if (isCurrent) enterPrePrepared(r, slot, trust(record.prePrepare), batch);
     slot.batches.set(batch.digest, batch);
   } else {
@@ -110,7 +108,7 @@ function executeAgain(r: ReplicaState, record: PbftRecord & { kind: "executed" }
   if (seq !== r.nextToExecute) throw new RecoveryError(`the log has a gap: sequence number ${seq} follows ${r.lastExecuted}`);
   const slot = slotAgain(r, seq);
   const accepted = record.batch.length === 0 ? slot?.batches.get(commits[0]?.message.digest as Digest) : undefined;
-  const batch = accepted ?? batchIn(record.batch, seq, r.ports.hash(record.batch));
+  const batch = accepted ?? batchIn(r, record);
   if (slot !== null) {
     const prepared = slot.certificate?.prePrepare.message.view === view ? slot.certificate : null;
     slot.committed = { batch, view, commits, prepared };
@@ -120,9 +118,9 @@ function executeAgain(r: ReplicaState, record: PbftRecord & { kind: "executed" }
   takeCheckpoint(r);
 }
 
-function batchIn(bytes: Uint8Array, seq: SeqNum, digest: Digest): Batch {
-  const batch = readBatch(bytes, digest);
-  if (batch === null) throw new RecoveryError(`the batch of sequence number ${seq} in the log cannot be read`);
+function batchIn(r: ReplicaState, record: { seq: SeqNum; batch: Uint8Array }, digest = r.ports.hash(record.batch)): Batch {
+  const batch = readBatch(record.batch, digest);
+  if (batch === null) throw new RecoveryError(`the batch of sequence number ${record.seq} in the log cannot be read`);
   return batch;
 }
 
@@ -143,8 +141,7 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
 }
 
 function slotRecords(r: ReplicaState, slot: Slot): PbftRecord[] {
-  const { seq, prePrepare, certificate, committed } = slot;
-  const batch = prePrepare === null ? undefined : batchOf(slot, prePrepare.message.digest);
+  const { seq, prePrepare, batch, certificate, committed } = slot;
   const written = [...slot.batches.values()].filter((each) => each !== batch);
   const records = written.map(({ bytes }): PbftRecord => ({ kind: "batch", seq, batch: bytes }));
   if (prePrepare !== null && batch !== undefined && slot.phase.name !== "proposed") {
@@ -157,9 +154,4 @@ function slotRecords(r: ReplicaState, slot: Slot): PbftRecord[] {
   else if (seq === r.catchUp.writtenEnd)
     records.push({ kind: "decided", seq, view: committed.view, batch: committed.batch.bytes });
   return records;
-}
-
-function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
-  // If the record omits the batch, a restart looks it up by the digest in `commits`. With MACs, `commits` can be empty, so keep the batch.
-  return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

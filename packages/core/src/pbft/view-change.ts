@@ -6,9 +6,8 @@ import { noteStable } from "../recovery/checkpoint.js";
 import { checkCheckpoints } from "../recovery/messages.js";
 import { epochOf } from "../replication/epochs.js";
 import type { DropReason } from "./drop-reasons.js";
-import { fetchNamedBatches, withKnownBatches } from "./hardening/named-batches.js";
 import { beginPatience } from "./hardening/patience.js";
-import { fetchMissingBatches } from "./hardening/retransmission.js";
+import { fetchMissingBatches, fetchNamedBatches, withKnownBatches } from "./hardening/retransmission.js";
 import { sendNewView, wholeNewView } from "./hardening/short-new-view.js";
 import { claimOf, type NewView, type ShortNewView, type ViewChange } from "./messages.js";
 import { acceptProposals, checkNewView, computeO, minSeq, proofOfMin, whyNotValid } from "./new-view.js";
@@ -16,7 +15,7 @@ import { relayWaiting } from "./request.js";
 import type { ReplicaState } from "./state.js";
 
 /** Broadcasts <VIEW-CHANGE, v+1, n, C, P, i>. From now on this replica accepts nothing in the old view (§4.4). */
-export function startViewChange(r: ReplicaState, target: View, because: string): void {
+function startViewChange(r: ReplicaState, target: View, because: string): void {
   // A view change cannot lead into the next epoch (replication/epochs.ts). An epoch has a million views, so they don't run out in practice.
   if (epochOf(target) > r.state.epoch.number) return;
   if (!hasResigned(r)) r.patience.failedViews += 1;
@@ -40,8 +39,12 @@ export function startViewChange(r: ReplicaState, target: View, because: string):
  * A lying primary gains nothing from this rule, because it could also end its view by staying silent.
  */
 export function handOver(r: ReplicaState): void {
-  if (!r.inView || !r.isPrimary || r.abstaining) return;
-  startViewChange(r, (r.view + 1) as View, "this replica is about to stop");
+  if (r.inView && r.isPrimary && !r.abstaining) giveUp(r, "this replica is about to stop");
+}
+
+/** Asks for the next view, if there is a reason. */
+export function giveUp(r: ReplicaState, because: string | null): void {
+  if (because !== null) startViewChange(r, (r.view + 1) as View, because);
 }
 
 export function leaveView(r: ReplicaState, target: View): void {
@@ -53,12 +56,15 @@ export function leaveView(r: ReplicaState, target: View): void {
   r.log.clearVotes();
 }
 
-export function reasonToDropViewChange(r: ReplicaState, message: ViewChange, from: ReplicaId): DropReason | null {
-  if (message.newView < r.view || (message.newView === r.view && r.inView)) return "view-old";
-  if (epochOf(message.newView) > r.state.epoch.number) return "view-ahead";
-  const earlier = r.viewChanges.get(from)?.message;
-  if (earlier === undefined || earlier.newView < message.newView) return null;
-  return earlier.newView === message.newView ? "duplicate" : "view-old";
+function whyNotEnter(r: ReplicaState, view: View): DropReason | null {
+  if (view < r.view || (view === r.view && r.inView)) return "view-old";
+  return epochOf(view) > r.state.epoch.number ? "view-ahead" : null;
+}
+
+export function reasonToDropViewChange(r: ReplicaState, { newView }: ViewChange, from: ReplicaId): DropReason | null {
+  const earlier = r.viewChanges.get(from)?.message.newView ?? -1;
+  if (newView < earlier) return "view-old";
+  return whyNotEnter(r, newView) ?? (newView === earlier ? "duplicate" : null);
 }
 
 /** Keeps only each replica's latest valid view-change, so that a liar cannot fill the memory. */
@@ -77,7 +83,7 @@ function hasResigned({ inView, view, viewChanges, primary }: ReplicaState): bool
 /** If f+1 replicas ask for later views, at least one is correct. So this replica joins the lowest of these views (§4.5.2). */
 function joinViewChange(r: ReplicaState): void {
   if (r.abstaining) return;
-  if (hasResigned(r)) return startViewChange(r, (r.view + 1) as View, `replica ${r.primary} hands over`);
+  if (hasResigned(r)) return giveUp(r, `replica ${r.primary} hands over`);
   const later = laterViews(r);
   if (later.length < r.system.weakQuorum) return;
   const smallest = Math.min(...later) as View;
@@ -117,10 +123,8 @@ function votesForView(r: ReplicaState): readonly Signed<ViewChange>[] {
   return votes.sort((a, b) => a.signer.id - b.signer.id);
 }
 
-export function reasonToDropNewView(r: ReplicaState, message: NewView | ShortNewView, from: ReplicaId): DropReason | null {
-  if (message.view < r.view || (message.view === r.view && r.inView)) return "view-old";
-  if (epochOf(message.view) > r.state.epoch.number) return "view-ahead";
-  return from === primaryOf(message.view, r.system) ? null : "new-view-not-from-primary";
+export function reasonToDropNewView(r: ReplicaState, { view }: NewView | ShortNewView, from: ReplicaId): DropReason | null {
+  return whyNotEnter(r, view) ?? (from === primaryOf(view, r.system) ? null : "new-view-not-from-primary");
 }
 
 /** Upon receiving <NEW-VIEW, v+1, V, O>: check it and enter the view (§4.4), even without having sent a view-change. */
@@ -138,7 +142,7 @@ export function onShortNewView(r: ReplicaState, signed: Signed<ShortNewView>): v
 
 function completeNewView(r: ReplicaState): void {
   const signed = wholeNewView(r);
-  if (signed !== null && reasonToDropNewView(r, signed.message, signed.signer.id as ReplicaId) === null) onNewView(r, signed);
+  if (signed !== null && whyNotEnter(r, signed.message.view) === null) onNewView(r, signed);
 }
 
 /** §4.4: takes the proof of min-s and the pre-prepares in O from the new-view. */
@@ -153,10 +157,8 @@ function enterView(r: ReplicaState, signed: Signed<NewView>): void {
 
 export function installNewView(r: ReplicaState, signed: Signed<NewView>): void {
   const { view, viewChanges, prePrepares } = signed.message;
-  invariant(view >= r.view, "a replica never returns to an earlier view");
   // Keep the votes for this view, which can arrive before its new-view.
-  if (r.view !== view) r.log.clearVotes();
-  r.view = view;
+  if (r.view !== view) leaveView(r, view);
   r.inView = true;
   r.newView = signed;
   r.shortNewView = null;

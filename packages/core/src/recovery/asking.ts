@@ -23,20 +23,6 @@ export function losePatience(r: Checkpointing, id: ReplicaId): void {
   r.catchUp.patience.set(id, Math.min(2 * patienceWith(r, id), PATIENCE_MAX));
 }
 
-/**
- * Returns the next replica to ask for decided batches, or null while an answer is still due. `ahead` are the replicas that have them.
- * The asked replica might be silent or lie. So it gets only as much time as the fastest replica in `ahead` needs.
- */
-export function nextToAsk(r: Checkpointing, ahead: readonly ReplicaId[]): ReplicaId | null {
-  const { pull } = r.catchUp;
-  if (pull !== null) {
-    pull.waited += 1;
-    if (pull.waited < Math.min(...ahead.map((id) => patienceWith(r, id)))) return null;
-    if (pull.waited >= patienceWith(r, pull.source)) losePatience(r, pull.source);
-  }
-  return byPatience(r).find((id) => ahead.includes(id)) ?? null;
-}
-
 export function isAwaited({ catchUp: { pull } }: Checkpointing, from: ReplicaId): boolean {
   return pull?.source === from && pull.upTo === null;
 }
@@ -80,7 +66,7 @@ export function measureDelays(r: Checkpointing, used: SeqNum): void {
     const delay = marks.filter((mark) => mark.used >= r.lastExecuted).length;
     r.reports.delays = [delay, ...delays].slice(0, DELAYS_KEPT);
   }
-  const reported = Math.max(0, ...[...r.heard.values()].map(({ lastExecuted }) => lastExecuted)) as SeqNum;
+  const reported = Math.max(0, ...[...r.heard.values()].map(({ lastExecuted }) => lastExecuted));
   r.reports.marks = [{ used, executed: r.lastExecuted, reported }, ...marks].slice(0, INTERVALS_MAX);
 }
 
@@ -92,6 +78,5 @@ export function intervalsToWait({ reports: { delays }, config }: Checkpointing):
 
 /** This replica's progress as it was `intervalsToWait` intervals ago. Messages from before that time have arrived, or are lost. */
 export function settled(r: Checkpointing): Mark {
-  const nothing = { used: 0 as SeqNum, executed: 0 as SeqNum, reported: 0 as SeqNum };
-  return r.reports.marks[intervalsToWait(r) - 1] ?? nothing;
+  return r.reports.marks[intervalsToWait(r) - 1] ?? { used: 0, executed: 0, reported: 0 };
 }

@@ -1,6 +1,6 @@
 import { bytesEqual } from "../bytes.js";
 import type { ReplicaId, SeqNum } from "../ids.js";
-import { answerBytes, NOT_WAITED, nextToAsk, patienceWith, settled } from "./asking.js";
+import { answerBytes, byPatience, losePatience, NOT_WAITED, patienceWith, settled } from "./asking.js";
 import { prove } from "./checkpoint.js";
 import type { CheckpointVotes, StableCheckpoint } from "./messages.js";
 import type { Checkpointing, Decided, Reported } from "./replica.js";
@@ -47,20 +47,18 @@ export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Report
 
 /** Upon receiving a status: sends the checkpoint messages that `to` needs to move its window. */
 export function repeatCheckpoints(r: Checkpointing, to: ReplicaId, lastExecuted: SeqNum, stableSeq: SeqNum): void {
-  const checkpoints = usefulProof(r, lastExecuted, stableSeq);
-  if (checkpoints !== null) prove(r, to, checkpoints);
+  if (stableSeq < r.stable.seq) prove(r, to, usefulProof(r, lastExecuted, stableSeq));
   for (const [seq, votes] of r.checkpointVotes) {
     const own = votes.get(r.self);
     if (own !== undefined && seq > stableSeq) r.send(to, own);
   }
 }
 
-/** Returns the proof of a checkpoint that moves the window of another replica. Null if it needs none, or should fetch batches first. */
-function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes | null {
-  if (stableSeq >= stable.seq || stable.certificate.length === 0) return null;
-  const reached = [...catchUp.keptProofs.keys()].findLast((seq) => seq <= lastExecuted);
-  if (reached !== undefined && reached > stableSeq) return catchUp.keptProofs.get(reached) ?? null;
-  return catchUp.kept.has((lastExecuted + 1) as SeqNum) ? null : stable.certificate;
+/** Returns the proof of a checkpoint that moves the window of another replica. Empty if that replica should fetch batches first. */
+function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes {
+  const reached = [...catchUp.keptProofs].findLast(([seq]) => seq > stableSeq && seq <= lastExecuted);
+  if (reached !== undefined) return reached[1];
+  return catchUp.kept.has((lastExecuted + 1) as SeqNum) ? [] : stable.certificate;
 }
 
 /**
@@ -68,24 +66,27 @@ function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, s
  * Unlike in the paper, only one replica sends them, because copies from all replicas would clog a slow network.
  */
 export function driveCatchUp(r: Checkpointing): void {
-  if (isAtWindowEnd(r)) return;
+  if (r.lastExecuted >= r.high) return;
   const ahead = [...r.heard].flatMap(([id, { lastExecuted }]) => (lastExecuted > r.lastExecuted ? [id] : []));
   if (ahead.length === 0) {
     r.catchUp.pull = null;
     return;
   }
+  const { pull } = r.catchUp;
   // If the other replicas got ahead only recently, the missing messages might still be on their way.
-  if (r.catchUp.pull === null && settled(r).reported <= r.lastExecuted) return;
-  const next = nextToAsk(r, ahead);
-  if (next !== null) pullFrom(r, next);
-}
-
-function isAtWindowEnd({ lastExecuted, high }: Checkpointing): boolean {
-  return lastExecuted >= high;
+  if (pull === null && settled(r).reported <= r.lastExecuted) return;
+  if (pull !== null) {
+    // The asked replica might be silent or lie. So it gets only as much time as the fastest replica in `ahead` needs.
+    pull.waited += 1;
+    if (pull.waited < Math.min(...ahead.map((id) => patienceWith(r, id)))) return;
+    if (pull.waited >= patienceWith(r, pull.source)) losePatience(r, pull.source);
+  }
+  const next = byPatience(r).find((id) => ahead.includes(id));
+  if (next !== undefined) pullFrom(r, next);
 }
 
 export function pullFrom(r: Checkpointing, source: ReplicaId): void {
-  if (isAtWindowEnd(r)) return;
+  if (r.lastExecuted >= r.high) return;
   r.catchUp.pull = { source, upTo: null, waited: NOT_WAITED };
   r.rules.ask(source);
 }

@@ -30,11 +30,11 @@ export function takeCheckpoint(r: Checkpointing): void {
 }
 
 /** Hashes a part of the next checkpoint. Once the digest is complete, broadcasts <CHECKPOINT, n, d, i> and returns true (§4.3). */
-export function digestCheckpoints(r: Checkpointing, most = r.config.digestsPerStep ?? 200): boolean {
+export function digestCheckpoints(r: Checkpointing): boolean {
   const next = r.undigested[0];
   if (next === undefined) return false;
   const { seq, root } = next;
-  if (!digestSome(root, r.ports.hash, { left: most })) {
+  if (!digestSome(root, r.ports.hash, { left: r.config.digestsPerStep ?? 200 })) {
     // Every step hashes a part. The timer ensures a next step.
     r.emit({ kind: "start-timer", timer: r.rules.timers.digest, delayMs: 1 });
     return false;

@@ -87,10 +87,10 @@ class Reports {
 
 export interface Mark {
   /** The highest sequence number in use. */
-  readonly used: SeqNum;
-  readonly executed: SeqNum;
+  readonly used: number;
+  readonly executed: number;
   /** The highest number that another replica had executed. */
-  readonly reported: SeqNum;
+  readonly reported: number;
 }
 
 export type Reported = Readonly<{ payload: Uint8Array; lastExecuted: SeqNum }>;

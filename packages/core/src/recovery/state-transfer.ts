@@ -1,5 +1,6 @@
 import type { ReplicaId } from "../ids.js";
 import type { Signed } from "../machine.js";
+import { WIRE_LIMITS } from "../replication/messages.js";
 import { nodesAt, StateFetch } from "../store/state-fetch.js";
 import { answerBytes, byPatience, losePatience, NOT_WAITED, noteDelay, patienceWith } from "./asking.js";
 import { pullFrom } from "./catch-up.js";
@@ -7,7 +8,6 @@ import { installState, oldestOffered, prove } from "./checkpoint.js";
 import type { FetchState, StableCheckpoint, StateNodes } from "./messages.js";
 import type { Checkpointing, StateReason, Transfer } from "./replica.js";
 
-const PATHS_MAX = 256;
 /** A transfer without progress switches to a newer checkpoint after `min` intervals. The limit doubles with each switch, for slow links. */
 const INTERVALS_WITHOUT_NODES = { min: 8, max: 64 };
 /**
@@ -97,7 +97,7 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
     return;
   }
   // Ask all replicas for different parts at once, so that a silent or slow replica costs little time.
-  const most = Math.min(Math.ceil(wanted.size / (r.config.replicas - 1)), PATHS_MAX);
+  const most = Math.min(Math.ceil(wanted.size / (r.config.replicas - 1)), WIRE_LIMITS.pathsMax);
   const behind = farBehind(r);
   for (const source of byPatience(r)) {
     if (transfer.asked.has(source) || behind.has(source)) continue;
@@ -139,7 +139,7 @@ export function onFetchState(r: Checkpointing, { message: { seq, paths } }: Sign
   // Only a recent state is kept. Otherwise, a liar could make this replica keep an old state forever by asking for it again and again.
   const isRecent = seq >= oldestOffered(r, r.stable);
   if (isRecent && r.catchUp.lent.get(from)?.seq !== seq) r.catchUp.lent.set(from, { seq, intervals: 0 });
-  const nodes = nodesAt(snapshot.root, paths.slice(0, PATHS_MAX), answerBytes(r.config), r.ports.hash);
+  const nodes = nodesAt(snapshot.root, paths, answerBytes(r.config), r.ports.hash);
   if (nodes.length > 0) r.send(from, r.sign({ kind: "state-nodes", seq, nodes }));
 }
 

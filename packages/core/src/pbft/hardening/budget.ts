@@ -8,7 +8,7 @@ import type { ReplicaState } from "../state.js";
 /** What each message costs its sender (recovery/budget.ts). */
 export const COSTS = {
   ...STATE_COSTS,
-  /** Free, but listed: after a forged request has used up the primary's budget (vouching.ts), its next pre-prepares are refused. */
+  /** Free, but listed: after a forged request has used up the primary's budget (pre-prepares.ts), its next pre-prepares are refused. */
   "pre-prepare": 0,
   "fetch-batch": 2,
   "fetch-committed": 4,

@@ -3,17 +3,20 @@ import { type ReplicaId, replicaPrincipal, type SeqNum } from "../../ids.js";
 import type { Signed } from "../../machine.js";
 import { giveUpOn, isAwaited, noteAnswer } from "../../recovery/asking.js";
 import { answerPull, keepLatest, pullFrom } from "../../recovery/catch-up.js";
+import { noteEpoch } from "../../recovery/joining.js";
 import type { StableCheckpoint } from "../../recovery/messages.js";
 import { type Batch, readBatch } from "../../replication/batch.js";
 import { answerBytesMax, proposalBytesMax } from "../../replication/config.js";
-import { epochOf } from "../../replication/epochs.js";
+import { epochOf, firstViewOf } from "../../replication/epochs.js";
 import { endsEpoch } from "../../replication/succession.js";
 import { committedIn } from "../certificates.js";
 import type { DropReason } from "../drop-reasons.js";
 import type { Committed, Decided, FetchCommitted } from "../messages.js";
+import { relayWaiting } from "../request.js";
 import type { ReplicaState } from "../state.js";
+import { beginPatience } from "./patience.js";
 
-// PBFT's messages for recovery/catch-up.ts. Without MACs, a quorum of commits proves each batch. The rules for MACs follow further down.
+// PBFT's part of recovery/catch-up.ts and recovery/joining.ts. Without MACs, a quorum of commits proves each batch.
 
 export function askForCommitted(r: ReplicaState, source: ReplicaId): void {
   r.catchUp.unconfirmed.clear();
@@ -38,25 +41,25 @@ function committedAt(r: ReplicaState, seq: SeqNum) {
 export function onFetchCommitted(r: ReplicaState, { message: { from } }: Signed<FetchCommitted>, asker: ReplicaId): void {
   const decidedAt = (seq: SeqNum) => committedAt(r, seq);
   answerPull(r, asker, from, decidedAt, ({ batch, commits }, seq, last) => {
-    const proven = r.config.macs === true ? [] : commits;
+    const proven = r.config.macs ? [] : commits;
     r.send(asker, r.sign({ kind: "committed", seq, commits: proven, last }, batch.bytes));
   });
 }
 
 export function reasonToDropCommitted(r: ReplicaState, { seq }: Committed, from: ReplicaId): DropReason | null {
   if (seq <= r.lastExecuted || r.log.peek(seq)?.committed) return "already-committed";
-  return seq > r.log.high && !isAwaited(r, from) ? "above-window" : null;
+  return seq > r.high && !isAwaited(r, from) ? "above-window" : null;
 }
 
 export function onCommitted(r: ReplicaState, signed: Signed<Committed>, from: ReplicaId): void {
-  if (r.config.macs === true) return onUnproven(r, signed, from);
+  if (r.config.macs) return onUnproven(r, signed, from);
   const { signer, message, attachment } = signed;
   const { seq, commits, last } = message;
   const pull = r.catchUp.pull?.source === from ? r.catchUp.pull : null;
   const slot = r.log.slot(seq);
   if (slot === null) {
     // This batch is above H, and so are the remaining batches of the answer. So this replica stops waiting for them.
-    if (pull !== null) pull.upTo = r.log.high;
+    if (pull !== null) pull.upTo = r.high;
     return r.drop(signer, "committed", "above-window");
   }
   if (attachment === null) return refuseBatch(r, from, "batch-missing");
@@ -76,8 +79,26 @@ export function onCommitted(r: ReplicaState, signed: Signed<Committed>, from: Re
 }
 
 function refuseBatch(r: ReplicaState, from: ReplicaId, reason: DropReason): void {
-  if (r.catchUp.pull?.source === from) giveUp(r, from);
+  if (r.catchUp.pull?.source === from) giveUpOn(r, from);
   r.drop(replicaPrincipal(from), "committed", reason);
+}
+
+/** Like view 0, the first view of an epoch (replication/epochs.ts) needs no new-view, because everything before it is decided. */
+export function enterEpoch(r: ReplicaState): void {
+  const { number, start } = r.state.epoch;
+  if (epochOf(r.view) >= number) return;
+  r.view = firstViewOf(number, r.system.replicas);
+  r.inView = true;
+  r.newView = null;
+  r.minSeq = start;
+  r.viewChanges.clear();
+  r.log.forgetVotes(start);
+  r.lastAssigned = r.lastExecuted;
+  r.preparedBefore = Math.min(r.preparedBefore, start) as SeqNum;
+  noteEpoch(r);
+  r.emit({ kind: "view-entered", view: r.view, primary: r.primary });
+  beginPatience(r);
+  relayWaiting(r);
 }
 
 // Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind gets no proof that a batch committed.
@@ -110,7 +131,7 @@ function decidedAfter(r: ReplicaState, after: SeqNum): Decided {
  * and can confirm it to the slower ones, even after a restart.
  */
 export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean {
-  if (r.config.macs !== true) return true;
+  if (!r.config.macs) return true;
   const others = [...r.catchUp.decided.values()].filter((each) => toldAt(each, seq)?.digest === batch.digest);
   return others.length + 1 >= r.system.quorum;
 }
@@ -130,7 +151,7 @@ function toldAt({ after, batches }: Decided, seq: SeqNum): Told | undefined {
 }
 
 export function reasonToDropDecided(r: ReplicaState, { after, batches }: Decided): DropReason | null {
-  return r.config.macs === true && after + batches.length > r.lastExecuted ? null : "not-asked-for";
+  return r.config.macs && after + batches.length > r.lastExecuted ? null : "not-asked-for";
 }
 
 export function onDecided(r: ReplicaState, { message }: Signed<Decided>, from: ReplicaId): void {
@@ -150,7 +171,7 @@ function onUnproven(r: ReplicaState, { signer, message, attachment }: Signed<Com
   if (batch === null) return refuseBatch(r, from, "batch-malformed");
   unconfirmed.set(seq, batch);
   noteAnswer(r, from);
-  if (last) pull.upTo = Math.min(seq, r.log.high) as SeqNum;
+  if (last) pull.upTo = Math.min(seq, r.high) as SeqNum;
   acceptConfirmed(r);
 }
 
@@ -160,17 +181,12 @@ function acceptConfirmed(r: ReplicaState): void {
   for (const [seq, batch] of unconfirmed) {
     const confirmed = confirmedAt(r, seq);
     if (confirmed === null) continue;
-    if (confirmed.digest !== batch.digest) return giveUp(r, pull.source);
+    if (confirmed.digest !== batch.digest) return giveUpOn(r, pull.source);
     unconfirmed.delete(seq);
     const slot = r.log.slot(seq);
     if (slot !== null) slot.committed ??= { batch, view: confirmed.view, commits: [], prepared: null };
     r.catchUp.isGone = false;
   }
-}
-
-function giveUp(r: ReplicaState, source: ReplicaId): void {
-  giveUpOn(r, source);
-  r.catchUp.unconfirmed.clear();
 }
 
 /** Returns the batch that f+1 replicas report as committed. A correct replica saw it commit in the returned view or later. */

@@ -46,7 +46,7 @@ export function adjustTimer(r: ReplicaState): void {
  */
 function waitsFor(r: ReplicaState): Patience["timedFor"] {
   if (r.abstaining) return null;
-  if (r.inView) return r.isPrimary && r.config.macs !== true ? null : r.pool.oldest();
+  if (r.inView) return r.isPrimary && !r.config.macs ? null : r.pool.oldest();
   // A view-change for a later view counts, too, because its sender has also left the old view.
   return r.viewChanges.size >= r.system.quorum ? `new-view ${r.view}` : null;
 }
@@ -72,7 +72,7 @@ export function onInterval(r: ReplicaState): string | null {
   patience.wasUpToDate = !isBehind(r);
   if (!r.inView) return null;
   // An interval is calm if no request waits, or if this view has executed a request. Otherwise, the timeout might still be too short.
-  if (r.pool.size === 0 || r.batchesWithWork !== patience.batchesBeforeView) patience.calmIntervals += 1;
+  if (r.pool.size === 0 || patience.hasViewWorked) patience.calmIntervals += 1;
   const idle = isIdle(r);
   if (patience.calmIntervals >= CALM_INTERVALS) {
     patience.calmIntervals = 0;
@@ -116,18 +116,23 @@ function tooSlow(r: ReplicaState): string | null {
 
 /** True if no request was executed since the last call, and none is in progress. A liar's empty batches don't count. */
 function isIdle(r: ReplicaState): boolean {
-  const worked = r.batchesWithWork !== r.patience.batchesWithWork;
-  r.patience.batchesWithWork = r.batchesWithWork;
+  const { hasWorked } = r.patience;
+  r.patience.hasWorked = false;
   const isInProgress = ({ seq, prePrepare, batches }: Slot) =>
     seq > r.lastExecuted &&
     prePrepare !== null &&
     batches.get(prePrepare.message.digest)?.commands.some((request) => !r.state.clients.isPast(request));
-  return !worked && !r.log.slots().some(isInProgress);
+  return !hasWorked && !r.log.slots().some(isInProgress);
 }
 
-export function beginPatience({ patience, pool, batchesWithWork }: ReplicaState): void {
+export function noteWork({ patience }: ReplicaState): void {
+  patience.hasViewWorked = true;
+  patience.hasWorked = true;
+}
+
+export function beginPatience({ patience, pool }: ReplicaState): void {
   patience.calmIntervals = 0;
-  patience.batchesBeforeView = batchesWithWork;
+  patience.hasViewWorked = false;
   patience.executed = 0;
   patience.late = 0;
   pool.clearProposed();

@@ -1,3 +1,4 @@
+import { groupBy } from "../../collections.js";
 import type { Digest, ReplicaId, SeqNum } from "../../ids.js";
 import type { Signed } from "../../machine.js";
 import { byPatience, intervalsToWait, settled } from "../../recovery/asking.js";
@@ -7,8 +8,9 @@ import { requestsAreProven } from "../../recovery/vouching.js";
 import { answerBytesMax } from "../../replication/config.js";
 import { readableBatch } from "../certificates.js";
 import type { DropReason } from "../drop-reasons.js";
-import { batchOf, type CommittedBatch, committedBy, type Slot } from "../log.js";
-import type { BatchMessage, Commit, FetchBatch, Status } from "../messages.js";
+import { committedBy, type Slot } from "../log.js";
+import type { BatchMessage, Commit, FetchBatch, PrePrepare, Status, ViewChange } from "../messages.js";
+import { minSeq } from "../new-view.js";
 import { relayToPrimary } from "../request.js";
 import type { ReplicaState } from "../state.js";
 import { hasRoom } from "./budget.js";
@@ -23,7 +25,7 @@ const ANSWER_SLOTS_MAX = 32;
 const SMALL_BATCH_BYTES = 2048;
 
 /** A replica asks for at most this many batches per status interval, so that it stays within its budget (recovery/budget.ts). */
-export const BATCHES_ASKED_MAX = 24;
+const BATCHES_ASKED_MAX = 24;
 
 /** TOCS '02 §5.2: in each status interval, a replica reports its progress (recovery/catch-up.ts) and asks for what it lacks. */
 export function onStatusTimer(r: ReplicaState): void {
@@ -37,30 +39,26 @@ export function onStatusTimer(r: ReplicaState): void {
   if (oldest !== undefined) relayToPrimary(r, oldest.request);
 }
 
-export function statusOf({ view, inView, lastExecuted, stable }: ReplicaState): Status {
-  return { kind: "status", view, inView, lastExecuted, stableSeq: stable.seq };
-}
-
-export function lastUsed({ log }: ReplicaState): SeqNum {
-  return log.slots().findLast((slot) => slot.prePrepare !== null || slot.committed !== null)?.seq ?? log.low;
+export function lastUsed({ log, stable }: ReplicaState): SeqNum {
+  return log.slots().findLast((slot) => slot.prePrepare !== null || slot.committed !== null)?.seq ?? stable.seq;
 }
 
 /** §4.4: asks for the missing batches of pre-prepares. Skips those that a state transfer or `fetch-committed` will bring. */
 export function fetchMissingBatches(r: ReplicaState): void {
   const { transfer, pull } = r.catchUp;
   const executed = pull === null ? 0 : (r.heard.get(pull.source)?.lastExecuted ?? 0);
-  const low = Math.max(transfer?.target.seq ?? r.log.low, executed);
+  const low = Math.max(transfer?.target.seq ?? r.stable.seq, executed);
   const missing = r.log.slots().filter((slot) => slot.seq > low && lacksBatch(slot));
   for (const slot of missing.slice(0, BATCHES_ASKED_MAX)) fetchBatch(r, slot);
 }
 
 /** A batch can be large. So the first attempt asks one replica, and each later attempt twice as many. Its voters are asked first. */
 function fetchBatch(r: ReplicaState, slot: Slot): void {
-  if (slot.prePrepare === null) return;
-  const { seq, digest } = slot.prePrepare.message;
+  const { seq, digest } = slot;
+  if (digest === undefined) return;
   const attempts = attemptsFor(r, slot, digest);
   if (attempts === null) return;
-  const fetch = r.sign<FetchBatch>({ kind: "fetch-batch", seq, digest });
+  const fetch = r.sign({ kind: "fetch-batch", seq, digest });
   const hasVoted = (id: ReplicaId) => [slot.prepares, slot.commits].some((votes) => votes.get(id)?.message.digest === digest);
   const others = byPatience(r);
   const likely = [...others.filter(hasVoted), ...others.filter((id) => !hasVoted(id))];
@@ -68,16 +66,15 @@ function fetchBatch(r: ReplicaState, slot: Slot): void {
 }
 
 /** Call this once per status interval. Returns the number of earlier attempts, or null if an answer might still be on its way. */
-export function attemptsFor(r: ReplicaState, slot: Slot, digest: Digest): number | null {
+function attemptsFor(r: ReplicaState, slot: Slot, digest: Digest): number | null {
   const intervals = slot.asked.get(digest) ?? 0;
   slot.asked.set(digest, intervals + 1);
   const attempts = intervals / intervalsToWait(r);
   return Number.isInteger(attempts) ? attempts : null;
 }
 
-function lacksBatch(slot: Slot): boolean {
-  const { prePrepare, unproven } = slot;
-  return prePrepare !== null && unproven === null && batchOf(slot, prePrepare.message.digest) === undefined;
+function lacksBatch({ prePrepare, unproven, batch }: Slot): boolean {
+  return prePrepare !== null && unproven === null && batch === undefined;
 }
 
 /** If the primary lied, a quorum can commit another batch than the one that this replica accepted. This replica then fetches that batch. */
@@ -85,8 +82,8 @@ export function fetchCommittedElsewhere(r: ReplicaState, slot: Slot, { seq, dige
   if (commitsElsewhere(r, slot, digest) !== null) r.send(from, r.sign({ kind: "fetch-batch", seq, digest }));
 }
 
-function commitsElsewhere(r: ReplicaState, slot: Slot, digest: Digest): CommittedBatch["commits"] | null {
-  if (slot.committed !== null || slot.prePrepare === null || slot.prePrepare.message.digest === digest) return null;
+function commitsElsewhere(r: ReplicaState, slot: Slot, digest: Digest) {
+  if (slot.committed !== null || slot.prePrepare === null || slot.digest === digest) return null;
   return committedBy(slot, digest, r.system.quorum);
 }
 
@@ -98,7 +95,7 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
   const { lastExecuted, stableSeq } = status;
   const hasNext = Boolean(r.log.peek(r.nextToExecute)?.prePrepare);
   const isBehind = compareProgress(r, from, { payload, lastExecuted }, hasNext);
-  if (r.config.macs === true && isBehind) tellDecided(r, from, lastExecuted);
+  if (r.config.macs && isBehind) tellDecided(r, from, lastExecuted);
   repeatCheckpoints(r, from, lastExecuted, stableSeq);
   const { used } = settled(r);
   const isInEarlierView = status.view < r.view || (status.view === r.view && !status.inView);
@@ -116,9 +113,9 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
 /** Resends this replica's votes for `slot`. Returns the size of the batch that it sent with them. */
 function resend(r: ReplicaState, to: ReplicaId, slot: Slot, status: Status): number {
   // `to` fetches committed batches with their proofs (catch-up.ts). With MACs, there are no proofs, so `to` still needs the votes.
-  if (slot.committed !== null && r.config.macs !== true) return 0;
+  if (slot.committed !== null && !r.config.macs) return 0;
   if (!r.inView || status.view !== r.view || slot.prePrepare === null) return 0;
-  const batch = r.isPrimary ? batchOf(slot, slot.prePrepare.message.digest)?.bytes : undefined;
+  const batch = r.isPrimary ? slot.batch?.bytes : undefined;
   const attachment = batch !== undefined && batch.length <= SMALL_BATCH_BYTES ? batch : null;
   if (batch !== undefined) r.send(to, { ...slot.prePrepare, attachment });
   for (const vote of [slot.prepares.get(r.self), slot.commits.get(r.self)]) if (vote !== undefined) r.send(to, vote);
@@ -126,16 +123,15 @@ function resend(r: ReplicaState, to: ReplicaId, slot: Slot, status: Status): num
 }
 
 export function onFetchBatch(r: ReplicaState, { message: { seq, digest } }: Signed<FetchBatch>, from: ReplicaId): void {
-  const slot = r.log.peek(seq);
-  const batch = slot === null ? undefined : batchOf(slot, digest);
+  const batch = r.log.peek(seq)?.batchWith(digest);
   if (batch !== undefined) r.send(from, r.sign({ kind: "batch", seq, digest }, batch.bytes));
 }
 
 export function reasonToDropBatch(r: ReplicaState, { seq, digest }: BatchMessage): DropReason | null {
   const slot = r.log.peek(seq);
   if (slot === null) return "not-asked-for";
-  const isProposed = slot.prePrepare?.message.digest === digest && lacksBatch(slot);
-  const isMissing = isProposed || (slot.asked.has(digest) && batchOf(slot, digest) === undefined);
+  const isProposed = slot.digest === digest && lacksBatch(slot);
+  const isMissing = isProposed || (slot.asked.has(digest) && slot.batchWith(digest) === undefined);
   return isMissing || commitsElsewhere(r, slot, digest) !== null ? null : "not-asked-for";
 }
 
@@ -155,4 +151,40 @@ export function onBatch(r: ReplicaState, { signer, message, attachment }: Signed
   if (!requestsAreProven(r, batch)) return r.drop(signer, "batch", "request-signature-invalid");
   slot.batches.set(batch.digest, batch);
   r.touched.add(slot);
+}
+
+/**
+ * Unlike in the paper (§4.4), a new primary ignores a view-change whose P names a batch that might be unavailable. A liar could name an old
+ * batch that all other replicas have discarded, and the new view could then execute nothing.
+ * Correct replicas keep the batches that they name, and their view-changes are enough for a new-view.
+ */
+export function withKnownBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]): readonly Signed<ViewChange>[] {
+  const missing = missingBatches(r, V);
+  return V.filter((each) => missing.get(each)?.length === 0);
+}
+
+export function fetchNamedBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]): void {
+  for (const [{ signer }, batches] of missingBatches(r, V))
+    for (const { seq, digest } of batches.slice(0, BATCHES_ASKED_MAX)) {
+      const slot = r.log.slot(seq);
+      if (slot === null || attemptsFor(r, slot, digest) === null) continue;
+      r.send(signer.id as ReplicaId, r.sign({ kind: "fetch-batch", seq, digest }));
+    }
+}
+
+/** Each view-change's batches above min-s that this replica lacks. If f+1 name a batch, it is not listed: a correct replica has it. */
+function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
+  const min = minSeq(r, V);
+  const namedIn = ({ message }: Signed<ViewChange>) =>
+    message.prepared.flatMap(({ prePrepare }) => (prePrepare.message.seq > min ? prePrepare.message : []));
+  const nameOf = ({ seq, digest }: PrePrepare) => `${seq} ${digest}`;
+  const mentions = groupBy(V.flatMap(namedIn), nameOf);
+  const isMissing = (each: PrePrepare) => (mentions.get(nameOf(each))?.length ?? 0) < r.system.weakQuorum && lacks(r, each);
+  return new Map(V.map((each) => [each, namedIn(each).filter(isMissing)]));
+}
+
+function lacks(r: ReplicaState, { seq, digest }: PrePrepare): boolean {
+  // These batches don't count as missing: an executed one is not needed, and one above H is fetched later, once the log has room for it.
+  if (seq <= r.lastExecuted || seq > r.high || digest === r.nullBatch.digest) return false;
+  return r.log.peek(seq)?.batchWith(digest) === undefined;
 }

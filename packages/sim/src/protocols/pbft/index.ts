@@ -71,7 +71,7 @@ export const SIM_PBFT: SimProtocol<PbftMessage> = {
       // A replica that lost its disk also sends a request.
       requests: (clients * clientWindow + replicas) * replicas,
       // A slot has the batches of its certificate, of the last view and of this one (log.ts), and at most one per view-change
-      // (named-batches.ts).
+      // (`withKnownBatches`).
       batches: (3 + replicas) * slots,
       // Only the latest view-change of each replica is kept (view-change.ts).
       viewChanges: replicas,

@@ -1,8 +1,12 @@
-import { replicaPrincipal } from "../../ids.js";
+import { type ReplicaId, replicaPrincipal } from "../../ids.js";
+import type { Signed } from "../../machine.js";
 import { areEnoughVouchers, requestsAreProven } from "../../recovery/vouching.js";
 import type { Batch } from "../../replication/batch.js";
 import type { Slot } from "../log.js";
+import type { Commit, PbftSigned, Prepare } from "../messages.js";
 import type { ReplicaState } from "../state.js";
+
+// A backup checks two things that a lying primary could get wrong: the clients' signatures, and whether all backups got the same batch.
 
 export const VOUCH_TIMER = "vouch";
 
@@ -40,4 +44,22 @@ export function refuseUnsigned(r: ReplicaState): void {
 function accept(slot: Slot, batch: Batch): void {
   if (slot.phase.name === "proposed") slot.phase = { ...slot.phase, unproven: null };
   slot.batches.set(batch.digest, batch);
+}
+
+/** Shows the accepted pre-prepare to a replica that voted for another digest. Two proposals prove that the primary lied. */
+export function showPrePrepare(r: ReplicaState, slot: Slot, { signer, message }: Signed<Prepare | Commit>): void {
+  const { prePrepare, digest, shown } = slot;
+  const voter = signer.id as ReplicaId;
+  if (prePrepare === null || digest === message.digest || voter === r.self || shown.has(voter)) return;
+  // A primary need not show its pre-prepare, because it has broadcast it. Nor does it need to see one, because it signed it.
+  if (r.isPrimary || voter === r.primary) return;
+  shown.add(voter);
+  r.send(voter, prePrepare);
+}
+
+/** Any replica may relay a new-view, which contains its own proof (§4.4), or a conflicting pre-prepare, which convicts the primary. */
+export function mayBeRelayed(r: ReplicaState, { kind, message }: PbftSigned): boolean {
+  if (message.kind !== "pre-prepare") return kind === "new-view";
+  const accepted = r.log.peek(message.seq)?.prePrepare?.message;
+  return accepted !== undefined && accepted.view === message.view && accepted.digest !== message.digest;
 }
