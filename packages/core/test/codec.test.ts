@@ -61,7 +61,7 @@ describe("the codec", () => {
   const digest = fromHex(digestOf("d"));
   const badShapes: readonly (readonly [title: string, payload: Uint8Array, detail: RegExp])[] = [
     ["a payload that isn't an array", encodeWire(6), /expected an array/],
-    ["an empty array", encodeWire([]), /field 1 is missing/],
+    ["an empty array", encodeWire([]), /begins with a kind/],
     ["a kind that isn't a number", encodeWire(["request"]), /kind/],
     ["a message with a missing field", encodeWire([3, 0, 1]), /field 4 is missing/],
     ["a message with an extra field", encodeWire([3, 0, 1, digest, 0]), /expected 4 fields, got 5/],

@@ -1,5 +1,4 @@
 import { copyBytes } from "../bytes.js";
-import { sum } from "../collections.js";
 import type { Digest } from "../ids.js";
 import type { Ports, SlotStatus } from "../machine.js";
 import { encodeWire } from "../wire/cbor.js";
@@ -123,7 +122,7 @@ export function carriedBatch(seq: number, value: Value | null): readonly Carried
 }
 
 export function operationsIn({ commands }: Pick<Value, "commands">): number {
-  return sum(commands, ({ operations }) => operations.length);
+  return commands.reduce((sum, { operations }) => sum + operations.length, 0);
 }
 
 /** Describes a slot for `Machine.inspect`. A protocol with two rounds of votes must also put its prepares into `progress`. */

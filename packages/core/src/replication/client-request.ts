@@ -1,10 +1,11 @@
 import { ascending, clamp, without } from "../collections.js";
-import type { ReplicaId } from "../ids.js";
+import type { ReplicaId, SessionId } from "../ids.js";
 import type { Signed } from "../machine.js";
 import type { Reply, Request } from "./messages.js";
 
 export interface Pending {
   readonly inOrder: boolean;
+  readonly timer: string;
   readonly request: Signed<Request>;
   readonly replies: Map<ReplicaId, Reply>;
   accepted: Reply | null;
@@ -27,8 +28,11 @@ export function isPreferring({ request, sentToAll }: Pending): boolean {
   return request.message.repliers !== null && !sentToAll;
 }
 
-export function timerOf(pending: Pending): string {
-  return `retry ${pending.request.message.timestamp}`;
+/** A new session skips up to this many timestamps. An earlier program might have used them for requests that never executed. */
+const GAP_MAX = 2 ** 20;
+
+export function firstIn(session: SessionId, after: number | null): number {
+  return (after ?? 0) + 1 + (session % GAP_MAX);
 }
 
 /** The length of a measurement, in requests. During a measurement, all replicas reply, so the client learns which ones are fast. */
@@ -46,6 +50,7 @@ export class PreferredRepliers {
   #learning: number = LEARNING.min;
   #left: number = LEARNING.min;
   #preferring = false;
+  #chosen: Readonly<{ primary: ReplicaId | null; replicas: readonly ReplicaId[] }> | null = null;
   readonly #count: number;
 
   constructor(count: number) {
@@ -61,9 +66,11 @@ export class PreferredRepliers {
     }
     if (!this.#preferring) return null;
     this.#left -= 1;
+    if (this.#chosen?.primary === primary) return this.#chosen.replicas;
     const fastestFirst = [...this.#fast].sort(([, a], [, b]) => b - a).map(([replica]) => replica);
     const ranked = primary === null ? fastestFirst : [primary, ...without(fastestFirst, primary)];
-    return ascending(ranked.slice(0, this.#count));
+    this.#chosen = { primary, replicas: ascending(ranked.slice(0, this.#count)) };
+    return this.#chosen.replicas;
   }
 
   noteFast(agreed: readonly ReplicaId[]): void {
@@ -81,5 +88,6 @@ export class PreferredRepliers {
     this.#preferring = false;
     this.#left = this.#learning;
     this.#fast.clear();
+    this.#chosen = null;
   }
 }

@@ -152,30 +152,3 @@ function find({ replies }: ClientRow, timestamp: number): { readonly text: strin
 function replyKey(client: ClientId, timestamp: number): string {
   return `${client}/${String(timestamp).padStart(16, "0")}`;
 }
-
-export type Session = Readonly<{ id: SessionId; after: Timestamp | null }>;
-
-/** A new session skips up to this many timestamps. An earlier program might have used them for requests that never executed. */
-const GAP_MAX = 2 ** 20;
-
-export function firstIn({ id, after }: Session): number {
-  return (after ?? 0) + 1 + (id % GAP_MAX);
-}
-
-/**
- * Finds out whether another program has begun a session for this client. `later` counts the replicas that report a session other than `id`,
- * with a timestamp above `after`. `couldFollow` counts only the reports whose session might have begun after session `id` executed a
- * request. The sessions in `earlier` are known to be older than `id`.
- */
-export function laterSessions(
-  { id, after }: Session & { readonly after: Timestamp },
-  reported: Iterable<LastSession>,
-  earlier: ReadonlySet<SessionId>,
-): { readonly later: number; readonly couldFollow: number } {
-  const later = [...reported].filter(({ session, timestamp }) => session !== id && timestamp > after);
-  const first = firstIn({ id, after }) as Timestamp;
-  const couldFollow = later.filter(
-    ({ session, timestamp }) => !earlier.has(session) && timestamp >= firstIn({ id: session, after: first }),
-  );
-  return { later: later.length, couldFollow: couldFollow.length };
-}

@@ -2,10 +2,9 @@ import { ascending, range, sum } from "../collections.js";
 import { clientPrincipal, type ReplicaId, type SessionId, type Timestamp, type View } from "../ids.js";
 import type { Ports, Signed, SignedOf } from "../machine.js";
 import { isWireText } from "../wire/text.js";
-import { equalReplies, isPreferring, type Pending, PreferredRepliers, timerOf } from "./client-request.js";
-import { firstIn, laterSessions, type Session } from "./client-table.js";
+import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers } from "./client-request.js";
 import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
-import { type ClientMessage, clientCodec, type FetchSession, type LastSession, type Reply, type Request } from "./messages.js";
+import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.js";
 import { provenBeginning, type Successor } from "./succession-messages.js";
 
 const SESSION_TIMER = "session";
@@ -30,7 +29,8 @@ export class Client {
   readonly #views = new Map<ReplicaId, number>();
   #view = 0 as View;
   #preferred: PreferredRepliers;
-  #session: Session;
+  #session: SessionId;
+  #after: Timestamp | null;
   /** True once a request of this session has been executed. */
   #hasBegun = false;
   readonly #lastSessions = new Map<ReplicaId, LastSession>();
@@ -41,19 +41,20 @@ export class Client {
   #answered: { readonly replica: ReplicaId; readonly view: number } | null = null;
   #nextTimestamp: number;
   #lastInOrder: Timestamp | null = null;
-  readonly #effects: ClientEffect[] = [];
+  #effects: ClientEffect[] = [];
 
   constructor(config: ClientConfig, ports: Ports) {
     this.#config = config;
     this.#ports = ports;
     this.#all = range(config.replicas) as ReplicaId[];
     this.#preferred = new PreferredRepliers(config.answers);
-    this.#session = { id: config.session, after: config.after };
-    this.#nextTimestamp = firstIn(this.#session);
+    this.#session = config.session;
+    this.#after = config.after;
+    this.#nextTimestamp = firstIn(config.session, config.after);
   }
 
   get hasSession(): boolean {
-    return this.#session.after !== null;
+    return this.#after !== null;
   }
 
   /** False if the next request would be a whole window ahead of the oldest one. Replicas could then treat the oldest as executed. */
@@ -74,7 +75,9 @@ export class Client {
     else if (input.kind === "succeed") this.#succeed(input);
     else if (input.up) this.#onLinkUp(input.replica, input.hint);
     else this.#onLinkDown(input.replica);
-    return this.#effects.splice(0);
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
   }
 
   /** True if the reply only repeats an accepted result, so its signature needs no check. */
@@ -92,8 +95,7 @@ export class Client {
 
   #submit({ operations, readOnly = false, replies = "all", inOrder = false }: Submission): Timestamp {
     const { self: client, window, reads, retryMs } = this.#config;
-    const { id: session, after } = this.#session;
-    if (after === null || !this.canSubmit)
+    if (this.#after === null || !this.canSubmit)
       throw new RangeError(`the client must know its session, and can have at most ${window} outstanding requests`);
     if (operations.length === 0) throw new RangeError("a request needs at least one operation");
     if (!operations.every(isWireText))
@@ -107,8 +109,8 @@ export class Client {
     const request = this.#sign<Request>({
       kind: "request",
       client,
-      session,
-      after,
+      session: this.#session,
+      after: this.#after,
       timestamp,
       previous,
       operations,
@@ -116,7 +118,8 @@ export class Client {
       oldest: this.#oldest ?? timestamp,
       repliers: asksSome ? this.#preferred.next(primary) : null,
     });
-    const pending: Pending = { request, inOrder, replies: new Map(), accepted: null, sentToAll: false, retryMs };
+    const timer = `retry ${timestamp}`;
+    const pending: Pending = { request, inOrder, timer, replies: new Map(), accepted: null, sentToAll: false, retryMs };
     this.#pending.set(timestamp, pending);
     if (!isFastRead) this.#outstanding.add(timestamp);
     if (inOrder && !isFastRead) this.#lastInOrder = timestamp;
@@ -192,7 +195,7 @@ export class Client {
     pending.accepted = reply;
     this.#hasBegun ||= !pending.request.message.readOnly;
     this.#outstanding.delete(reply.timestamp);
-    this.#effects.push({ kind: "cancel-timer", timer: timerOf(pending) });
+    this.#effects.push({ kind: "cancel-timer", timer: pending.timer });
     const outcome = this.#outcomeOf(pending, reply);
     if (!isPreferring(pending) && !pending.request.message.readOnly) this.#preferred.noteFast(outcome.agreed);
     this.#effects.push({ kind: "accepted", outcome });
@@ -214,28 +217,37 @@ export class Client {
 
   #forget(pending: Pending): void {
     this.#pending.delete(pending.request.message.timestamp);
-    this.#effects.push({ kind: "cancel-timer", timer: timerOf(pending) });
+    this.#effects.push({ kind: "cancel-timer", timer: pending.timer });
   }
 
   #onLastSession(from: ReplicaId, last: LastSession): void {
     // A replica's answers can arrive out of order, so keep the one with the highest timestamp.
     if (last.timestamp >= (this.#lastSessions.get(from)?.timestamp ?? 0)) this.#lastSessions.set(from, last);
-    const { after } = this.#session;
+    const after = this.#after;
     if (after === null) {
       if (this.#lastSessions.size >= this.#config.quorum) this.#beginSession();
       return;
     }
-    const { later, couldFollow } = laterSessions({ id: this.#session.id, after }, this.#lastSessions.values(), this.#earlier);
+    // These reports say that another program has begun a session for this client.
+    const later = this.#otherSessions(this.#session).filter(({ timestamp }) => timestamp > after);
+    // These sessions might have begun after the current session executed a request.
+    const first = firstIn(this.#session, after);
+    const couldFollow = later.filter(
+      ({ session, timestamp }) => !this.#earlier.has(session) && timestamp >= firstIn(session, first),
+    );
     const { liars } = this.#config;
-    const neverBegan = !this.#hasBegun && later - couldFollow > liars;
-    const isReplaced = (this.#hasBegun ? later : couldFollow) > liars;
+    const neverBegan = !this.#hasBegun && later.length - couldFollow.length > liars;
+    const isReplaced = (this.#hasBegun ? later : couldFollow).length > liars;
     if (neverBegan || isReplaced) this.#beginSession(neverBegan);
   }
 
-  /** The client's last executed timestamp, according to the replicas that report a session other than `id`. */
+  #otherSessions(id: SessionId): readonly LastSession[] {
+    return [...this.#lastSessions.values()].filter(({ session }) => session !== id);
+  }
+
+  /** The client's last executed timestamp before the session `id`. */
   #lastBefore(id: SessionId): Timestamp {
-    const others = [...this.#lastSessions.values()].filter(({ session }) => session !== id);
-    return this.#believable(others.map(({ timestamp }) => timestamp)) as Timestamp;
+    return this.#believable(this.#otherSessions(id).map(({ timestamp }) => timestamp)) as Timestamp;
   }
 
   /** The highest number that f+1 replicas report or exceed. The f highest reports could all be lies. */
@@ -245,11 +257,10 @@ export class Client {
 
   /** Begins the first session, or replaces one that cannot continue. With `neverBegan`, repeats the unanswered requests. */
   #beginSession(neverBegan = true): void {
-    const { id: before, after } = this.#session;
-    const id = after === null ? before : (((before + 1) % 2 ** 48) as SessionId);
-    this.#session = { id, after: this.#lastBefore(id) };
+    if (this.hasSession) this.#session = ((this.#session + 1) % 2 ** 48) as SessionId;
+    this.#after = this.#lastBefore(this.#session);
     this.#earlier = new Set([...this.#lastSessions.values()].map(({ session }) => session));
-    this.#nextTimestamp = Math.max(this.#nextTimestamp, firstIn(this.#session));
+    this.#nextTimestamp = Math.max(this.#nextTimestamp, firstIn(this.#session, this.#after));
     const unanswered = [...this.#outstanding].flatMap((timestamp) => this.#pending.get(timestamp) ?? []);
     this.#outstanding.clear();
     this.#lastInOrder = null;
@@ -260,7 +271,7 @@ export class Client {
   }
 
   #askForSession(replicas: Iterable<ReplicaId>): void {
-    const signed = this.#sign<FetchSession>({ kind: "fetch-session", client: this.#config.self });
+    const signed = this.#sign({ kind: "fetch-session", client: this.#config.self });
     for (const to of replicas) if (!this.#lastSessions.has(to)) this.#effects.push({ kind: "send", to, signed });
   }
 
@@ -296,7 +307,7 @@ export class Client {
   /** §4.1: if no answer arrives in time, the client asks all replicas. They answer again or relay the request to the primary. */
   #onTimer(timer: string): void {
     if (timer === SESSION_TIMER) return this.#onSessionTimer();
-    const pending = [...this.#pending.values()].find((each) => timerOf(each) === timer);
+    const pending = [...this.#pending.values()].find((each) => each.timer === timer);
     if (pending === undefined || pending.accepted !== null) return;
     if (pending.request.message.readOnly) return this.#fallBack(pending);
     if (this.#isAmongOldest(pending)) {
@@ -360,9 +371,7 @@ export class Client {
   }
 
   #sign<M extends ClientMessage>(message: M): Signed<M> {
-    const payload = clientCodec.encode(message);
-    const signature = this.#ports.sign(payload);
-    return { kind: message.kind, signer: clientPrincipal(this.#config.self), message, payload, signature, attachment: null };
+    return signAs(clientPrincipal(this.#config.self), this.#ports, clientCodec, message);
   }
 
   #send(to: ReplicaId, { request }: Pending): void {
@@ -380,7 +389,7 @@ export class Client {
   }
 
   #startTimer(pending: Pending): void {
-    this.#effects.push({ kind: "start-timer", timer: timerOf(pending), delayMs: pending.retryMs });
+    this.#effects.push({ kind: "start-timer", timer: pending.timer, delayMs: pending.retryMs });
   }
 
   #forgetOld(): void {

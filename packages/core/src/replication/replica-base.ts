@@ -7,6 +7,7 @@ import { rootDigest, withLeaves } from "../store/merkle.js";
 import type { Snapshot } from "../store/trie.js";
 import { bytes, list } from "../wire/schema.js";
 import { type ReplicaConfig, startOf, windowOf } from "./config.js";
+import { signAs } from "./messages.js";
 import { ReplicatedState } from "./replicated-state.js";
 import { RequestPool, requestKey } from "./request-pool.js";
 
@@ -108,9 +109,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   }
 
   sign<N extends M>(message: N, attachment: Uint8Array | null = null): Signed<N> {
-    const payload = this.#codec.encode(message);
-    const signature = this.ports.sign(payload);
-    return { kind: message.kind, signer: replicaPrincipal(this.self), message, payload, signature, attachment };
+    return signAs(replicaPrincipal(this.self), this.ports, this.#codec, message, attachment);
   }
 
   emit(effect: Effect<M>): void {
@@ -189,6 +188,8 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
   }
 
   takeEffects(): readonly Effect<M>[] {
-    return this.#effects.splice(0);
+    const effects = this.#effects;
+    this.#effects = [];
+    return effects;
   }
 }

@@ -1,15 +1,15 @@
 import { type ClientId, isSamePrincipal, type Principal, type ReplicaId, replicaPrincipal } from "../ids.js";
-import type { Effect, Encoded, Input, Machine, MessageBase, Ports, Signed } from "../machine.js";
+import type { Effect, Input, Machine, MessageBase, Ports, Signed } from "../machine.js";
 import type { QuorumSystem } from "../quorum.js";
 import { rootDigest } from "../store/merkle.js";
 import { tellingOf } from "../trace/telling.js";
 import type { MessageCodec } from "../wire/schema.js";
 import { type ReplicaConfig, startOf } from "./config.js";
 import { fault, repeat } from "./explanations.js";
-import { type ClientMessage, clientCodec } from "./messages.js";
+import { type ClientMessage, clientCodec, signAs } from "./messages.js";
 import type { Protocol } from "./protocol.js";
 import { endOf, successorState } from "./replicated-state.js";
-import { readSuccession } from "./succession.js";
+import { readSuccession, type Succession } from "./succession.js";
 import type { Beginning, End, SuccessionMessage, Successor } from "./succession-messages.js";
 import { digestOfOrder, isEnough, isSameEnd, provenBeginning, successionCodec, successorOf } from "./succession-messages.js";
 
@@ -53,179 +53,153 @@ export function succeeding(protocol: Protocol): Protocol {
     explanations: { ...explanations, reasons: { ...explanations.reasons, ...REASONS } },
     replica(config, ports, service, saved) {
       const system = protocol.quorums(config.replicas, config.faults);
-      return new EndingReplica(protocol.replica(config, ports, service, saved), config, system, ports);
+      return ending(protocol.replica(config, ports, service, saved), config, system, ports);
     },
   };
 }
 
-class EndingReplica implements Machine<MessageBase> {
-  readonly #inner: Machine<MessageBase>;
-  readonly #config: ReplicaConfig;
-  readonly #system: QuorumSystem;
-  readonly #ports: Ports;
+function ending(inner: Machine<MessageBase>, config: ReplicaConfig, system: QuorumSystem, ports: Ports): Machine<MessageBase> {
+  const { self, start } = config;
   /** The first END of each replica. A correct replica never signs a second. */
-  readonly #ends = new Map<ReplicaId, Signed<End>>();
+  const ends = new Map<ReplicaId, Signed<End>>();
   /** The replicas that have sent us the proof of the end. */
-  readonly #proven = new Set<ReplicaId>();
-  #order: string | null = null;
-  #proof: Signed<Successor> | null = null;
+  const proven = new Set<ReplicaId>();
+  const liars = new Set<ReplicaId>();
+  const effects: Effect<MessageBase>[] = [];
+  /** Set once this replica has executed the operator's order. */
+  let own: Readonly<{ end: Signed<End>; order: string; next: Succession | null }> | null = null;
+  let proof: Signed<Successor> | null = null;
   /** The effect that moves this replica to the next cluster. Null before the proof exists, and after the move. */
-  #move: Effect<MessageBase> | null = null;
-  #intervals = 0;
-  readonly #liars = new Set<ReplicaId>();
-  readonly #effects: Effect<MessageBase>[] = [];
+  let move: Effect<MessageBase> | null = null;
+  let intervals = 0;
 
-  constructor(inner: Machine<MessageBase>, config: ReplicaConfig, system: QuorumSystem, ports: Ports) {
-    this.#inner = inner;
-    this.#config = config;
-    this.#system = system;
-    this.#ports = ports;
-  }
-
-  reasonToLeaveUnread(via: Principal, encoded: Encoded) {
-    return this.#inner.reasonToLeaveUnread?.(via, encoded) ?? null;
-  }
-
-  reasonToDrop(from: Principal, message: MessageBase): string | null {
-    if (!isSuccessionMessage(message)) return this.#inner.reasonToDrop(from, message);
-    if (from.role !== "replica" || from.id >= this.#config.replicas) return "not-from-a-replica";
-    if (from.id === this.#config.self) return "own-message";
+  function reasonToDrop(from: Principal, message: MessageBase): string | null {
+    if (!isSuccessionMessage(message)) return inner.reasonToDrop(from, message);
+    if (from.role !== "replica" || from.id >= config.replicas) return "not-from-a-replica";
+    if (from.id === self) return "own-message";
     if (message.kind === "find-successor") return null;
-    const isKnown = message.kind === "end" ? this.#ends.has(from.id) : this.#proof !== null && this.#proven.has(from.id);
-    if (isKnown) return "ended-already" satisfies Reason;
-    return this.#liars.has(from.id) ? ("successor-not-proven" satisfies Reason) : null;
+    const senders = message.kind === "end" ? ends : proven;
+    if (senders.has(from.id)) return "ended-already" satisfies Reason;
+    return liars.has(from.id) ? ("successor-not-proven" satisfies Reason) : null;
   }
 
-  step(input: Input<MessageBase>): readonly Effect<MessageBase>[] {
-    if (input.kind === "message" && isSuccessionMessage(input.signed.message)) this.#onMessage(input.signed, input.via);
-    else if (input.kind === "timer-fired" && input.timer === TIMER) this.#onTimer();
-    else if (input.kind === "timer-fired" && input.timer === LATE_TIMER) this.#findSuccessor();
+  function step(input: Input<MessageBase>): readonly Effect<MessageBase>[] {
+    if (input.kind === "message" && isSuccessionMessage(input.signed.message)) {
+      const { signer: from, message } = input.signed;
+      const reason = reasonToDrop(from, message) ?? onMessage(input.signed, input.via);
+      if (reason !== null) effects.push({ kind: "dropped", from, message: message.kind, reason });
+    } else if (input.kind === "timer-fired" && input.timer === TIMER) onTimer();
+    else if (input.kind === "timer-fired" && input.timer === LATE_TIMER) findSuccessor();
     else {
-      const effects = this.#inner.step(input);
-      if (this.#order === null && (input.kind === "start" || effects.some(canEnd))) this.#noteEnd();
-      if (input.kind === "start") this.#findSuccessor();
+      const first = inner.step(input);
+      if (own === null && (input.kind === "start" || first.some(canEnd))) noteEnd();
+      if (input.kind === "start") findSuccessor();
       // The client might not have been connected when the cluster ended.
-      if (input.kind === "message" && input.via.role === "client") this.#tellClient(input.via.id);
-      return this.#effects.length === 0 ? effects : [...effects, ...this.#effects.splice(0)];
+      if (input.kind === "message" && input.via.role === "client") tellClient(input.via.id);
+      return effects.length === 0 ? first : [...first, ...effects.splice(0)];
     }
-    return this.#effects.splice(0);
-  }
-
-  inspect() {
-    return this.#inner.inspect();
-  }
-
-  state() {
-    return this.#inner.state();
-  }
-
-  memory() {
-    return this.#inner.memory?.();
+    return effects.splice(0);
   }
 
   /** Broadcasts END once the cluster has ended. The host writes the last request to disk first, so the state can't get lost. */
-  #noteEnd(): void {
-    const state = this.#inner.state();
-    const end = endOf(state);
+  function noteEnd(): void {
+    const state = inner.state();
+    const last = endOf(state);
     // An order at or before the start of this cluster ended an earlier cluster.
-    if (end === null || end.seq <= startOf(this.#config)) return;
-    const stateDigest = rootDigest(successorState(state), this.#ports.hash);
-    const signed = this.#sign<End>({ kind: "end", seq: end.seq, stateDigest, order: digestOfOrder(end.order, this.#ports) });
-    this.#order = end.order;
-    this.#ends.set(this.#config.self, signed);
-    this.#effects.push({ kind: "ended", seq: end.seq }, { kind: "broadcast", signed });
-    this.#startTimer();
-    this.#prove();
+    if (last === null || last.seq <= startOf(config)) return;
+    const { seq, order } = last;
+    const stateDigest = rootDigest(successorState(state), ports.hash);
+    const end = sign<End>({ kind: "end", seq, stateDigest, order: digestOfOrder(order, ports) });
+    own = { end, order, next: readSuccession(order) };
+    ends.set(self, end);
+    effects.push({ kind: "ended", seq });
+    broadcast(end);
+    startTimer(TIMER);
+    prove();
   }
 
-  #onMessage(signed: Signed, via: Principal): void {
-    const { signer, message } = signed;
-    const drop = (reason: string) => this.#effects.push({ kind: "dropped", from: signer, message: message.kind, reason });
-    const reason = this.reasonToDrop(signer, message);
-    if (reason !== null) return void drop(reason);
-    if (!isSamePrincipal(via, signer)) return void drop("relayed");
-    const from = signer.id as ReplicaId;
+  function onMessage(signed: Signed, via: Principal): Reason | "relayed" | null {
+    if (!isSamePrincipal(via, signed.signer)) return "relayed";
+    const from = via.id as ReplicaId;
+    const message = signed.message as SuccessionMessage;
     if (message.kind === "find-successor") {
-      if (this.#proof !== null) this.#effects.push({ kind: "send", to: from, signed: this.#proof });
-      return;
+      if (proof !== null) effects.push({ kind: "send", to: from, signed: proof });
+      return null;
     }
-    if (message.kind === "end") this.#ends.set(from, signed as Signed<End>);
-    else if (this.#proof === null) {
-      const successor = message as Successor;
-      const beginning = provenBeginning({ ports: this.#ports, system: this.#system }, successor);
+    if (message.kind === "successor" && proof === null) {
+      const beginning = provenBeginning({ ports, system }, message);
       if (beginning === null) {
-        this.#liars.add(from);
-        return void drop("successor-not-proven" satisfies Reason);
+        liars.add(from);
+        return "successor-not-proven";
       }
-      this.#adopt(successor, beginning);
+      adopt(message, beginning);
     }
-    if (message.kind === "successor") this.#proven.add(from);
-    this.#prove();
+    if (message.kind === "end") ends.set(from, signed as Signed<End>);
+    else proven.add(from);
+    prove();
+    return null;
   }
 
-  #prove(): void {
-    const order = this.#order;
-    const own = this.#ends.get(this.#config.self)?.message;
-    const succession = order === null ? null : readSuccession(order);
-    if (order === null || own === undefined || succession === null) return;
-    const ends = [...this.#ends.values()].filter(({ message }) => isSameEnd(message, own));
-    const signers = ends.map(({ signer }) => signer.id);
-    if (this.#proof === null && isEnough(signers, this.#system, succession))
-      this.#adopt(successorOf(order, ends), { seq: own.seq, stateDigest: own.stateDigest, order });
+  function prove(): void {
+    if (!own?.next) return;
+    const { end, order, next } = own;
+    const { seq, stateDigest } = end.message;
+    const matching = [...ends.values()].filter(({ message }) => isSameEnd(message, end.message));
+    const signers = matching.map(({ signer }) => signer.id);
+    if (proof === null && isEnough(signers, system, next)) adopt(successorOf(order, matching), { seq, stateDigest, order });
     // A replica that leaves waits until all staying replicas have the proof. A replica that stays can still send them the proof from the
     // next cluster, so it waits only for their ENDs.
-    const isStaying = succession.stay.includes(this.#config.self);
-    const isReady = (id: ReplicaId) => this.#proven.has(id) || (isStaying && this.#ends.has(id));
-    if (succession.stay.every((id) => isReady(id as ReplicaId))) this.#leave();
+    const isReady = (id: ReplicaId) => proven.has(id) || (next.stay.includes(self) && ends.has(id));
+    if (next.stay.every((id) => isReady(id as ReplicaId))) leave();
   }
 
-  /** Must run only once: a second call would set `#move` again, and the replica could move to the next cluster twice. */
-  #adopt(successor: Successor, beginning: Beginning): void {
-    this.#proof = this.#sign(successor);
-    this.#move = { kind: "succeeded", ...beginning, proof: this.#proof };
-    this.#intervals = 0;
-    if (this.#order !== null) this.#effects.push({ kind: "broadcast", signed: this.#proof });
-    for (let id = 0; id < this.#config.clients; id++) this.#tellClient(id as ClientId);
-    this.#startTimer();
+  /** Must run only once: a second call would set `move` again, and the replica could move to the next cluster twice. */
+  function adopt(successor: Successor, beginning: Beginning): void {
+    proof = sign(successor);
+    move = { kind: "succeeded", ...beginning, proof };
+    intervals = 0;
+    if (own !== null) broadcast(proof);
+    for (let id = 0; id < config.clients; id++) tellClient(id as ClientId);
+    startTimer(TIMER);
   }
 
   /** Repeats END and the proof, because messages can be lost. */
-  #onTimer(): void {
-    this.#intervals += 1;
-    const own = this.#ends.get(this.#config.self);
-    if (own !== undefined) this.#effects.push({ kind: "broadcast", signed: own });
-    if (own !== undefined && this.#proof !== null) this.#effects.push({ kind: "broadcast", signed: this.#proof });
-    this.#startTimer();
-    const isStaying = readSuccession(this.#order ?? "")?.stay.includes(this.#config.self);
-    if (this.#intervals >= (isStaying ? HELPING_INTERVALS : TRYING_INTERVALS)) this.#leave();
+  function onTimer(): void {
+    intervals += 1;
+    if (own !== null) broadcast(own.end);
+    if (own !== null && proof !== null) broadcast(proof);
+    startTimer(TIMER);
+    if (intervals >= (own?.next?.stay.includes(self) ? HELPING_INTERVALS : TRYING_INTERVALS)) leave();
   }
 
-  #leave(): void {
-    if (this.#move !== null) this.#effects.push(this.#move);
-    this.#move = null;
+  function leave(): void {
+    if (move !== null) effects.push(move);
+    move = null;
   }
 
   /** A replica that lacks its cluster's first state asks whether the cluster has ended, or it might wait for that state forever. */
-  #findSuccessor(): void {
-    const { start, statusIntervalMs } = this.#config;
-    if (start === undefined || this.#proof !== null || this.#inner.inspect().lastExecuted >= start.seq) return;
-    this.#effects.push({ kind: "broadcast", signed: this.#sign({ kind: "find-successor" }) });
-    this.#effects.push({ kind: "start-timer", timer: LATE_TIMER, delayMs: statusIntervalMs });
+  function findSuccessor(): void {
+    if (start === undefined || proof !== null || inner.inspect().lastExecuted >= start.seq) return;
+    broadcast(sign({ kind: "find-successor" }));
+    startTimer(LATE_TIMER);
   }
 
-  #tellClient(to: ClientId): void {
-    if (this.#proof !== null) this.#effects.push({ kind: "reply", to, signed: this.#proof });
+  function tellClient(to: ClientId): void {
+    if (proof !== null) effects.push({ kind: "reply", to, signed: proof });
   }
 
-  #startTimer(): void {
-    this.#effects.push({ kind: "start-timer", timer: TIMER, delayMs: this.#config.statusIntervalMs });
-  }
+  const broadcast = (signed: Signed) => effects.push({ kind: "broadcast", signed });
+  const startTimer = (timer: string) => effects.push({ kind: "start-timer", timer, delayMs: config.statusIntervalMs });
+  const sign = <M extends SuccessionMessage>(message: M) => signAs<M>(replicaPrincipal(self), ports, successionCodec, message);
 
-  #sign<M extends SuccessionMessage>(message: M): Signed<M> {
-    const payload = successionCodec.encode(message);
-    const signature = this.#ports.sign(payload);
-    return { kind: message.kind, signer: replicaPrincipal(this.#config.self), message, payload, signature, attachment: null };
-  }
+  return {
+    reasonToLeaveUnread: (via, encoded) => inner.reasonToLeaveUnread?.(via, encoded) ?? null,
+    reasonToDrop,
+    step,
+    inspect: () => inner.inspect(),
+    state: () => inner.state(),
+    memory: () => inner.memory?.(),
+  };
 }
 
 /** Whether the cluster might have ended: its last request causes `epoch-began`, and a fetched state can include that request. */

@@ -2,7 +2,7 @@ import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum } from "../i
 import type { MessageBase, Ports, Signed } from "../machine.js";
 import type { QuorumSystem } from "../quorum.js";
 import { encodeWire } from "../wire/cbor.js";
-import { codecOf, digest, type Field, list, type Message, type MessageCodec, shape, text } from "../wire/schema.js";
+import { codecOf, digest, type Field, list, type Message, type MessageCodec, shape, text, type UnionOf } from "../wire/schema.js";
 import { type Claimed, claimed, claimOf, seq, WIRE_LIMITS } from "./messages.js";
 import { readSuccession, type Succession } from "./succession.js";
 
@@ -21,8 +21,8 @@ const SHAPES = {
   successor: shape(97, { order: text(WIRE_LIMITS.operationLengthMax), ends }),
   "find-successor": shape(98, {}),
 };
-export type Successor = Message<"successor", (typeof SHAPES)["successor"]["fields"]>;
-export type SuccessionMessage = End | Successor | { readonly kind: "find-successor" };
+export type SuccessionMessage = UnionOf<typeof SHAPES>;
+export type Successor = Extract<SuccessionMessage, { kind: "successor" }>;
 
 export const successionCodec: MessageCodec<SuccessionMessage> = codecOf(SHAPES, { depthMax: 4, itemsMax: 2_000 });
 

@@ -1,7 +1,6 @@
 import { isNatural } from "../ids.js";
-import type { OperationResult } from "../machine.js";
 import type { QuorumSystem } from "../quorum.js";
-import { refused, type Service, succeeded } from "../service.js";
+import type { Service } from "../service.js";
 import { jsonIn, splitOnce } from "../wire/text.js";
 import { joinerIn } from "./epochs.js";
 import type { Command } from "./messages.js";
@@ -30,15 +29,14 @@ export function successionOperation(succession: Succession, sign: (text: string)
   return `${MARK}${sign(text)} ${text}`;
 }
 
-export function isSuccession([first, ...others]: readonly string[]): boolean {
-  return first?.startsWith(MARK) === true && others.length === 0;
+export function isSuccession(operations: readonly string[]): boolean {
+  return operations.length === 1 && operations[0]?.startsWith(MARK) === true;
 }
 
 type Executor = Readonly<{ service: Service; system: QuorumSystem; canEnd: boolean }>;
 
 export function endsEpoch(r: Executor, { commands }: { readonly commands: readonly Pick<Command, "client" | "operations">[] }) {
-  const isOrder = (operations: readonly string[]) => isSuccession(operations) && orderedSuccession(r, operations[0] as string).ok;
-  return commands.some((command) => joinerIn(command) !== null || isOrder(command.operations));
+  return commands.some((command) => joinerIn(command) !== null || orderIn(r, command.operations)?.refusal === null);
 }
 
 export function readSuccession(text: string): Succession | null {
@@ -60,16 +58,16 @@ export function whyNoSuccession(system: QuorumSystem, { replicas, faults, stay }
   return `at least ${needed} replicas must stay, not ${stay.length}; make the change in several steps`;
 }
 
-export function orderedSuccession(
-  { service, system, canEnd }: Executor,
-  operation: string,
-): OperationResult & { readonly text: string } {
-  const [signature, text = ""] = splitOnce(operation.slice(MARK.length));
-  const refuse = (why: string) => ({ ...refused(why), text });
-  if (service.builder?.isOrderForNow(text, signature) !== true) return refuse("only the operator can change the cluster");
-  if (!canEnd) return refuse("this protocol declares no certificates, so its cluster cannot change");
+/** Returns the operator's order, and any reason to refuse it. Null if the operations are no order. */
+export function orderIn(r: Executor, operations: readonly string[]): { text: string; refusal: string | null } | null {
+  if (!isSuccession(operations)) return null;
+  const [signature, text = ""] = splitOnce((operations[0] as string).slice(MARK.length));
+  return { text, refusal: whyNoOrder(r, text, signature) };
+}
+
+function whyNoOrder({ service, system, canEnd }: Executor, text: string, signature: string): string | null {
+  if (service.builder?.isOrderForNow(text, signature) !== true) return "only the operator can change the cluster";
+  if (!canEnd) return "this protocol declares no certificates, so its cluster cannot change";
   const succession = readSuccession(text);
-  if (succession === null) return refuse("this order cannot be read");
-  const why = whyNoSuccession(system, succession);
-  return why === null ? { ...succeeded(null), text } : refuse(why);
+  return succession === null ? "this order cannot be read" : whyNoSuccession(system, succession);
 }

@@ -133,8 +133,12 @@ function attempt<T>(about: string, read: () => T): Decoded<T> {
     return { ok: true, message: read() };
   } catch (error) {
     if (!(error instanceof BadShape)) throw error;
-    return { ok: false, error: { code: "payload-bad-shape", detail: about + error.message } };
+    return badShape(about + error.message);
   }
+}
+
+function badShape(detail: string): Decoded<never> {
+  return { ok: false, error: { code: "payload-bad-shape", detail } };
 }
 
 export interface MessageCodec<M extends MessageBase> extends Codec<M> {
@@ -142,9 +146,6 @@ export interface MessageCodec<M extends MessageBase> extends Codec<M> {
   /** The kind that a payload claims to have, without decoding it. Null for an unknown kind. */
   kindOf(payload: Uint8Array): M["kind"] | null;
 }
-
-const head = struct({ kind: integer(255) });
-const codeOfKind = (values: unknown) => head.read(Array.isArray(values) ? values.slice(0, 1) : values, "").kind;
 
 /** Encodes each message as a CBOR array: the code of its kind, then its fields (docs/adr/0020). */
 export function codecOf<M extends MessageBase>(
@@ -160,9 +161,11 @@ export function codecOf<M extends MessageBase>(
       return encodeWire([code, ...writeFields(fields, message)]);
     },
     decode(payload) {
-      const read = decodeBytes(payload, limits, (values) => ({ values, code: codeOfKind(values) }));
+      const read = decodeWire(payload, limits);
       if (!read.ok) return read;
-      const { values, code } = read.message;
+      const values = read.message;
+      const code: unknown = Array.isArray(values) ? values[0] : null;
+      if (!isNatural(code) || code > 255) return badShape("expected an array that begins with a kind from 0 to 255");
       const kind = kinds.get(code);
       if (kind === undefined) return { ok: false, error: { code: "payload-unknown-kind", detail: `kind ${code}` } };
       return attempt(`${kind}: `, () => {
