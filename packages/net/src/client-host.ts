@@ -1,5 +1,5 @@
 import type { ClientEffect, ClientInput, ClientMessage, Codec, Decoded, MessageBase, ReplicaId, Successor } from "@bft/core";
-import { isSamePrincipal, type Principal, replicaPrincipal } from "@bft/core";
+import { type Principal, replicaPrincipal } from "@bft/core";
 import { Endpoint, type EndpointOptions } from "./endpoint.js";
 import { encodeEnvelopeFrame } from "./envelope.js";
 import type { CloseReason } from "./framed-socket.js";
@@ -7,22 +7,21 @@ import { Link, type PeerAddress } from "./link.js";
 
 type ClientHostMessage = ClientMessage | Successor;
 
-export interface ClientHostOptions extends EndpointOptions<ClientHostMessage> {
-  readonly machine: { step(input: ClientInput): readonly ClientEffect[] };
+interface ClientHostOptions extends EndpointOptions<ClientHostMessage> {
+  readonly machine: {
+    step(input: ClientInput): readonly ClientEffect[];
+    reasonToDrop?(from: Principal, message: ClientHostMessage): string | null;
+  };
   readonly replicas: readonly PeerAddress[];
   readonly onResult: (effect: ClientEffect) => void;
   readonly onClosed?: (replica: ReplicaId, reason: CloseReason) => void;
-  /** Returns a reason to drop the reply without checking its signature. */
-  readonly reasonToDrop?: (from: Principal, message: ClientHostMessage) => string | null;
 }
 
 /** Runs one client's machine. Dials every replica, and gets the replies on the same connections. */
 export class ClientHost extends Endpoint<ClientHostMessage, ClientHostOptions> {
   constructor(options: ClientHostOptions) {
-    const { codec, replicas, reasonToDrop = () => null } = options;
-    // A client accepts a message only from the replica that signed it, not from one that relays it.
-    super({ ...options, codec: withDecodeCache(codec) }, { mayCarry: isSamePrincipal, machine: { reasonToDrop } });
-    for (const peer of replicas) {
+    super({ ...options, codec: withDecodeCache(options.codec) });
+    for (const peer of options.replicas) {
       const link = new Link(this.context, peer, {
         onChange: (up, hint) => this.input({ kind: "link", replica: peer.id, up, hint }),
         onFrame: (body, connection) => this.onFrame(replicaPrincipal(peer.id), body, connection),
@@ -41,19 +40,11 @@ export class ClientHost extends Endpoint<ClientHostMessage, ClientHostOptions> {
   }
 
   protected step(input: ClientInput): void {
-    for (const effect of this.options.machine.step(input)) this.#carryOut(effect);
-  }
-
-  #carryOut(effect: ClientEffect): void {
-    switch (effect.kind) {
-      case "send":
-        return this.sendTo(effect.to, encodeEnvelopeFrame(effect.signed));
-      case "start-timer":
-        return this.timers.start(effect.timer, effect.delayMs);
-      case "cancel-timer":
-        return this.timers.cancel(effect.timer);
-      default:
-        this.options.onResult(effect);
+    for (const effect of this.options.machine.step(input)) {
+      if (effect.kind === "send") this.sendTo(effect.to, encodeEnvelopeFrame(effect.signed));
+      else if (effect.kind === "start-timer") this.timers.start(effect.timer, effect.delayMs);
+      else if (effect.kind === "cancel-timer") this.timers.cancel(effect.timer);
+      else this.options.onResult(effect);
     }
   }
 }

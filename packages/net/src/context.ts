@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { type Principal, WIRE_LIMITS } from "@bft/core";
 import { type Clock, systemClock } from "./clock.js";
-import type { Keyring } from "./crypto/keyring.js";
 import type { Encryption } from "./encryption.js";
 import { SESSION_BYTES, type Self } from "./handshake.js";
 
@@ -40,7 +39,7 @@ export const DEFAULT_LIMITS = {
   reconnectMaxMs: 1_000,
 };
 
-export type NetLimits = { readonly [Name in keyof typeof DEFAULT_LIMITS]: number };
+export type NetLimits = Readonly<typeof DEFAULT_LIMITS>;
 
 /** The returned function takes `count` tokens and returns 0. If there are too few, it returns the milliseconds to wait instead. */
 export function tokenBucket(clock: Clock, perSecond: number, burst: number): (count?: number) => number {
@@ -58,30 +57,24 @@ export function tokenBucket(clock: Clock, perSecond: number, burst: number): (co
   };
 }
 
-const NO_TRAFFIC = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
+const DEFAULTS = { encryption: "none", clock: systemClock, random: Math.random, execution: 0, engine: "", asks: false } as const;
 
 /** What all connections of a replica or client share. */
-export interface NetContext {
-  readonly keyring: Keyring;
-  readonly self: Self;
+export interface NetContext extends Self {
   readonly encryption: Encryption;
   readonly limits: NetLimits;
   readonly clock: Clock;
   readonly random: () => number;
-  readonly traffic: typeof NO_TRAFFIC;
+  readonly traffic: Record<"messagesIn" | "messagesOut" | "bytesIn" | "bytesOut" | "writes", number>;
   readonly refused: (peer: Principal | null, reason: string) => void;
 }
 
-export interface ConnectionOptions extends Partial<Pick<NetContext, "clock" | "random"> & Omit<Self, "session">> {
-  readonly keyring: Keyring;
-  readonly encryption?: Encryption;
+export interface ConnectionOptions extends Pick<Self, "keyring">, Partial<Pick<NetContext, keyof typeof DEFAULTS>> {
   readonly limits?: Partial<NetLimits>;
 }
 
 export function contextOf(options: ConnectionOptions, refused: NetContext["refused"]): NetContext {
-  const { keyring, clock = systemClock, random = Math.random, encryption = "none" } = options;
-  const { execution = 0, engine = "", asks = false } = options;
-  const self = { session: randomBytes(SESSION_BYTES), execution, engine, asks };
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
-  return { keyring, self, encryption, limits, clock, random, traffic: { ...NO_TRAFFIC }, refused };
+  const traffic = { messagesIn: 0, messagesOut: 0, bytesIn: 0, bytesOut: 0, writes: 0 };
+  return { ...DEFAULTS, ...options, session: randomBytes(SESSION_BYTES), limits, traffic, refused };
 }

@@ -1,4 +1,4 @@
-import type { Codec, Input, MessageBase, Principal, ReplicaId } from "@bft/core";
+import type { Input, MessageBase, Principal, ReplicaId } from "@bft/core";
 import { principalName, replicaPrincipal } from "@bft/core";
 import { NamedTimers } from "./clock.js";
 import { type ConnectionOptions, contextOf, type NetContext } from "./context.js";
@@ -6,8 +6,7 @@ import type { FramedSocket } from "./framed-socket.js";
 import type { Link, LinkStatus, TimeAhead } from "./link.js";
 import { type ReceiveRules, receive } from "./receive.js";
 
-export interface EndpointOptions<M extends MessageBase> extends ConnectionOptions {
-  readonly codec: Codec<M>;
+export interface EndpointOptions<M extends MessageBase> extends ConnectionOptions, ReceiveRules<M> {
   readonly observer?: EndpointObserver<M>;
   /** Called at most once, after a bug or a disk failure has stopped the host and closed its connections. */
   readonly onFatal: (error: unknown) => void;
@@ -39,14 +38,11 @@ export abstract class Endpoint<M extends MessageBase, Options extends EndpointOp
   readonly #dropped = new Map<string, number>();
   /** Each key consists of the peer's name, a tab and the reason. */
   readonly #againstPeers = new Map<string, number>();
-  readonly #rules: ReceiveRules<M>;
   #closing: Promise<void> | null = null;
 
-  constructor(options: Options, rules: Omit<ReceiveRules<M>, "codec" | "keyring">) {
-    const { codec, keyring } = options;
+  constructor(options: Options) {
     this.context = contextOf(options, (peer, reason) => this.refuse(peer, reason));
     this.timers = new NamedTimers(this.context.clock, (timer) => this.guarded(() => this.step({ kind: "timer-fired", timer })));
-    this.#rules = { ...rules, codec, keyring };
     this.options = options;
   }
 
@@ -100,7 +96,7 @@ export abstract class Endpoint<M extends MessageBase, Options extends EndpointOp
 
   protected onFrame(via: Principal, body: Uint8Array, connection: FramedSocket): void {
     this.guarded(() => {
-      const received = receive(body, via, this.#rules, connection.macs);
+      const received = receive(body, via, this.options, connection.macs);
       if (received.kind === "message") return this.step({ kind: "message", signed: received.signed, via });
       const { kind, reason, unproven } = received;
       if (kind === "dropped") this.drop(via, reason);

@@ -54,6 +54,7 @@ type ToldRefusal = (typeof TOLD)[number];
 export type HandshakeRefusalCode = ToldRefusal | "handshake-malformed" | "handshake-signature" | "handshake-timeout";
 
 export interface Self {
+  readonly keyring: Keyring;
   /** Random, and the same for all connections of a process. */
   readonly session: Uint8Array;
   /**
@@ -98,9 +99,8 @@ interface Channel {
   binding(): Uint8Array;
 }
 
-export function* dialling(keyring: Keyring, self: Self, to: ReplicaId, channel: Channel): Handshake<Agreed & { hint: number }> {
-  const acceptor = replicaPrincipal(to);
-  const { asks, engine } = self;
+export function* dialling(self: Self, to: ReplicaId, channel: Channel): Handshake<Agreed & { hint: number }> {
+  const { keyring, asks, engine } = self;
   // A hello ends with `asks` and `engine`, unless both have their defaults.
   const more = asks || engine !== "" ? [Uint8Array.of(asks ? 1 : 0), Buffer.from(engine, "latin1")] : [];
   const hello = Buffer.concat([Buffer.alloc(HELLO_BYTES), ...more]);
@@ -128,7 +128,8 @@ export function* dialling(keyring: Keyring, self: Self, to: ReplicaId, channel: 
   if (welcome[0] === KIND.refusal) return toldBy(welcome);
   if (welcome[0] !== KIND.welcome || welcome.length !== 1 + HINT_BYTES + SIGNATURE_BYTES) return "handshake-malformed";
   const signed = Buffer.concat([BY_ACCEPTOR, said, welcome.subarray(1, 1 + HINT_BYTES)]);
-  if (!keyring.verify("bft handshake", acceptor, signed, welcome.subarray(1 + HINT_BYTES))) return "handshake-signature";
+  if (!keyring.verify("bft handshake", replicaPrincipal(to), signed, welcome.subarray(1 + HINT_BYTES)))
+    return "handshake-signature";
   const hint = new DataView(welcome.buffer, welcome.byteOffset).getBigUint64(1);
   const macs = agreement?.macs(challenge.subarray(2), said, true) ?? null;
   if (hint > BigInt(INTEGER_MAX) || (agreement !== null && macs === null)) return "handshake-malformed";

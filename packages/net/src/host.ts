@@ -1,6 +1,5 @@
-import type { Socket } from "node:net";
-import type { Effect, Input, Machine, MessageBase, Principal, ReplicaId, SignedOf } from "@bft/core";
-import { agreedTime, clientPrincipal, HAND_OVER_TIMER, isSamePrincipal, replicaPrincipal } from "@bft/core";
+import type { Effect, Input, Machine, MessageBase, Principal, ReplicaId } from "@bft/core";
+import { agreedTime, clientPrincipal, HAND_OVER_TIMER, replicaPrincipal } from "@bft/core";
 import { correctTime, type NamedTimers, timeMs } from "./clock.js";
 import { type Member, memberName } from "./crypto/keyring.js";
 import { Endpoint, type EndpointObserver, type EndpointOptions, type EndpointStats } from "./endpoint.js";
@@ -9,7 +8,7 @@ import { FRAME_HEADER_BYTES } from "./frame.js";
 import type { FramedSocket } from "./framed-socket.js";
 import { Link, type PeerAddress } from "./link.js";
 import { type DurableLog, Outbox } from "./outbox.js";
-import { type EndedCluster, Server } from "./server.js";
+import { Server, type ServerOptions } from "./server.js";
 
 /** Makes a replica lie. Returns the effects to carry out instead of the `honest` ones. */
 export type Behaviour<M extends MessageBase> = (input: Input<M>, honest: readonly Effect<M>[]) => readonly Effect<M>[];
@@ -37,19 +36,15 @@ export interface Acquaintances {
   answerTo(replica: ReplicaId, asks: boolean): number;
 }
 
-export interface HostOptions<M extends MessageBase> extends EndpointOptions<M> {
+interface HostOptions<M extends MessageBase> extends EndpointOptions<M>, ServerOptions {
   readonly machine: Machine<M>;
   readonly log: DurableLog;
   readonly observer?: HostObserver<M>;
   readonly filter?: OutgoingFilter;
-  /** The earlier clusters that this cluster continues (docs/adr/0077). */
-  readonly ended?: readonly EndedCluster[];
   /** On several machines, lets this replica tell another replica whether that one is new or has lost its disk. */
   readonly acquaintances?: Acquaintances;
   /** If set, the replicas agree on a time, and tolerate this many wrong clocks (core/src/replication/agreed-time.ts). */
   readonly faults?: number;
-  /** Gets an operator's connection after the handshake. By default, operators are refused. */
-  readonly onOperator?: (socket: Socket) => void;
 }
 
 export interface HostStats extends EndpointStats {
@@ -60,7 +55,7 @@ export interface HostStats extends EndpointStats {
 
 const AGREE_EVERY_MS = 500;
 
-type Out<M extends MessageBase> = Readonly<{ to: Principal | "other-replicas"; signed: SignedOf<M> }>;
+type Out<M extends MessageBase> = Extract<Effect<M>, { kind: "send" | "broadcast" | "reply" }>;
 
 /** Drives one replica's machine over TCP. Call `listen`, then `start`, then `close`. */
 export class Host<M extends MessageBase> extends Endpoint<M, HostOptions<M>> {
@@ -79,21 +74,18 @@ export class Host<M extends MessageBase> extends Endpoint<M, HostOptions<M>> {
     const { machine, keyring, log, acquaintances } = options;
     const { self } = keyring;
     if (self.role !== "replica") throw new TypeError(`a host needs the keyring of a replica, got that of ${memberName(self)}`);
-    // A replica can relay messages that others signed. A client can send only its own.
-    const mayCarry = (peer: Principal, sender: Principal) => peer.role === "replica" || isSamePrincipal(peer, sender);
-    super(options, { mayCarry, machine });
+    super(options);
     this.#self = self;
     const release = (outs: readonly Out<M>[]) => this.guarded(() => this.#release(outs));
     this.#outbox = new Outbox(log, release, (error) => this.fail(error));
     const hintFor = (peer: Member, asks: boolean) =>
       peer.role === "replica" ? acquaintances?.answerTo(peer.id, asks) : machine.inspect().view;
     this.#server = new Server(this.context, {
+      ...options,
       hint: (peer, asks) => this.guarded(() => hintFor(peer, asks)) ?? 0,
       onFrame: (peer, body, connection) => this.onFrame(peer, body, connection),
       // A replica that dials us is running, so dial it at once, without waiting for the back-off.
       onPeer: (peer) => peer.role === "replica" && this.links.get(peer.id)?.dial(),
-      onOperator: options.onOperator,
-      ended: options.ended ?? [],
     });
     this.#server.hold();
   }
@@ -187,11 +179,9 @@ export class Host<M extends MessageBase> extends Endpoint<M, HostOptions<M>> {
       case "checkpoint-stable":
         return this.#outbox.write(effect);
       case "send":
-        return this.#outbox.send({ to: replicaPrincipal(effect.to), signed: effect.signed });
       case "broadcast":
-        return this.#outbox.send({ to: "other-replicas", signed: effect.signed });
       case "reply":
-        return this.#outbox.send({ to: clientPrincipal(effect.to), signed: effect.signed });
+        return this.#outbox.send(effect);
       case "start-timer":
         return this.timers.start(effect.timer, effect.delayMs);
       case "cancel-timer":
@@ -209,12 +199,12 @@ export class Host<M extends MessageBase> extends Endpoint<M, HostOptions<M>> {
   }
 
   #release(outs: readonly Out<M>[]): void {
-    for (const { to, signed } of outs) {
-      const frame = encodeEnvelopeFrame(signed);
+    for (const out of outs) {
+      const frame = encodeEnvelopeFrame(out.signed);
       // Every receiver would refuse such a large frame and close the connection.
       if (frame.length - FRAME_HEADER_BYTES > this.context.limits.frameBytesMax) this.refuse(this.#self, "own-frame-too-large");
-      else if (to === "other-replicas") for (const id of this.links.keys()) this.#send(replicaPrincipal(id), frame);
-      else this.#send(to, frame);
+      else if (out.kind === "broadcast") for (const id of this.links.keys()) this.#send(replicaPrincipal(id), frame);
+      else this.#send(out.kind === "send" ? replicaPrincipal(out.to) : clientPrincipal(out.to), frame);
     }
     this.#server.release();
   }

@@ -1,8 +1,7 @@
 export { ClientHost } from "./client-host.js";
 export { type Clock, systemClock } from "./clock.js";
 export { type NetLimits, tokenBucket } from "./context.js";
-export { vetPublicKey } from "./crypto/ed25519.js";
-export { Keyring, type Member, OPERATOR, PublicKeys, type PublicKeysOptions, portsOf, sha256 } from "./crypto/keyring.js";
+export { Keyring, type Member, OPERATOR, PublicKeys, portsOf, sha256 } from "./crypto/keyring.js";
 export { generateKeyPair, KeyFileError, type PrincipalKey, parseKeyFile, readKeyFile, writeKeyFile } from "./crypto/keys.js";
 export { SIGNATURE_BYTES } from "./crypto/scheme.js";
 export { selectScheme } from "./crypto/select.js";

@@ -146,7 +146,7 @@ function connect(
   if (looksUp) process.env["RES_OPTIONS"] ??= "timeout:1 attempts:5";
   const socket = dial(context.encryption, host, port, () => handshake.next());
   const connection = new FramedSocket(context, socket, queue, onClosed);
-  const handshake = dialling(context.keyring, context.self, id, connection);
+  const handshake = dialling(context, id, connection);
   connection.authenticate(handshake, ({ hint }) => onUp(connection, hint), looksUp);
   return connection;
 }

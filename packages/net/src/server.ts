@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, createServer, type Server as NetServer, type Socket } from "node:net";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import { bytesEqual, type Principal, principalName } from "@bft/core";
 import { type NetContext, tokenBucket } from "./context.js";
@@ -12,13 +12,18 @@ import { accepting, type ProvenDialler } from "./handshake.js";
 /** If a peer dials a cluster that has ended, it gets the frame `answer`, which names the next cluster. */
 export type EndedCluster = Readonly<{ keyring: Keyring; answer: Uint8Array }>;
 
-export interface ServerEvents {
-  readonly ended: readonly EndedCluster[];
-  /** For a client, returns our view. For a replica, returns whether it can be new (`Acquaintances`). */
+export interface ServerOptions {
+  /** The earlier clusters that this cluster continues (docs/adr/0077). */
+  readonly ended?: readonly EndedCluster[];
+  /** Gets an operator's connection after the handshake. By default, operators are refused. */
+  readonly onOperator?: (socket: Socket) => void;
+}
+
+interface ServerEvents extends ServerOptions {
+  /** Returns the number for `ProvenDialler.welcome`. */
   readonly hint: (peer: Member, asks: boolean) => number;
   readonly onFrame: (peer: Principal, body: Uint8Array, connection: FramedSocket) => void;
   readonly onPeer: (peer: Principal) => void;
-  readonly onOperator?: ((socket: Socket) => void) | undefined;
 }
 
 type Peer = Readonly<{ connection: FramedSocket; session: Uint8Array }>;
@@ -31,7 +36,7 @@ export class ListenError extends Error {
 export class Server {
   readonly #context: NetContext;
   readonly #events: ServerEvents;
-  readonly #server: NetServer;
+  readonly #server = createServer({ noDelay: true, keepAlive: true }, (socket) => this.#accept(socket));
   readonly #pending = new Set<FramedSocket>();
   readonly #peers = new Map<string, Peer>();
   readonly #operators = new Set<Socket>();
@@ -41,7 +46,6 @@ export class Server {
   constructor(context: NetContext, events: ServerEvents) {
     this.#context = context;
     this.#events = events;
-    this.#server = createServer({ noDelay: true, keepAlive: true }, (socket) => this.#accept(socket));
   }
 
   get clientsConnected(): number {
@@ -89,12 +93,12 @@ export class Server {
   }
 
   #accept(raw: Socket): void {
-    const { keyring, self, limits } = this.#context;
+    const { keyring, limits } = this.#context;
     let peer: Principal | null = null;
     const onClosed = (reason: CloseReason) => this.#onClosed(peer, connection, reason);
     const connection: FramedSocket = new FramedSocket(this.#context, accepted(raw, this.#secure), new FrameQueue(), onClosed);
-    const { ended } = this.#events;
-    const handshake = accepting([keyring, ...ended.map((each) => each.keyring)], self, connection);
+    const { ended = [] } = this.#events;
+    const handshake = accepting([keyring, ...ended.map((each) => each.keyring)], this.#context, connection);
     connection.authenticate(handshake, async (proven) => {
       const { peer: dialler, session } = proven;
       const earlier = ended.find((each) => each.keyring === proven.keyring);

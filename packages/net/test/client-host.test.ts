@@ -64,7 +64,7 @@ afterEach(async () => {
 function start(replicas: readonly PeerAddress[], more: { reasonToDrop?: () => string | null } = {}) {
   const heard: string[] = [];
   const fatal: unknown[] = [];
-  const machine = new ToyClient();
+  const machine = Object.assign(new ToyClient(), more);
   const host = new ClientHost({
     machine,
     codec: toyCodec as unknown as Codec<ClientMessage>,
@@ -72,7 +72,6 @@ function start(replicas: readonly PeerAddress[], more: { reasonToDrop?: () => st
     replicas,
     onResult: (effect) => heard.push((effect as unknown as { readonly what: string }).what),
     onFatal: (error) => fatal.push(error),
-    ...more,
   });
   open.push(host);
   host.start();

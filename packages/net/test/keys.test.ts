@@ -80,7 +80,7 @@ describe("key file storage", () => {
   it("keeps the content of an invalid key file out of the error message", () => {
     writeFileSync(file, "seed: 1234", { mode: 0o600 });
     expect(() => readKeyFile(file))
-      .to.throw(KeyFileError, "it is not JSON")
+      .to.throw(KeyFileError, "it is not a JSON object")
       .with.property("message")
       .that.does.not.contain("1234");
   });
@@ -137,7 +137,7 @@ describe("Keyring", () => {
     [
       "an invalid public key",
       { keys: [replica0, { ...client0, publicKey: MIXED_ORDER_KEY }] },
-      "the public key of client 0 is invalid (key-mixed-order)",
+      "the public key of client 0 is invalid: it has a small-order part",
     ],
   ];
   for (const [title, change, says] of mistakes) {

@@ -10,12 +10,7 @@ describe("receiving a frame", () => {
     const { signature, payload } = toySigned(portsOf(keys.keyring(client(0))), client(0), { kind: "echo", n: 1 });
     for (const attachment of [null, new Uint8Array(0), new Uint8Array(5_000).fill(5)]) {
       const body = encodeEnvelopeFrame({ signer: client(0), signature, payload, attachment }).subarray(FRAME_HEADER_BYTES);
-      const received = receive(body, client(0), {
-        codec: toyCodec,
-        keyring: keys.keyring(replica(0)),
-        mayCarry: () => true,
-        machine: { reasonToDrop: () => null },
-      });
+      const received = receive(body, client(0), { codec: toyCodec, keyring: keys.keyring(replica(0)), machine: {} }, null);
       body.fill(0xee);
       if (received.kind !== "message") throw new Error(`the frame was ${received.kind}: ${received.reason}`);
       expect(received.signed.attachment).to.deep.equal(attachment);

@@ -1,8 +1,8 @@
 import { fromHex, toHex } from "@bft/core";
-import { generateKeyPair, selectScheme, vetPublicKey } from "@bft/net";
+import { generateKeyPair, selectScheme } from "@bft/net";
 import { expect } from "chai";
 import fc from "fast-check";
-import { nodeScheme } from "../src/crypto/ed25519.js";
+import { nodeScheme, vetPublicKey } from "../src/crypto/ed25519.js";
 import { MIXED_ORDER_KEY, RFC_8032, SMALL_ORDER_ENCODINGS, VECTORS } from "./support/crypto-vectors.js";
 
 const schemes = [selectScheme("auto"), nodeScheme(), selectScheme("noble")];
@@ -86,20 +86,22 @@ describe("the Ed25519 libraries (docs/adr/0010)", () => {
 
 describe("vetPublicKey", () => {
   const honest = generateKeyPair(selectScheme("auto")).publicKey;
-  const cases: readonly (readonly [title: string, key: Uint8Array, code: string | null])[] = [
+  const notCanonical = "its y coordinate is not below the field prime";
+  const smallOrder = "it is a point of small order, so its signatures prove nothing";
+  const cases: readonly (readonly [title: string, key: Uint8Array, why: string | null])[] = [
     ["an honest key", honest, null],
-    ["a key of 31 bytes", honest.subarray(1), "key-length"],
-    ["a key of 33 bytes", Uint8Array.from([...honest, 0]), "key-length"],
-    ["the non-canonical coordinate y = p + 3", fromHex(`f0${"ff".repeat(30)}7f`), "key-not-canonical"],
-    ["a point off the curve", fromHex(`02${"00".repeat(31)}`), "key-not-on-curve"],
-    ["a point of mixed order", MIXED_ORDER_KEY, "key-mixed-order"],
-    ...SMALL_ORDER_ENCODINGS.slice(0, 10).map((key) => [`the small-order point ${toHex(key)}`, key, "key-small-order"] as const),
-    ...SMALL_ORDER_ENCODINGS.slice(10).map((key) => [`the small-order point ${toHex(key)}`, key, "key-not-canonical"] as const),
+    ["a key of 31 bytes", honest.subarray(1), "expected 32 bytes, got 31"],
+    ["a key of 33 bytes", Uint8Array.from([...honest, 0]), "expected 32 bytes, got 33"],
+    ["the non-canonical coordinate y = p + 3", fromHex(`f0${"ff".repeat(30)}7f`), notCanonical],
+    ["a point off the curve", fromHex(`02${"00".repeat(31)}`), "it is not a point on the curve"],
+    ["a point of mixed order", MIXED_ORDER_KEY, "it has a small-order part"],
+    ...SMALL_ORDER_ENCODINGS.slice(0, 10).map((key) => [`the small-order point ${toHex(key)}`, key, smallOrder] as const),
+    ...SMALL_ORDER_ENCODINGS.slice(10).map((key) => [`the small-order point ${toHex(key)}`, key, notCanonical] as const),
   ];
-  for (const [title, key, code] of cases) {
-    it(`${code === null ? "accepts" : "rejects"} ${title}${code === null ? "" : ` (${code})`}`, () => {
-      expect(vetPublicKey(key)?.code ?? null).to.equal(code);
-      expect(vetPublicKey(key, null)?.code ?? null).to.equal(code);
+  for (const [title, key, why] of cases) {
+    it(`${why === null ? "accepts" : "rejects"} ${title}`, () => {
+      expect(vetPublicKey(key)).to.equal(why);
+      expect(vetPublicKey(key, null)).to.equal(why);
     });
   }
 });

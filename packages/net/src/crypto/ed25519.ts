@@ -4,7 +4,7 @@ import { createRequire, Module } from "node:module";
 import { dirname, join } from "node:path";
 import { newBytes } from "@bft/core";
 import * as ed25519 from "@noble/ed25519";
-import { cachedByKey, PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignatureScheme, withLengthChecks } from "./scheme.js";
+import { cachedByKey, PUBLIC_KEY_BYTES, SIGNATURE_BYTES, type SignatureScheme, schemeOf } from "./scheme.js";
 
 const { Point } = ed25519;
 
@@ -42,24 +42,16 @@ function decodePoint(bytes: Uint8Array): InstanceType<typeof Point> | null {
   }
 }
 
-export interface KeyRefusal {
-  readonly code: "key-length" | "key-not-canonical" | "key-not-on-curve" | "key-small-order" | "key-mixed-order";
-  readonly detail: string;
-}
-
-/** Returns null for a valid public key, which is the canonical encoding of a point of prime order. */
-export function vetPublicKey(bytes: Uint8Array, sodium: Sodium | null = loadSodium()): KeyRefusal | null {
-  if (bytes.length !== PUBLIC_KEY_BYTES)
-    return { code: "key-length", detail: `expected ${PUBLIC_KEY_BYTES} bytes, got ${bytes.length}` };
+/** Returns why a public key is invalid, or null. A valid key is the canonical encoding of a point of prime order. */
+export function vetPublicKey(bytes: Uint8Array, sodium: Sodium | null = loadSodium()): string | null {
+  if (bytes.length !== PUBLIC_KEY_BYTES) return `expected ${PUBLIC_KEY_BYTES} bytes, got ${bytes.length}`;
   // sodium takes 50 µs, but gives no reason for a refusal. The checks below give one, but take 1 ms.
   if (sodium?.crypto_core_ed25519_is_valid_point(bytes) === true) return null;
-  if (!hasCanonicalY(bytes)) return { code: "key-not-canonical", detail: "its y coordinate is not below the field prime" };
-  if (hasSmallOrderY(bytes))
-    return { code: "key-small-order", detail: "it is a point of small order, so its signatures prove nothing" };
+  if (!hasCanonicalY(bytes)) return "its y coordinate is not below the field prime";
+  if (hasSmallOrderY(bytes)) return "it is a point of small order, so its signatures prove nothing";
   const point = decodePoint(bytes);
-  if (point === null) return { code: "key-not-on-curve", detail: "it is not a point on the curve" };
-  if (!point.isTorsionFree()) return { code: "key-mixed-order", detail: "it has a small-order part" };
-  return null;
+  if (point === null) return "it is not a point on the curve";
+  return point.isTorsionFree() ? null : "it has a small-order part";
 }
 
 /** The DER bytes before the 32-byte seed in a PKCS #8 Ed25519 private key (RFC 8410 §7). */
@@ -70,25 +62,20 @@ const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
  * small-order A or R, and a non-canonical A. A non-canonical R always fails, because OpenSSL compares R with its own encoding.
  */
 export function nodeScheme(): SignatureScheme {
-  const secretKey = cachedByKey((seed) => {
+  const derive = (seed: Uint8Array) => {
     const privateKey = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: "der", type: "pkcs8" });
-    const { x } = createPublicKey(privateKey).export({ format: "jwk" });
-    return { privateKey, publicKey: new Uint8Array(Buffer.from(x ?? "", "base64url")) };
-  });
+    const { x = "" } = createPublicKey(privateKey).export({ format: "jwk" });
+    return { publicKey: Buffer.from(x, "base64url"), sign: (bytes: Uint8Array) => new Uint8Array(sign(null, bytes, privateKey)) };
+  };
   // Null means that no signature by this key is valid. Importing a key takes 8 µs as JWK, but 195 µs as DER.
   const importKey = cachedByKey((key) => {
     if (!hasCanonicalY(key) || hasSmallOrderY(key)) return null;
     return createPublicKey({ format: "jwk", key: { kty: "OKP", crv: "Ed25519", x: key.toString("base64url") } });
   });
-  return withLengthChecks({
-    name: "node",
-    publicKey: (seed) => secretKey(seed).publicKey.slice(),
-    sign: (seed, bytes) => new Uint8Array(sign(null, bytes, secretKey(seed).privateKey)),
-    verify(publicKey, bytes, signature) {
-      if (hasSmallOrderY(signature.subarray(0, 32))) return false;
-      const key = importKey(publicKey);
-      return key !== null && verify(null, bytes, key, signature);
-    },
+  return schemeOf("node", derive, (publicKey, bytes, signature) => {
+    if (hasSmallOrderY(signature.subarray(0, 32))) return false;
+    const key = importKey(publicKey);
+    return key !== null && verify(null, bytes, key, signature);
   });
 }
 
@@ -102,28 +89,27 @@ function sha512(...parts: Uint8Array[]): Uint8Array {
 /** Doesn't use noble's `verify`, which multiplies by the cofactor and so accepts signatures that native libraries refuse. */
 export function nobleScheme(): SignatureScheme {
   ed25519.hashes.sha512 = (message) => sha512(message) as ReturnType<typeof ed25519.hash>;
-  return withLengthChecks({
-    name: "noble",
-    publicKey: (seed) => ed25519.getPublicKey(seed),
-    sign: (seed, bytes) => ed25519.sign(bytes, seed),
-    verify(publicKey, bytes, signature) {
-      const scalar = littleEndian(signature.subarray(32));
-      // RFC 8032 §5.1.7 step 1
-      if (scalar >= GROUP_ORDER) return false;
-      const R = signature.subarray(0, 32);
-      const commitment = decodePoint(R);
-      const key = decodePoint(publicKey);
-      if (commitment === null || key === null) return false;
-      if (commitment.isSmallOrder() || key.isSmallOrder()) return false;
-      const challenge = littleEndian(sha512(R, publicKey, bytes)) % GROUP_ORDER;
-      // [S]B = R + [k]A, without the cofactor
-      return Point.BASE.multiply(scalar, false).equals(commitment.add(key.multiply(challenge, false)));
-    },
+  const derive = (seed: Uint8Array) => ({
+    publicKey: ed25519.getPublicKey(seed),
+    sign: (bytes: Uint8Array) => ed25519.sign(bytes, seed),
+  });
+  return schemeOf("noble", derive, (publicKey, bytes, signature) => {
+    const scalar = littleEndian(signature.subarray(32));
+    // RFC 8032 §5.1.7 step 1
+    if (scalar >= GROUP_ORDER) return false;
+    const R = signature.subarray(0, 32);
+    const commitment = decodePoint(R);
+    const key = decodePoint(publicKey);
+    if (commitment === null || key === null) return false;
+    if (commitment.isSmallOrder() || key.isSmallOrder()) return false;
+    const challenge = littleEndian(sha512(R, publicKey, bytes)) % GROUP_ORDER;
+    // [S]B = R + [k]A, without the cofactor
+    return Point.BASE.multiply(scalar, false).equals(commitment.add(key.multiply(challenge, false)));
   });
 }
 
 /** The part of sodium-native 5.1 that we use. The package has no types. */
-export interface Sodium {
+interface Sodium {
   crypto_sign_seed_keypair(publicKey: Uint8Array, secretKey: Uint8Array, seed: Uint8Array): void;
   crypto_sign_detached(signature: Uint8Array, message: Uint8Array, secretKey: Uint8Array): void;
   crypto_sign_verify_detached(signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array): boolean;
@@ -160,20 +146,16 @@ function loadBinary(require: NodeJS.Require): void {
 export function sodiumScheme(): SignatureScheme | null {
   const sodium = loadSodium();
   if (sodium === null) return null;
-  const keyPair = cachedByKey((seed) => {
+  const derive = (seed: Uint8Array) => {
     const publicKey = new Uint8Array(PUBLIC_KEY_BYTES);
     const secretKey = new Uint8Array(64);
     sodium.crypto_sign_seed_keypair(publicKey, secretKey, seed);
-    return { publicKey, secretKey };
-  });
-  return withLengthChecks({
-    name: "sodium",
-    publicKey: (seed) => keyPair(seed).publicKey.slice(),
-    sign(seed, bytes) {
+    const sign = (bytes: Uint8Array) => {
       const signature = newBytes(SIGNATURE_BYTES);
-      sodium.crypto_sign_detached(signature, bytes, keyPair(seed).secretKey);
+      sodium.crypto_sign_detached(signature, bytes, secretKey);
       return signature;
-    },
-    verify: (publicKey, bytes, signature) => sodium.crypto_sign_verify_detached(signature, bytes, publicKey),
-  });
+    };
+    return { publicKey, sign };
+  };
+  return schemeOf("sodium", derive, (key, bytes, signature) => sodium.crypto_sign_verify_detached(signature, bytes, key));
 }

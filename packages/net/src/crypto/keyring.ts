@@ -25,7 +25,7 @@ const vet = cachedByKey(vetPublicKey);
 /** The buffer of `toSign`. All keyrings share it, because a program can have a thousand clients. */
 const scratch = Buffer.alloc(1 << 16);
 
-export interface PublicKeysOptions {
+interface PublicKeysOptions {
   readonly scheme: SignatureScheme;
   readonly clusterId: Uint8Array;
   readonly keys: Iterable<{ readonly principal: Member; readonly publicKey: Uint8Array }>;
@@ -60,7 +60,7 @@ export class PublicKeys {
     for (const { principal, publicKey } of keys) {
       const name = memberName(principal);
       const refusal = vet(publicKey);
-      if (refusal !== null) throw new TypeError(`the public key of ${name} is invalid (${refusal.code}): ${refusal.detail}`);
+      if (refusal !== null) throw new TypeError(`the public key of ${name} is invalid: ${refusal}`);
       if (this.knows(principal)) throw new TypeError(`${name} is listed twice in the cluster's keys`);
       // The owner of a shared key would have two votes.
       const hex = toHex(publicKey);

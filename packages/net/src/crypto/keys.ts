@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { closeSync, fstatSync, openSync, readFileSync, writeFileSync } from "node:fs";
-import { fromHex, isNatural, jsonIn, toHex } from "@bft/core";
+import { fromHex, isNatural, isObject, jsonIn, toHex } from "@bft/core";
 import type { Member } from "./keyring.js";
 import { SEED_BYTES, type SignatureScheme } from "./scheme.js";
 
@@ -49,9 +49,8 @@ export function readKeyFile(path: string): PrincipalKey {
 export function parseKeyFile(path: string, text: string): PrincipalKey {
   const bad = (what: string): KeyFileError => new KeyFileError(`key file ${path} is damaged (${what}); restore a copy of it`);
   const parsed = jsonIn(text);
-  if (parsed === undefined) throw bad("it is not JSON");
-  if (typeof parsed !== "object" || parsed === null) throw bad("it is not a JSON object");
-  const { version, algorithm, role, id, publicKey, seed } = parsed as Record<string, unknown>;
+  if (!isObject(parsed)) throw bad("it is not a JSON object");
+  const { version, algorithm, role, id, publicKey, seed } = parsed;
   if (version !== 1 || algorithm !== "ed25519") throw bad("expected version 1 and algorithm ed25519");
   if (role !== "replica" && role !== "client" && role !== "operator") throw bad('role must be "replica", "client" or "operator"');
   if (!isNatural(id)) throw bad("id must be an integer >= 0");
@@ -64,9 +63,9 @@ function isKeyHex(value: unknown): value is string {
 }
 
 function reasonOf(error: unknown): string {
-  const code = (error as NodeJS.ErrnoException).code;
+  const { code, message } = error as NodeJS.ErrnoException;
   if (code === "ENOENT") return "it does not exist";
   if (code === "EEXIST") return "it already exists";
   if (code === "EACCES" || code === "EPERM") return "permission denied";
-  return error instanceof Error ? error.message : String(error);
+  return message;
 }

@@ -28,16 +28,23 @@ export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
   return name;
 }
 
+/** What a library derives from one seed. */
+type Signer = Readonly<{ publicKey: Uint8Array; sign(bytes: Uint8Array): Uint8Array }>;
+
 /** Some libraries don't check lengths. For example, sodium-native accepts a signature of 65 bytes. */
-export function withLengthChecks({ name, publicKey, sign, verify }: SignatureScheme): SignatureScheme {
-  const checked = (seed: Uint8Array): Uint8Array => {
+export function schemeOf(
+  name: SignatureScheme["name"],
+  derive: (seed: Uint8Array) => Signer,
+  verify: SignatureScheme["verify"],
+): SignatureScheme {
+  const signerOf = cachedByKey((seed) => {
     if (seed.length !== SEED_BYTES) throw new TypeError(`an Ed25519 seed has ${SEED_BYTES} bytes, got ${seed.length}`);
-    return seed;
-  };
+    return derive(seed);
+  });
   return {
     name,
-    publicKey: (seed) => publicKey(checked(seed)),
-    sign: (seed, bytes) => sign(checked(seed), bytes),
+    publicKey: (seed) => new Uint8Array(signerOf(seed).publicKey),
+    sign: (seed, bytes) => signerOf(seed).sign(bytes),
     verify: (key, bytes, signature) =>
       key.length === PUBLIC_KEY_BYTES && signature.length === SIGNATURE_BYTES && verify(key, bytes, signature),
   };

@@ -1,6 +1,6 @@
 import { fromHex } from "@bft/core";
 import { nobleScheme, nodeScheme, sodiumScheme } from "./ed25519.js";
-import { nameFor, type SignatureScheme, withLengthChecks } from "./scheme.js";
+import { nameFor, type SignatureScheme, schemeOf } from "./scheme.js";
 
 /**
  * `auto` is sodium, or node if sodium-native can't be used. Every implementation except `none` must first pass a self-test.
@@ -22,12 +22,11 @@ function passing(scheme: SignatureScheme): SignatureScheme {
 
 /** NOTHING IS AUTHENTICATED: ANYONE CAN SPEAK FOR ANYONE. Use this only to measure what signatures cost. */
 function noneScheme(keys: SignatureScheme): SignatureScheme {
-  return withLengthChecks({
-    name: "none",
-    publicKey: keys.publicKey,
-    sign: (seed, bytes) => nameFor(keys.publicKey(seed), bytes),
-    verify: () => true,
-  });
+  const derive = (seed: Uint8Array) => {
+    const publicKey = keys.publicKey(seed);
+    return { publicKey, sign: (bytes: Uint8Array) => nameFor(publicKey, bytes) };
+  };
+  return schemeOf("none", derive, () => true);
 }
 
 /** One valid signature, and four that our rule refuses but some Ed25519 libraries accept. */

@@ -110,14 +110,16 @@ export class ClusterClient {
           const effects = machine.step(input);
           return lie === null ? effects : lie(input, effects);
         },
+        // Drop a late reply only if it equals the accepted result, because a different reply might prove a lie.
+        reasonToDrop: (_from, message) =>
+          message.kind === "reply" && !this.#pending.has(message.timestamp) && machine.isKnown(message)
+            ? "already-accepted"
+            : null,
       },
       codec: clientCodecWithSuccession,
       keyring,
       encryption: config.encryption,
       replicas: peersOf(config),
-      // Drop a late reply only if it equals the accepted result, because a different reply might prove a lie.
-      reasonToDrop: (_from, message) =>
-        message.kind === "reply" && !this.#pending.has(message.timestamp) && machine.isKnown(message) ? "already-accepted" : null,
       onResult: (effect) => (effect.kind === "succeeded" ? this.#succeed(host, effect) : this.#onEffect(effect)),
       onFatal: (error) => this.#fail(error),
       onClosed: (replica, reason) => {
