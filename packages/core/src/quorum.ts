@@ -41,7 +41,8 @@ export function votesNeeded(
   { votes, fewer = 0 }: CertificateSize,
   system: Pick<QuorumSystem, "replicas" | "faults" | "quorum">,
 ): number {
-  return Math.max(1, (votes?.(system) ?? system.quorum) - fewer);
+  const declared = typeof votes === "function" ? votes(system) : null;
+  return Math.max(1, (declared ?? system.quorum) - fewer);
 }
 
 /** The primary of view v is replica v mod n (§4). */

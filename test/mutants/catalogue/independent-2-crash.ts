@@ -11,9 +11,9 @@ export const INDEPENDENT_2_CRASH = [
       promise:
         "A candidate is behind. Its only promise comes from an acceptor that has discarded the first ten instances. The candidate proposes no-ops there, and another acceptor that is behind accepts them: chosen values change.",
       breaks: {
-        onPromise: (onPromise) => (r, from, signed) => {
-          const low = Math.min(signed.message.low, r.lastExecuted);
-          return onPromise(r, from, { ...signed, message: { ...signed.message, low } });
+        onPromise: (onPromise) => (r, from, message) => {
+          const low = Math.min(message.low, r.lastExecuted);
+          return onPromise(r, from, { ...message, low });
         },
       },
     },
@@ -24,8 +24,7 @@ export const INDEPENDENT_2_CRASH = [
       promise:
         "An acceptor has accepted several large values and reports them in two messages. The candidate leads after the first one, and proposes other values in place of those in the second, which were already chosen.",
       breaks: {
-        onPromise: (onPromise) => (r, from, signed) =>
-          onPromise(r, from, { ...signed, message: { ...signed.message, complete: true } }),
+        onPromise: (onPromise) => (r, from, message) => onPromise(r, from, { ...message, complete: true }),
       },
     },
     {
@@ -113,9 +112,9 @@ export const INDEPENDENT_2_CRASH = [
       promise:
         "All others have discarded the instances up to 10. A replica that has executed 9 asks for instance 10. They look for the value, which is gone, instead of sending the snapshot. While the cluster is idle, the replica stays behind forever.",
       breaks: {
-        onFetch: (onFetch) => (r, from, signed) => {
-          if (signed.message.from !== r.low) return onFetch(r, from, signed);
-          r.fetching.set(from, { from: signed.message.from, tick: r.tick });
+        onFetch: (onFetch) => (r, from, message) => {
+          if (message.from !== r.low) return onFetch(r, from, message);
+          r.fetching.set(from, { from: message.from, tick: r.tick });
           return null;
         },
       },

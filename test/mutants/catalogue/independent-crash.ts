@@ -159,9 +159,9 @@ export const INDEPENDENT_CRASH = [
       breaks: {
         onPrepare:
           (onPrepare, { Instances }) =>
-          (r, sender, signed) => {
+          (r, sender, message) => {
             const instances = new Instances([...r.instances].filter(([seq]) => seq > r.lastExecuted));
-            return during(r, { instances }, () => onPrepare(r, sender, signed));
+            return during(r, { instances }, () => onPrepare(r, sender, message));
           },
       },
     },
@@ -195,7 +195,8 @@ export const INDEPENDENT_CRASH = [
       promise:
         "An acceptor crashes after its answer has left and before the record is written; the leader counts the answer, replies to the client and crashes too, once the acceptor is back. The remaining majority knows nothing of the value: the acknowledged write is lost (durability).",
       breaks: {
-        onAccept: (onAccept) => (r, leader, signed) => withEffects(r, sendFirst, () => onAccept(r, leader, signed)),
+        onAccept: (onAccept) => (r, leader, message, bytes) =>
+          withEffects(r, sendFirst, () => onAccept(r, leader, message, bytes)),
       },
     },
     {
@@ -233,8 +234,8 @@ export const INDEPENDENT_CRASH = [
       promise:
         "A replica is cut off just before the last instance of a snapshot interval and comes back when the others have dropped that instance. All whom it asks stay silent, so it does not catch up; with another one down, nothing can be chosen any more (liveness).",
       breaks: {
-        onFetch: (onFetch) => (r, from, signed) =>
-          during(r, { low: signed.message.from === r.low ? 0 : r.low }, () => onFetch(r, from, signed)),
+        onFetch: (onFetch) => (r, from, message) =>
+          during(r, { low: message.from === r.low ? 0 : r.low }, () => onFetch(r, from, message)),
       },
     },
     {

@@ -50,10 +50,10 @@ export const MULTIPAXOS = mutantsOf("multipaxos", [
     section: "Paxos §2.2 P1a",
     what: "accepts proposals below its promise",
     breaks: {
-      onAccept: (onAccept) => (r, leader, signed) => {
-        const { ballot } = signed.message;
-        if (ballot >= r.promised) return onAccept(r, leader, signed);
-        return during(r, { promised: ballot }, () => onAccept(r, leader, signed));
+      onAccept: (onAccept) => (r, leader, message, bytes) => {
+        const { ballot } = message;
+        if (ballot >= r.promised) return onAccept(r, leader, message, bytes);
+        return during(r, { promised: ballot }, () => onAccept(r, leader, message, bytes));
       },
     },
   },
@@ -62,10 +62,10 @@ export const MULTIPAXOS = mutantsOf("multipaxos", [
     section: "Paxos §2.2 P1a",
     what: "promises a lower ballot than before",
     breaks: {
-      onPrepare: (onPrepare) => (r, sender, signed) => {
-        const { ballot } = signed.message;
-        if (ballot >= r.promised) return onPrepare(r, sender, signed);
-        return during(r, { promised: ballot }, () => onPrepare(r, sender, signed));
+      onPrepare: (onPrepare) => (r, sender, message) => {
+        const { ballot } = message;
+        if (ballot >= r.promised) return onPrepare(r, sender, message);
+        return during(r, { promised: ballot }, () => onPrepare(r, sender, message));
       },
     },
   },

@@ -1,6 +1,5 @@
 import type { Principal, ReplicaId, View } from "../ids.js";
 import type { Machine, MachineStatus, MessageBase, Signed } from "../machine.js";
-import { firstViewOf } from "../replication/epochs.js";
 import { hasJoined, joinRequest } from "../replication/joining.js";
 import type { ClientMessage, FetchSession, Request } from "../replication/messages.js";
 import { type Leadership, onFetchSession, onRequest, reasonToDropRequest } from "../replication/requests.js";
@@ -12,7 +11,7 @@ export type ProtocolStatus = Pick<MachineStatus, "viewChange" | "transfer" | "sl
 /** `M` is the type of the messages between replicas. `reasonToDrop` and `onMessage` return null to accept a message. */
 interface Rules<M extends MessageBase, R extends MessageBase> {
   leadership(): Leadership;
-  reasonToDrop?(from: ReplicaId, message: M): string | null;
+  reasonToDrop?(from: ReplicaId, message: ClientMessage | M): string | null;
   onMessage(from: ReplicaId, signed: Signed<M>): string | null;
   /** `timer` is null when the replica starts. */
   onTimer(timer: string | null): void;
@@ -32,11 +31,7 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
   rules: Rules<M, R>,
 ): Machine<ClientMessage | M> {
   function reasonToDrop(from: Principal, message: ClientMessage | M): string | null {
-    if (isFromClient(message)) return reasonToDropRequest(r, from, message);
-    if (from.role !== "replica" || from.id >= r.config.replicas) return "not-from-a-replica";
-    if (from.id === r.self) return "own-message";
-    if (message.kind === "reply" || message.kind === "last-session") return "not-for-a-replica";
-    return rules.reasonToDrop?.(from.id, message as M) ?? null;
+    return reasonToDropSender(r, from, message) ?? rules.reasonToDrop?.(from.id as ReplicaId, message) ?? null;
   }
 
   function onMessage(signed: Signed<ClientMessage | M>, via: Principal): string | null {
@@ -73,7 +68,9 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
       if (epoch.number > number) r.emit({ kind: "epoch-began", epoch: epoch.number, seq: epoch.start });
       if (r.lostDisk && rules.join && hasJoined(r)) {
         r.lostDisk = false;
-        rules.join(firstViewOf(epoch.number, r.config.replicas));
+        rules.join(r.firstView);
+        // This record must follow the view that `join` has saved. Otherwise, a crash in between could let this replica vote in old views.
+        r.save({ kind: "trusted-again" } as R);
         r.emit({ kind: "votes-again", seq: r.lastExecuted });
         rules.advance();
       }
@@ -88,6 +85,15 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
   };
 }
 
-function isFromClient(message: MessageBase): message is Request | FetchSession {
-  return message.kind === "request" || message.kind === "fetch-session";
+/** Returns the reason why `from` must not send such a message to this replica, or null. */
+export function reasonToDropSender(
+  r: Parameters<typeof reasonToDropRequest>[0],
+  from: Principal,
+  message: MessageBase,
+): string | null {
+  const { kind } = message;
+  if (kind === "request" || kind === "fetch-session") return reasonToDropRequest(r, from, message as Request | FetchSession);
+  if (from.role !== "replica" || from.id >= r.config.replicas) return "not-from-a-replica";
+  if (from.id === r.self) return "own-message";
+  return kind === "reply" || kind === "last-session" ? "not-for-a-replica" : null;
 }

@@ -1,5 +1,6 @@
 import type { Digest } from "../ids.js";
 import type { Ports } from "../machine.js";
+import type { StateAt } from "../replication/replica-base.js";
 import { isUsable } from "../replication/replicated-state.js";
 import type { Service } from "../service.js";
 import { hasUsableCode } from "../service-code.js";
@@ -7,21 +8,24 @@ import { type Hash, leafGroups, rootDigest, withLeaves } from "../store/merkle.j
 import { MerkleStore } from "../store/store.js";
 import type { Snapshot } from "../store/trie.js";
 
-/** Some leaves of the state's tree, from left to right. Parts are numbered from 0. */
-export interface StatePart {
+/** Each part has about one mebibyte, so this limits a snapshot to about 4 GiB. */
+export const PARTS_MAX = 4096;
+
+/** Some leaves of the tree of the state after `seq`, from left to right. Parts are numbered from 0. */
+export interface StatePart extends Omit<StateAt, "root"> {
   readonly part: number;
   readonly last: boolean;
   readonly leaves: readonly Uint8Array[];
 }
 
 /** Encodes one part at a time, because a large state takes seconds. The generator never ends: stop after the `last` part. */
-export function* partsOf(root: Snapshot, bytesMax: number): Generator<StatePart, never> {
+export function* partsOf({ seq, stateDigest, root }: StateAt, bytesMax: number): Generator<StatePart, never> {
   const groups = leafGroups(root, bytesMax);
   let group = groups.next();
   for (let part = 0; ; part++) {
     const leaves = group.done === true ? [] : group.value;
     group = groups.next();
-    yield { part, last: group.done === true, leaves };
+    yield { seq, stateDigest, part, last: group.done === true, leaves };
   }
 }
 

@@ -1,8 +1,9 @@
 import { clamp, range, without } from "../collections.js";
 import { type Digest, INTEGER_MAX, type ReplicaId, type SeqNum, type View } from "../ids.js";
+import { invariant } from "../invariant.js";
 import type { MessageBase, Ports } from "../machine.js";
-import { makeValue, type Value } from "../replication/batch.js";
-import { epochOf } from "../replication/epochs.js";
+import { makeValue, readValue, type Value } from "../replication/batch.js";
+import { epochOf, firstViewOf } from "../replication/epochs.js";
 import { RecoveryError, ReplicaBase, type StateAt } from "../replication/replica-base.js";
 import { encodeWire, wireInteger } from "../wire/cbor.js";
 
@@ -104,6 +105,11 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
     return Math.min(this.snapshot.seq + this.window, INTEGER_MAX) as SeqNum;
   }
 
+  /** The ballot or term with which a replica starts in the current epoch. No election takes place in it. */
+  get firstView(): View {
+    return firstViewOf(this.state.epoch.number, this.config.replicas);
+  }
+
   stateNow(): StateAt {
     return { seq: this.lastExecuted, stateDigest: this.state.digest(this.ports.hash), root: this.state.snapshot() };
   }
@@ -114,6 +120,20 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
     if (state === null)
       throw new RecoveryError(`the fetched snapshot of sequence number ${seq} in the log is not the installed one`);
     return state;
+  }
+
+  /** Reads a value in a record. @throws RecoveryError that names `place`, such as `entry 7` */
+  savedValue(bytes: Uint8Array, place: string): Value {
+    const value = readValue(bytes, this.ports);
+    if (value === null) throw new RecoveryError(`the value of ${place} in the log cannot be read`);
+    return value;
+  }
+
+  install(snapshot: StateAt): void {
+    invariant(snapshot.seq >= this.lastExecuted, "a snapshot never undoes an execution");
+    this.state.restore(snapshot.root);
+    this.lastExecuted = snapshot.seq;
+    this.snapshot = snapshot;
   }
 
   /** The interval between heartbeats is at most a third of the timeout, so that one lost heartbeat does not start an election. */

@@ -1,20 +1,18 @@
 import { fitting } from "../crash/state.js";
 import type { Digest, ReplicaId, SeqNum } from "../ids.js";
 import { invariant } from "../invariant.js";
-import type { Signed } from "../machine.js";
 import { operationsIn, readValue, type Value } from "../replication/batch.js";
 import { answerBytesMax, proposalBytesMax } from "../replication/config.js";
 import { epochOf, isKnownAuthor } from "../replication/epochs.js";
 import type { PaxosDropReason } from "./drop-reasons.js";
 import type { Accept, Ballot, Heartbeat, Prepare } from "./messages.js";
-import { acceptedRecord, follow, noteLeader, type PaxosState } from "./state.js";
+import { acceptedRecord, follow, type Instance, noteLeader, type PaxosState, type Proposal } from "./state.js";
 
 /** If an acceptor has more proposals than this, its promise continues in another message. */
 const PROMISE_PROPOSALS_MAX = 1024;
 
 /** Phase 1b (§2.2): promises the ballot, and reports what this acceptor has accepted in all instances >= `from` (§3). */
-export function onPrepare(r: PaxosState, sender: ReplicaId, { message }: { message: Prepare }): PaxosDropReason | null {
-  const { ballot, from } = message;
+export function onPrepare(r: PaxosState, sender: ReplicaId, { ballot, from }: Prepare): PaxosDropReason | null {
   // A new member promises even before it has the cluster's state (replication/succession.ts), because it needs a leader to get that state.
   if (r.lostDisk) return "abstaining";
   if (ballot < r.promised) return refuse(r, sender, ballot);
@@ -47,7 +45,7 @@ function refuse(r: PaxosState, to: ReplicaId, ballot: Ballot, reason: PaxosDropR
  * Phase 2b (§2.2): accepts the proposal unless this replica has promised a higher ballot (P1a). Unlike in the paper, accepting a proposal
  * also promises its ballot. A replica that lost its disk accepts nothing, but keeps the value in order to execute it later.
  */
-export function onAccept(r: PaxosState, leader: ReplicaId, { message, attachment }: Signed<Accept>): PaxosDropReason | null {
+export function onAccept(r: PaxosState, leader: ReplicaId, message: Accept, bytes: Uint8Array | null): PaxosDropReason | null {
   const { ballot, seq, digest, chosen } = message;
   if (ballot < r.promised) return refuse(r, leader, ballot);
   noteLeader(r, leader, ballot, chosen);
@@ -60,24 +58,27 @@ export function onAccept(r: PaxosState, leader: ReplicaId, { message, attachment
     if (!r.abstaining) r.send(leader, r.sign({ kind: "accepted", ballot, seq, digest }));
     return "duplicate";
   }
-  const value = acceptableValue(r, digest, attachment);
+  const value = acceptableValue(r, digest, bytes);
   if (typeof value === "string") return value;
   if (known?.chosen && known.chosen.value.digest !== digest) return "contradicts-chosen";
-  const instance = r.instances.at(seq);
-  invariant(ballot === r.promised, "an acceptor accepts only proposals of the ballot that it promised last");
-  invariant((instance.accepted?.ballot ?? -1) < ballot, "an acceptor accepts one proposal for each ballot and instance");
-  instance.accepted = { ballot, value };
-  instance.acceptors.clear();
-  instance.acceptors.add(leader);
-  if (r.abstaining) return null;
-  instance.acceptors.add(r.self);
-  r.save(acceptedRecord(seq, instance.accepted));
-  r.send(leader, r.sign({ kind: "accepted", ballot, seq, digest }));
+  accept(r, leader, r.instances.at(seq), { ballot, value });
+  if (!r.abstaining) r.send(leader, r.sign({ kind: "accepted", ballot, seq, digest }));
   return null;
 }
 
-export function onHeartbeat(r: PaxosState, leader: ReplicaId, { message }: Signed<Heartbeat>): PaxosDropReason | null {
-  const { ballot, chosen } = message;
+/** The leader is also an acceptor, so it saves its proposal here before it asks the other acceptors. */
+export function accept(r: PaxosState, leader: ReplicaId, instance: Instance, proposal: Proposal): void {
+  invariant(proposal.ballot === r.promised, "an acceptor accepts only proposals of the ballot that it promised last");
+  invariant((instance.accepted?.ballot ?? -1) < proposal.ballot, "an acceptor accepts one proposal for each ballot and instance");
+  instance.accepted = proposal;
+  instance.acceptors.clear();
+  instance.acceptors.add(leader);
+  if (r.abstaining) return;
+  instance.acceptors.add(r.self);
+  r.save(acceptedRecord(instance.seq, proposal));
+}
+
+export function onHeartbeat(r: PaxosState, leader: ReplicaId, { ballot, chosen }: Heartbeat): PaxosDropReason | null {
   if (ballot < r.promised) {
     r.patience.hearOldLeader();
     return refuse(r, leader, ballot);

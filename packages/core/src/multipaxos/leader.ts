@@ -1,12 +1,11 @@
 import { due } from "../crash/state.js";
 import type { ReplicaId, SeqNum } from "../ids.js";
-import { invariant } from "../invariant.js";
 import type { Signed } from "../machine.js";
 import { noOp, type Value } from "../replication/batch.js";
+import { accept } from "./acceptor.js";
 import type { PaxosDropReason } from "./drop-reasons.js";
-import type { Accept, Accepted, Alive, Refused } from "./messages.js";
-import { abandonBallot } from "./proposer.js";
-import { acceptedRecord, type Instance, type Leading, noteExecuted, type PaxosState, type Proposal } from "./state.js";
+import type { Accept, Accepted, Alive } from "./messages.js";
+import { type Instance, type Leading, noteExecuted, type PaxosState, type Proposal } from "./state.js";
 
 /** Phase 2a (§2.2, §3): first proposes what phase 1 has found, and then the clients' requests. */
 export function propose(r: PaxosState): void {
@@ -30,15 +29,10 @@ function nextValue(r: PaxosState, { next, inherited, inheritedUpTo }: Leading): 
   return r.takeRequests(next > r.nextToExecute);
 }
 
-/** The leader is also an acceptor, so it saves the value before it asks the other acceptors. */
 function proposeIn(r: PaxosState, { ballot }: Leading, seq: SeqNum, value: Value): void {
   const instance = r.instances.at(seq);
-  invariant((instance.accepted?.ballot ?? -1) < ballot, "a leader proposes one value for each ballot and instance");
-  instance.accepted = { ballot, value };
-  instance.acceptors.clear();
-  instance.acceptors.add(r.self);
+  accept(r, r.self, instance, { ballot, value });
   instance.proposedAt = r.tick;
-  r.save(acceptedRecord(seq, instance.accepted));
   r.broadcast(acceptRequest(r, seq, { ballot, value }));
   chooseAtMajority(r, instance);
 }
@@ -55,7 +49,7 @@ export function isUnanswered({ leading, system, tick, heartbeatMs }: PaxosState)
 }
 
 /** Unlike in the paper, acceptors answer heartbeats. Otherwise, a leader that hears nobody would never be replaced. */
-export function onAlive(r: PaxosState, from: ReplicaId, { message }: Signed<Alive>): PaxosDropReason | null {
+export function onAlive(r: PaxosState, from: ReplicaId, message: Alive): PaxosDropReason | null {
   if (r.leading?.ballot !== message.ballot) return "not-leading";
   r.leading.heardAt.set(from, r.tick);
   noteExecuted(r, from, message.executed);
@@ -79,8 +73,7 @@ export function heartbeat(r: PaxosState): void {
 }
 
 /** Phase 2b: acceptors answer the leader, which is the distinguished learner (§2.3). */
-export function onAccepted(r: PaxosState, from: ReplicaId, { message }: Signed<Accepted>): PaxosDropReason | null {
-  const { ballot, seq, digest } = message;
+export function onAccepted(r: PaxosState, from: ReplicaId, { ballot, seq, digest }: Accepted): PaxosDropReason | null {
   if (r.leading?.ballot !== ballot) return "not-leading";
   r.leading.heardAt.set(from, r.tick);
   if (seq <= r.low) return "below-window";
@@ -96,12 +89,4 @@ export function onAccepted(r: PaxosState, from: ReplicaId, { message }: Signed<A
 /** §2.2: "The value is chosen when a large enough set of acceptors have accepted it." Any majority is large enough. */
 function chooseAtMajority(r: PaxosState, instance: Instance): void {
   if (instance.acceptors.size >= r.system.quorum) instance.chosen ??= instance.accepted;
-}
-
-/** §2.2: a proposer abandons its ballot if the refusal names a higher one. */
-export function onRefused(r: PaxosState, from: ReplicaId, { message }: Signed<Refused>): PaxosDropReason | null {
-  if (r.abstaining) return "abstaining";
-  abandonBallot(r, message.promised, from);
-  noteExecuted(r, from, message.executed);
-  return null;
 }

@@ -1,10 +1,9 @@
 import { due } from "../crash/state.js";
 import type { ReplicaId, SeqNum } from "../ids.js";
-import type { Signed } from "../machine.js";
 import { beginsEpoch, epochOf } from "../replication/epochs.js";
 import { acceptableValue, onPrepare } from "./acceptor.js";
 import type { PaxosDropReason } from "./drop-reasons.js";
-import type { Ballot, Promised } from "./messages.js";
+import type { Ballot, Promised, Refused } from "./messages.js";
 import { enter, follow, lead, nextBallot, noteExecuted, ownerOf, type PaxosState, type Proposal } from "./state.js";
 
 export const SILENCE_TIMER = "silence";
@@ -34,10 +33,13 @@ export function onSilence(r: PaxosState): void {
  * §2.2: a proposer abandons its ballot if it hears of a higher one. Ballots also jump when a replica that lost its disk joins again
  * (replication/epochs.ts). In that case, the leader has not failed, so it starts phase 1 again at once.
  */
-export function abandonBallot(r: PaxosState, higher: Ballot, from: ReplicaId): void {
-  const isForced = r.leading !== null && beginsEpoch(r, r.promised, higher);
-  follow(r, higher);
-  if (isForced) startPhase1(r, higher, `replica ${from} has joined again`);
+export function onRefused(r: PaxosState, from: ReplicaId, { promised, executed }: Refused): PaxosDropReason | null {
+  if (r.abstaining) return "abstaining";
+  const isForced = r.leading !== null && beginsEpoch(r, r.promised, promised);
+  follow(r, promised);
+  if (isForced) startPhase1(r, promised, `replica ${from} has joined again`);
+  noteExecuted(r, from, executed);
+  return null;
 }
 
 function startPhase1(r: PaxosState, above: Ballot, because: string): void {
@@ -78,11 +80,11 @@ export function handOver(r: PaxosState): void {
   if (epochOf(ballot) > r.state.epoch.number) return;
   const waiting = [...r.pool.requests()];
   const from = ((r.executedBy.get(successor) ?? 0) + 1) as SeqNum;
-  onPrepare(r, successor, { message: { kind: "prepare", ballot, from } });
+  onPrepare(r, successor, { kind: "prepare", ballot, from });
   for (const request of waiting) r.send(successor, request);
 }
 
-export function onPromise(r: PaxosState, from: ReplicaId, { message }: Signed<Promised>): PaxosDropReason | null {
+export function onPromise(r: PaxosState, from: ReplicaId, message: Promised): PaxosDropReason | null {
   if (message.ballot > r.promised && ownerOf(message.ballot, r.system.replicas) === r.self && !r.abstaining)
     startPhase1(r, (message.ballot - 1) as Ballot, `leader ${from} hands over`);
   const { candidacy } = r;

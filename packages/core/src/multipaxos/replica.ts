@@ -1,7 +1,7 @@
 import { crashReplica } from "../crash/replica.js";
 import type { ReplicaId, SeqNum } from "../ids.js";
 import { invariant } from "../invariant.js";
-import { HAND_OVER_TIMER, type Signed } from "../machine.js";
+import { HAND_OVER_TIMER } from "../machine.js";
 import { majorityQuorums } from "../quorum.js";
 import type { ClientMessage } from "../replication/messages.js";
 import type { Protocol } from "../replication/protocol.js";
@@ -9,20 +9,20 @@ import { onAccept, onHeartbeat, onPrepare } from "./acceptor.js";
 import { inspect } from "./describe.js";
 import type { PaxosDropReason } from "./drop-reasons.js";
 import * as catchUp from "./hardening/catch-up.js";
-import { acceptAgain, heartbeat, isUnanswered, onAccepted, onAlive, onRefused, propose } from "./leader.js";
+import { acceptAgain, heartbeat, isUnanswered, onAccepted, onAlive, propose } from "./leader.js";
 import { executeNext } from "./learner.js";
 import { type PaxosMessage, paxosCodec, recordCodec } from "./messages.js";
-import { adjustSilence, handOver, leadWhenPromised, onPromise, onSilence, prepareAgain, SILENCE_TIMER } from "./proposer.js";
+import * as proposer from "./proposer.js";
 import { acceptedRecord, follow, ownerOf, PaxosState } from "./state.js";
 import { recover, restate } from "./storage.js";
 
-type Handler<M extends PaxosMessage> = (r: PaxosState, from: ReplicaId, signed: Signed<M>) => PaxosDropReason | null;
+type Handler<M> = (r: PaxosState, from: ReplicaId, message: M, attachment: Uint8Array | null) => PaxosDropReason | null;
 type ReplicaMessage = Exclude<PaxosMessage, ClientMessage>;
 
 const HANDLERS: { readonly [M in ReplicaMessage as M["kind"]]: Handler<M> } = {
   prepare: onPrepare,
-  promise: onPromise,
-  refused: onRefused,
+  promise: proposer.onPromise,
+  refused: proposer.onRefused,
   accept: onAccept,
   accepted: onAccepted,
   heartbeat: onHeartbeat,
@@ -45,23 +45,21 @@ export const paxosReplica: Protocol<PaxosMessage>["replica"] = (config, ports, s
   return crashReplica(r, {
     leadership: () => ({ view: r.promised, leader: r.leader }),
     reasonToDrop: (from, message) => reasonToDrop(r, from, message),
-    onMessage(from, signed) {
-      if (COSTLY.has(signed.kind)) r.answered.set(from, (r.answered.get(from) ?? 0) + 1);
-      const handle = HANDLERS[signed.kind] as Handler<ReplicaMessage>;
-      return handle(r, from, signed);
+    onMessage(from, { kind, message, attachment }) {
+      if (COSTLY.has(kind)) r.answered.set(from, (r.answered.get(from) ?? 0) + 1);
+      const handle = HANDLERS[kind] as Handler<ReplicaMessage>;
+      return handle(r, from, message, attachment);
     },
     onTimer(timer) {
       if (timer === null || timer === TICK_TIMER) tick(r);
-      if (timer === SILENCE_TIMER) onSilence(r);
-      if (timer === HAND_OVER_TIMER) handOver(r);
+      if (timer === proposer.SILENCE_TIMER) proposer.onSilence(r);
+      if (timer === HAND_OVER_TIMER) proposer.handOver(r);
     },
     advance: () => advance(r),
     join(ballot) {
       // While this replica abstained, it kept the proposed values only in memory.
       for (const { seq, accepted } of r.instances.from(r.nextToExecute)) if (accepted) r.save(acceptedRecord(seq, accepted));
-      // Save the ballot first. Otherwise, a crash between the two records could let this replica vote in earlier ballots.
       follow(r, ballot);
-      r.save({ kind: "trusted-again" });
       r.heard = true;
     },
     restate: () => restate(r),
@@ -69,7 +67,7 @@ export const paxosReplica: Protocol<PaxosMessage>["replica"] = (config, ports, s
   });
 };
 
-function reasonToDrop(r: PaxosState, from: ReplicaId, message: ReplicaMessage): PaxosDropReason | null {
+function reasonToDrop(r: PaxosState, from: ReplicaId, message: PaxosMessage): PaxosDropReason | null {
   if (COSTLY.has(message.kind) && (r.answered.get(from) ?? 0) >= ANSWERS_MAX) return "budget-exceeded";
   if (message.kind === "chosen" || message.kind === "snapshot") return catchUp.reasonToDropAnswer(r, from, message);
   const isForOwner = message.kind === "prepare" || message.kind === "accept" || message.kind === "heartbeat";
@@ -84,7 +82,7 @@ function tick(r: PaxosState): void {
     heartbeat(r);
     acceptAgain(r);
   }
-  prepareAgain(r);
+  proposer.prepareAgain(r);
   catchUp.driveCatchUp(r);
 }
 
@@ -93,7 +91,7 @@ function advance(r: PaxosState): void {
   // A finished snapshot moves the window, so more instances can be ordered.
   if (catchUp.finishSnapshot(r)) order(r);
   catchUp.continueCatchUp(r);
-  adjustSilence(r);
+  proposer.adjustSilence(r);
   checkInvariants(r);
 }
 
@@ -101,7 +99,7 @@ function order(r: PaxosState): void {
   let executed: SeqNum;
   do {
     executed = r.lastExecuted;
-    leadWhenPromised(r);
+    proposer.leadWhenPromised(r);
     propose(r);
     while (executeNext(r)) catchUp.takeSnapshot(r);
     // Repeat after an execution: it makes room for more instances, and it can make a promise count (`leadWhenPromised`).

@@ -1,10 +1,10 @@
 import { getOrCreate } from "../collections.js";
 import { CrashState, KEPT } from "../crash/state.js";
-import type { ArrivingState } from "../crash/state-parts.js";
+import type { ArrivingState, StatePart } from "../crash/state-parts.js";
 import type { Digest, ReplicaId, SeqNum } from "../ids.js";
 import type { Value } from "../replication/batch.js";
 import type { StateAt } from "../replication/replica-base.js";
-import type { Ballot, PaxosMessage, PaxosRecord, SnapshotPart } from "./messages.js";
+import type { Ballot, PaxosMessage, PaxosRecord } from "./messages.js";
 
 export type Proposal = Readonly<{ ballot: Ballot; value: Value }>;
 
@@ -110,7 +110,7 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   catchUp: CatchUp | null = null;
   transfer: Transfer | null = null;
   /** The snapshot part last sent to each replica, and the parts after it. */
-  readonly cursors = new Map<ReplicaId, { current: SnapshotPart; readonly parts: Iterator<SnapshotPart, never> }>();
+  readonly cursors = new Map<ReplicaId, { current: StatePart; readonly parts: Iterator<StatePart, never> }>();
   /** Each replica's latest `fetch`, and the tick in which it arrived. */
   readonly fetching = new Map<ReplicaId, Fetching>();
   readonly answered = new Map<ReplicaId, number>();

@@ -1,18 +1,19 @@
 import type { SeqNum } from "../ids.js";
-import { readValue, type Value } from "../replication/batch.js";
+import type { Value } from "../replication/batch.js";
 import { startOf } from "../replication/config.js";
-import { firstViewOf } from "../replication/epochs.js";
 import { INTERVAL_TOO_SMALL, RecoveryError, type SavedState } from "../replication/replica-base.js";
 import { finishSnapshot, installState, takeSnapshot } from "./hardening/catch-up.js";
 import { chosenRecord, executeNext } from "./learner.js";
 import type { Ballot, PaxosRecord } from "./messages.js";
-import { acceptedRecord, lead, type PaxosState, type Proposal } from "./state.js";
+import { acceptedRecord, lead, type PaxosState } from "./state.js";
+
+type Numbers = Readonly<{ seq: SeqNum; ballot: Ballot }>;
 
 /** Replays the log (§2.5). A restarted leader no longer leads. @throws RecoveryError if a record cannot be read */
 export function recover(r: PaxosState, saved: SavedState): void {
   const state = r.provenState(saved);
   if (state !== null) installState(r, state);
-  const first = firstViewOf(r.state.epoch.number, r.system.replicas);
+  const first = r.firstView;
   r.promised = first;
   let isNew = r.lastExecuted === startOf(r.config) && !saved.lost;
   for (const record of r.savedRecords(saved)) {
@@ -29,11 +30,11 @@ function apply(r: PaxosState, record: PaxosRecord): void {
   if (record.kind === "ballot" || record.kind === "accepted") r.promised = Math.max(r.promised, record.ballot) as Ballot;
   switch (record.kind) {
     case "accepted":
-      return restoreAccepted(r, record.seq, { ballot: record.ballot, value: writtenValue(r, record) });
+      return restoreAccepted(r, record, r.savedValue(record.value, `instance ${record.seq}`));
     case "executed":
       return executeAgain(r, record, null);
     case "learned":
-      return executeAgain(r, record, writtenValue(r, record));
+      return executeAgain(r, record, r.savedValue(record.value, `instance ${record.seq}`));
     case "leaves":
       return r.readLeaves(record.seq, record.leaves);
     case "installed":
@@ -41,17 +42,17 @@ function apply(r: PaxosState, record: PaxosRecord): void {
   }
 }
 
-function restoreAccepted(r: PaxosState, seq: SeqNum, proposal: Proposal): void {
+function restoreAccepted(r: PaxosState, { seq, ballot }: Numbers, value: Value): void {
   if (seq <= r.low) return;
   // The log is intact, but the checkpoint interval was larger when this record was written.
   if (seq > r.high) throw new RangeError(INTERVAL_TOO_SMALL);
   const instance = r.instances.at(seq);
-  if (instance.accepted !== null && instance.accepted.ballot > proposal.ballot) return;
-  instance.accepted = proposal;
+  if (instance.accepted !== null && instance.accepted.ballot > ballot) return;
+  instance.accepted = { ballot, value };
   instance.acceptors.add(r.self);
 }
 
-function executeAgain(r: PaxosState, { seq, ballot }: { seq: SeqNum; ballot: Ballot }, learned: Value | null): void {
+function executeAgain(r: PaxosState, { seq, ballot }: Numbers, learned: Value | null): void {
   if (seq <= r.lastExecuted) return;
   if (seq !== r.nextToExecute) throw new RecoveryError(`the log has a gap: instance ${seq} follows instance ${r.lastExecuted}`);
   const instance = r.instances.at(seq);
@@ -61,12 +62,6 @@ function executeAgain(r: PaxosState, { seq, ballot }: { seq: SeqNum; ballot: Bal
   executeNext(r);
   takeSnapshot(r);
   finishSnapshot(r, Number.POSITIVE_INFINITY);
-}
-
-function writtenValue(r: PaxosState, { seq, value }: { seq: SeqNum; value: Uint8Array }): Value {
-  const read = readValue(value, r.ports);
-  if (read === null) throw new RecoveryError(`the value of instance ${seq} in the log cannot be read`);
-  return read;
 }
 
 export function restate(r: PaxosState): readonly PaxosRecord[] {

@@ -7,8 +7,8 @@ import type { Protocol } from "../replication/protocol.js";
 import { ReplicaBase } from "../replication/replica-base.js";
 import type { Statement } from "../trace/statements.js";
 import { tellingOf } from "../trace/telling.js";
-import { withoutEarlierFields } from "./fields.js";
-import { explanationsOf, plainOf, proposedIn, statementIn, wordsOf } from "./host/describe.js";
+import { plainOf, statementIn, statementsOf, topicIn } from "./host/describe.js";
+import { HOST_REASONS } from "./host/drop-reasons.js";
 import { type HostMessage, codec as hostCodec } from "./host/messages.js";
 import { hostedReplica } from "./host/replica.js";
 import type { Protocol as OwnProtocol } from "./interface.js";
@@ -29,13 +29,12 @@ const LIE_TOLERANT: Tolerance = {
   },
 };
 
-/** Makes a user's protocol work like a built-in one. `name` is the path of its module. @throws RangeError if `given` is invalid */
-export function ownProtocol(name: string, given: OwnProtocol): Protocol<OwnMessage> | Protocol<HostMessage> {
-  if (typeof given?.start !== "function")
+/** Makes a user's protocol work like a built-in one. `name` is the path of its module. @throws RangeError if `own` is invalid */
+export function ownProtocol(name: string, own: OwnProtocol): Protocol<OwnMessage> | Protocol<HostMessage> {
+  if (typeof own?.start !== "function")
     throw new RangeError(
       `${name} has no protocol; write: export default { start(replica) { … } }, or let bft new protocol write one`,
     );
-  const own = withoutEarlierFields(given);
   const { title = name, tolerates = "crashes", clientsAsk = "leader" } = own;
   if (tolerates !== "crashes" && tolerates !== "lies")
     throw new RangeError(`${name}: tolerates must be "crashes" or "lies", not ${JSON.stringify(tolerates)}`);
@@ -61,50 +60,81 @@ const FAULTS_CHECKED = 3;
 
 /** The number of replicas, and the votes that the largest certificate needs. @throws RangeError if such a protocol cannot work */
 function sizesOf(name: string, own: OwnProtocol, tolerant: Tolerance): Pick<Tolerance, "replicasFor" | "quorums"> {
-  const { replicas: replicasFor, certificates = {} } = own;
-  const rules = Object.entries(certificates);
-  if (replicasFor === undefined && !rules.some(([, { votes }]) => votes)) return tolerant;
-  const sizes = {
-    replicasFor: replicasFor ?? tolerant.replicasFor,
-    quorums(replicas: number, faults: number) {
-      const fewest = sizes.replicasFor(faults);
-      if (!(replicas >= fewest))
-        throw new RangeError(`${name} needs at least ${fewest} replicas to tolerate ${faults} faulty ones, not ${replicas}`);
-      const system = tolerant.quorums(replicas, faults);
-      const votes = rules.map(([rule, size]) => ({ rule, needed: votesNeeded({ ...size, fewer: 0 }, system) }));
-      const quorum = Math.max(system.quorum, ...votes.map(({ needed }) => needed));
-      if (!(quorum <= replicas - faults))
-        throw new RangeError(
-          `${name}: a certificate needs ${quorum} votes, but with ${replicas} replicas, only ${replicas - faults} are sure to vote`,
-        );
-      const liars = tolerant.toleratesLies ? faults : 0;
-      const lonely = votes.find(({ needed }) => needed > faults + 1 && needed + quorum - replicas <= liars);
-      if (lonely !== undefined)
-        throw new RangeError(
-          `${name}: with ${replicas} replicas, the ${lonely.needed} votes of "${lonely.rule}" and the ${quorum} of the largest certificate need not share a correct replica`,
-        );
-      return { ...system, quorum };
-    },
-  };
+  const replicasFor = typeof own.replicas === "function" ? own.replicas : tolerant.replicasFor;
+  const rules = Object.entries(own.certificates ?? {});
+  if (replicasFor === tolerant.replicasFor && !rules.some(([, { votes }]) => typeof votes === "function")) return tolerant;
+
+  function quorums(replicas: number, faults: number) {
+    const fewest = replicasFor(faults);
+    if (!(replicas >= fewest))
+      throw new RangeError(`${name} needs at least ${fewest} replicas to tolerate ${faults} faulty ones, not ${replicas}`);
+    const system = tolerant.quorums(replicas, faults);
+    const votes = rules.map(([rule, size]) => ({ rule, needed: votesNeeded({ ...size, fewer: 0 }, system) }));
+    const quorum = Math.max(system.quorum, ...votes.map(({ needed }) => needed));
+    if (!(quorum <= replicas - faults))
+      throw new RangeError(
+        `${name}: a certificate needs ${quorum} votes, but with ${replicas} replicas, only ${replicas - faults} are sure to vote`,
+      );
+    const liars = tolerant.toleratesLies ? faults : 0;
+    const lonely = votes.find(({ needed }) => needed > faults + 1 && needed + quorum - replicas <= liars);
+    if (lonely !== undefined)
+      throw new RangeError(
+        `${name}: with ${replicas} replicas, the ${lonely.needed} votes of "${lonely.rule}" and the ${quorum} of the largest certificate need not share a correct replica`,
+      );
+    return { ...system, quorum };
+  }
+
   for (let faults = 1; faults <= FAULTS_CHECKED; faults++) {
-    const replicas = sizes.replicasFor(faults);
+    const replicas = replicasFor(faults);
     if (!Number.isSafeInteger(replicas))
       throw new RangeError(`${name}: replicas(${faults}) must return a whole number, not ${replicas}`);
-    sizes.quorums(replicas, faults);
+    quorums(replicas, faults);
   }
-  return sizes;
+  return { replicasFor, quorums };
 }
 
 function hosted(own: OwnProtocol, common: Common): Protocol<HostMessage> {
+  const { words = {}, phases = [] } = own;
+  const statements = statementsOf(own);
+  const shown = phases.length === 3 ? (["prePrepared", "prepares"] as const) : (["prePrepared"] as const);
+  const [proposal = "proposal", prepare = "vote", commit = prepare] = phases;
+  const { slot } = PLAIN_EXPLANATIONS;
   return {
     ...common,
-    words: wordsOf(own),
+    words: {
+      ...PLAIN_WORDS,
+      view: words.view ?? PLAIN_WORDS.view,
+      primary: words.leader ?? PLAIN_WORDS.primary,
+      seq: words.seq ?? PLAIN_WORDS.seq,
+      checkpointDone: "is stable",
+      phases: statements.length === 0 ? PLAIN_WORDS.phases : phases.map((name, i) => ({ name, shows: shown[i] ?? "commits" })),
+      messages: { ...PLAIN_WORDS.messages, ...Object.fromEntries(statements.map((kind, i) => [kind, phases[i]])) },
+    },
     codec: hostCodec,
     isHosted: true,
     plain: plainOf(own),
-    explanations: explanationsOf(own),
+    explanations: {
+      ...PLAIN_EXPLANATIONS,
+      slot: {
+        ...slot,
+        proposal,
+        proposalKind: statements[0] ?? slot.proposalKind,
+        prepare,
+        commit,
+        voted: { one: "has voted", many: "have voted" },
+        notVoted: { one: "has not voted", many: "have not voted" },
+        onItsWay: { one: "has sent a vote that has not arrived", many: "have sent votes that have not arrived" },
+        phases: { ...slot.phases, prepared: "locked" },
+      },
+      reasons: HOST_REASONS,
+      timers: { catchUp: "status", leader: null, patience: null },
+    },
     telling: tellingOf((message, { replicas }) => statementIn(own, message, replicas)),
-    batchesIn: (signed, ports) => proposedIn(own, signed, ports),
+    batchesIn: ({ message }, ports) => {
+      if (message.kind !== "own" || message.name !== phases[0]) return [];
+      const seq = topicIn(own, message)?.seq ?? 0;
+      return message.batches.slice(0, 1).flatMap((bytes) => carriedBatch(seq, readBatch(bytes, ports.hash(bytes))));
+    },
     replica(config, ports, service, saved) {
       const system = common.quorums(config.replicas, config.faults);
       return hostedReplica(common.title, own, { config, system, ports, service }, saved);

@@ -3,9 +3,9 @@ import { noOp } from "../replication/batch.js";
 import { startOf } from "../replication/config.js";
 import { beginsEpoch, epochOf } from "../replication/epochs.js";
 import type { RaftDropReason } from "./drop-reasons.js";
-import type { Index, RequestVote, Term, Vote } from "./messages.js";
+import type { Index, RequestVote, ServerMessage, Term, Vote } from "./messages.js";
 import { appendOwn, HEARTBEAT_TIMER, tellFollowers } from "./replication.js";
-import { firstTerm, Progress, type RaftState } from "./state.js";
+import { Progress, type RaftState } from "./state.js";
 
 export const ELECTION_TIMER = "election";
 
@@ -16,7 +16,7 @@ export function setElectionTimer(r: RaftState): void {
   if (r.isLeader || r.abstaining) return r.emit({ kind: "cancel-timer", timer: ELECTION_TIMER });
   const drawnMs = r.patience.drawMs(r.config.viewChangeTimeoutMs, r.self, r.term, r.ports);
   // A new cluster has no leader yet, so its replicas start elections soon, one after the other.
-  const isNew = r.term === firstTerm(r) && r.log.lastIndex === startOf(r.config);
+  const isNew = r.term === r.firstView && r.log.lastIndex === startOf(r.config);
   const place = (r.self - (r.term % r.config.replicas) + r.config.replicas) % r.config.replicas;
   const delayMs = isNew ? (place + 1) * r.heartbeatMs : drawnMs;
   r.emit({ kind: "start-timer", timer: ELECTION_TIMER, delayMs });
@@ -29,14 +29,16 @@ export function onElectionTimer(r: RaftState): void {
   startElection(r, (r.term + 1) as Term, because);
 }
 
-/**
- * §5.1: a replica that hears of a later term becomes a follower. Unlike in the paper, there is one exception. When a replica that lost its
- * disk joins again, terms jump (replication/epochs.ts). The leader has not failed then, so it runs for election at once.
- */
-export function adoptTerm(r: RaftState, term: Term, from: ReplicaId): void {
+/** §5.1: a replica that hears of a later term becomes a follower. Unlike in the paper, it runs for election at once in two cases. */
+export function adoptTerm(r: RaftState, from: ReplicaId, message: ServerMessage): void {
+  const { term } = message;
+  // The leader has sent an unrequested vote (`handOver`).
+  const isSuccessor = message.kind === "vote" && message.granted && !r.abstaining;
+  // Terms jump when a replica that lost its disk joins again (replication/epochs.ts). The leader has not failed then.
   const isForced = r.isLeader && beginsEpoch(r, r.term, term);
   r.stepDown(term);
-  if (isForced) startElection(r, term, `replica ${from} has joined again`);
+  if (isSuccessor) startElection(r, term, `leader ${from} hands over`);
+  else if (isForced) startElection(r, term, `replica ${from} has joined again`);
 }
 
 /**
@@ -52,13 +54,6 @@ export function handOver(r: RaftState): void {
   r.stepDown((r.term + 1) as Term);
   onRequestVote(r, successor[0], requestVote(r));
   for (const request of waiting) r.send(successor[0], request);
-}
-
-/** The leader `from` has sent an unrequested vote (`handOver`). */
-export function takeOver(r: RaftState, term: Term, from: ReplicaId): void {
-  if (r.abstaining) return adoptTerm(r, term, from);
-  r.stepDown(term);
-  startElection(r, term, `leader ${from} hands over`);
 }
 
 function startElection(r: RaftState, term: Term, because: string): void {

@@ -1,10 +1,8 @@
+import { PARTS_MAX } from "../crash/state-parts.js";
 import type { ReplicaId, SeqNum, View } from "../ids.js";
 import { CLIENT_MESSAGES, type ClientMessage, seq, view, WIRE_LIMITS } from "../replication/messages.js";
 import { leaves, recordBytes } from "../replication/replica-base.js";
 import { boolean, bytes, codecOf, digest, integer, list, orNull, shape, struct, type UnionOf } from "../wire/schema.js";
-
-/** Each piece has about one mebibyte, so this limits a snapshot to about 4 GiB. */
-export const PIECES_MAX = 4096;
 
 /** Raft's word for a view (§5.1). */
 export type Term = View;
@@ -45,13 +43,13 @@ const SHAPES = {
     lastIncludedIndex: index,
     lastIncludedTerm: term,
     stateDigest: digest,
-    piece: integer(PIECES_MAX),
-    /** The number of pieces. The sender knows it only at the last piece, so earlier pieces say `PIECES_MAX`. */
-    pieces: integer(PIECES_MAX),
+    piece: integer(PARTS_MAX),
+    /** The number of pieces. The sender knows it only at the last piece, so earlier pieces say `PARTS_MAX`. */
+    pieces: integer(PARTS_MAX),
     leaves: list(bytes(WIRE_LIMITS.nodeBytesMax), 4096),
   }),
   /** `next` is the next piece that the follower needs, or `pieces` if it has them all. */
-  "snapshot-received": shape(69, { term, lastIncludedIndex: index, next: integer(PIECES_MAX) }),
+  "snapshot-received": shape(69, { term, lastIncludedIndex: index, next: integer(PARTS_MAX) }),
 };
 
 export type ServerMessage = UnionOf<typeof SHAPES>;

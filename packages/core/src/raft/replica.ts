@@ -29,8 +29,6 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
     join(term) {
       // This replica lost its disk, so the leader ignores its acknowledgements in this term (`Progress.counts`). Force a new term.
       r.stepDown(Math.max(term, r.term + 1) as Term);
-      // This record must follow the term that `stepDown` saved. Otherwise, a crash in between could let this replica vote in old terms.
-      r.save({ kind: "trusted-again" });
       r.timerIsDue = true;
     },
     restate: () => restate(r),
@@ -39,10 +37,7 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
 };
 
 function onMessage(r: RaftState, from: ReplicaId, message: ServerMessage): RaftDropReason | null {
-  if (message.term > r.term) {
-    if (message.kind === "vote" && message.granted) election.takeOver(r, message.term, from);
-    else election.adoptTerm(r, message.term, from);
-  }
+  if (message.term > r.term) election.adoptTerm(r, from, message);
   switch (message.kind) {
     case "request-vote":
       return election.onRequestVote(r, from, message);

@@ -69,15 +69,16 @@ export function onHeartbeatTimer(r: RaftState): void {
 }
 
 export function tellFollowers(r: RaftState): void {
-  for (const [follower, progress] of r.followers) tellFollower(r, follower, progress);
-}
-
-function tellFollower(r: RaftState, follower: ReplicaId, progress: Progress): void {
-  if (progress.snapshot !== null) return sendSnapshot(r, follower, progress);
-  progress.probing = false;
-  // A follower that needs a compacted entry might be down. So it gets only a heartbeat now, and the snapshot once it answers.
-  if (progress.nextIndex <= r.log.base.index) progress.nextIndex = (r.log.lastIndex + 1) as Index;
-  sendEntries(r, follower, progress);
+  for (const [follower, progress] of r.followers) {
+    if (progress.snapshot !== null) {
+      sendSnapshot(r, follower, progress);
+      continue;
+    }
+    progress.probing = false;
+    // A follower that needs a compacted entry might be down. So it gets only a heartbeat now, and the snapshot once it answers.
+    if (progress.nextIndex <= r.log.base.index) progress.nextIndex = (r.log.lastIndex + 1) as Index;
+    sendEntries(r, follower, progress);
+  }
 }
 
 /**
@@ -210,8 +211,8 @@ function advanceCommit(r: RaftState): void {
 
 /** §5.3: the highest index that a majority has stored, as far as the leader knows. */
 function storedByMajority(r: RaftState): Index {
-  if (r.role.kind !== "leader") return 0 as Index;
-  const followers = [...r.role.followers.values()].filter(({ counts }) => counts);
+  if (!r.isLeader) return 0 as Index;
+  const followers = [...r.followers.values()].filter(({ counts }) => counts);
   const matches = [r.log.lastIndex, ...followers.map(({ matchIndex }) => matchIndex)].sort((a, b) => b - a);
   return matches[r.system.quorum - 1] ?? (0 as Index);
 }

@@ -1,11 +1,11 @@
 import { FETCHING_TICKS } from "../crash/state.js";
-import { ArrivingState, partsOf, type StatePart } from "../crash/state-parts.js";
+import { ArrivingState, PARTS_MAX, partsOf, type StatePart } from "../crash/state-parts.js";
 import type { ReplicaId } from "../ids.js";
 import { invariant } from "../invariant.js";
 import { answerBytesMax } from "../replication/config.js";
 import type { StateAt } from "../replication/replica-base.js";
 import type { RaftDropReason } from "./drop-reasons.js";
-import { type Index, type InstallSnapshot, PIECES_MAX, type SnapshotReceived, type Term } from "./messages.js";
+import type { Index, InstallSnapshot, SnapshotReceived, Term } from "./messages.js";
 import type { Outgoing, Progress, RaftState } from "./state.js";
 
 /** No correct log grows this long. Sums of larger indexes could lose precision. */
@@ -33,28 +33,27 @@ export function takeSnapshot(r: RaftState): void {
 
 /** §7: a follower that needs compacted entries gets the snapshot. Sends the first piece that is not acknowledged. */
 export function sendSnapshot(r: RaftState, to: ReplicaId, progress: Progress): void {
-  const { seq, stateDigest, root } = r.snapshot;
   if (progress.snapshot === null) {
-    const parts = partsOf(root, answerBytesMax(r.config));
-    progress.snapshot = { index: seq, term: r.snapshotTerm, stateDigest, sent: [parts.next().value], parts };
+    const parts = partsOf(r.snapshot, answerBytesMax(r.config));
+    progress.snapshot = { index: r.snapshot.seq, term: r.snapshotTerm, sent: [parts.next().value], parts };
     progress.fetches = true;
   }
   sendPiece(r, to, progress.snapshot, progress.snapshot.sent[0] as StatePart);
 }
 
-function sendPiece(r: RaftState, to: ReplicaId, snapshot: Outgoing, { part, last, leaves }: StatePart): void {
-  const header = { lastIncludedIndex: snapshot.index, lastIncludedTerm: snapshot.term, stateDigest: snapshot.stateDigest };
-  const pieces = last ? part + 1 : PIECES_MAX;
+function sendPiece(r: RaftState, to: ReplicaId, { index, term }: Outgoing, { stateDigest, part, last, leaves }: StatePart): void {
+  const header = { lastIncludedIndex: index, lastIncludedTerm: term, stateDigest };
+  const pieces = last ? part + 1 : PARTS_MAX;
   r.send(to, r.sign({ kind: "install-snapshot", term: r.term, ...header, piece: part, pieces, leaves }));
 }
 
 export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: SnapshotReceived): RaftDropReason | null {
-  if (message.term < r.term) return "old-term";
+  const { term, lastIncludedIndex, next } = message;
+  if (term < r.term) return "old-term";
   const progress = r.followers.get(from);
-  if (progress?.snapshot?.index !== message.lastIncludedIndex) return "not-asked-for";
+  if (progress?.snapshot?.index !== lastIncludedIndex) return "not-asked-for";
   const { snapshot } = progress;
   progress.unanswered = 0;
-  const { next } = message;
   const first = snapshot.sent[0]?.part ?? 0;
   if (next === 0 && first > 0) {
     // The follower has restarted and lost all pieces. Start over with the latest snapshot.
@@ -64,8 +63,8 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
   }
   // If the follower asks for the same piece again, the next heartbeat resends it.
   if (next <= first) return null;
-  if (next < PIECES_MAX) sendAhead(r, from, snapshot, next);
-  if (next < PIECES_MAX && snapshot.sent.length > 0) return null;
+  if (next < PARTS_MAX) sendAhead(r, from, snapshot, next);
+  if (next < PARTS_MAX && snapshot.sent.length > 0) return null;
   progress.snapshot = null;
   // The snapshot has only committed entries, so this `matchIndex` commits nothing new.
   progress.matchIndex = Math.max(progress.matchIndex, snapshot.index) as Index;
@@ -92,7 +91,7 @@ export function onInstallSnapshot(r: RaftState, from: ReplicaId, message: Instal
     return null;
   }
   if (r.incoming?.index !== index || r.incoming.stateDigest !== stateDigest)
-    r.incoming = { index, term, stateDigest, state: new ArrivingState(), early: new Map(), pieces };
+    r.incoming = { index, stateDigest, state: new ArrivingState(), early: new Map(), pieces };
   const { state, early } = r.incoming;
   r.incoming.pieces = Math.min(r.incoming.pieces, pieces);
   if (piece >= state.next && piece < state.next + PIECES_AHEAD) early.set(piece, leaves);
@@ -119,11 +118,8 @@ function wantPiece(r: RaftState, to: ReplicaId, lastIncludedIndex: Index, next: 
 
 /** Figure 13, steps 6 to 8. `term` and `writtenIn` are those of the snapshot's last entry. */
 export function install(r: RaftState, snapshot: StateAt, term: Term, writtenIn: Term): void {
-  invariant(snapshot.seq >= r.lastExecuted, "a snapshot never undoes an execution");
-  r.state.restore(snapshot.root);
-  r.lastExecuted = snapshot.seq;
+  r.install(snapshot);
   if (snapshot.seq > r.commitIndex) r.commitIndex = snapshot.seq;
-  r.snapshot = snapshot;
   r.snapshotTerm = term;
   r.log.startAfter({ index: snapshot.seq, term, writtenIn });
 }

@@ -3,7 +3,6 @@ import type { ArrivingState, StatePart } from "../crash/state-parts.js";
 import type { Digest, ReplicaId } from "../ids.js";
 import { invariant } from "../invariant.js";
 import type { Value } from "../replication/batch.js";
-import { firstViewOf } from "../replication/epochs.js";
 import type { Index, RaftMessage, RaftRecord, Term } from "./messages.js";
 
 /** An entry of the log (§5.3). `term` is the term in which a leader created it. */
@@ -71,18 +70,25 @@ class RaftLog {
   }
 
   /** §7: the entries after a snapshot stay only if the log contains the snapshot's last entry. */
-  startAfter({ index, term, writtenIn }: Omit<LogEntry, "value">): void {
-    if (this.termAt(index) === term) return this.compact(index);
+  startAfter(last: Omit<LogEntry, "value">): void {
+    if (this.termAt(last.index) === last.term) return this.compact(last.index);
     this.#entries = [];
-    this.base = { index, term, writtenIn };
+    this.base = last;
   }
 }
 
-type Transfer = Readonly<{ index: Index; term: Term; stateDigest: Digest }>;
 /** `sent` has the pieces that the follower has not acknowledged, in order. */
-export type Outgoing = Transfer & { sent: readonly StatePart[]; readonly parts: Iterator<StatePart, never> };
-/** `early` has the pieces that arrived out of order. `pieces` is the total number of pieces, as far as it is known. */
-type Incoming = Transfer & { readonly state: ArrivingState; readonly early: Map<number, StatePart["leaves"]>; pieces: number };
+export type Outgoing = Readonly<{ index: Index; term: Term; parts: Iterator<StatePart, never> }> & { sent: readonly StatePart[] };
+
+interface Incoming {
+  readonly index: Index;
+  readonly stateDigest: Digest;
+  readonly state: ArrivingState;
+  /** The pieces that arrived out of order. */
+  readonly early: Map<number, StatePart["leaves"]>;
+  /** The total number of pieces, as far as it is known. */
+  pieces: number;
+}
 
 /** What a leader knows about a follower (figure 2, "volatile state on leaders"). */
 export class Progress {
@@ -115,11 +121,6 @@ interface Leader {
 const NO_FOLLOWERS: Leader["followers"] = new Map();
 
 type Role = Readonly<{ kind: "follower" } | { kind: "candidate"; votes: Set<ReplicaId> }> | Leader;
-
-/** The term with which a replica starts. Nobody votes in this term, or in an earlier one. */
-export function firstTerm({ state, config }: RaftState): Term {
-  return firstViewOf(state.epoch.number, config.replicas);
-}
 
 export class RaftState extends CrashState<RaftMessage, RaftRecord> {
   /** currentTerm and votedFor in figure 2. */

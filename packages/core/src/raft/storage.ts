@@ -1,15 +1,14 @@
-import { readValue } from "../replication/batch.js";
 import { RecoveryError, type SavedState } from "../replication/replica-base.js";
 import type { RaftRecord, Term } from "./messages.js";
 import { execute } from "./replication.js";
 import { install } from "./snapshot.js";
-import { entryRecord, firstTerm, type RaftState } from "./state.js";
+import { entryRecord, type RaftState } from "./state.js";
 
 /** Replays the log. A record can occur twice, because each snapshot rewrites the log. @throws RecoveryError if the log is damaged */
 export function recover(r: RaftState, saved: SavedState): void {
   const state = r.provenState(saved);
   if (state !== null) install(r, state, 0 as Term, 0 as Term);
-  r.term = firstTerm(r);
+  r.term = r.firstView;
   for (const record of r.savedRecords(saved)) apply(r, record);
   r.noteLoss(saved, { kind: "amnesia" });
 }
@@ -31,8 +30,7 @@ function apply(r: RaftState, record: RaftRecord): void {
       if (index <= r.lastExecuted || r.log.termAt(index) === term) return;
       // A record from an earlier term than the end of the log is an outdated copy: its entry has been replaced since.
       if (writtenIn < r.log.writtenInAt(r.log.lastIndex)) return;
-      const value = readValue(record.value, r.ports);
-      if (value === null) throw new RecoveryError(`the value of entry ${index} in the log cannot be read`);
+      const value = r.savedValue(record.value, `entry ${index}`);
       if (index > r.log.lastIndex + 1)
         throw new RecoveryError(`the log has a gap: entry ${index} follows entry ${r.log.lastIndex}`);
       r.log.put({ index, term, value, writtenIn });

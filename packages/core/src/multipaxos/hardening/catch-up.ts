@@ -1,8 +1,6 @@
 import { due, FETCHING_TICKS, fitting } from "../../crash/state.js";
-import { ArrivingState, partsOf } from "../../crash/state-parts.js";
+import { ArrivingState, PARTS_MAX, partsOf } from "../../crash/state-parts.js";
 import { INTEGER_MAX, type ReplicaId, type SeqNum } from "../../ids.js";
-import { invariant } from "../../invariant.js";
-import type { Signed } from "../../machine.js";
 import { answerBytesMax } from "../../replication/config.js";
 import type { StateAt } from "../../replication/replica-base.js";
 import { digestSome, rootDigest } from "../../store/merkle.js";
@@ -14,8 +12,6 @@ import { type CatchUp, follow, type PaxosState, type Proposal, stepDown } from "
 const ANSWER_INSTANCES_MAX = 128;
 /** A replica abandons a snapshot transfer after this many ticks without progress. */
 const PATIENCE = 17;
-/** Each part has about one mebibyte, so this limits a snapshot to about 4 GiB. */
-const PARTS_MAX = 4096;
 
 function isAhead(r: PaxosState, id: ReplicaId): boolean {
   return (r.executedBy.get(id) ?? 0) > r.lastExecuted;
@@ -62,7 +58,7 @@ function askFrom(r: PaxosState, catchUp: CatchUp, source: ReplicaId): void {
   r.send(source, r.sign({ kind: "fetch", from: r.nextToExecute }));
 }
 
-export function onFetch(r: PaxosState, from: ReplicaId, { message }: Signed<Fetch>): PaxosDropReason | null {
+export function onFetch(r: PaxosState, from: ReplicaId, message: Fetch): PaxosDropReason | null {
   if (message.from > r.lastExecuted) return "nothing-to-tell";
   if (message.from <= r.low && r.low > 0) {
     sendSnapshot(r, from, 0 as SeqNum, 0);
@@ -89,11 +85,11 @@ function* chosenFrom(r: PaxosState, from: SeqNum): Iterable<{ readonly seq: SeqN
   }
 }
 
-export function onChosen(r: PaxosState, _from: ReplicaId, { message, attachment }: Signed<Chosen>): PaxosDropReason | null {
+export function onChosen(r: PaxosState, _from: ReplicaId, message: Chosen, bytes: Uint8Array | null): PaxosDropReason | null {
   const { seq, ballot, digest, last } = message;
   const known = r.instances.get(seq)?.chosen;
   if (known) return known.value.digest === digest ? "duplicate" : "contradicts-chosen";
-  const value = acceptableValue(r, digest, attachment);
+  const value = acceptableValue(r, digest, bytes);
   if (typeof value === "string") return value;
   // A majority has promised this ballot, so no value can be chosen in a lower one any more.
   follow(r, ballot);
@@ -138,21 +134,15 @@ function sendSnapshot(r: PaxosState, to: ReplicaId, seq: SeqNum, part: number): 
   const isNext = cursor?.current.seq === seq && part === cursor.current.part + 1 && !cursor.current.last;
   if (cursor !== undefined && isNext) cursor.current = cursor.parts.next().value;
   if (cursor?.current.seq !== seq || cursor.current.part !== part) {
-    const parts = snapshotParts(r);
+    const parts = partsOf(r.snapshot, answerBytesMax(r.config));
     cursor = { current: parts.next().value, parts };
     r.cursors.set(to, cursor);
   }
   r.fetching.set(to, { from: (cursor.current.seq + 1) as SeqNum, tick: r.tick, afterState: true });
-  r.send(to, r.sign(cursor.current));
+  r.send(to, r.sign({ kind: "snapshot", ...cursor.current }));
 }
 
-function* snapshotParts({ snapshot, config }: PaxosState): Generator<SnapshotPart, never> {
-  const { seq, stateDigest, root } = snapshot;
-  const parts = partsOf(root, answerBytesMax(config));
-  for (;;) yield { kind: "snapshot", seq, stateDigest, ...parts.next().value };
-}
-
-export function onFetchSnapshot(r: PaxosState, from: ReplicaId, { message }: Signed<FetchSnapshot>): PaxosDropReason | null {
+export function onFetchSnapshot(r: PaxosState, from: ReplicaId, message: FetchSnapshot): PaxosDropReason | null {
   if (r.snapshot.seq === 0) return "nothing-to-tell";
   sendSnapshot(r, from, message.seq, message.part);
   return null;
@@ -176,7 +166,7 @@ export function reasonToDropAnswer(r: PaxosState, from: ReplicaId, message: Chos
 }
 
 /** Parts arrive in order, because this replica asks for them one at a time. */
-export function onPart(r: PaxosState, from: ReplicaId, { message }: Signed<SnapshotPart>): PaxosDropReason | null {
+export function onPart(r: PaxosState, from: ReplicaId, message: SnapshotPart): PaxosDropReason | null {
   const { seq, part, last, leaves } = message;
   const earlier = part === 0 ? null : r.transfer;
   const transfer = earlier ?? { source: from, seq, stateDigest: message.stateDigest, state: new ArrivingState() };
@@ -201,10 +191,7 @@ export function onPart(r: PaxosState, from: ReplicaId, { message }: Signed<Snaps
 }
 
 export function installState(r: PaxosState, state: StateAt): void {
-  invariant(state.seq >= r.lastExecuted, "a snapshot never undoes an execution");
-  r.state.restore(state.root);
-  r.lastExecuted = state.seq;
-  r.snapshot = state;
+  r.install(state);
   r.undigested = null;
   r.low = state.seq;
   r.instances.forgetUpTo(state.seq);

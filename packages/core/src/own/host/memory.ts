@@ -1,8 +1,6 @@
 import { distinct } from "../../collections.js";
 import { frozen } from "./values.js";
 
-type Values = Record<string, unknown>;
-
 /** The names and values of remembered fields. With `rememberEach`, a name starts with its sequence number, as in `7 digest`. */
 export type Entries = readonly (readonly [string, unknown])[];
 
@@ -29,7 +27,7 @@ export class Memory {
   #changes: { readonly cell: Cell; readonly before: unknown }[] = [];
   #forgotten = 0;
 
-  constructor(saved: Readonly<Values>) {
+  constructor(saved: Readonly<Record<string, unknown>>) {
     this.#earlier = new Map(Object.entries(saved));
   }
 
