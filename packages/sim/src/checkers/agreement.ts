@@ -1,10 +1,8 @@
 import { type ExecutedRequest, getOrCreate, sameItems, truthy } from "@bft/core";
 import { sameResults } from "../collections.js";
-import { type Checker, checkerOf, type EventOf, type Finding, list, named, outcomes, setOf, short, slotMap } from "./checker.js";
+import { type Checker, checkerOf, type Executed, type Finding, list, named, outcomes, setOf, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 import { signersSeenBy } from "./votes.js";
-
-type Executed = EventOf<"executed">;
 
 /** Correct replicas execute the same requests at each sequence number, with the same results (§4.2, §4.5.1). */
 export function agreement(knowledge: Knowledge): Checker {

@@ -51,19 +51,17 @@ export interface Timing {
 
 export type EventKind = TraceEvent["kind"];
 export type EventOf<K extends EventKind> = Extract<TraceEvent, { readonly kind: K }>;
+export type Executed = EventOf<"executed">;
 
 /** Judges a trace, one event at a time, and never throws. From lying replicas, it sees only `sent` and `broke` events. */
 export interface Checker {
-  readonly name: string;
   readonly interests: readonly EventKind[];
   observe(event: TraceEvent): Violation | null;
   finish(at: number): Violation | null;
 }
 
 /** A violation as a checker reports it. By default, `at` is the time of the current event. */
-export interface Finding extends Omit<Violation, "checker" | "at"> {
-  readonly at?: number;
-}
+export type Finding = Omit<Violation, "checker" | "at"> & { readonly at?: number };
 
 export function finding(replica: number, did: string, seq: number | null = null): Finding {
   return { what: `replica ${replica} ${did}.`, replicas: [replica], seq };
@@ -83,7 +81,6 @@ export function checkerOf(
     return found ? { checker: name, at, ...found } : null;
   };
   return {
-    name,
     interests: Object.keys(on) as EventKind[],
     observe(event) {
       const judge = on[event.kind] as ((event: TraceEvent) => Findings) | undefined;

@@ -31,13 +31,7 @@ export class Checks {
     const knowledge = new Knowledge(facts);
     const { checkers, bounds } = simProtocolNamed(facts.protocol);
     const first = [broke, agreement, validity, exactlyOnce, finalRefusals, order, answered, monotone, checkpointEquality];
-    const last = [
-      () => boundedMemory(knowledge, (leadersMax) => bounds({ ...facts, replicas: knowledge.votes.replicas }, leadersMax)),
-      refusals,
-      needlessViewChange,
-      boundedWait,
-      liveness,
-    ];
+    const last = [() => boundedMemory(knowledge, bounds), refusals, needlessViewChange, boundedWait, liveness];
     this.#knowledge = knowledge;
     this.#checkers = [...first, ...checkers, ...further, ...last].map((checker) => checker(knowledge));
     for (const checker of this.#checkers)
@@ -48,15 +42,17 @@ export class Checks {
   observe(event: TraceEvent): Violation | null {
     const { kind } = event;
     if (kind === "sent" || kind === "replied") return this.#onLeft(event);
+    if (!("replica" in event)) {
+      const isIgnored = "client" in event && this.#knowledge.clientLies(event.client) && !EVEN_OF_LIARS.has(kind);
+      return isIgnored ? null : this.#show(event);
+    }
     // A new replica is correct, even if the previous replica with its id was a liar.
     const isNew = kind === "cluster-entered" && event.isNew;
-    if ("replica" in event) {
-      if (ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null)) this.#held.delete(event.replica);
-      // These events can undo executions. So earlier replies no longer prove that an execution is durable.
-      if (isNew || kind === "disk-lost" || kind === "power-lost") this.#replied.delete(event.replica);
-      if (CAN_BE_UNDONE.has(kind) && (this.#knowledge.lies(event.replica) || this.#holds(event))) return null;
-    }
-    return isNew || EVEN_OF_LIARS.has(kind) ? this.#show(event) : this.#showOfCorrect(event);
+    if (ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null)) this.#held.delete(event.replica);
+    // These events can undo executions. So earlier replies no longer prove that an execution is durable.
+    if (isNew || kind === "disk-lost" || kind === "power-lost") this.#replied.delete(event.replica);
+    if (this.#knowledge.lies(event.replica) && !isNew && !EVEN_OF_LIARS.has(kind)) return null;
+    return CAN_BE_UNDONE.has(kind) && this.#holds(event) ? null : this.#show(event);
   }
 
   #holds(event: Extract<TraceEvent, { readonly replica: number }>): boolean {
@@ -79,12 +75,8 @@ export class Checks {
     this.#held.delete(replica);
     if (event.kind === "replied") this.#replied.set(replica, Math.max(event.seq, this.#replied.get(replica) ?? 0));
     // Checkers also see the `sent` events of liars, so each checker must test whether the sender lies.
-    return firstOf([...before, event.kind === "sent" ? this.#show(event) : this.#showOfCorrect(event)]);
-  }
-
-  #showOfCorrect(event: TraceEvent): Violation | null {
-    if ("replica" in event) return this.#knowledge.lies(event.replica) ? null : this.#show(event);
-    return "client" in event && this.#knowledge.clientLies(event.client) ? null : this.#show(event);
+    const isShown = event.kind === "sent" || !this.#knowledge.lies(replica);
+    return firstOf([...before, isShown ? this.#show(event) : null]);
   }
 
   /** Every checker must see the event, even if one of them reports a violation. */

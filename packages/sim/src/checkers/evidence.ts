@@ -1,5 +1,5 @@
-import { type ClientId, type SeqNum, type Timestamp, truthy, WIRE_LIMITS } from "@bft/core";
-import { type Finding as Contradiction, type Deposition, EvidenceBook, type Rule } from "@bft/core/evidence";
+import { type Statement, truthy, WIRE_LIMITS } from "@bft/core";
+import { type Deposition, EvidenceBook, type Rule } from "@bft/core/evidence";
 import { type Checker, checkerOf, type Finding } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 import { votesIn } from "./votes.js";
@@ -20,16 +20,17 @@ export function evidence(knowledge: Knowledge): Checker {
   /** This book has only view-changes, new-views and commits. In it, a replica that loses its disk becomes a new signer. */
   const sinceDiskLoss = new EvidenceBook<string>(() => true);
 
-  function judge(signed: Deposition<string>): Finding | null {
-    const found = contradiction(signed);
+  function judge(signer: number, statement: Statement, id: string, reply: Deposition<string>["reply"] = null): Finding | null {
+    // The id can stand in for the payload, because the evidence book only compares payloads.
+    const found = contradiction({ signer, statement, reply, payload: text.encode(id), tag: reply ? "reply" : statement.kind });
     if (found === null || (knowledge.tooManyLiars && REST_ON_AGREEMENT.has(found.rule))) return null;
     const { rule, view, seq, first, second } = found;
     const place = truthy([seq !== null && `sequence number ${seq}`, view !== null && `view ${view}`]).join(", ");
-    const what = `the rule ${rule} would convict the correct replica ${signed.signer} because of two messages (${first}, ${second}) at ${place}.`;
-    return { what, replicas: [signed.signer], seq };
+    const what = `the rule ${rule} would convict the correct replica ${signer} because of two messages (${first}, ${second}) at ${place}.`;
+    return { what, replicas: [signer], seq };
   }
 
-  function contradiction(signed: Deposition<string>): Contradiction<unknown> | null {
+  function contradiction(signed: Deposition<string>) {
     const found = all.add({ ...signed, signer: signerOf(signed.signer) });
     const { kind } = signed.statement;
     if (kind !== "view-change" && kind !== "new-view" && kind !== "commit") return found;
@@ -47,17 +48,13 @@ export function evidence(knowledge: Knowledge): Checker {
     sent({ replica, id, statement }) {
       if (knowledge.lies(replica)) return null;
       const signed = statement.kind === "new-view" ? [statement, ...votesIn(statement)] : [statement];
-      // The id can stand in for the payload, because the evidence book only compares payloads.
-      return signed.map((each, index) =>
-        judge({ signer: replica, statement: each, reply: null, payload: text.encode(`${id} ${index}`), tag: each.kind }),
-      );
+      return signed.map((each, index) => judge(replica, each, `${id} ${index}`));
     },
     replied({ replica, id, client, timestamp, seq, ordered, results }) {
       // If replicas trust each other, a single liar can make a correct replica send contradictory replies.
-      if (knowledge.lies(replica) || !knowledge.toleratesLies) return null;
-      const reply = { client: client as ClientId, timestamp: timestamp as Timestamp, seq: seq as SeqNum, ordered, results };
-      const statement = { kind: "other", message: "reply" } as const;
-      return judge({ signer: replica, statement, reply, payload: text.encode(id), tag: "reply" });
+      if (!knowledge.toleratesLies) return null;
+      const reply = { client, timestamp, seq, ordered, results } as Deposition<string>["reply"];
+      return judge(replica, { kind: "other", message: "reply" }, id, reply);
     },
     "disk-lost": ({ replica }) => void lost.set(replica, (lost.get(replica) ?? 0) + 1),
   });

@@ -1,7 +1,7 @@
 import { epochOf, range, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Checker, type ClusterFacts, checkerOf, type EventOf, type Violation } from "./checker.js";
-import { Acceptances, Votes, votesIn } from "./votes.js";
+import { acceptancesOf, Votes, votesIn } from "./votes.js";
 
 type Size = Pick<ClusterFacts, "replicas" | "faults">;
 
@@ -19,11 +19,12 @@ interface Cluster extends Size {
 /** What all checkers need to know: the liars and every vote. Call `note` with each event before the checkers see it. */
 export class Knowledge {
   readonly facts: ClusterFacts;
+  readonly protocol;
   /** If false, even one liar is too many. */
   readonly toleratesLies: boolean;
   readonly viewWord: string;
   readonly votes: Votes;
-  readonly acceptances: Acceptances;
+  readonly acceptances;
   readonly #lyingClients = new Set<number>();
   /** Liars that have left the cluster. They might still send messages to replicas that are behind. */
   readonly #formerLiars = new Set<number>();
@@ -34,17 +35,17 @@ export class Knowledge {
   #highestExecuted = 0;
 
   constructor(facts: ClusterFacts) {
-    const { toleratesLies, words, acknowledgesPrefix } = protocolNamed(facts.protocol);
     this.facts = facts;
-    this.toleratesLies = toleratesLies;
-    this.viewWord = words.view;
+    this.protocol = protocolNamed(facts.protocol);
+    this.toleratesLies = this.protocol.toleratesLies;
+    this.viewWord = this.protocol.words.view;
     this.#clusters = [this.#clusterOf(facts, 0, 0, facts.liars)];
     this.votes = new Votes(facts.replicas);
-    this.acceptances = new Acceptances(this.votes, acknowledgesPrefix);
+    this.acceptances = acceptancesOf(this.votes, this.protocol.acknowledgesPrefix);
   }
 
   #clusterOf({ replicas, faults }: Size, start: number, epoch: number, liars: readonly number[]): Cluster {
-    const { quorum } = protocolNamed(this.facts.protocol).quorums(replicas, faults);
+    const { quorum } = this.protocol.quorums(replicas, faults);
     return { replicas, faults, quorum, start, epoch, liars: new Set(liars) };
   }
 
@@ -96,7 +97,7 @@ export class Knowledge {
   }
 
   leaderOf(view: number): number | null {
-    return protocolNamed(this.facts.protocol).leaderOf(view, this.clusterIn(view).replicas);
+    return this.protocol.leaderOf(view, this.clusterIn(view).replicas);
   }
 
   primaryOf(view: number): number {

@@ -35,9 +35,8 @@ export function liveness(knowledge: Knowledge): Checker {
    */
   const highest = { latest: 0, recent: 0, due: 0, since: 0 };
 
-  function execute(at: number, replica: number, seq: number): void {
+  function execute({ at, replica, seq }: EventOf<"executed" | "state-installed">): void {
     update(replica, { executed: seq });
-    if (knowledge.lies(replica)) return;
     if (at >= highest.since + lagMs) Object.assign(highest, { due: highest.recent, recent: highest.latest, since: at });
     highest.latest = Math.max(highest.latest, seq);
   }
@@ -76,15 +75,16 @@ export function liveness(knowledge: Knowledge): Checker {
     const down = core.filter((id) => !stateOf(id).up);
     if (down.length > 0) return report(`replica ${down[0]} should be up, but is down.`, down);
     if (knowledge.facts.answersOnly) return null;
-    const absent = core.filter((id) => knowledge.startOf(id) < start);
-    if (absent.length > 0)
-      return report(`${within}, replica ${absent[0]} has not entered the cluster that continues after ${start}.`, absent, start);
+    const blame = (what: string, seq: number | null, applies: (id: number) => boolean) => {
+      const late = core.filter(applies);
+      return late.length === 0 ? null : report(`${within}, replica ${late[0]} ${what}.`, late, seq);
+    };
     const wanted = end >= highest.since + 2 * lagMs ? highest.latest : highest.due;
-    const behind = core.filter((id) => stateOf(id).executed < wanted);
-    if (behind.length > 0)
-      return report(`${within}, replica ${behind[0]} has not executed sequence number ${wanted}.`, behind, wanted);
-    const abstaining = core.filter((id) => stateOf(id).abstaining);
-    return abstaining.length === 0 ? null : report(`${within}, replica ${abstaining[0]} still abstains from voting.`, abstaining);
+    return (
+      blame(`has not entered the cluster that continues after ${start}`, start, (id) => knowledge.startOf(id) < start) ??
+      blame(`has not executed sequence number ${wanted}`, wanted, (id) => stateOf(id).executed < wanted) ??
+      blame("still abstains from voting", null, (id) => stateOf(id).abstaining)
+    );
   }
 
   return checkerOf(
@@ -111,8 +111,8 @@ export function liveness(knowledge: Knowledge): Checker {
         if (isNew) joined.add(replica);
       },
       crashed: ({ replica }) => update(replica, { up: false }),
-      executed: ({ at, replica, seq }) => execute(at, replica, seq),
-      "state-installed": ({ at, replica, seq }) => execute(at, replica, seq),
+      executed: execute,
+      "state-installed": execute,
       "view-change-started": ({ replica, view }) => update(replica, { view }),
       "view-entered": ({ replica, view }) => update(replica, { view }),
       abstaining: ({ replica }) => update(replica, { abstaining: true }),

@@ -30,7 +30,7 @@ export function lostDisk(knowledge: Knowledge): Checker {
     abstaining({ replica, until }) {
       // Only traces of earlier releases set `until`. Those releases have no epochs, so this rule doesn't apply to them.
       if (until !== null) lost.delete(replica);
-      if (ever.has(replica) || knowledge.lies(replica) || !knowledge.knowsWhatCameBefore) return null;
+      if (ever.has(replica) || !knowledge.knowsWhatCameBefore) return null;
       return finding(replica, "does not vote, although it has lost nothing");
     },
     sent({ replica, statement }) {

@@ -1,21 +1,29 @@
 import { distinct, type ExecutedRequest, getOrCreate, isSuccession, type OperationResult, sameItems } from "@bft/core";
 import { sameResults } from "../collections.js";
-import { type Checker, checkerOf, type EventOf, type Finding, finding, list, outcomes, RequestMap } from "./checker.js";
+import {
+  type Checker,
+  checkerOf,
+  type EventOf,
+  type Executed,
+  type Finding,
+  finding,
+  list,
+  outcomes,
+  RequestMap,
+} from "./checker.js";
 import { deferred, type Knowledge } from "./knowledge.js";
-
-type Executed = EventOf<"executed">;
 
 /** Replicas execute exactly what a correct client asked for, under the client's own timestamp (§4.1). */
 export function validity(knowledge: Knowledge): Checker {
   const invoked = new RequestMap<readonly string[]>();
   /** Executed requests whose submission has not appeared yet. It can still appear if the trace has no exact order. */
-  const early = new RequestMap<{ readonly request: ExecutedRequest; readonly event: Executed }>();
+  const early = new RequestMap<readonly [ExecutedRequest, Executed]>();
 
-  function ask(client: number, timestamp: number, operations: readonly string[]): Finding | null {
+  function ask({ client, timestamp }: EventOf<"invoked" | "fell-back">, operations: readonly string[]): Finding | null {
     invoked.of(client).set(timestamp, operations);
     const before = early.of(client).get(timestamp);
     early.of(client).delete(timestamp);
-    return before === undefined ? null : judge(before.request, before.event);
+    return before === undefined ? null : judge(...before);
   }
 
   function judge(request: ExecutedRequest, event: Executed): Finding | null {
@@ -29,28 +37,27 @@ export function validity(knowledge: Knowledge): Checker {
     }
     if (!knowledge.facts.historyComplete || invoked.forgot(client, timestamp)) return null;
     if (knowledge.facts.exactOrder) return invented(request, event);
-    getOrCreate(early.of(client), timestamp, () => ({ request, event }));
+    getOrCreate(early.of(client), timestamp, () => [request, event] as const);
     return null;
+  }
+
+  function invented({ client, timestamp, operations }: ExecutedRequest, { at, replica, seq }: Executed): Finding | null {
+    const did = `executed request ${client}/${timestamp} [${list(operations)}] at sequence number ${seq}, but client ${client} never submitted it`;
+    return knowledge.clientLies(client) ? null : { ...finding(replica, did, seq), at };
   }
 
   return checkerOf(
     "validity",
     {
-      invoked: (event) => ask(event.client, event.timestamp, event.operations),
+      invoked: (event) => ask(event, event.operations),
       "fell-back"(event) {
         const asked = invoked.of(event.client).get(event.from);
-        return asked === undefined ? null : ask(event.client, event.timestamp, asked);
+        return asked === undefined ? null : ask(event, asked);
       },
       executed: (event) => event.requests.map((request) => judge(request, event)),
     },
-    () =>
-      [...early.values()].map(({ request, event }) => (knowledge.clientLies(request.client) ? null : invented(request, event))),
+    () => [...early.values()].map((each) => invented(...each)),
   );
-}
-
-function invented({ client, timestamp, operations }: ExecutedRequest, { at, replica, seq }: Executed): Finding {
-  const did = `executed request ${client}/${timestamp} [${list(operations)}] at sequence number ${seq}, but client ${client} never submitted it`;
-  return { ...finding(replica, did, seq), at };
 }
 
 /** Replicas execute the request with a given client and timestamp at most once, and at the same sequence number (§4.1). */
@@ -58,7 +65,7 @@ export function exactlyOnce(): Checker {
   /** Where each request was first executed, and the latest `executed` event that contains it. */
   const places = new RequestMap<{ readonly seq: number; readonly replica: number; last: Executed | null }>();
 
-  function judge(client: number, timestamp: number, event: Executed): Finding | null {
+  function judge({ client, timestamp }: ExecutedRequest, event: Executed): Finding | null {
     const { replica, seq } = event;
     const place = getOrCreate(places.of(client), timestamp, () => ({ seq, replica, last: null }));
     const isTwice = place.last === event;
@@ -72,7 +79,7 @@ export function exactlyOnce(): Checker {
   }
 
   return checkerOf("exactly-once", {
-    executed: (event) => event.requests.map(({ client, timestamp }) => judge(client, timestamp, event)),
+    executed: (event) => event.requests.map((request) => judge(request, event)),
   });
 }
 
@@ -102,12 +109,8 @@ export function finalRefusals(): Checker {
   });
 }
 
-/** The results of a request according to a correct replica, or according to the client if `replica` is null. */
-interface Claim {
-  readonly replica: number | null;
-  readonly seq: number;
-  readonly results: readonly OperationResult[];
-}
+/** The results of a request according to a correct replica, or according to the client if there is no `replica`. */
+type Claim = Pick<EventOf<"answered">, "client" | "timestamp" | "seq" | "results"> & { readonly replica?: number };
 
 interface Entry {
   /** Null if the trace doesn't show the client's request. */
@@ -137,25 +140,24 @@ export function answered(knowledge: Knowledge): Checker {
       requests.map(({ client, timestamp, results }) => {
         const entry = knowledge.clientLies(client) ? null : entryOf(client, timestamp);
         if (entry === null || entry.executed !== null) return null;
-        const executed = { replica, seq, results };
+        const executed = { replica, client, timestamp, seq, results };
         entry.executed = executed;
         const other = [...entry.replies, entry.accepted].find((claim) => claim !== null && !same(claim, executed));
-        return other ? contradiction(client, timestamp, other, executed) : null;
+        return other ? contradiction(other, executed) : null;
       }),
-    replied({ replica, client, timestamp, seq, results }) {
+    replied(claim) {
+      const { client, timestamp } = claim;
       if (knowledge.clientLies(client) || entries.forgot(client, timestamp)) return null;
       const { executed, replies, readOnly } = entryOf(client, timestamp);
-      const claim = { replica, seq, results };
-      if (executed !== null) return same(claim, executed) ? null : contradiction(client, timestamp, claim, executed);
+      if (executed !== null) return contradiction(claim, executed);
       if (replies.some((each) => same(each, claim))) return null;
       replies.push(claim);
-      const [first] = replies;
-      return readOnly === false && first && first !== claim ? contradiction(client, timestamp, claim, first) : null;
+      return readOnly === false ? contradiction(claim, replies[0] as Claim) : null;
     },
-    answered({ client, timestamp, seq, results }) {
-      const claim: Claim = { replica: null, seq, results };
+    answered(claim) {
+      const { client, timestamp, seq, results } = claim;
       const entry = entries.of(client).get(timestamp);
-      if (entry?.executed) return same(claim, entry.executed) ? null : contradiction(client, timestamp, claim, entry.executed);
+      if (entry?.executed) return contradiction(claim, entry.executed);
       const right = entry?.replies.some(
         (each) => (entry.readOnly !== false || each.seq === seq) && sameResults(each.results, results),
       );
@@ -175,9 +177,10 @@ function same(a: Claim, b: Claim): boolean {
   return a.seq === b.seq && sameResults(a.results, b.results);
 }
 
-function contradiction(client: number, timestamp: number, claim: Claim, truth: Claim): Finding {
-  const who = claim.replica === null ? `client ${client} accepted` : `replica ${claim.replica} answered`;
-  const what = `${who} [${outcomes(claim.results)}] at sequence number ${claim.seq} for request ${client}/${timestamp}, but replica ${truth.replica} had [${outcomes(truth.results)}] at ${truth.seq}.`;
-  const replicas = [claim.replica, truth.replica].filter((id) => id !== null);
-  return { what, replicas: distinct(replicas), seq: claim.seq };
+function contradiction(claim: Claim, truth: Claim): Finding | null {
+  if (same(claim, truth)) return null;
+  const { replica, client, timestamp, seq, results } = claim;
+  const who = replica === undefined ? `client ${client} accepted` : `replica ${replica} answered`;
+  const what = `${who} [${outcomes(results)}] at sequence number ${seq} for request ${client}/${timestamp}, but replica ${truth.replica} had [${outcomes(truth.results)}] at ${truth.seq}.`;
+  return { what, replicas: distinct([replica, truth.replica].filter((id) => id !== undefined)), seq };
 }

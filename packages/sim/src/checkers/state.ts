@@ -1,6 +1,5 @@
 import { distinct, FAILED, getOrCreate, type Retained } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
-import { type Checker, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
+import { type Checker, type ClusterFacts, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
 /** A replica executes each sequence number once and in order (§4.2). It can skip numbers only by installing a state. */
@@ -25,8 +24,7 @@ type Marks = Record<"view" | "low" | "executed", number>;
 
 /** A replica's view, checkpoint and progress never decrease, unless it abstains after a restart (TOCS '02 §4.3.2). */
 export function monotone(knowledge: Knowledge): Checker {
-  const { viewWord } = knowledge;
-  const names: Readonly<Record<keyof Marks, string>> = { view: viewWord, low: "stable checkpoint", executed: "sequence number" };
+  const names = { view: knowledge.viewWord, low: "stable checkpoint", executed: "sequence number" };
   const known = new Map<number, Marks>();
 
   const marksOf = (replica: number) => getOrCreate(known, replica, () => ({ view: 0, low: 0, executed: 0 }));
@@ -70,7 +68,7 @@ export function monotone(knowledge: Knowledge): Checker {
 export function checkpointEquality(knowledge: Knowledge): Checker {
   const firsts = slotMap<{ readonly replica: number; readonly stateDigest: string }>();
 
-  function compare(replica: number, seq: number, stateDigest: string, verb: string): Finding | null {
+  function compare(replica: number, { seq, stateDigest }: { seq: number; stateDigest: string }, verb: string): Finding | null {
     // A new cluster begins at the `seq` at which the old one ended, but with another digest. So its first state is stored at `seq + 0.5`.
     const isFirst = seq > 0 && seq === knowledge.startOf(replica);
     const first = getOrCreate(firsts, isFirst ? seq + 0.5 : seq, () => ({ replica, stateDigest }));
@@ -83,25 +81,26 @@ export function checkpointEquality(knowledge: Knowledge): Checker {
   return checkerOf("checkpoint-equality", {
     sent({ replica, statement }) {
       if (statement.kind !== "checkpoint" || knowledge.lies(replica)) return null;
-      return compare(replica, statement.seq, statement.stateDigest, "signed");
+      return compare(replica, statement, "signed");
     },
-    "cluster-entered": ({ replica, seq, stateDigest }) => compare(replica, seq, stateDigest, "entered the next cluster with"),
-    "checkpoint-stable": ({ replica, seq, stateDigest }) => compare(replica, seq, stateDigest, "has a stable checkpoint with"),
-    "state-installed": ({ replica, seq, stateDigest }) => compare(replica, seq, stateDigest, "installed"),
+    "cluster-entered": (event) => compare(event.replica, event, "entered the next cluster with"),
+    "checkpoint-stable": (event) => compare(event.replica, event, "has a stable checkpoint with"),
+    "state-installed": (event) => compare(event.replica, event, "installed"),
   });
 }
 
 const WORDS: Partial<Record<keyof Retained, string>> = { viewChanges: "view-changes", checkpointVotes: "checkpoint votes" };
 
 /** A replica's memory stays within fixed bounds, whatever peers and clients send (§4.3). */
-export function boundedMemory(knowledge: Knowledge, boundsWith: (leadersMax: number) => Retained): Checker {
+export function boundedMemory(knowledge: Knowledge, boundsOf: (facts: ClusterFacts, leadersMax: number) => Retained): Checker {
   const wanted = new Set<number>();
   return checkerOf("bounded-memory", {
     "view-change-started"({ view }) {
       if (knowledge.knowsWhatCameBefore) wanted.add(view);
     },
     retained({ replica, retained }) {
-      const bounds = boundsWith(knowledge.knowsWhatCameBefore ? 1 + wanted.size : Number.POSITIVE_INFINITY);
+      const leadersMax = knowledge.knowsWhatCameBefore ? 1 + wanted.size : Infinity;
+      const bounds = boundsOf({ ...knowledge.facts, replicas: knowledge.votes.replicas }, leadersMax);
       const over = (Object.keys(bounds) as (keyof Retained)[]).find((each) => retained[each] > bounds[each]);
       return over ? finding(replica, `keeps ${retained[over]} ${WORDS[over] ?? over}, but the limit is ${bounds[over]}`) : null;
     },
@@ -137,12 +136,10 @@ export function failed(knowledge: Knowledge): Checker {
  * sender. The rule is off if the sender is uncertain: liars can relay messages, and live traces don't verify senders.
  */
 export function refusals(knowledge: Knowledge): Checker {
-  const { facts } = knowledge;
-  if (!facts.exactOrder) return checkerOf("refusals", {});
-  const { reasons } = protocolNamed(facts.protocol).explanations;
+  if (!knowledge.facts.exactOrder) return checkerOf("refusals", {});
   return checkerOf("refusals", {
     dropped({ replica, from, message, reason }) {
-      const why = reasons[reason];
+      const why = knowledge.protocol.explanations.reasons[reason];
       if (why?.kind !== "fault" || !from.startsWith("replica") || knowledge.hadLiars) return null;
       // In a protocol that `own/host` runs, the kind `own` stands for all of the protocol's messages, so it tells the user nothing.
       const kind = message === "own" ? "" : ` (${message})`;

@@ -1,5 +1,5 @@
 import { getOrCreate, range } from "@bft/core";
-import { type Checker, checkerOf, type Finding, finding, list, type Timing } from "./checker.js";
+import { type Checker, checkerOf, type EventOf, type Finding, finding, list, type Timing } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
 /** The longest wait for an answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout. */
@@ -18,15 +18,15 @@ export function longestWaitMs(timing: Timing, viewChanges: number): number {
 }
 
 /** Fairness: if messages arrive in time, answers do too, whatever f liars and the other clients do. */
-export function boundedWait(knowledge: Knowledge): Checker {
-  const { timing } = knowledge.facts;
+export function boundedWait({ facts }: Knowledge): Checker {
+  const { timing } = facts;
   if (timing === null) return checkerOf("bounded-wait", {});
   const open = new Map<string, { readonly at: number; readonly deadline: number; readonly operations: readonly string[] }>();
   const viewChanges = new Map<number, number>();
 
-  function ask(client: number, timestamp: number, at: number, operations: readonly string[]): void {
+  function ask({ at, client, timestamp }: EventOf<"invoked" | "fell-back">, operations: readonly string[]): void {
     const deadline = at + longestWaitMs(timing as Timing, Math.max(0, ...viewChanges.values()));
-    if (!knowledge.clientLies(client)) open.set(`${client}/${timestamp}`, { at, deadline, operations });
+    open.set(`${client}/${timestamp}`, { at, deadline, operations });
   }
 
   /** Checks only the oldest request, because all time limits are almost the same. */
@@ -42,11 +42,11 @@ export function boundedWait(knowledge: Knowledge): Checker {
   const checker = checkerOf(
     "bounded-wait",
     {
-      invoked({ at, client, timestamp, operations, readOnly }) {
+      invoked(event) {
         // A fast read has no time limit until it falls back to ordering.
-        if (!readOnly) ask(client, timestamp, at, operations);
+        if (!event.readOnly) ask(event, event.operations);
       },
-      "fell-back": ({ at, client, timestamp }) => ask(client, timestamp, at, []),
+      "fell-back": (event) => ask(event, []),
       answered: ({ client, timestamp }) => void open.delete(`${client}/${timestamp}`),
       "view-change-started": ({ replica }) => void viewChanges.set(replica, (viewChanges.get(replica) ?? 0) + 1),
       // Listen to these events only so that `observe` below checks the deadlines more often.

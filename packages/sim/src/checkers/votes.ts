@@ -2,23 +2,16 @@ import { ascending, epochOf, getOrCreate, type Statement } from "@bft/core";
 import { LatestMap } from "../collections.js";
 import { slotMap } from "./checker.js";
 
-export type VoteKind = "pre-prepare" | "prepare" | "commit";
+type VoteKind = "pre-prepare" | "prepare" | "commit";
 export type VoteStatement = Extract<Statement, { readonly kind: VoteKind }>;
 
 /** The pre-prepares in a new-view (O in §4.4) count as votes, and so do proposals in Multi-Paxos and Raft. */
 export function votesIn(statement: Statement): readonly VoteStatement[] {
-  switch (statement.kind) {
-    case "pre-prepare":
-    case "prepare":
-    case "commit":
-      return [statement];
-    case "new-view":
-      return statement.prePrepares.map((each) => ({ kind: "pre-prepare", view: statement.view, ...each }));
-    case "accept":
-      return statement.values.map((each) => ({ kind: "pre-prepare", view: statement.view, ...each }));
-    default:
-      return [];
-  }
+  const { kind } = statement;
+  if (kind === "pre-prepare" || kind === "prepare" || kind === "commit") return [statement];
+  if (kind !== "new-view" && kind !== "accept") return [];
+  const proposed = kind === "accept" ? statement.values : statement.prePrepares;
+  return proposed.map((each) => ({ kind: "pre-prepare", view: statement.view, ...each }));
 }
 
 /** An epoch is a range of views. The votes of one epoch decide nothing in another (docs/adr/0024). */
@@ -27,14 +20,14 @@ export function isEarlier(view: number, other: number): boolean {
 }
 
 /** The votes for one digest in one phase of a view and slot. */
-export interface Ballot {
+interface Ballot {
   readonly digest: string;
   readonly signers: number[];
   /** The replicas that got each signer's vote. Null means all replicas. */
   readonly receivers: (Set<number> | null)[];
 }
 
-export type ViewVotes = Readonly<Record<VoteKind, Ballot[]>>;
+type ViewVotes = Readonly<Record<VoteKind, Ballot[]>>;
 
 /** Limits what liars can add: the views per slot, and the digests per phase. */
 const BALLOTS_MAX = 64;
@@ -99,65 +92,59 @@ interface Acknowledged {
   upTo: number;
 }
 
-export class Acceptances {
-  readonly #votes: Votes;
-  readonly #acknowledged = new LatestMap<number, Map<number, Acknowledged>>(VIEWS_MAX);
+export function acceptancesOf(votes: Votes, ofPrefixes: boolean) {
+  const byView = new LatestMap<number, Map<number, Acknowledged>>(VIEWS_MAX);
   /** The first sequence number that each view's leader proposed. A Raft leader inherits all earlier entries (§5.3). */
-  readonly #firstProposed = new LatestMap<number, number>(VIEWS_MAX);
-  readonly #ofPrefixes: boolean;
+  const firstProposed = new LatestMap<number, number>(VIEWS_MAX);
+  return { note, supporters, hasQuorum, chosenBefore };
 
-  constructor(votes: Votes, ofPrefixes: boolean) {
-    this.#votes = votes;
-    this.#ofPrefixes = ofPrefixes;
-  }
-
-  note(statement: Statement, replica: number): void {
+  function note(statement: Statement, replica: number): void {
     if (statement.kind === "accept") {
       const [first] = statement.values;
-      if (first !== undefined) getOrCreate(this.#firstProposed, statement.view, () => first.seq);
+      if (first !== undefined) getOrCreate(firstProposed, statement.view, () => first.seq);
     }
     if (statement.kind === "accepted") {
       const { view, seq } = statement;
-      const replicas = getOrCreate(this.#acknowledged, view, () => new Map<number, Acknowledged>());
+      const replicas = getOrCreate(byView, view, () => new Map<number, Acknowledged>());
       const acknowledged = getOrCreate(replicas, replica, () => ({ seqs: new Set<number>(), upTo: 0 }));
-      if (!this.#ofPrefixes) acknowledged.seqs.add(seq);
+      if (!ofPrefixes) acknowledged.seqs.add(seq);
       acknowledged.upTo = Math.max(acknowledged.upTo, seq);
     }
   }
 
   /** The replicas that proposed or accepted this value at this sequence number, as far as we know. */
-  supporters(seq: number, digest: string): readonly number[] {
-    const found = [...this.#votes.views(seq).keys()].flatMap((view) => {
-      const proposal = this.#votes.ballot("pre-prepare", view, seq, digest);
+  function supporters(seq: number, digest: string): readonly number[] {
+    const found = [...votes.views(seq).keys()].flatMap((view) => {
+      const proposal = votes.ballot("pre-prepare", view, seq, digest);
       if (proposal === null) return [];
-      return [...proposal.signers, ...this.#storing(view, seq).filter((id) => signersSeenBy(proposal, id).length > 0)];
+      return [...proposal.signers, ...storing(view, seq).filter((id) => signersSeenBy(proposal, id).length > 0)];
     });
     return ascending(new Set(found));
   }
 
   /** True if a quorum, including the leader, accepted `seq` in a single view. */
-  hasQuorum(seq: number, quorum: number, leaderOf: (view: number) => number | null): boolean {
-    return [...this.#acknowledged.keys()].some((view) => this.#countStored(view, leaderOf(view), seq) >= quorum);
+  function hasQuorum(seq: number, quorum: number, leaderOf: (view: number) => number | null): boolean {
+    return [...byView.keys()].some((view) => countStored(view, leaderOf(view), seq) >= quorum);
   }
 
   /** The proposal for `seq` that was chosen before `view`, ignoring epochs below `epoch`. The leader of `view` must propose it again. */
-  chosenBefore(seq: number, view: number, { quorum, epoch }: { readonly quorum: number; readonly epoch: number }) {
-    for (const [earlier, { "pre-prepare": proposals }] of this.#votes.views(seq)) {
+  function chosenBefore(seq: number, view: number, { quorum, epoch }: { readonly quorum: number; readonly epoch: number }) {
+    for (const [earlier, { "pre-prepare": proposals }] of votes.views(seq)) {
       if (earlier >= view || epochOf(earlier) < epoch) continue;
       // In Raft, the majority must also have an entry from the leader's own term (§5.4.2, figure 8).
-      const upTo = this.#ofPrefixes ? Math.max(seq, this.#firstProposed.get(earlier) ?? Number.POSITIVE_INFINITY) : seq;
-      const chosen = proposals.find(({ signers: [leader = null] }) => this.#countStored(earlier, leader, upTo) >= quorum);
+      const upTo = ofPrefixes ? Math.max(seq, firstProposed.get(earlier) ?? Number.POSITIVE_INFINITY) : seq;
+      const chosen = proposals.find(({ signers: [leader = null] }) => countStored(earlier, leader, upTo) >= quorum);
       if (chosen !== undefined) return { view: earlier, digest: chosen.digest };
     }
     return null;
   }
 
-  #countStored(view: number, leader: number | null, seq: number): number {
-    return new Set([...this.#storing(view, seq), ...(leader === null ? [] : [leader])]).size;
+  function countStored(view: number, leader: number | null, seq: number): number {
+    return new Set([...storing(view, seq), ...(leader === null ? [] : [leader])]).size;
   }
 
-  #storing(view: number, seq: number): readonly number[] {
-    const replicas = [...(this.#acknowledged.get(view) ?? [])];
-    return replicas.flatMap(([id, { seqs, upTo }]) => ((this.#ofPrefixes ? upTo >= seq : seqs.has(seq)) ? [id] : []));
+  function storing(view: number, seq: number): readonly number[] {
+    const replicas = [...(byView.get(view) ?? [])];
+    return replicas.flatMap(([id, { seqs, upTo }]) => ((ofPrefixes ? upTo >= seq : seqs.has(seq)) ? [id] : []));
   }
 }

@@ -31,52 +31,46 @@ type Choices = readonly (readonly Message[])[];
 
 /**
  * All messages that correct replicas send in any run. Each exists in n copies, one signed by each replica.
- * A liar can send any copy that has its own signature. So it can vote for both sides, or show old certificates.
- * The search keeps no state for a liar: a liar can send a message as soon as the other replicas have signed the votes inside it.
+ * A liar can send any copy that has its own signature, so the search keeps no state for a liar (docs/explore.md).
  */
-export class Messages {
-  readonly all: Message[] = [];
-  readonly contentOf: (value: unknown) => string;
+export function messagesOf(processes: Processes) {
+  const all: Message[] = [];
+  const contentOf = contentsOf(processes.protocol);
+  const contents = new Map<string, Content>();
+  const knownChoices = new Map<Proof, Choices>();
   /** Grows whenever a replica can hear something new. */
-  changes = 0;
-  readonly #processes: Processes;
-  readonly #contents = new Map<string, Content>();
-  readonly #choices = new Map<Proof, Choices>();
+  let changes = 0;
+  return { all, contentOf, say, choicesFor, changes: () => changes };
 
-  constructor(processes: Processes) {
-    this.#processes = processes;
-    this.contentOf = contentsOf(processes.protocol);
-  }
-
-  contentIn({ message, payload }: Pick<Vote, "message" | "payload">, attachment: Uint8Array | null = null): Content {
-    return getOrCreate(this.#contents, `${this.contentOf({ message, payload })} ${attachment !== null}`, () => {
+  function contentIn({ message, payload }: Pick<Vote, "message" | "payload">, attachment: Uint8Array | null = null): Content {
+    return getOrCreate(contents, `${contentOf({ message, payload })} ${attachment !== null}`, () => {
       const bySigner: Message[] = [];
       const content = { bySigner, forms: new Map(), isSent: false, isSentToOne: false };
-      for (let signer = 0; signer < this.#processes.plan.replicas; signer++) {
+      for (let signer = 0; signer < processes.plan.replicas; signer++) {
         const signed = signedBy(signer, { kind: message.kind, message, payload, attachment });
-        const about = { ...arrivalOf(signed), ...this.#processes.topicOf(signed) };
-        bySigner.push({ ...about, id: this.all.length + signer, signer, content, isHonest: false, receivers: 0 });
+        const about = { ...arrivalOf(signed), ...processes.topicOf(signed) };
+        bySigner.push({ ...about, id: all.length + signer, signer, content, isHonest: false, receivers: 0 });
       }
-      this.all.push(...bySigner);
+      all.push(...bySigner);
       return content;
     });
   }
 
   /** Notes what a correct replica sends. Returns the message, and the messages inside it that the same replica has signed. */
-  say({ signed, receivers }: Words): readonly Said[] {
+  function say({ signed, receivers }: Words): readonly Said[] {
     const { id } = signed.signer;
-    const proofs = proofsIn(this.#processes.protocol, signed.message);
-    const content = this.contentIn(signed, signed.attachment);
-    const form = proofs.map(({ votes }) => votes.map((vote) => this.contentIn(vote).bySigner[0]?.id).sort()).join(" ");
+    const proofs = proofsIn(processes.protocol, signed.message);
+    const content = contentIn(signed, signed.attachment);
+    const form = proofs.map(({ votes }) => votes.map((vote) => contentIn(vote).bySigner[0]?.id).sort()).join(" ");
     getOrCreate(content.forms, form, () => ({ signed, proofs }));
     const message = content.bySigner[id] as Message;
-    if ((message.receivers | receivers) !== message.receivers) this.changes += 1;
+    if ((message.receivers | receivers) !== message.receivers) changes += 1;
     message.receivers |= receivers;
     content.isSent = true;
     content.isSentToOne ||= receivers > 0;
     // Certificates contain a proposal without its attachment.
     const inside = [...(signed.attachment === null ? [] : [claimOf(signed)]), ...proofs.flatMap(({ votes }) => votes)];
-    const own = inside.filter(({ signerId }) => signerId === id).map((vote) => this.contentIn(vote).bySigner[id] as Message);
+    const own = inside.filter(({ signerId }) => signerId === id).map((vote) => contentIn(vote).bySigner[id] as Message);
     for (const each of [message, ...own]) each.isHonest = true;
     const hidden = own.filter((each) => !isPublic(each.content));
     return [{ message, receivers }, ...hidden.map((each) => ({ message: each, receivers: 0 }))];
@@ -86,11 +80,11 @@ export class Messages {
    * Lists all sets of votes that can form this proof: in a quorum, any replica that honestly casts the same vote in some run will do.
    * Call this after `findSteps`, which finds those replicas.
    */
-  choicesFor(proof: Proof): Choices {
-    return getOrCreate(this.#choices, proof, () => {
+  function choicesFor(proof: Proof): Choices {
+    return getOrCreate(knownChoices, proof, () => {
       let choices: Choices = [[]];
       for (const vote of proof.votes) {
-        const { bySigner } = this.contentIn(vote);
+        const { bySigner } = contentIn(vote);
         const alike = bySigner.filter(({ isHonest }, signer) => signer === vote.signerId || (proof.isQuorum && isHonest));
         const isNew = (chosen: readonly Message[], { signer }: Message) => chosen.every((each) => each.signer !== signer);
         choices = choices.flatMap((chosen) => alike.filter((each) => isNew(chosen, each)).map((each) => [...chosen, each]));

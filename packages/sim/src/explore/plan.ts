@@ -1,13 +1,11 @@
-import { messageIdOf, range, type Signed, toHex, without } from "@bft/core";
-import { isFrom } from "../byzantine/lie.js";
+import { messageIdOf, range, toHex, without } from "@bft/core";
 import { ask, at, kill, restart } from "../plan/deeds.js";
 import { drawPlan } from "../plan/draw.js";
 import type { Pins } from "../plan/option-list.js";
 import { CALM } from "../plan/options.js";
 import type { Action, Deed, Plan } from "../plan/plan.js";
 import { HEALED_WITHIN_MS } from "../plan/random-plan.js";
-import { World } from "../world/world.js";
-import { type Cause, START } from "./processes.js";
+import { type Cause, isFromLiar, START } from "./processes.js";
 
 const OPERATIONS = ["set x a", "set x b"];
 /** Time between two actions. The whole script takes less time than any timer. */
@@ -32,33 +30,18 @@ export function planFor(pins: Pins, liars: readonly number[]): Plan {
   };
 }
 
-export function begun(plan: Plan, onSent: ConstructorParameters<typeof World>[3]): World {
-  const world = new World(plan, () => {}, false, onSent);
-  world.begin();
-  for (const action of plan.actions) world.carryOut(action);
-  return world;
-}
-
-export function requestsIn(plan: Plan): readonly Signed[] {
-  const requests = new Map<number, Signed>();
-  begun(plan, ({ from, signed }) => from.role === "client" && requests.set(from.id, signed));
-  return [...requests.values()];
-}
-
 /** Appends the actions that make `cause` happen at a correct replica, and returns them. */
-export function extend(script: Action[], { liars }: Plan, replica: number, cause: Cause): readonly Action[] {
-  const added = deedsFor(liars, replica, cause).map((deed, i) => ({ at: (script.length + i + 1) * STEP_MS, ...deed }));
+export function extend(script: Action[], plan: Plan, replica: number, cause: Cause): readonly Action[] {
+  const added = deedsFor(plan, replica, cause).map((deed, i) => ({ at: (script.length + i + 1) * STEP_MS, ...deed }));
   script.push(...added);
   return added;
 }
 
-function deedsFor(liars: Plan["liars"], replica: number, cause: Cause): readonly Deed[] {
-  const { input } = cause;
-  if (input.kind === "timer-fired") return [{ kind: "fire", replica, timer: input.timer }];
-  if (input.kind === "start") return cause === START ? [] : [kill(replica), restart(replica)];
-  const { signer, payload, attachment }: Signed = input.signed;
-  if (!liars.some((liar) => isFrom(liar.replica, input.signed)))
-    return [{ kind: "deliver", message: messageIdOf(input.signed), receiver: replica }];
+function deedsFor(plan: Plan, replica: number, cause: Cause): readonly Deed[] {
+  if (cause.kind === "timer-fired") return [{ kind: "fire", replica, timer: cause.timer }];
+  if (cause.kind === "start") return cause === START ? [] : [kill(replica), restart(replica)];
+  if (!isFromLiar(plan, cause)) return [{ kind: "deliver", message: messageIdOf(cause.signed), receiver: replica }];
+  const { signer, payload, attachment } = cause.signed;
   const lie = { payload: toHex(payload), attachment: toHex(attachment ?? new Uint8Array()) };
   return [{ kind: "tell", replica: signer.id, receiver: replica, ...lie }];
 }

@@ -1,25 +1,25 @@
 import type { Effect, Happening, Input, Machine, MessageBase, ReplicaId, SessionId, Signed } from "@bft/core";
-import { getOrCreate, NOTHING_SAVED, replicaPrincipal } from "@bft/core";
+import { NOTHING_SAVED, replicaPrincipal, truthy } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
 import { isFrom } from "../byzantine/lie.js";
+import type { Violation } from "../checkers/checker.js";
+import { Checks } from "../checkers/checks.js";
+import { factsOf } from "../plan/facts.js";
 import type { Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";
-import { simProtocolNamed } from "../protocols/registry.js";
 import { simPorts } from "../world/keys.js";
 import { settingsOf } from "../world/sim-replica.js";
+import { World } from "../world/world.js";
 
 /** What can happen to a replica: a message arrives, a timer fires, or its process starts. */
-export interface Cause {
-  readonly name: string;
-  readonly input: Input<MessageBase>;
-}
-
-export type Arrival = Cause & { readonly signed: Signed };
+export type Cause = Input<MessageBase>;
+export type Arrival = Extract<Cause, { readonly kind: "message" }>;
 
 /** A message, and the replicas that can get it, as bits. */
 export type Words = Readonly<{ signed: Signed; receivers: number }>;
 
 /** A proposal's `topic` is its view and sequence number. A vote's `topic` also has its kind, so it groups the votes of one quorum. */
-export type Topic = Readonly<{ view: number; isProposal: boolean; topic: string }>;
+export type Topic = Readonly<{ view: number; seq: number; isProposal: boolean; topic: string }>;
 
 export interface Live {
   readonly machine: Machine<MessageBase>;
@@ -29,7 +29,8 @@ export interface Live {
 
 export type Effects = readonly (Effect<MessageBase> | { readonly kind: "broke"; readonly error: string })[];
 
-export const [START, RESTART] = ["start", "restart"].map((name): Cause => ({ name, input: { kind: "start" } })) as [Cause, Cause];
+export const START: Cause = { kind: "start" };
+export const RESTART: Cause = { kind: "start" };
 
 /** These kinds only repeat or confirm other messages. The search leaves them out, because it can deliver any message again. */
 const BACKGROUND: ReadonlySet<string> = new Set(["status", "request", "checkpoint", "reply", "last-session"]);
@@ -38,19 +39,16 @@ const BACKGROUND: ReadonlySet<string> = new Set(["status", "request", "checkpoin
 export class Processes {
   readonly plan: Plan;
   readonly protocol;
-  readonly #timers = new Map<string, Cause>();
+  readonly quorum: number;
+  readonly requests: readonly Arrival[];
 
   constructor(plan: Plan) {
     this.plan = plan;
-    this.protocol = simProtocolNamed(plan.protocol).core;
-  }
-
-  get quorum(): number {
-    return this.protocol.quorums(this.plan.replicas, this.plan.faults).quorum;
-  }
-
-  timer(timer: string): Cause {
-    return getOrCreate(this.#timers, timer, () => ({ name: `timer ${timer}`, input: { kind: "timer-fired", timer } }));
+    this.protocol = protocolNamed(plan.protocol);
+    this.quorum = this.protocol.quorums(plan.replicas, plan.faults).quorum;
+    const requests = new Map<number, Arrival>();
+    begun(plan, ({ from, signed }) => from.role === "client" && requests.set(from.id, arrivalOf(signed)));
+    this.requests = [...requests.values()];
   }
 
   partsOf(replica: number) {
@@ -67,10 +65,10 @@ export class Processes {
     return { machine, records: [...records], timers: new Set() };
   }
 
-  run({ machine, records, timers }: Live, { input }: Cause): Effects {
+  run({ machine, records, timers }: Live, cause: Cause): Effects {
     try {
-      if (input.kind === "timer-fired") timers.delete(input.timer);
-      const effects = machine.step(input);
+      if (cause.kind === "timer-fired") timers.delete(cause.timer);
+      const effects = machine.step(cause);
       for (const effect of effects)
         if (effect.kind === "persist") records.push(effect.record);
         else if (effect.kind === "start-timer") timers.add(effect.timer);
@@ -89,40 +87,55 @@ export class Processes {
     return { signed, receivers: effect.kind === "send" ? 1 << effect.to : ~(1 << replica) };
   }
 
-  topicOf(signed: Signed): Topic {
-    const { kind, seq, view } = this.fieldsOf(signed);
-    const statement = this.protocol.telling.statementOf(signed.message, { to: 0, replicas: this.plan.replicas }).kind;
+  /** Reads `view` and `seq`, whatever the protocol calls them. In a view-change, `view` is the new view. */
+  topicOf({ message }: Signed): Topic {
+    const { plain, words, telling } = this.protocol;
+    const fields = (plain?.read(message) ?? message) as unknown as Readonly<Record<string, unknown>>;
+    const view = fields["newView"] ?? fields[words.view] ?? fields["view"] ?? 0;
+    const seq = fields[words.seq] ?? fields["seq"];
+    const statement = telling.statementOf(message, { to: 0, replicas: this.plan.replicas }).kind;
     const isProposal = statement === "pre-prepare" || statement === "accept";
     const slot = seq === undefined ? "" : `${view} ${seq}`;
-    return { view: Number(view), isProposal, topic: isProposal ? slot : `${slot} ${kind}` };
+    return { view: Number(view), seq: Number(seq ?? 0), isProposal, topic: isProposal ? slot : `${slot} ${fields["kind"]}` };
   }
 
-  /** Adds `view` and `seq`, whatever the protocol calls them. In a view-change, `view` is the new view. */
-  fieldsOf({ message }: Signed): Readonly<Record<string, unknown>> {
-    const { plain, words } = this.protocol;
-    const fields = (plain?.read(message) ?? message) as unknown as Readonly<Record<string, unknown>>;
-    const view = fields[words.view] ?? fields["view"] ?? 0;
-    return { ...fields, view: fields["newView"] ?? view, seq: fields[words.seq] ?? fields["seq"] };
-  }
-
-  eventsOf(replica: number, { name, input }: Cause, effects: Effects): readonly Happening[] {
-    const self = replica as ReplicaId;
+  eventsOf(replica: number, cause: Cause, effects: Effects): readonly Happening[] {
     const { telling } = this.protocol;
-    const events = effects.flatMap((effect): readonly Happening[] | Happening =>
-      effect.kind === "broke" ? { ...effect, replica } : (telling.ofEffect(effect, self, this.plan.replicas, input) ?? []),
+    const events = effects.flatMap((effect) =>
+      effect.kind === "broke"
+        ? { ...effect, replica }
+        : (telling.ofEffect(effect, replica as ReplicaId, this.plan.replicas, cause) ?? []),
     );
-    if (name !== START.name) return events;
+    if (cause !== START) return events;
     return [{ kind: "started", replica, view: 0, lastExecuted: 0, lowWaterMark: 0, abstaining: false }, ...events];
   }
 
   /** If the cause is a liar's message, returns the event in which the liar sends it. */
-  lieIn({ liars, replicas }: Plan, receiver: number, { input }: Cause): readonly Happening[] {
-    if (input.kind !== "message" || !liars.some(({ replica }) => isFrom(replica, input.signed))) return [];
-    const { signed } = input;
-    const to = receiver as ReplicaId;
-    const event = this.protocol.telling.ofEffect({ kind: "send", to, signed }, signed.signer.id as ReplicaId, replicas);
-    return event === null ? [] : [event];
+  lieIn(plan: Plan, receiver: number, cause: Cause): readonly Happening[] {
+    if (cause.kind !== "message" || !isFromLiar(plan, cause)) return [];
+    const { signed } = cause;
+    const sending = { kind: "send", to: receiver as ReplicaId, signed } as const;
+    return truthy([this.protocol.telling.ofEffect(sending, signed.signer.id as ReplicaId, plan.replicas)]);
   }
+
+  /** The returned function shows an event to new checkers, which have seen the `requests`. */
+  checksFor(plan: Plan): (event: Happening) => Violation | null {
+    const checks = new Checks(factsOf(plan));
+    const observe = (event: Happening) => checks.observe({ at: 0, ...event });
+    for (const { signed } of this.requests) observe({ ...signed.message, kind: "invoked" } as never);
+    return observe;
+  }
+}
+
+export function begun(plan: Plan, onSent: ConstructorParameters<typeof World>[3]): World {
+  const world = new World(plan, () => {}, false, onSent);
+  world.begin();
+  for (const action of plan.actions) world.carryOut(action);
+  return world;
+}
+
+export function isFromLiar({ liars }: Plan, { signed }: Arrival): boolean {
+  return liars.some(({ replica }) => isFrom(replica, signed));
 }
 
 export function signedBy(liar: number, signed: Omit<Signed, "signer" | "signature">): Signed {
@@ -131,5 +144,9 @@ export function signedBy(liar: number, signed: Omit<Signed, "signer" | "signatur
 }
 
 export function arrivalOf(signed: Signed): Arrival {
-  return { name: signed.kind, input: { kind: "message", signed, via: signed.signer } as Cause["input"], signed };
+  return { kind: "message", signed, via: signed.signer };
+}
+
+export function firingOf(timer: string): Cause {
+  return { kind: "timer-fired", timer };
 }

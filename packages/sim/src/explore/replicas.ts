@@ -1,9 +1,8 @@
 import { distinct, getOrCreate, type Happening, range } from "@bft/core";
 import { sha256 } from "#sha256";
 import type { Plan } from "../plan/plan.js";
-import { type Message, Messages, type Said } from "./messages.js";
-import { requestsIn } from "./plan.js";
-import { type Arrival, arrivalOf, type Cause, type Effects, type Live, Processes, RESTART, START } from "./processes.js";
+import { type Message, messagesOf, type Said } from "./messages.js";
+import { type Cause, type Effects, type Live, Processes, RESTART, START } from "./processes.js";
 
 export interface Bound {
   readonly views: number;
@@ -49,11 +48,10 @@ const TWINS_MAX = 300;
 /** The states of single replicas, and the steps between them. A replica can restart after each step, so only its disk counts. */
 export class Replicas extends Processes {
   readonly bound: Bound;
-  readonly messages = new Messages(this);
+  readonly messages = messagesOf(this);
   readonly states: State[] = [];
   /** For each replica, its state before the first start. */
   readonly unborn: readonly State[];
-  readonly requests: readonly Arrival[];
   readonly firstView: number;
   readonly #byMemory = new Map<string, State>();
   readonly #byEffects = new Map<string, Step | null>();
@@ -66,13 +64,12 @@ export class Replicas extends Processes {
     super(plan);
     this.bound = bound;
     const { machine } = this.start(0);
-    machine.step({ kind: "start" });
+    machine.step(START);
     this.firstView = machine.inspect().view;
     if (machine.memory?.() === undefined)
       throw new RangeError(
         `the states of ${plan.protocol} cannot be compared; only pbft and protocols with certificates support this`,
       );
-    this.requests = requestsIn(plan).map(arrivalOf);
     const empty = { view: this.firstView, executed: "", broke: null, records: [] };
     this.unborn = range(plan.replicas).map((replica) => this.#state(`${replica}`, { ...empty, replica }));
     for (const state of this.unborn)
@@ -132,7 +129,7 @@ export class Replicas extends Processes {
 
   /** @throws RangeError if messages that arrive twice make a difference. The replica then remembers more than the search can see. */
   #compareTwin(before: State, requests: readonly Cause[], causes: readonly Cause[], effects: Effects): void {
-    const twice = (all: readonly Cause[]) => all.flatMap((each) => ("signed" in each ? [each, each] : each));
+    const twice = (all: readonly Cause[]) => all.flatMap((each): Cause[] => ("signed" in each ? [each, each] : [each]));
     const twin = effectsIn(this.#history(this.awake(before, twice(requests)), twice(causes)));
     const shown = (each: Effects[number]) => (each.kind === "executed" ? each.digest : (this.saidIn(before.replica, each) ?? []));
     const textOf = (all: Effects) => this.messages.contentOf(new Set(all.flatMap<unknown>(shown)));
@@ -146,10 +143,9 @@ export class Replicas extends Processes {
   #saidBy({ replica, executed }: Pick<State, "replica" | "executed">, effects: Effects): readonly Said[] | null {
     const words = effects.flatMap((effect) => this.saidIn(replica, effect) ?? []);
     const said = words.flatMap((each) => {
-      const { view, seq = 0 } = this.fieldsOf(each.signed);
-      this.#isChained ||= Number(seq) > 1 && executed === "";
-      const isWithin =
-        Number(view) < this.firstView + this.bound.views && Number(seq) <= (this.#isChained ? this.bound.views : 1);
+      const { view, seq } = this.topicOf(each.signed);
+      this.#isChained ||= seq > 1 && executed === "";
+      const isWithin = view < this.firstView + this.bound.views && seq <= (this.#isChained ? this.bound.views : 1);
       return isWithin ? this.messages.say(each) : [];
     });
     return words.length > 0 && said.length === 0 ? null : said;

@@ -1,16 +1,13 @@
 import { getOrCreate, type Happening, range, type Signed } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
-import { Checks } from "../checkers/checks.js";
-import { factsOf } from "../plan/facts.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
-import { simProtocolNamed } from "../protocols/registry.js";
 import { simulate } from "../run/simulate.js";
 import { proofsIn, withProofs } from "./contents.js";
-import { Graph, holds, type Role } from "./graph.js";
+import { type Graph, graphOf, holds, type Role } from "./graph.js";
 import type { Message } from "./messages.js";
-import { begun, extend, planFor, withScript } from "./plan.js";
-import { arrivalOf, type Cause, RESTART, signedBy } from "./processes.js";
+import { extend, planFor, withScript } from "./plan.js";
+import { arrivalOf, begun, type Cause, RESTART, signedBy } from "./processes.js";
 import { type Bound, Replicas, type State, type Step } from "./replicas.js";
 import { findSteps } from "./steps.js";
 
@@ -40,8 +37,9 @@ const REFUTATIONS_MAX = 5;
 
 /** Combines the steps of single replicas into runs of the cluster, shortest first. Returns a run that breaks a rule, or null. */
 function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Progress, Plan | null> {
-  const graph = new Graph(replicas, plan.heal.core);
-  const judge = judgeOf(plan, replicas, graph);
+  const graph = graphOf(replicas, plan.heal.core);
+  const checkedSteps = new Set<Step | undefined>();
+  const refutations = new Map<string, number>();
   let count = 0;
   let nextSample = 1;
   let found: Plan | null = null;
@@ -50,63 +48,48 @@ function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Pr
     if (isNew) counts.states += 1;
     if (isNew && ++count % 64 === 0) yield counts;
     if (isNew && disagree(cluster.states)) {
-      const worst = judge.confirmed(cluster);
+      const worst = confirmed(cluster);
       if (worst !== null) return worst;
       counts.unconfirmed += 1;
     }
-    found ??= judge.checked(cluster, counts);
+    found ??= checked(cluster);
     if (found === null && count >= nextSample) {
       nextSample = count * SAMPLED_EVERY;
-      found = judge.continued(cluster);
+      if (failing(cluster, true) !== null) found = confirmed(cluster);
     }
     // With more than f liars, the checkers of votes complain early. Search on, because a real disagreement is a better example.
     if (found !== null && plan.liars.length <= plan.faults) break;
   }
   return found;
-}
-
-/** The ordinary simulator must confirm each finding, because the search ignores who signed a certificate. */
-function judgeOf(plan: Plan, replicas: Replicas, graph: Graph) {
-  const checkedSteps = new Set<Step | undefined>();
-  const refutations = new Map<string, number>();
-  return { confirmed, continued, checked };
-
-  /** The run to this state, if it breaks a rule in the simulator. A run without restarts is preferred. */
-  function confirmed(cluster: Cluster): Plan | null {
-    return failing(cluster, false) ?? failing(cluster, true);
-  }
-
-  /** Continues the run to this state without faults. Returns the run if it then breaks a rule, for example if a client gets no answer. */
-  function continued(cluster: Cluster): Plan | null {
-    return failing(cluster, true) && confirmed(cluster);
-  }
 
   /** Shows the run to this state to all checkers, unless they have already seen a run that ends with the same step. */
-  function checked(cluster: Cluster, counts: Progress): Plan | null {
+  function checked(cluster: Cluster): Plan | null {
     if (checkedSteps.has(cluster.from?.step)) return null;
     checkedSteps.add(cluster.from?.step);
     const run = runTo(graph, cluster);
-    const checks = new Checks(factsOf(plan));
-    for (const event of eventsIn(run)) {
+    const observe = replicas.checksFor(plan);
+    for (const event of run.flatMap(eventsIn)) {
       // Strip numbers and digests, so that findings that differ only in those count as one.
-      const finding = checks.observe({ at: 0, ...event })?.what.replaceAll(/\w*\d\w*/g, "");
+      const finding = observe(event)?.what.replaceAll(/\w*\d\w*/g, "");
       if (finding === undefined || refutations.get(finding) === REFUTATIONS_MAX) continue;
-      const found = confirmed(cluster);
-      if (found === null && scripted(plan, replicas, run, true) === null) counts.unconfirmed += 1;
+      const script = confirmed(cluster);
+      if (script === null && scripted(plan, replicas, run, true) === null) counts.unconfirmed += 1;
       else refutations.set(finding, (refutations.get(finding) ?? 0) + 1);
-      return found;
+      return script;
     }
     return null;
   }
 
-  function* eventsIn(run: readonly Taken[]): Iterable<Happening> {
-    for (const { signed } of replicas.requests) yield { ...signed.message, kind: "invoked" } as never;
-    for (const { step, causes } of run) {
-      for (const cause of causes) yield* replicas.lieIn(plan, step.before.replica, cause);
-      yield* step.events;
-    }
+  function eventsIn({ step, causes }: Taken): readonly Happening[] {
+    return [...causes.flatMap((cause) => replicas.lieIn(plan, step.before.replica, cause)), ...step.events];
   }
 
+  /** The simulator must confirm each finding, because the search ignores signers. A run without restarts is preferred. */
+  function confirmed(cluster: Cluster): Plan | null {
+    return failing(cluster, false) ?? failing(cluster, true);
+  }
+
+  /** Simulates the run to this state, and continues without faults. Returns the run if it breaks a rule. */
   function failing(cluster: Cluster, hasRestarts: boolean): Plan | null {
     const script = scripted(plan, replicas, runTo(graph, cluster), hasRestarts);
     return script === null || simulate(script).violation === null ? null : script;
@@ -124,7 +107,7 @@ export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: 
     const roles = states.map((state) => graph.roles.get(state) as Role);
     const known = getOrCreate(missingIn, roles.map(({ id }) => id).join(), () => []);
     if (known.some((missing) => (missing & said) === 0n)) return false;
-    known.push(roles.reduce((sum, role) => sum | graph.missing(role, said), 0n));
+    known.push(roles.reduce((sum, role) => sum | role.missing(said), 0n));
     return true;
   };
   let clusters: readonly Cluster[] = [{ states: unborn, said: 0n, from: null }];
@@ -167,7 +150,7 @@ export function* explore(pins: Pins, bound: Bound): Generator<Readonly<Progress>
   const progress: Progress = { views: 0, replicaStates: 0, liars: [], states: 0, depth: 0, unconfirmed: 0 };
   for (let views = 1; views <= bound.views; views++) {
     const replicas = new Replicas(honest, { ...bound, views });
-    Object.assign(progress, { liars: choicesOfLiars(honest, views, bound.liars), states: 0, depth: 0 });
+    Object.assign(progress, { liars: choicesOfLiars(replicas), states: 0, depth: 0 });
     for (const _ of findSteps(replicas)) yield Object.assign(progress, { replicaStates: replicas.states.length });
     for (const liars of progress.liars) {
       const found = yield* search(planFor(pins, liars), replicas, progress);
@@ -178,15 +161,14 @@ export function* explore(pins: Pins, bound: Bound): Generator<Readonly<Progress>
   return null;
 }
 
-/** Each choice of `liars` replicas. Replicas that lead none of the views are interchangeable, if a view's number determines its leader. */
-function choicesOfLiars({ protocol, replicas }: Plan, views: number, liars: number): readonly (readonly number[])[] {
-  const { leaderOf } = simProtocolNamed(protocol).core;
-  const leaders = range(views).map((view) => leaderOf(view, replicas));
+/** Each choice of liars. Replicas that lead none of the views are interchangeable, if a view's number determines its leader. */
+function choicesOfLiars({ protocol, plan: { replicas }, bound }: Replicas): Progress["liars"] {
+  const leaders = range(bound.views).map((view) => protocol.leaderOf(view, replicas));
   const choices = new Map<string, readonly number[]>();
   for (let bits = 0; bits < 2 ** replicas; bits++) {
     const chosen = range(replicas).filter((id) => (bits >> id) & 1);
     const roles = chosen.map((id) => (leaders.includes(null) || leaders.includes(id) ? id : "follower"));
-    if (chosen.length === liars) getOrCreate(choices, roles.join(), () => chosen);
+    if (chosen.length === bound.liars) getOrCreate(choices, roles.join(), () => chosen);
   }
   return [...choices.values()];
 }
@@ -229,7 +211,7 @@ export function scripted(plan: Plan, replicas: Replicas, run: readonly Taken[], 
     for (const cause of hasRestarts ? withRestarts(step, causes) : withoutRestarts(step, causes, run)) {
       const signed = "content" in cause ? real(cause as Message) : undefined;
       if (signed === null) return null;
-      for (const action of extend(script, plan, step.before.replica, signed === undefined ? cause : arrivalOf(signed))) {
+      for (const action of extend(script, plan, step.before.replica, signed ? arrivalOf(signed) : cause)) {
         world.scheduler.runTo(action.at);
         world.carryOut(action);
       }

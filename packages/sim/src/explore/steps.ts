@@ -1,6 +1,6 @@
 import { distinct, getOrCreate, groupBy } from "@bft/core";
 import type { Content, Message } from "./messages.js";
-import type { Cause } from "./processes.js";
+import { type Cause, firingOf } from "./processes.js";
 import type { Outcome, Replicas, State } from "./replicas.js";
 
 /**
@@ -9,8 +9,8 @@ import type { Outcome, Replicas, State } from "./replicas.js";
  */
 export function* findSteps(replicas: Replicas): Generator<void> {
   const updates = new Map<State, () => void>();
-  for (let known = -1; known < replicas.messages.changes; ) {
-    known = replicas.messages.changes;
+  for (let known = -1; known < replicas.messages.changes(); ) {
+    known = replicas.messages.changes();
     // The loop also visits the states that it adds.
     for (const state of replicas.states) {
       if (state.broke === null && !replicas.unborn.includes(state)) {
@@ -119,7 +119,7 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
   }
 
   function outcomeOf(heard: readonly Message[], timer: string | null): Outcome {
-    const causes = timer === null ? heard : [...heard, replicas.timer(timer)];
+    const causes = timer === null ? heard : [...heard, firingOf(timer)];
     // In protocols that `core/src/own/host` runs, signers don't affect the outcome. In PBFT they do, because it sorts votes by signer.
     const isAlike = heard.length > 1 && replicas.protocol.isHosted === true;
     const key = isAlike ? keyOf(heard.map(({ content }) => content.bySigner[0] as Message)) : keyOf(heard);
@@ -138,7 +138,7 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
       const isVisible = (cause: Cause) => replicas.isVisible(state.replica, replicas.run(live, cause));
       return [...proposal, ...votes.filter(({ content }) => content === first), ...votes].some((message) => {
         live.timers.clear();
-        return isVisible(message) || (hasTimers && [...live.timers].some((timer) => isVisible(replicas.timer(timer))));
+        return isVisible(message) || (hasTimers && [...live.timers].some((timer) => isVisible(firingOf(timer))));
       });
     });
   }

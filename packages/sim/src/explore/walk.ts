@@ -1,19 +1,17 @@
 import { getOrCreate, messageIdOf, type ReplicaId, type Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Behaviour } from "../byzantine/lie.js";
-import { Checks } from "../checkers/checks.js";
-import { factsOf } from "../plan/facts.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
 import { Random } from "../random.js";
 import { simulate } from "../run/simulate.js";
 import { asReceived } from "../world/keys.js";
-import { extend, planFor, requestsIn, withScript } from "./plan.js";
+import { extend, planFor, withScript } from "./plan.js";
 import {
-  type Arrival,
   arrivalOf,
   type Cause,
+  firingOf,
   type Live,
   Processes,
   RESTART,
@@ -27,14 +25,14 @@ import {
 const CONTINUED = 0.1;
 const TOPICS_PER_TURN_MAX = 4;
 
-type Sent = Arrival & Words & Topic;
+type Sent = Words & Topic;
 
 /** The process of a correct replica, or one of two that a liar runs with the same key. */
 interface Actor {
   readonly id: number;
   /** Null for a correct replica. */
   readonly lie: Behaviour | null;
-  readonly requests: readonly Sent[];
+  readonly requests: readonly Cause[];
   readonly heard: Set<Sent>;
   /** The probability that the actor acts in a round. */
   readonly diligence: number;
@@ -61,10 +59,10 @@ const honest: Behaviour = (_input, effects) => effects;
  * A random run in which messages arrive in any order, late, twice or never, and timers fire at any time.
  * Returns what happened to the correct replicas, as a script for the ordinary simulator.
  */
-function walked(processes: Processes, signedRequests: readonly Signed[], random: Random) {
-  const { plan, protocol } = processes;
+function walked(processes: Processes, random: Random) {
+  const { plan, protocol, requests } = processes;
   const habits = habitsOf(random);
-  const checks = new Checks(factsOf(plan));
+  const observe = processes.checksFor(plan);
   const actions: Action[] = [...plan.actions];
   const actors: Actor[] = [];
   const known = new Map<string, Sent>();
@@ -78,8 +76,6 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
   let round = 0;
   let isSuspicious = false;
 
-  const requests = signedRequests.map((signed) => sentAs(signed, 0));
-  for (const { signed } of requests) observe({ ...signed.message, kind: "invoked" });
   // Each replica gets the requests in its own order, so different leaders propose different requests first.
   for (const id of plan.heal.core) add(id, null, random.sample(requests, requests.length));
   for (const { replica } of plan.liars) {
@@ -93,7 +89,7 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
   }
   return { actions, isSuspicious };
 
-  function add(id: number, lie: Behaviour | null, requests: readonly Sent[]): void {
+  function add(id: number, lie: Behaviour | null, requests: readonly Cause[]): void {
     const diligence = random.pick([0.1, 0.5, 0.9, 1]);
     const live = processes.start(id);
     const actor: Actor = { id, lie, requests, heard: new Set(), diligence, live, backIn: 0 };
@@ -135,7 +131,7 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
     if (proposals.length > 0) chosen.splice(random.pick([0, chosen.length]), 0, random.pick(proposals));
     for (const sent of chosen) {
       actor.heard.add(sent);
-      if (happens(actor, sent)) return;
+      if (happens(actor, arrivalOf(sent.signed))) return;
     }
   }
 
@@ -161,7 +157,7 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
     // Forget what the actor has heard, so that those messages can arrive again.
     if (random.chance(0.3)) actor.heard.clear();
     for (const timer of [...actor.live.timers])
-      if (random.chance(0.7) && actor.live.machine.inspect().view + 1 < habits.views) happens(actor, processes.timer(timer));
+      if (random.chance(0.7) && actor.live.machine.inspect().view + 1 < habits.views) happens(actor, firingOf(timer));
   }
 
   /** Returns whether the cause has an effect that other replicas can see. */
@@ -171,11 +167,11 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
     const effects = processes.run(live, cause);
     if (lie === null) {
       extend(actions, plan, id, cause);
-      for (const event of processes.lieIn(plan, id, cause)) observe(event);
-      for (const event of processes.eventsOf(id, cause, effects)) observe(event);
+      const events = [...processes.lieIn(plan, id, cause), ...processes.eventsOf(id, cause, effects)];
+      isSuspicious ||= events.some((event) => observe(event) !== null);
     }
     let isVisible = live.records.length > before;
-    for (const effect of lie === null ? effects : lie(cause.input, effects as Parameters<Behaviour>[1])) {
+    for (const effect of lie === null ? effects : lie(cause, effects as Parameters<Behaviour>[1])) {
       isVisible ||= effect.kind === "executed";
       const words = processes.saidIn(id, effect);
       if (words !== null && say(words, lie === null)) isVisible = true;
@@ -204,11 +200,7 @@ function walked(processes: Processes, signedRequests: readonly Signed[], random:
 
   function sentAs(signed: Signed, receivers: number): Sent {
     const key = `${messageIdOf(signed)} ${receivers}`;
-    return getOrCreate(known, key, () => ({ ...processes.topicOf(signed), ...arrivalOf(signed), receivers }));
-  }
-
-  function observe(event: object): void {
-    isSuspicious ||= checks.observe({ at: 0, ...event } as never) !== null;
+    return getOrCreate(known, key, () => ({ ...processes.topicOf(signed), signed, receivers }));
   }
 }
 
@@ -217,7 +209,7 @@ export class Walks {
   readonly #pins: Pins;
   readonly #liars: number;
   readonly #replicas: readonly number[];
-  readonly #clusters = new Map<string, { processes: Processes; requests: readonly Signed[] }>();
+  readonly #clusters = new Map<string, Processes>();
 
   /** @param liars by default, as many as the protocol tolerates */
   constructor(pins: Pins, liars?: number) {
@@ -231,11 +223,8 @@ export class Walks {
   walk(number: number): Plan | null {
     const random = new Random(number, "walk");
     const liars = random.sample(this.#replicas, this.#liars);
-    const { processes, requests } = getOrCreate(this.#clusters, liars.join(), () => {
-      const plan = planFor(this.#pins, liars);
-      return { processes: new Processes(plan), requests: requestsIn(plan) };
-    });
-    const { actions, isSuspicious } = walked(processes, requests, random);
+    const processes = getOrCreate(this.#clusters, liars.join(), () => new Processes(planFor(this.#pins, liars)));
+    const { actions, isSuspicious } = walked(processes, random);
     if (!isSuspicious && !random.chance(CONTINUED)) return null;
     const script = withScript(processes.plan, actions);
     return simulate(script).violation === null ? null : script;

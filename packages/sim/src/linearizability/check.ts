@@ -7,7 +7,7 @@ import { type Part, partsOf } from "./partition.js";
 import { type Budget, type Found, type Furthest, search } from "./search.js";
 
 export type LinearizabilityVerdict =
-  | { readonly verdict: "linearizable"; readonly parts: number; readonly steps: number }
+  | { readonly verdict: "linearizable" }
   | {
       readonly verdict: "violated";
       readonly part: string;
@@ -17,7 +17,7 @@ export type LinearizabilityVerdict =
     }
   | { readonly verdict: "unknown"; readonly part: string; readonly steps: number };
 
-export interface CheckOptions {
+interface CheckOptions {
   readonly service: Service;
   readonly initial?: State;
   /** How many operations the search may try. The search for a minimal example gets another such budget. */
@@ -51,8 +51,7 @@ export function checkHistory(history: History, { service, initial = null, budget
     if (found.kind === "no-order") return violated(part, model, facts, budget);
     if (found.kind === "gave-up") unknown ??= part;
   }
-  if (unknown !== null) return { verdict: "unknown", part: unknown.name, steps };
-  return { verdict: "linearizable", parts: parts.length, steps };
+  return unknown === null ? { verdict: "linearizable" } : { verdict: "unknown", part: unknown.name, steps };
 }
 
 /** The budget of the first, short search. It is almost always enough. */
@@ -84,8 +83,13 @@ function violated(part: Part, model: Model, facts: ServiceFacts, steps: number):
   const plain = { ...facts, alike: (history: History) => history };
   const found = search(model, offending, plain, budget, "explanation");
   const furthest = found.kind === "no-order" ? found.furthest : null;
-  const right = furthest && rightAnswer(furthest);
-  return { verdict: "violated", part: part.name, offending, explanation: explain(part.name, offending, furthest, right) };
+  const where = part.name === "everything" ? "" : ` on ${part.name}`;
+  const claim =
+    offending.length === 1
+      ? `This request${where} got an answer that would be wrong at any time.`
+      : `No order of these ${offending.length} requests${where} explains all answers, if each request took effect between its submission and its answer.`;
+  const explanation = furthest === null ? claim : `${claim} ${describe(furthest, rightAnswer(furthest))}`;
+  return { verdict: "violated", part: part.name, offending, explanation };
 
   function rightAnswer({ ordered, state, stuck }: Furthest): readonly OperationResult[] | null {
     if (ordered.length > 0) return model.run(state, stuck).results;
@@ -99,20 +103,13 @@ function violated(part: Part, model: Model, facts: ServiceFacts, steps: number):
 const REQUESTS_SHOWN = 8;
 const OPERATIONS_SHOWN = 4;
 
-/** `right` is the correct answer to `furthest.stuck`, if known. */
-function explain(part: string, offending: History, furthest: Furthest | null, right: readonly OperationResult[] | null): string {
-  const where = part === "everything" ? "" : ` on ${part}`;
-  const claim =
-    offending.length === 1
-      ? `This request${where} got an answer that would be wrong at any time.`
-      : `No order of these ${offending.length} requests${where} explains all answers, if each request took effect between its submission and its answer.`;
-  if (furthest === null) return claim;
-  const { ordered, stuck } = furthest;
+/** `right` is the correct answer to `stuck`, if known. */
+function describe({ ordered, stuck }: Furthest, right: readonly OperationResult[] | null): string {
   const got = `got ${resultsText(stuck.results)}${right === null ? "" : ` instead of ${resultsText(right)}`}.`;
-  if (ordered.length === 0) return `${claim} ${nameOf(stuck).replace(/^c/, "C")} ${got}`;
+  if (ordered.length === 0) return `${nameOf(stuck).replace(/^c/, "C")} ${got}`;
   const shown = ordered.slice(-REQUESTS_SHOWN).map(nameOf).join(", then ");
   const hidden = ordered.length > REQUESTS_SHOWN ? `${ordered.length - REQUESTS_SHOWN} others, then ` : "";
-  return `${claim} The longest valid order is ${hidden}${shown}. Next, ${nameOf(stuck)} must take effect, but it ${got}`;
+  return `The longest valid order is ${hidden}${shown}. Next, ${nameOf(stuck)} must take effect, but it ${got}`;
 }
 
 function nameOf({ client, id, operations }: HistoryOperation): string {

@@ -15,7 +15,7 @@ export interface ServiceFacts {
 }
 
 /** What a request needs from earlier requests, and what it leaves for later ones. */
-export interface Exchange {
+interface Exchange {
   /** Facts that must be true for the request to get its answer. */
   readonly needs: readonly Fact[];
   /** The request's answer and effect depend only on these facts and on the values of the keys in `usesValuesOf`. */
@@ -36,98 +36,76 @@ export function factName({ key, value }: Fact): string {
   return JSON.stringify([key, value]);
 }
 
-export interface Touched {
-  readonly keys: readonly string[];
-  readonly prefixes: readonly string[];
+interface Touched {
+  readonly keys?: readonly string[];
+  readonly prefixes?: readonly string[];
 }
 
-const UNKNOWN_SERVICE: ServiceFacts = {
-  anonymous: false,
-  touches: () => null,
-  changesNothing: (_operation, result) => result?.ok === false,
-  exchange: () => null,
-  alike: (history) => history,
-};
+export function together(all: readonly Touched[]): Required<Touched> {
+  return { keys: all.flatMap(({ keys = [] }) => keys), prefixes: all.flatMap(({ prefixes = [] }) => prefixes) };
+}
 
 export function isEffectless(facts: ServiceFacts, { operations, results }: HistoryOperation): boolean {
   return operations.every((operation, i) => facts.changesNothing(operation, results?.[i] ?? null));
 }
 
-const counterFacts: ServiceFacts = {
-  ...UNKNOWN_SERVICE,
-  anonymous: true,
-  changesNothing: (operation, result) => operation === "get" || result?.ok === false,
-};
-
 /** How many accounts an operation names. `open/2` means the operation `open` with two arguments. */
 const ACCOUNTS: Readonly<Record<string, number>> = { "open/2": 1, "balance/1": 1, "transfer/3": 2 };
 
-const bankFacts: ServiceFacts = {
-  ...UNKNOWN_SERVICE,
-  anonymous: true,
-  touches(operation) {
-    const [word, ...args] = operation.split(" ");
-    return operation === "total" ? null : { keys: args.slice(0, ACCOUNTS[`${word}/${args.length}`] ?? 0), prefixes: [] };
+const BUILT_IN: Readonly<Record<string, Partial<ServiceFacts>>> = {
+  kv: { touches, changesNothing, exchange, alike },
+  counter: { changesNothing: (operation) => operation === "get" },
+  bank: {
+    touches(operation) {
+      const [word, ...args] = operation.split(" ");
+      return operation === "total" ? null : { keys: args.slice(0, ACCOUNTS[`${word}/${args.length}`] ?? 0) };
+    },
+    changesNothing: (operation) => /^(balance [^ ]*|total)$/.test(operation),
   },
-  changesNothing: (operation, result) => /^(balance [^ ]*|total)$/.test(operation) || result?.ok === false,
 };
-
-const kvFacts: ServiceFacts = { anonymous: true, touches, changesNothing, exchange, alike };
-
-const BUILT_IN: Readonly<Record<string, ServiceFacts>> = { kv: kvFacts, counter: counterFacts, bank: bankFacts };
-
-export function factsOf(service: Service): ServiceFacts {
-  const known = SERVICES.get(service.name) === service ? BUILT_IN[service.name] : undefined;
-  return withIdempotency(known ?? UNKNOWN_SERVICE);
-}
 
 /** All idempotency keys count as this one key of the store. They depend on each other, because a new one can displace an old one. */
 const MEMORY = "\0once";
 
-/** A request with an idempotency key might have no effect, depending on earlier requests. */
-function withIdempotency(facts: ServiceFacts): ServiceFacts {
-  const hasKey = ({ operations: [first = ""] }: { readonly operations: readonly string[] }) => isIdempotencyOperation(first);
+export function factsOf(service: Service): ServiceFacts {
+  const known = SERVICES.get(service.name) === service ? BUILT_IN[service.name] : undefined;
   return {
-    anonymous: facts.anonymous,
-    touches: (operation) => (isIdempotencyOperation(operation) ? { keys: [MEMORY], prefixes: [] } : facts.touches(operation)),
-    changesNothing: (operation, result) => !isIdempotencyOperation(operation) && facts.changesNothing(operation, result),
-    exchange: (request) => (hasKey(request) ? null : facts.exchange(request)),
-    alike: (history) => (history.some(hasKey) ? history : facts.alike(history)),
+    anonymous: known !== undefined,
+    touches: (operation) => (isIdempotencyOperation(operation) ? { keys: [MEMORY] } : (known?.touches?.(operation) ?? null)),
+    changesNothing(operation, result) {
+      if (isIdempotencyOperation(operation)) return false;
+      return result?.ok === false || known?.changesNothing?.(operation, result) === true;
+    },
+    exchange: known?.exchange ?? (() => null),
+    alike: known?.alike ?? ((history) => history),
   };
 }
 
 const exchanges = new WeakMap<HistoryOperation, Exchange | null>();
 
 function exchange(request: HistoryOperation): Exchange | null {
-  return getOrCreate(exchanges, request, () => {
-    const isKnown = request.operations.every((each) => touchedByGateway(each) === null && readMulti(each) === null);
-    return isKnown ? exchangeOf(request) : null;
-  });
+  return getOrCreate(exchanges, request, () => exchangeOf(request));
 }
 
 function touches(operation: string): Touched {
   const touched = touchedByGateway(operation);
   if (touched !== null) return touched;
   const multi = readMulti(operation);
-  if (multi !== null) {
-    const parts = multi.do.map(touches);
-    const keys = [...Object.keys(multi.if ?? {}), ...parts.flatMap((part) => part.keys)];
-    return { keys, prefixes: parts.flatMap((part) => part.prefixes) };
-  }
+  if (multi !== null) return together([{ keys: Object.keys(multi.if ?? {}) }, ...multi.do.map(touches)]);
   const read = readKv(operation);
-  if (read === null) return { keys: [], prefixes: [] };
-  return read.word === "scan" ? { keys: [], prefixes: [read.prefix] } : { keys: [read.key], prefixes: [] };
+  if (read === null) return {};
+  return read.word === "scan" ? { prefixes: [read.prefix] } : { keys: [read.key] };
 }
 
 function changesNothing(operation: string, result: OperationResult | null): boolean {
   if (touchedByGateway(operation) !== null) {
     const [word = ""] = operation.split(" ", 1);
-    return ONLY_READ.includes(word) || result?.ok === false || (WITH_DEADLINE.includes(word) && result?.value === null);
+    return ONLY_READ.includes(word) || (WITH_DEADLINE.includes(word) && result?.value === null);
   }
   const multi = readMulti(operation);
   if (multi !== null) return result?.value === null || multi.do.every((each) => changesNothing(each, null));
   const read = readKv(operation);
-  if (read === null || result?.ok === false) return true;
+  if (read === null) return true;
   if (read.word === "del") return result?.value === null;
   if (read.word === "cas") return result?.value === "no";
   return read.word !== "set";
@@ -154,7 +132,9 @@ export function usesIn(exchanges: readonly (Exchange | null)[]) {
   };
 }
 
-function exchangeOf({ operations, results }: HistoryOperation): Exchange {
+function exchangeOf({ operations, results }: HistoryOperation): Exchange | null {
+  // A request with an idempotency key might have no effect, depending on earlier requests.
+  if (isIdempotencyOperation(operations[0] ?? "")) return null;
   const needs: Fact[] = [];
   const uses: Fact[] = [];
   const usesValuesOf: string[] = [];
@@ -162,6 +142,7 @@ function exchangeOf({ operations, results }: HistoryOperation): Exchange {
   const met = new Set<string>();
   let usesEverything = false;
   for (const [i, operation] of operations.entries()) {
+    if (touchedByGateway(operation) !== null || readMulti(operation) !== null) return null;
     const read = readKv(operation);
     const result = results?.[i] ?? null;
     if (read === null) continue;
@@ -238,8 +219,8 @@ const ONLY_READ = ["length", "range", "deadline", "keys"];
 
 function touchedByGateway(operation: string): Touched | null {
   const [word = "", key = ""] = operation.split(" ", 2);
-  if (ON_ONE_KEY.includes(word)) return { keys: [key], prefixes: [] };
-  if (WITH_DEADLINE.includes(word)) return { keys: [key, LISTED + key], prefixes: [] };
-  if (word === "purge" || word === "sweep") return { keys: [], prefixes: [LISTED] };
-  return ON_ALL_KEYS.includes(word) ? { keys: [], prefixes: [""] } : null;
+  if (ON_ONE_KEY.includes(word)) return { keys: [key] };
+  if (WITH_DEADLINE.includes(word)) return { keys: [key, LISTED + key] };
+  if (word === "purge" || word === "sweep") return { prefixes: [LISTED] };
+  return ON_ALL_KEYS.includes(word) ? { prefixes: [""] } : null;
 }

@@ -7,7 +7,7 @@ export interface HistoryFile {
   readonly history: History;
 }
 
-export type ParsedHistory = { readonly ok: true; readonly file: HistoryFile } | { readonly ok: false; readonly error: string };
+type ParsedHistory = { readonly ok: true; readonly file: HistoryFile } | { readonly ok: false; readonly error: string };
 
 const VERSION = 1;
 const FIELDS = ["client", "id", "operations", "readOnly", "invoked", "returned", "results"];
@@ -36,8 +36,7 @@ export function parseHistory(text: string): ParsedHistory {
 function readFile(value: unknown): HistoryFile {
   const { version, service, operations } = fieldsOf(value, "the file", ["version", "service", "operations"]);
   if (version !== VERSION) throw expected("version", `${VERSION}, the only supported version`, version);
-  const entries = listOf(operations, "operations", ENTRIES_MAX, (each) => each);
-  const history = entries.map((each, i) => readOperation(each, `operation ${i}`));
+  const history = listOf(operations, "operations", ENTRIES_MAX, (each, _, i) => readOperation(each, `operation ${i}`));
   const flaw = flawOf(history);
   if (flaw !== null) throw new FormatError(`operation ${flaw.index}: ${flaw.what}`);
   return { service: textOf(service, "service"), history };
@@ -71,10 +70,10 @@ function fieldsOf(value: unknown, at: string, names: readonly string[]): Readonl
   return value;
 }
 
-function listOf<T>(value: unknown, at: string, countMax: number, read: (value: unknown, at: string) => T): readonly T[] {
+function listOf<T>(value: unknown, at: string, countMax: number, read: (value: unknown, at: string, i: number) => T): T[] {
   if (!Array.isArray(value)) throw expected(at, "a list", value);
   if (value.length > countMax) throw new FormatError(`${at}: expected at most ${countMax} entries, got ${value.length}`);
-  return value.map((each, i) => read(each, `${at}[${i}]`));
+  return value.map((each, i) => read(each, `${at}[${i}]`, i));
 }
 
 const textOf = reading<string>("a string", (value) => typeof value === "string");

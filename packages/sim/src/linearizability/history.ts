@@ -30,11 +30,10 @@ export function answered(operation: HistoryOperation): operation is Answered {
  * @param after a sequence number; the requests that the state at this number already reflects are left out
  */
 export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
-  type Open = { -readonly [K in keyof HistoryOperation]: HistoryOperation[K] };
-  const requests: Open[] = [];
-  const open = new Map<string, Open>();
+  const requests: HistoryOperation[] = [];
+  const open = new Map<string, HistoryOperation>();
   const liars = new Set<number>();
-  const reflected = new Set<Open>();
+  const reflected = new Set<HistoryOperation>();
   /**
    * When a client first got an answer with a `seq` above `after`. Requests invoked later are never left out: if one of them gets an older
    * answer, the check must see that violation.
@@ -58,7 +57,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
         const request = open.get(`${event.client} ${event.from}`);
         open.delete(`${event.client} ${event.from}`);
         if (request === undefined) break;
-        request.id = event.timestamp;
+        Object.assign(request, { id: event.timestamp });
         open.set(`${event.client} ${event.timestamp}`, request);
         break;
       }

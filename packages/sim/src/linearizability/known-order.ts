@@ -1,8 +1,7 @@
-import { type ExecutedRequest, isSuccession, type Service, type TraceEvent } from "@bft/core";
+import { type ExecutedRequest, isSuccession, type Service } from "@bft/core";
+import type { Executed } from "../checkers/checker.js";
 import { type Answered, answered, type History, type HistoryOperation } from "./history.js";
 import { type Model, modelOf, type State } from "./model.js";
-
-type Executed = Extract<TraceEvent, { readonly kind: "executed" }>;
 
 type OrderedRequest = Pick<ExecutedRequest, "client" | "timestamp" | "operations"> & { readonly seq: number };
 
@@ -46,18 +45,29 @@ export class ExecutedOrder {
 }
 
 function explains(executed: readonly OrderedRequest[], history: History, model: Model): boolean {
-  const order = operationsOf(executed, history);
-  if (order === null) return false;
+  const clients = new Set(history.map(({ client }) => client));
+  const left = new Map(history.map((request) => [`${request.client} ${request.id}`, request]));
+  /** Each executed request's entry in `history`, unless `history` lacks that client. */
+  const entries: (HistoryOperation | undefined)[] = [];
+  for (const { client, timestamp } of executed) {
+    const name = `${client} ${timestamp}`;
+    if (clients.has(client) && !left.has(name)) return false;
+    entries.push(left.get(name));
+    left.delete(name);
+  }
+  // Answered requests that were never executed must be fast reads (TOCS '02 §5.1.3).
+  const reads = [...left.values()].filter(answered).sort((a, b) => a.invoked - b.invoked);
+  if (!reads.every(({ readOnly }) => readOnly)) return false;
+
   /** For each position, when the first request from there on was answered. A request invoked later must follow that position. */
   const earliestAnswer = new Float64Array(executed.length + 1).fill(Number.POSITIVE_INFINITY);
   for (let position = executed.length - 1; position >= 0; position--)
-    earliestAnswer[position] = Math.min(earliestAnswer[position + 1] as number, order.operations[position]?.returned ?? Infinity);
+    earliestAnswer[position] = Math.min(earliestAnswer[position + 1] as number, entries[position]?.returned ?? Infinity);
 
-  const reads = order.reads.toSorted((a, b) => a.invoked - b.invoked);
   let begun = 0;
   /** The reads that can take effect now, because every ordered request that must precede them has run. Earliest answer first. */
   let waiting: readonly Answered[] = [];
-  let state: State = model.initial;
+  let state = model.initial;
 
   /** Orders each waiting read whose answer is correct now, unless a read that must precede it still waits. */
   const placeReads = (position: number, seq: number) => {
@@ -74,7 +84,7 @@ function explains(executed: readonly OrderedRequest[], history: History, model: 
 
   for (const [position, { seq, client, operations }] of executed.entries()) {
     placeReads(position, seq - 1);
-    const seen = order.operations[position];
+    const seen = entries[position];
     const mustComeFirst = Math.min(earliestAnswer[position + 1] as number, waiting[0]?.returned ?? Infinity);
     if (mustComeFirst < (seen?.invoked ?? -Infinity)) return false;
     const after = model.step(state, { client, operations, seq, readOnly: false, results: seen?.results ?? null });
@@ -83,23 +93,4 @@ function explains(executed: readonly OrderedRequest[], history: History, model: 
   }
   placeReads(executed.length, executed.at(-1)?.seq ?? 0);
   return waiting.length === 0 && begun === reads.length;
-}
-
-/**
- * Matches each executed request with its entry in `history`, or with null if `history` lacks that client. Answered requests that were never
- * executed must be fast reads (TOCS '02 §5.1.3). Returns null if the order contradicts the history.
- */
-function operationsOf(executed: readonly OrderedRequest[], history: History) {
-  const clients = new Set(history.map(({ client }) => client));
-  const left = new Map(history.map((operation) => [`${operation.client} ${operation.id}`, operation]));
-  const operations: (HistoryOperation | null)[] = [];
-  for (const { client, timestamp } of executed) {
-    const name = `${client} ${timestamp}`;
-    const operation = left.get(name) ?? null;
-    if (operation === null && clients.has(client)) return null;
-    left.delete(name);
-    operations.push(operation);
-  }
-  const reads = [...left.values()].filter(answered);
-  return reads.every(({ readOnly }) => readOnly) ? { operations, reads } : null;
 }

@@ -7,29 +7,42 @@ import { answered, type History, type HistoryOperation } from "./history.js";
  * requests whose effects no remaining request can have seen. Neither step makes a correct history look wrong.
  */
 export function smallestOffending(history: History, facts: ServiceFacts, fails: (history: History) => boolean): History {
-  const beginning = firstFailing(history, fails);
+  const beginning = firstFailing();
   // The last answer is often wrong by itself. For example, it can contain a value that no client wrote.
   const [, ...others] = beginning.toSorted((a, b) => (b.returned ?? -Infinity) - (a.returned ?? -Infinity));
   const alone = without(beginning, others, facts);
   let kept = fails(alone) ? alone : beginning;
   for (let before = Number.POSITIVE_INFINITY; kept.length < before; ) {
     before = kept.length;
-    kept = thinned(kept, facts, fails);
+    thin();
   }
   return kept;
-}
 
-/** The shortest prefix that fails. A binary search works, because every prefix of a correct history is correct. */
-function firstFailing(history: History, fails: (history: History) => boolean): History {
-  const answers = ascending(history.filter(answered).map(({ returned }) => returned));
-  let [low, high] = [0, answers.length - 1];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (fails(until(history, answers[middle] as number))) high = middle;
-    else low = middle + 1;
+  /** The shortest prefix that fails. A binary search works, because every prefix of a correct history is correct. */
+  function firstFailing(): History {
+    const answers = ascending(history.filter(answered).map(({ returned }) => returned));
+    let [low, high] = [0, answers.length - 1];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (fails(until(history, answers[middle] as number))) high = middle;
+      else low = middle + 1;
+    }
+    const beginning = until(history, answers[high] ?? Number.POSITIVE_INFINITY);
+    return high < answers.length - 1 && fails(beginning) ? beginning : history;
   }
-  const beginning = until(history, answers[high] ?? Number.POSITIVE_INFINITY);
-  return high < answers.length - 1 && fails(beginning) ? beginning : history;
+
+  /** Removes chunks of decreasing size (Zeller's delta debugging). */
+  function thin(): void {
+    for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+      // Requests with `usesValuesOf` can depend on each other, so they can only be removed together. Sorting puts them into one chunk.
+      const uses = (request: HistoryOperation) => Number((facts.exchange(request)?.usesValuesOf.length ?? 0) > 0);
+      const candidates = kept.toSorted((a, b) => uses(b) - uses(a));
+      for (let i = 0; i < candidates.length; i += size) {
+        const rest = without(kept, candidates.slice(i, i + size), facts);
+        if (rest.length < kept.length && fails(rest)) kept = rest;
+      }
+    }
+  }
 }
 
 /** What the clients had seen by the time `at`. */
@@ -37,21 +50,6 @@ export function until(history: History, at: number): History {
   return history
     .filter(({ invoked }) => invoked <= at)
     .map((request) => (answered(request) && request.returned > at ? { ...request, returned: null, results: null } : request));
-}
-
-/** Removes chunks of decreasing size (Zeller's delta debugging). */
-function thinned(history: History, facts: ServiceFacts, fails: (history: History) => boolean): History {
-  let kept = history;
-  for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-    // Requests with `usesValuesOf` can depend on each other, so they can only be removed together. Sorting puts them into one chunk.
-    const uses = (request: HistoryOperation) => Number((facts.exchange(request)?.usesValuesOf.length ?? 0) > 0);
-    const candidates = kept.toSorted((a, b) => uses(b) - uses(a));
-    for (let i = 0; i < candidates.length; i += size) {
-      const rest = without(kept, candidates.slice(i, i + size), facts);
-      if (rest.length < kept.length && fails(rest)) kept = rest;
-    }
-  }
-  return kept;
 }
 
 /** Removes each `chosen` request, unless a remaining request uses its effects. */

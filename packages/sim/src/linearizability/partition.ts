@@ -1,5 +1,5 @@
-import { distinct, getOrCreate } from "@bft/core";
-import type { ServiceFacts, Touched } from "./facts.js";
+import { distinct, groupBy } from "@bft/core";
+import { type ServiceFacts, together } from "./facts.js";
 import { clipped, type History, type HistoryOperation } from "./history.js";
 
 /** Requests that have to be ordered together. A history is linearizable if and only if all its parts are (Herlihy & Wing '90). */
@@ -14,37 +14,32 @@ export function partsOf(history: History, facts: ServiceFacts): readonly Part[] 
   if (touched.length < history.length) return [{ name: "everything", operations: history }];
   const prefixes = new Set(touched.flatMap((each) => each.prefixes));
   const keys = touched.map((each) => [...each.keys, ...each.prefixes]);
-  const groups = new KeyGroups(keys);
+  const links = [...keys];
   // Sorting puts each prefix right before the keys that begin with it.
   const sorted = distinct(keys.flat()).sort();
   let prefix: string | null = null;
   for (const key of sorted)
-    if (prefix !== null && key.startsWith(prefix)) groups.join([prefix, key]);
+    if (prefix !== null && key.startsWith(prefix)) links.push([prefix, key]);
     else prefix = prefixes.has(key) ? key : null;
 
-  const parts = new Map<string | undefined, { readonly keys: string[]; readonly operations: HistoryOperation[] }>();
-  for (const [i, request] of history.entries()) {
-    const [key] = keys[i] ?? [];
-    const group = key === undefined ? undefined : groups.of(key);
-    getOrCreate(parts, group, () => ({ keys: [], operations: [] })).operations.push(request);
-  }
-  for (const key of sorted) parts.get(groups.of(key))?.keys.push(key);
-  return [...parts.values()]
-    .map((part) => ({ name: nameOfKeys(part.keys), operations: part.operations }))
+  const groupOf = groupsOf(links);
+  const keysIn = groupBy(sorted, groupOf);
+  const parts = groupBy(history.keys(), (i) => groupOf(keys[i]?.[0]));
+  return [...parts]
+    .map(([group, all]) => ({ name: nameOfKeys(keysIn.get(group)), operations: all.map((i) => history[i] as HistoryOperation) }))
     .sort((a, b) => a.operations.length - b.operations.length);
 }
 
-function nameOfKeys(keys: readonly string[]): string {
+function nameOfKeys(keys: readonly string[] = []): string {
   if (keys.length === 0) return "no key";
   const shown = keys.slice(0, 3).map((key) => clipped(key, 40) || '""');
   const more = keys.length > 3 ? ` and ${keys.length - 3} more` : "";
   return `${keys.length === 1 ? "key" : "keys"} ${shown.join(", ")}${more}`;
 }
 
-function touchedBy({ operations }: HistoryOperation, facts: ServiceFacts): Touched | null {
+function touchedBy({ operations }: HistoryOperation, facts: ServiceFacts) {
   const touches = operations.map((operation) => facts.touches(operation)).filter((each) => each !== null);
-  if (touches.length < operations.length) return null;
-  return { keys: touches.flatMap(({ keys }) => keys), prefixes: touches.flatMap(({ prefixes }) => prefixes) };
+  return touches.length < operations.length ? null : together(touches);
 }
 
 /**
@@ -58,28 +53,22 @@ export function groupsBy(pending: History, facts: ServiceFacts): (request: Histo
   };
   const known = pending.map(keysOf).filter((keys) => keys !== null);
   if (known.length < pending.length) return () => null;
-  const groups = new KeyGroups(known);
-  return (request) => keysOf(request)?.flatMap((key) => groups.of(key) ?? []) ?? null;
+  const groupOf = groupsOf(known);
+  return (request) => keysOf(request)?.flatMap((key) => groupOf(key) ?? []) ?? null;
 }
 
-/** Union-find. */
-class KeyGroups {
-  readonly #parents = new Map<string, string>();
+/** Union-find: the keys of each list belong to one group. The returned function names the group of a key. */
+function groupsOf(lists: readonly (readonly string[])[]) {
+  const parents = new Map<string | undefined, string>();
+  for (const keys of lists) for (const key of keys) parents.set(groupOf(key) ?? key, groupOf(keys[0]) ?? key);
+  return groupOf;
 
-  constructor(groups: readonly (readonly string[])[]) {
-    for (const keys of groups) this.join(keys);
-  }
-
-  join(keys: readonly string[]): void {
-    for (const key of keys) this.#parents.set(this.of(key) ?? key, this.of(keys[0] as string) ?? key);
-  }
-
-  of(key: string): string | undefined {
+  function groupOf(key: string | undefined): string | undefined {
     let at = key;
     for (;;) {
-      const up = this.#parents.get(at);
+      const up = parents.get(at);
       if (up === undefined || up === at) return up;
-      this.#parents.set(at, this.#parents.get(up) as string);
+      parents.set(at, parents.get(up) as string);
       at = up;
     }
   }

@@ -25,17 +25,14 @@ export function* runsTo(
   model: Model,
   budget: { left: number },
 ): Generator<Run> {
-  const missingIn = (state: State) => {
-    budget.left -= wanted.operations.length;
-    return distance(model.run(state, wanted, wanted.readOnly).results, wanted.results);
-  };
-  const after = (state: State, { request }: PendingKind) => {
+  const run = (state: State, request: HistoryOperation, readOnly = false) => {
     budget.left -= request.operations.length;
-    return model.run(state, request).state;
+    return model.run(state, request, readOnly);
   };
+  const missingIn = (state: State) => distance(run(state, wanted, wanted.readOnly).results, wanted.results);
   // Try first the requests that bring the result closest to the answer. If the answer is a sum, small requests can then add the rest.
   const ranked = kinds
-    .map((kind) => ({ kind, missing: missingIn(after(before, kind)) }))
+    .map((kind) => ({ kind, missing: missingIn(run(before, kind.request).state) }))
     .sort((a, b) => a.missing - b.missing)
     .map(({ kind }) => kind);
   const path = [{ state: before, missing: missingIn(before), next: 0, used: 0 }];
@@ -49,7 +46,7 @@ export function* runsTo(
       continue;
     }
     Object.assign(at, { next: next + 1, used: 0 });
-    const state = after(at.state, kind);
+    const { state } = run(at.state, kind.request);
     const missing = missingIn(state);
     if (missing === 0) yield { moves: [...moves, kind.move], state };
     else if (missing < at.missing) {

@@ -47,7 +47,7 @@ interface Step extends Position {
   moves: readonly number[];
   tried: number;
   /** Sequences of pending requests, which only a guess tries (runs.ts). */
-  runs: Iterator<Run> | null;
+  runs: Iterator<Run, undefined> | null;
 }
 
 /**
@@ -79,41 +79,42 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   const path: Step[] = [];
   /** Positions from which no order leads to the end. */
   const dead = new Map<string, Position[]>();
-  /** The maximum number of consecutive pending requests, and whether an attempt needed more. */
+  /** The maximum number of consecutive pending requests, and whether the search needed more. */
   let lengthMax = 1;
   let wantedMore = false;
   let furthest: Furthest | null = null;
   let furthestOrdered = -1;
 
   if (pruner?.mustFail() === true) return { kind: "no-order", furthest };
-  for (;;) {
-    const found = attempt();
-    if (found.kind !== "no-order" || !wantedMore) return found;
-    lengthMax += 1;
-    wantedMore = false;
-    dead.clear();
-  }
-
-  function attempt(): Found {
-    enter(model.initial, null, [], -1);
-    for (;;) {
-      if (budget.left <= 0) return { kind: "gave-up" };
-      const step = path.at(-1);
-      if (next[end] === end) return { kind: "order", state: step?.state ?? model.initial };
-      if (step === undefined) return { kind: "no-order", furthest };
-      const move = step.moves[step.tried++];
-      const run = move === undefined && purpose === "guess" ? nextRun(step) : null;
-      if (move !== undefined) tryMove(step, move);
-      else if (run !== null) {
-        for (const each of run.moves) make(each);
-        enter(run.state, null, run.moves, step.highest);
-      } else {
-        const { state, unobserved, highest } = step;
-        if (purpose === "explanation") remember(state);
-        getOrCreate(dead, keyFor(highest), () => []).push({ state, unobserved });
-        leave(step);
-      }
+  enter(model.initial, null, []);
+  while (budget.left > 0) {
+    const step = path.at(-1);
+    if (next[end] === end) return { kind: "order", state: step?.state ?? model.initial };
+    if (step !== undefined) advance(step);
+    else if (!wantedMore) return { kind: "no-order", furthest };
+    else {
+      lengthMax += 1;
+      wantedMore = false;
+      dead.clear();
+      enter(model.initial, null, []);
     }
+  }
+  return { kind: "gave-up" };
+
+  /** Tries the step's next move or run. If none is left, the step is a dead end. */
+  function advance(step: Step): void {
+    const { state, unobserved, highest } = step;
+    const move = step.moves[step.tried++];
+    if (move !== undefined) return tryMove(step, move);
+    if (purpose === "guess") step.runs ??= runsFrom(state);
+    const run = step.runs?.next().value;
+    if (run !== undefined) {
+      for (const each of run.moves) make(each);
+      return enter(run.state, null, run.moves);
+    }
+    if (purpose === "explanation") remember(state);
+    getOrCreate(dead, keyFor(highest), () => []).push({ state, unobserved });
+    leave(step);
   }
 
   /** Makes this move if its answer is correct, and if it reveals the effect of any pending request just before it. */
@@ -126,7 +127,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     if (isPending && unobserved === null) return;
     make(move);
     if (pruner?.mustFailAfter(move, step.state, state) === true) undo(move);
-    else enter(state, unobserved, [move], isPending ? step.highest : Math.max(step.highest, move));
+    else enter(state, unobserved, [move]);
   }
 
   /** Returns what the next request must reveal, or null if this pending request is useless here. */
@@ -154,12 +155,13 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     return swapped === "illegal" || !sameEntries(swapped, after);
   }
 
-  function enter(state: State, last: Unobserved | null, chosen: readonly number[], highestBefore: number): void {
+  function enter(state: State, last: Unobserved | null, chosen: readonly number[]): void {
     const taken = takeEffectless(state);
     // A request in `taken` had a wrong answer before the pending request `last`. So it has revealed the effect of `last`.
     const unobserved = taken.length > 0 ? null : last;
-    const highest = taken.reduce((a, b) => Math.max(a, b), highestBefore);
-    const step: Step = { state, unobserved, made: [...chosen, ...taken], highest, moves: [], tried: 0, runs: null };
+    const all = [...chosen, ...taken];
+    const highest = all.reduce((a, b) => (b < end ? Math.max(a, b) : a), path.at(-1)?.highest ?? -1);
+    const step: Step = { state, unobserved, made: all, highest, moves: [], tried: 0, runs: null };
     path.push(step);
     const others = dead.size === 0 ? [] : (dead.get(keyFor(highest)) ?? []);
     const isDead = others.some((other) => sameEntries(other.state, state) && covers(other.unobserved, unobserved));
@@ -198,21 +200,14 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     const chosen = ready.filter((request) => !effectless[request]);
     if (purpose === "guess") return chosen;
     const firstAnswer = returned[ready[0] ?? -1] ?? Number.POSITIVE_INFINITY;
-    const isPossible = (all: History, kind: number) => {
-      const request = all[made[end + kind] as number];
-      return request !== undefined && request.invoked <= firstAnswer;
-    };
-    const kinds = pending.flatMap((all, kind) => (isPossible(all, kind) ? [end + kind] : []));
+    const kinds = pending.flatMap((all, kind) => {
+      const oldest = all[made[end + kind] as number];
+      return oldest !== undefined && oldest.invoked <= firstAnswer ? [end + kind] : [];
+    });
     return [...chosen, ...kinds];
   }
 
-  function nextRun(step: Step): Run | null {
-    step.runs ??= runsFrom(step.state);
-    const next = step.runs.next();
-    return next.done === true ? null : next.value;
-  }
-
-  function* runsFrom(state: State): Generator<Run> {
+  function* runsFrom(state: State): Generator<Run, undefined> {
     const ready = open();
     const firstAnswer = Math.min(...ready.map((request) => returned[request] as number));
     const kinds = pending.map((all, kind) => {

@@ -50,12 +50,12 @@ export function prunerOf(model: Model, timeline: ReturnType<typeof timelineOf>, 
   const { originals, invoked, returned, pending: kinds } = timeline;
   const factUses = new Map<string, FactUse>();
   const exchanges = originals.map((request) => facts.exchange(request));
-  // A request that we know nothing about could write any value.
-  const isKnown = !exchanges.includes(null);
   for (const [move, exchange] of exchanges.entries()) {
+    // A request that we know nothing about could write any value.
+    if (exchange === null) return null;
     const isPending = move >= invoked.length;
-    if (isKnown && !isPending) for (const fact of exchange?.needs ?? []) useOf(fact).readers.requests.push(move);
-    for (const fact of exchange?.leaves ?? []) (isPending ? useOf(fact).pending : useOf(fact).writers.requests).push(move);
+    for (const fact of exchange.needs) useOf(fact).readers.requests.push(move);
+    for (const fact of exchange.leaves) (isPending ? useOf(fact).pending : useOf(fact).writers.requests).push(move);
   }
   /** For each answered request, its positions in the lists of `factUses`. */
   const places = originals.map((): { readonly list: RequestList; readonly index: number }[] => []);

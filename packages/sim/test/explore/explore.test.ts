@@ -3,7 +3,8 @@ import { explore, type Plan, parseTranscript, planFor, simulate, writeTranscript
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import type { Batch, Replica } from "../../../core/src/own/interface.js";
-import { Graph } from "../../src/explore/graph.js";
+import { graphOf } from "../../src/explore/graph.js";
+import type { Cause } from "../../src/explore/processes.js";
 import { Replicas } from "../../src/explore/replicas.js";
 import { type Cluster, clustersOf, runTo, scripted } from "../../src/explore/search.js";
 import { findSteps } from "../../src/explore/steps.js";
@@ -27,7 +28,7 @@ function small(protocol: string, views: number, liars: readonly number[]) {
   const plan = planFor({ protocol, f: 0, replicas: 3 }, liars);
   const replicas = new Replicas(plan, { views, timeouts: views, liars: liars.length });
   Array.from(findSteps(replicas));
-  return { plan, replicas, graph: new Graph(replicas, plan.heal.core) };
+  return { plan, replicas, graph: graphOf(replicas, plan.heal.core) };
 }
 
 describe("a search through everything within a bound", function () {
@@ -66,8 +67,9 @@ describe("a search through everything within a bound", function () {
 
     it("lets the liar make its new-view from votes that the others have really signed", () => {
       const { plan, replicas, graph } = two;
+      const isNewView = (cause?: Cause) => cause?.kind === "message" && cause.signed.kind === "new-view";
       const repeats = ({ cluster: { from } }: { readonly cluster: Cluster }) =>
-        from?.step.causes[0]?.[0]?.name === "new-view" && from.step.said.some(({ message }) => message.name === "prepare");
+        isNewView(from?.step.causes[0]?.[0]) && from?.step.said.some(({ message }) => message.signed.kind === "prepare");
       const { cluster } = [...clustersOf(graph)].find(repeats) as { readonly cluster: Cluster };
       const script = scripted(plan, replicas, runTo(graph, cluster), false) as Plan;
       const entered: number[] = [];

@@ -3,7 +3,7 @@ import type { Plan } from "@bft/sim";
 import { contentsOf } from "../../src/explore/contents.js";
 import { type Graph, holds } from "../../src/explore/graph.js";
 import type { Message, Said } from "../../src/explore/messages.js";
-import { type Cause, RESTART, START } from "../../src/explore/processes.js";
+import { type Cause, firingOf, RESTART, START } from "../../src/explore/processes.js";
 import type { Replicas, State } from "../../src/explore/replicas.js";
 
 /** What others can see of a replica. */
@@ -41,6 +41,7 @@ function reachable<T>(first: T, keyOf: (each: T) => string, next: (each: T) => r
 export function searchPlainly({ heal: { core } }: Plan, replicas: Replicas) {
   const contentOf = contentsOf(replicas.protocol, false);
   const known = new Map<string, Process>();
+  const firings = new Map<string, Cause>();
   const after = (replica: number, causes: readonly Cause[]): Process => {
     let [live, executed] = [replicas.start(replica), ""];
     const said: Said[] = [];
@@ -62,7 +63,7 @@ export function searchPlainly({ heal: { core } }: Plan, replicas: Replicas) {
     cluster.flatMap(({ replica, causes, timers, next: tried }, place) => {
       const said = cluster.flatMap((other) => (other.replica === replica ? [] : other.said));
       const messages: Message[] = said.flatMap(({ message, receivers }) => ((receivers >> replica) & 1 ? message : []));
-      return [...messages, ...lies, ...timers.map((timer) => replicas.timer(timer)), RESTART]
+      return [...messages, ...lies, ...timers.map((timer) => getOrCreate(firings, timer, () => firingOf(timer))), RESTART]
         .map((cause) =>
           getOrCreate(tried, cause, () => after(replica, [...causes, cause, ...(cause === RESTART ? replicas.requests : [])])),
         )

@@ -2,7 +2,7 @@ import { idempotencyOperation, multiText } from "@bft/core";
 import { type History, type HistoryOperation, Random } from "@bft/sim";
 import { expect } from "chai";
 import fc from "fast-check";
-import { factsOf } from "../../src/linearizability/facts.js";
+import { factsOf, together } from "../../src/linearizability/facts.js";
 import { check, kvLoad, type Load, linearizableHistory, Sequential, serviceNamed } from "./support.js";
 
 /** The operations that `bft gateway` needs, with deadlines that pass. The clients' clocks differ a little. */
@@ -235,8 +235,8 @@ describe("the facts about built-in services", () => {
     it(`name all keys that an operation depends on (${name})`, () => {
       fc.assert(
         fc.property(fc.array(operation), operation, operation, (before, other, next) => {
-          const [one, two] = [facts.touches(other), facts.touches(next)];
-          if (one === null || two === null) return;
+          const [one, two] = [facts.touches(other), facts.touches(next)].map((each) => each && together([each]));
+          if (!one || !two) return;
           const shared = one.keys.some((key) => two.keys.includes(key) || two.prefixes.some((prefix) => key.startsWith(prefix)));
           if (shared || one.prefixes.length > 0) return;
           expect(read([...before, other], next).result).to.deep.equal(read(before, next).result);
