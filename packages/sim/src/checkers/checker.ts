@@ -55,6 +55,7 @@ export type Executed = EventOf<"executed">;
 
 /** Judges a trace, one event at a time, and never throws. From lying replicas, it sees only `sent` and `broke` events. */
 export interface Checker {
+  readonly name: string;
   readonly interests: readonly EventKind[];
   observe(event: TraceEvent): Violation | null;
   finish(at: number): Violation | null;
@@ -81,6 +82,7 @@ export function checkerOf(
     return found ? { checker: name, at, ...found } : null;
   };
   return {
+    name,
     interests: Object.keys(on) as EventKind[],
     observe(event) {
       const judge = on[event.kind] as ((event: TraceEvent) => Findings) | undefined;

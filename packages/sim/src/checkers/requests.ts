@@ -113,8 +113,8 @@ export function finalRefusals(): Checker {
 type Claim = Pick<EventOf<"answered">, "client" | "timestamp" | "seq" | "results"> & { readonly replica?: number };
 
 interface Entry {
-  /** Null if the trace doesn't show the client's request. */
-  readOnly: boolean | null;
+  /** False for a fast read, and if the trace doesn't show the client's request. */
+  isOrdered: boolean;
   executed: Claim | null;
   /** A read can have several different replies, because the replicas' states can differ. */
   readonly replies: Claim[];
@@ -127,14 +127,14 @@ export function answered(knowledge: Knowledge): Checker {
   const entries = new RequestMap<Entry>();
 
   const entryOf = (client: number, timestamp: number) =>
-    getOrCreate(entries.of(client), timestamp, () => ({ readOnly: null, executed: null, replies: [], accepted: null }));
+    getOrCreate(entries.of(client), timestamp, () => ({ isOrdered: false, executed: null, replies: [], accepted: null }));
 
   return deferred(knowledge, "answered", {
     invoked({ client, timestamp, readOnly }) {
-      entryOf(client, timestamp).readOnly = readOnly;
+      entryOf(client, timestamp).isOrdered = !readOnly;
     },
     "fell-back"({ client, timestamp }) {
-      entryOf(client, timestamp).readOnly = false;
+      entryOf(client, timestamp).isOrdered = true;
     },
     executed: ({ replica, seq, requests }) =>
       requests.map(({ client, timestamp, results }) => {
@@ -148,23 +148,21 @@ export function answered(knowledge: Knowledge): Checker {
     replied(claim) {
       const { client, timestamp } = claim;
       if (knowledge.clientLies(client) || entries.forgot(client, timestamp)) return null;
-      const { executed, replies, readOnly } = entryOf(client, timestamp);
+      const { executed, replies, isOrdered } = entryOf(client, timestamp);
       if (executed !== null) return contradiction(claim, executed);
       if (replies.some((each) => same(each, claim))) return null;
       replies.push(claim);
-      return readOnly === false ? contradiction(claim, replies[0] as Claim) : null;
+      return isOrdered ? contradiction(claim, replies[0] as Claim) : null;
     },
     answered(claim) {
       const { client, timestamp, seq, results } = claim;
       const entry = entries.of(client).get(timestamp);
       if (entry?.executed) return contradiction(claim, entry.executed);
-      const right = entry?.replies.some(
-        (each) => (entry.readOnly !== false || each.seq === seq) && sameResults(each.results, results),
-      );
+      const right = entry?.replies.some((each) => (!entry.isOrdered || each.seq === seq) && sameResults(each.results, results));
       if (right === true || entries.forgot(client, timestamp)) return null;
       // No correct replica has sent this answer yet. But one still might, if the trace is inexact or if more than f replicas lie.
       if (!knowledge.knowsWhatCameBefore || knowledge.tooManyLiars) {
-        if (entry?.readOnly === false) entry.accepted = claim;
+        if (entry?.isOrdered) entry.accepted = claim;
         return null;
       }
       const what = `client ${client} accepted [${outcomes(results)}] at sequence number ${seq} for its request ${timestamp}, but no correct replica had sent this answer.`;

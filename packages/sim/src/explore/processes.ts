@@ -29,102 +29,97 @@ export interface Live {
 
 export type Effects = readonly (Effect<MessageBase> | { readonly kind: "broke"; readonly error: string })[];
 
+/** Only their identity tells these two apart. */
 export const START: Cause = { kind: "start" };
 export const RESTART: Cause = { kind: "start" };
 
 /** These kinds only repeat or confirm other messages. The search leaves them out, because it can deliver any message again. */
 const BACKGROUND: ReadonlySet<string> = new Set(["status", "request", "checkpoint", "reply", "last-session"]);
 
+export type Processes = ReturnType<typeof processesOf>;
+
 /** Runs single replicas without a network or a clock. */
-export class Processes {
-  readonly plan: Plan;
-  readonly protocol;
-  readonly quorum: number;
-  readonly requests: readonly Arrival[];
+export function processesOf(plan: Plan) {
+  const { replicas, faults } = plan;
+  const protocol = protocolNamed(plan.protocol);
+  const { quorum } = protocol.quorums(replicas, faults);
+  const byClient = new Map<number, Arrival>();
+  begun(plan, ({ from, signed }) => from.role === "client" && byClient.set(from.id, arrivalOf(signed)));
+  const requests = [...byClient.values()];
+  return { plan, protocol, quorum, requests, partsOf, start, topicOf, eventsOf, lieIn, checksFor };
 
-  constructor(plan: Plan) {
-    this.plan = plan;
-    this.protocol = protocolNamed(plan.protocol);
-    this.quorum = this.protocol.quorums(plan.replicas, plan.faults).quorum;
-    const requests = new Map<number, Arrival>();
-    begun(plan, ({ from, signed }) => from.role === "client" && requests.set(from.id, arrivalOf(signed)));
-    this.requests = [...requests.values()];
-  }
-
-  partsOf(replica: number) {
-    const { replicas, faults } = this.plan;
+  function partsOf(replica: number) {
     const self = replica as ReplicaId;
-    const config = { ...settingsOf(this.plan, self), replicas, faults };
-    return { config, ports: simPorts(replicaPrincipal(self)), service: serviceOf(this.plan) };
+    const config = { ...settingsOf(plan, self), replicas, faults };
+    return { config, ports: simPorts(replicaPrincipal(self)), service: serviceOf(plan) };
   }
 
-  start(replica: number, records: readonly Uint8Array[] = []): Live {
-    const { config, ports, service } = this.partsOf(replica);
+  function start(replica: number, records: readonly Uint8Array[] = []): Live {
+    const { config, ports, service } = partsOf(replica);
     const saved = { ...NOTHING_SAVED, records: [...records], session: 1 as SessionId };
-    const machine = this.protocol.replica(config, ports, service, saved);
+    const machine = protocol.replica(config, ports, service, saved);
     return { machine, records: [...records], timers: new Set() };
   }
 
-  run({ machine, records, timers }: Live, cause: Cause): Effects {
-    try {
-      if (cause.kind === "timer-fired") timers.delete(cause.timer);
-      const effects = machine.step(cause);
-      for (const effect of effects)
-        if (effect.kind === "persist") records.push(effect.record);
-        else if (effect.kind === "start-timer") timers.add(effect.timer);
-        else if (effect.kind === "cancel-timer") timers.delete(effect.timer);
-      return effects;
-    } catch (error) {
-      return [{ kind: "broke", error: String(error) }];
-    }
-  }
-
-  /** Returns the replica's own message in an effect, unless that message belongs to the `BACKGROUND`. */
-  saidIn(replica: number, effect: Effects[number]): Words | null {
-    if (effect.kind !== "send" && effect.kind !== "broadcast") return null;
-    const { signed } = effect;
-    if (!isFrom(replica, signed) || BACKGROUND.has(signed.kind)) return null;
-    return { signed, receivers: effect.kind === "send" ? 1 << effect.to : ~(1 << replica) };
-  }
-
   /** Reads `view` and `seq`, whatever the protocol calls them. In a view-change, `view` is the new view. */
-  topicOf({ message }: Signed): Topic {
-    const { plain, words, telling } = this.protocol;
+  function topicOf({ message }: Signed): Topic {
+    const { plain, words, telling } = protocol;
     const fields = (plain?.read(message) ?? message) as unknown as Readonly<Record<string, unknown>>;
     const view = fields["newView"] ?? fields[words.view] ?? fields["view"] ?? 0;
     const seq = fields[words.seq] ?? fields["seq"];
-    const statement = telling.statementOf(message, { to: 0, replicas: this.plan.replicas }).kind;
+    const statement = telling.statementOf(message, { to: 0, replicas }).kind;
     const isProposal = statement === "pre-prepare" || statement === "accept";
     const slot = seq === undefined ? "" : `${view} ${seq}`;
     return { view: Number(view), seq: Number(seq ?? 0), isProposal, topic: isProposal ? slot : `${slot} ${fields["kind"]}` };
   }
 
-  eventsOf(replica: number, cause: Cause, effects: Effects): readonly Happening[] {
-    const { telling } = this.protocol;
+  function eventsOf(replica: number, cause: Cause, effects: Effects): readonly Happening[] {
     const events = effects.flatMap((effect) =>
       effect.kind === "broke"
         ? { ...effect, replica }
-        : (telling.ofEffect(effect, replica as ReplicaId, this.plan.replicas, cause) ?? []),
+        : (protocol.telling.ofEffect(effect, replica as ReplicaId, replicas, cause) ?? []),
     );
     if (cause !== START) return events;
     return [{ kind: "started", replica, view: 0, lastExecuted: 0, lowWaterMark: 0, abstaining: false }, ...events];
   }
 
   /** If the cause is a liar's message, returns the event in which the liar sends it. */
-  lieIn(plan: Plan, receiver: number, cause: Cause): readonly Happening[] {
-    if (cause.kind !== "message" || !isFromLiar(plan, cause)) return [];
+  function lieIn(withLiars: Plan, receiver: number, cause: Cause): readonly Happening[] {
+    if (cause.kind !== "message" || !isFromLiar(withLiars, cause)) return [];
     const { signed } = cause;
     const sending = { kind: "send", to: receiver as ReplicaId, signed } as const;
-    return truthy([this.protocol.telling.ofEffect(sending, signed.signer.id as ReplicaId, plan.replicas)]);
+    return truthy([protocol.telling.ofEffect(sending, signed.signer.id as ReplicaId, replicas)]);
   }
 
   /** The returned function shows an event to new checkers, which have seen the `requests`. */
-  checksFor(plan: Plan): (event: Happening) => Violation | null {
-    const checks = new Checks(factsOf(plan));
+  function checksFor(withLiars: Plan): (event: Happening) => Violation | null {
+    const checks = new Checks(factsOf(withLiars));
     const observe = (event: Happening) => checks.observe({ at: 0, ...event });
-    for (const { signed } of this.requests) observe({ ...signed.message, kind: "invoked" } as never);
+    for (const { signed } of requests) observe({ ...signed.message, kind: "invoked" } as never);
     return observe;
   }
+}
+
+export function run({ machine, records, timers }: Live, cause: Cause): Effects {
+  try {
+    if (cause.kind === "timer-fired") timers.delete(cause.timer);
+    const effects = machine.step(cause);
+    for (const effect of effects)
+      if (effect.kind === "persist") records.push(effect.record);
+      else if (effect.kind === "start-timer") timers.add(effect.timer);
+      else if (effect.kind === "cancel-timer") timers.delete(effect.timer);
+    return effects;
+  } catch (error) {
+    return [{ kind: "broke", error: String(error) }];
+  }
+}
+
+/** Returns the replica's own message in an effect, unless that message belongs to the `BACKGROUND`. */
+export function saidIn(replica: number, effect: Effects[number]): Words | null {
+  if (effect.kind !== "send" && effect.kind !== "broadcast") return null;
+  const { signed } = effect;
+  if (!isFrom(replica, signed) || BACKGROUND.has(signed.kind)) return null;
+  return { signed, receivers: effect.kind === "send" ? 1 << effect.to : ~(1 << replica) };
 }
 
 export function begun(plan: Plan, onSent: ConstructorParameters<typeof World>[3]): World {

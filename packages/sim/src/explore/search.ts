@@ -8,7 +8,7 @@ import { type Graph, graphOf, holds, type Role } from "./graph.js";
 import type { Message } from "./messages.js";
 import { extend, planFor, withScript } from "./plan.js";
 import { arrivalOf, begun, type Cause, RESTART, signedBy } from "./processes.js";
-import { type Bound, Replicas, type State, type Step } from "./replicas.js";
+import { type Bound, type Replicas, replicasOf, type State, type Step } from "./replicas.js";
 import { findSteps } from "./steps.js";
 
 /** The search starts again for each number of views, and so do `states` and `depth`. */
@@ -149,7 +149,7 @@ export function* explore(pins: Pins, bound: Bound): Generator<Readonly<Progress>
   const honest = planFor(pins, []);
   const progress: Progress = { views: 0, replicaStates: 0, liars: [], states: 0, depth: 0, unconfirmed: 0 };
   for (let views = 1; views <= bound.views; views++) {
-    const replicas = new Replicas(honest, { ...bound, views });
+    const replicas = replicasOf(honest, { ...bound, views });
     Object.assign(progress, { liars: choicesOfLiars(replicas), states: 0, depth: 0 });
     for (const _ of findSteps(replicas)) yield Object.assign(progress, { replicaStates: replicas.states.length });
     for (const liars of progress.liars) {

@@ -1,7 +1,7 @@
 import { distinct, getOrCreate, groupBy } from "@bft/core";
 import type { Content, Message } from "./messages.js";
-import { type Cause, firingOf } from "./processes.js";
-import type { Outcome, Replicas, State } from "./replicas.js";
+import { type Cause, firingOf, run } from "./processes.js";
+import { isVisible, type Outcome, type Replicas, type State } from "./replicas.js";
 
 /**
  * Finds all states and steps of each single replica, as if it could get every message of every run at any time.
@@ -135,10 +135,10 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
     const firsts = replicas.protocol.isHosted === true ? [null] : new Set(votes.map(({ content }) => content));
     return [...firsts].some((first) => {
       const live = replicas.awake(state);
-      const isVisible = (cause: Cause) => replicas.isVisible(state.replica, replicas.run(live, cause));
+      const shows = (cause: Cause) => isVisible(state.replica, run(live, cause));
       return [...proposal, ...votes.filter(({ content }) => content === first), ...votes].some((message) => {
         live.timers.clear();
-        return isVisible(message) || (hasTimers && [...live.timers].some((timer) => isVisible(firingOf(timer))));
+        return shows(message) || (hasTimers && [...live.timers].some((timer) => shows(firingOf(timer))));
       });
     });
   }

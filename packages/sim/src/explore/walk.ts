@@ -8,18 +8,8 @@ import { Random } from "../random.js";
 import { simulate } from "../run/simulate.js";
 import { asReceived } from "../world/keys.js";
 import { extend, planFor, withScript } from "./plan.js";
-import {
-  arrivalOf,
-  type Cause,
-  firingOf,
-  type Live,
-  Processes,
-  RESTART,
-  START,
-  signedBy,
-  type Topic,
-  type Words,
-} from "./processes.js";
+import type { Cause, Live, Processes, Topic, Words } from "./processes.js";
+import { arrivalOf, firingOf, processesOf, RESTART, run, START, saidIn, signedBy } from "./processes.js";
 
 /** The share of runs that the ordinary simulator continues without faults, to check that the clients then get their answers. */
 const CONTINUED = 0.1;
@@ -164,7 +154,7 @@ function walked(processes: Processes, random: Random) {
   function happens(actor: Actor, cause: Cause): boolean {
     const { live, id, lie } = actor;
     const before = live.records.length;
-    const effects = processes.run(live, cause);
+    const effects = run(live, cause);
     if (lie === null) {
       extend(actions, plan, id, cause);
       const events = [...processes.lieIn(plan, id, cause), ...processes.eventsOf(id, cause, effects)];
@@ -173,7 +163,7 @@ function walked(processes: Processes, random: Random) {
     let isVisible = live.records.length > before;
     for (const effect of lie === null ? effects : lie(cause, effects as Parameters<Behaviour>[1])) {
       isVisible ||= effect.kind === "executed";
-      const words = processes.saidIn(id, effect);
+      const words = saidIn(id, effect);
       if (words !== null && say(words, lie === null)) isVisible = true;
     }
     if (lie === null && isVisible && random.chance(habits.cuts)) cutOff(actor);
@@ -223,7 +213,7 @@ export class Walks {
   walk(number: number): Plan | null {
     const random = new Random(number, "walk");
     const liars = random.sample(this.#replicas, this.#liars);
-    const processes = getOrCreate(this.#clusters, liars.join(), () => new Processes(planFor(this.#pins, liars)));
+    const processes = getOrCreate(this.#clusters, liars.join(), () => processesOf(planFor(this.#pins, liars)));
     const { actions, isSuspicious } = walked(processes, random);
     if (!isSuspicious && !random.chance(CONTINUED)) return null;
     const script = withScript(processes.plan, actions);

@@ -7,7 +7,7 @@ import { type Part, partsOf } from "./partition.js";
 import { type Budget, type Found, type Furthest, search } from "./search.js";
 
 export type LinearizabilityVerdict =
-  | { readonly verdict: "linearizable" }
+  | { readonly verdict: "linearizable"; readonly steps: number }
   | {
       readonly verdict: "violated";
       readonly part: string;
@@ -51,7 +51,7 @@ export function checkHistory(history: History, { service, initial = null, budget
     if (found.kind === "no-order") return violated(part, model, facts, budget);
     if (found.kind === "gave-up") unknown ??= part;
   }
-  return unknown === null ? { verdict: "linearizable" } : { verdict: "unknown", part: unknown.name, steps };
+  return unknown === null ? { verdict: "linearizable", steps } : { verdict: "unknown", part: unknown.name, steps };
 }
 
 /** The budget of the first, short search. It is almost always enough. */

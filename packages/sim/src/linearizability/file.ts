@@ -1,4 +1,4 @@
-import { isObject, type OperationResult } from "@bft/core";
+import { isObject, jsonIn, type OperationResult } from "@bft/core";
 import { clipped, flawOf, type History, type HistoryOperation } from "./history.js";
 
 /** A history file (docs/history-format.md). */
@@ -20,21 +20,20 @@ class FormatError extends Error {}
 
 /** The text is untrusted. Never throws. */
 export function parseHistory(text: string): ParsedHistory {
-  if (text.length > TEXT_LENGTH_MAX)
-    return { ok: false, error: `the file has ${text.length} characters, but a history can have at most ${TEXT_LENGTH_MAX}` };
   try {
-    return { ok: true, file: readFile(JSON.parse(text)) };
+    return { ok: true, file: readFile(text) };
   } catch (error) {
     if (error instanceof FormatError) return { ok: false, error: error.message };
-    // JSON that is nested too deeply causes a RangeError instead of a SyntaxError.
-    if (error instanceof SyntaxError || error instanceof RangeError)
-      return { ok: false, error: `the file is not JSON: ${error.message}` };
     throw error;
   }
 }
 
-function readFile(value: unknown): HistoryFile {
-  const { version, service, operations } = fieldsOf(value, "the file", ["version", "service", "operations"]);
+function readFile(text: string): HistoryFile {
+  if (text.length > TEXT_LENGTH_MAX)
+    throw new FormatError(`the file has ${text.length} characters, but a history can have at most ${TEXT_LENGTH_MAX}`);
+  const json = jsonIn(text);
+  if (json === undefined) throw new FormatError("the file is not JSON");
+  const { version, service, operations } = fieldsOf(json, "the file", ["version", "service", "operations"]);
   if (version !== VERSION) throw expected("version", `${VERSION}, the only supported version`, version);
   const history = listOf(operations, "operations", ENTRIES_MAX, (each, _, i) => readOperation(each, `operation ${i}`));
   const flaw = flawOf(history);
@@ -96,5 +95,5 @@ function expected(at: string, what: string, got: unknown): FormatError {
 function shown(value: unknown): string {
   if (Array.isArray(value)) return "a list";
   if (isObject(value)) return "an object";
-  return clipped(JSON.stringify(value) ?? "nothing", 60);
+  return clipped(JSON.stringify(value), 60);
 }

@@ -5,7 +5,7 @@ import { inProject } from "../../../../test/support/project.js";
 import type { Batch, Replica } from "../../../core/src/own/interface.js";
 import { graphOf } from "../../src/explore/graph.js";
 import type { Cause } from "../../src/explore/processes.js";
-import { Replicas } from "../../src/explore/replicas.js";
+import { replicasOf } from "../../src/explore/replicas.js";
 import { type Cluster, clustersOf, runTo, scripted } from "../../src/explore/search.js";
 import { findSteps } from "../../src/explore/steps.js";
 import { combinePlainly, rolesOf, searchPlainly } from "./plain.js";
@@ -26,7 +26,7 @@ function searched(pins: Pins, liars: number) {
 /** The steps of three replicas, of which these lie. */
 function small(protocol: string, views: number, liars: readonly number[]) {
   const plan = planFor({ protocol, f: 0, replicas: 3 }, liars);
-  const replicas = new Replicas(plan, { views, timeouts: views, liars: liars.length });
+  const replicas = replicasOf(plan, { views, timeouts: views, liars: liars.length });
   Array.from(findSteps(replicas));
   return { plan, replicas, graph: graphOf(replicas, plan.heal.core) };
 }

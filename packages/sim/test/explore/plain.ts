@@ -3,7 +3,7 @@ import type { Plan } from "@bft/sim";
 import { contentsOf } from "../../src/explore/contents.js";
 import { type Graph, holds } from "../../src/explore/graph.js";
 import type { Message, Said } from "../../src/explore/messages.js";
-import { type Cause, firingOf, RESTART, START } from "../../src/explore/processes.js";
+import { type Cause, firingOf, RESTART, run, START, saidIn } from "../../src/explore/processes.js";
 import type { Replicas, State } from "../../src/explore/replicas.js";
 
 /** What others can see of a replica. */
@@ -47,9 +47,9 @@ export function searchPlainly({ heal: { core } }: Plan, replicas: Replicas) {
     const said: Said[] = [];
     for (const cause of causes) {
       if (cause === RESTART) live = replicas.start(replica, live.records);
-      for (const effect of replicas.run(live, cause)) {
+      for (const effect of run(live, cause)) {
         if (effect.kind === "executed") executed += `${effect.digest} `;
-        const words = replicas.saidIn(replica, effect);
+        const words = saidIn(replica, effect);
         if (words !== null && replicas.topicOf(words.signed).topic.startsWith("0 1")) said.push(...replicas.messages.say(words));
       }
     }

@@ -49,7 +49,7 @@ describe("`parseHistory`", () => {
   });
 
   const cases: readonly (readonly [title: string, text: string, error: string | RegExp])[] = [
-    ["text that is not JSON", "{", /^the file is not JSON: /],
+    ["text that is not JSON", "{", "the file is not JSON"],
     ["200,000 nested lists", "[".repeat(200_000) + "]".repeat(200_000), "the file: expected an object, got a list"],
     ["a list instead of an object", "[]", "the file: expected an object, got a list"],
     ["an object without fields", "{}", "the file has no field version"],
